@@ -112,6 +112,11 @@ impl FaultSeen {
         Some(left * 2 > voters)
     }
 
+    /// Returns true if the fault bends clocks, and with them the times in logs.
+    pub fn bends_clocks(&self) -> bool {
+        self.name.starts_with("clock-")
+    }
+
     /// The time in which the fault was in force.
     pub fn window(&self) -> Window {
         Window { begin_ns: self.begin_ns, end_ns: self.end_ns }

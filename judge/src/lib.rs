@@ -21,6 +21,7 @@ pub mod experiment;
 pub mod faults_seen;
 pub mod key_count;
 pub mod leaders_under_faults;
+pub mod logs;
 pub mod not_whole;
 pub mod parts;
 pub mod recovery;
@@ -32,7 +33,7 @@ pub mod transactions;
 
 use crate::{
     bounded_numbers::BoundedNumbers,
-    coverage::{ClusterSamples, CoverageFinder, RunCoverage},
+    coverage::{CoverageFinder, RunCoverage},
     ended_early::{EarlyFinder, EndedEarly},
     ended_processes::{EndedByItself, EndedFinder},
     endless_calls::{EndlessCalls, EndlessFinder},
@@ -391,7 +392,7 @@ pub fn judge_watched(
     let mut timestamps = TimestampFinder::default();
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
-    let mut coverage = CoverageFinder::new(samples_beside(path, judging));
+    let mut coverage = coverage_beside(path, judging);
     let mut ended_ns = None;
     let mut experiment = ExperimentFinder::of(&header);
     // A scenario is short, and asks for times that are no marks.
@@ -470,13 +471,13 @@ pub fn judge_watched(
     Ok(judgement)
 }
 
-/// The samples of the cluster in the history's run directory.
-fn samples_beside(path: &Path, judging: &Judging) -> ClusterSamples {
+/// A finder of coverage, with the samples and logs in the history's run directory.
+fn coverage_beside(path: &Path, judging: &Judging) -> CoverageFinder {
     match path.parent() {
         Some(run) if !judging.named => {
-            ClusterSamples::open(&run_directory::RunDirectory::at(run.to_owned()).samples())
+            CoverageFinder::of(&run_directory::RunDirectory::at(run.to_owned()))
         }
-        _ => ClusterSamples::default(),
+        _ => CoverageFinder::default(),
     }
 }
 

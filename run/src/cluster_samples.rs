@@ -8,7 +8,9 @@
 use crate::clock::Clock;
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};
-use std::{fs::File, io::Write, path::Path, sync::Arc, time::Duration};
+use judge::logs::LogLine;
+use run_directory::RunDirectory;
+use std::{collections::BTreeMap, fs::File, io::Write, path::Path, sync::Arc, time::Duration};
 use targets::observe::{Processes, Sampler};
 use tokio::{
     task::JoinHandle,
@@ -66,15 +68,33 @@ pub fn watch(
     })))
 }
 
-/// Begins to sample a simulated cluster. This is a task of its own: it wakes nobody else, so the
-/// run is the same without it.
-pub fn watch_simulated(path: &Path, simulation: Simulation, clock: Clock) -> Watch {
-    let Ok(mut file) = File::create_new(path) else { return Watch(None) };
+/// Begins to sample a simulated cluster, and to write its logs. This is a task of its own: it wakes
+/// nobody else, so the run is the same without it.
+pub fn watch_simulated(files: RunDirectory, simulation: Simulation, clock: Clock) -> Watch {
+    let Ok(mut file) = File::create_new(files.samples()) else { return Watch(None) };
     Watch(Some(tokio::spawn(async move {
         while is_kept(&mut file, &simulated(&simulation, clock.now_ns())) {
+            if let Err(error) = append_logs(&files, &simulation, clock.now_ns()) {
+                tracing::debug!(%error, "lines of the logs are lost");
+            }
             tokio::time::sleep(SIMULATED_EVERY).await;
         }
     })))
+}
+
+/// Appends the new notes of simulated processes to their logs, in TiKV's format.
+fn append_logs(files: &RunDirectory, simulation: &Simulation, now_ns: u64) -> std::io::Result<()> {
+    let start_us = SIMULATED_EPOCH_MS * 1_000 + now_ns / 1_000 - simulation.now_us();
+    let mut logs: BTreeMap<u64, String> = BTreeMap::new();
+    for (at_us, store, region, text) in simulation.take_notes() {
+        *logs.entry(store).or_default() +=
+            &LogLine::text((start_us + at_us) / 1_000, &text, region);
+    }
+    logs.into_iter().try_for_each(|(store, lines)| {
+        let name = if store == 0 { "pd.log".into() } else { format!("store-{store}.log") };
+        let path = files.path().join("logs").join(name);
+        File::options().create(true).append(true).open(path)?.write_all(lines.as_bytes())
+    })
 }
 
 /// Appends a sample to the file. Returns false if that failed.

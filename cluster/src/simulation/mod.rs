@@ -209,8 +209,8 @@ impl Simulation {
     }
 
     /// Takes the notes of the processes since the last call: time (microseconds), store (0 = PD),
-    /// text.
-    pub fn take_notes(&self) -> Vec<(u64, u64, String)> {
+    /// region, text.
+    pub fn take_notes(&self) -> Vec<(u64, u64, Option<u64>, String)> {
         std::mem::take(&mut self.world().notes)
     }
 
@@ -262,7 +262,8 @@ impl Simulation {
         answer
     }
 
-    fn now_us(&self) -> u64 {
+    /// Returns the time since the simulation's start, microseconds.
+    pub fn now_us(&self) -> u64 {
         self.began.elapsed().as_micros() as u64
     }
 

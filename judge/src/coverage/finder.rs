@@ -1,16 +1,18 @@
 //! Finds the operations that faults met: those in flight while a step was in force.
 //!
 //! In: the events of a history in order, each completion with the time of its invocation, and the
-//! samples of the cluster. Out: a [`RunCoverage`].
+//! samples and logs of the cluster. Out: a [`RunCoverage`].
 
 use super::{
-    ClusterSamples, CoverageCell, OperationFate, RegionState, RunCoverage, Sometimes, VictimRole,
+    CoverageCell, OperationFate, RegionState, RunCoverage, ServerEvent, Sometimes, VictimRole,
+    lease::LeaseFinder, samples::ClusterSamples, server_events::ServerEventTimes,
 };
 use crate::FaultJudged;
 use histories::{
     EventRef, FaultEvent, FaultStep, OperationRef, OutcomeRef, StepKind, WhatRef,
     fault::field::{self, Cut, KeyBounds, NetworkPlace, StoreRole},
 };
+use run_directory::RunDirectory;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Region errors that a store answers to a client with an old route, by TiKV's names.
@@ -42,6 +44,10 @@ struct Strike {
 #[derive(Debug, Default)]
 pub struct CoverageFinder {
     samples: ClusterSamples,
+    server_events: Option<ServerEventTimes>,
+    lease: LeaseFinder,
+    /// The time in which clients were asked to work, nanoseconds since the run's start.
+    load_ns: Option<(u64, u64)>,
     in_force: Vec<Strike>,
     /// The strikes that are over, in the order of their ends.
     over: Vec<Strike>,
@@ -55,9 +61,10 @@ pub struct CoverageFinder {
 }
 
 impl CoverageFinder {
-    /// A finder with the samples beside the history.
-    pub fn new(samples: ClusterSamples) -> Self {
-        Self { samples, ..Self::default() }
+    /// A finder with the samples and the logs of a run.
+    pub fn of(run: &RunDirectory) -> Self {
+        let samples = ClusterSamples::open(&run.samples());
+        Self { samples, server_events: ServerEventTimes::read(run), ..Self::default() }
     }
 
     /// Takes one event of the history, in order. `invoked_ns` is the begin of the operation that a
@@ -88,6 +95,8 @@ impl CoverageFinder {
         if fate == OperationFate::Ok {
             if self.snapshot_under_load != Some(true) {
                 let waits = self.samples.snapshot_waits(event.time_ns);
+                // PD also calls the replica on a store that is away pending.
+                let waits = waits.map(|waits| waits && self.away.is_empty());
                 self.snapshot_under_load = waits.or(self.snapshot_under_load);
             }
         } else {
@@ -96,6 +105,7 @@ impl CoverageFinder {
                 event.error.is_some_and(|error| OLD_ROUTE.iter().any(|it| error.contains(it)));
         }
         let Some(invoked_ns) = invoked_ns else { return };
+        self.lease.completed(operation, fate == OperationFate::Ok, (invoked_ns, event.time_ns));
         let over = self.over.iter_mut().rev().take_while(|strike| strike.end_ns >= invoked_ns);
         for strike in over.chain(&mut self.in_force) {
             if strike.begin_ns <= event.time_ns
@@ -108,6 +118,10 @@ impl CoverageFinder {
     }
 
     fn begun(&mut self, step: &FaultEvent, at_ns: u64) {
+        self.lease.begun(step, at_ns);
+        if step.step == FaultStep::ClientsWork {
+            self.load_ns.get_or_insert((at_ns, u64::MAX));
+        }
         let kind = step.step.kind();
         let region = step.get(field::REGION);
         let regions: Vec<u64> = region.into_iter().chain(step.get(field::INTO)).collect();
@@ -146,6 +160,9 @@ impl CoverageFinder {
     }
 
     fn ended(&mut self, step: &FaultEvent, at_ns: u64) {
+        if let (Some((_, end_ns)), FaultStep::ClientsWork) = (&mut self.load_ns, &step.step) {
+            *end_ns = at_ns;
+        }
         let (kind, fault) = (step.step.kind(), of_fault(step));
         let back = stores(step);
         match kind {
@@ -220,6 +237,13 @@ impl CoverageFinder {
         let overlap = times.windows(2).any(|pair| pair[0].0 < pair[1].0 && pair[1].0 < pair[0].1);
         let changes_members =
             |it: &Strike| matches!(it.step, FaultStep::MoveReplica | FaultStep::MaxReplicas);
+        let bends_clocks = faults.iter().any(|it| it.seen.bends_clocks());
+        let logged = self.server_events.as_ref().filter(|_| !bends_clocks);
+        let snapshot_applied = logged.zip(self.load_ns).map(|(logged, (begin_ns, end_ns))| {
+            logged.between(ServerEvent::Snapshot, begin_ns, end_ns) > 0
+        });
+        let server_events =
+            logged.map(|logged| logged.under(confirmed.values().map(|it| &it.seen)));
         let sometimes = Sometimes::looked_for().filter_map(|situation| {
             let reached = match situation {
                 Sometimes::WriteAtPausedLeader => {
@@ -234,7 +258,7 @@ impl CoverageFinder {
                 Sometimes::OldLeaderResumed => any(resumed_an_old_leader),
                 Sometimes::OldLeaderAlone => any(|fault| fault.seen.ran_alone_ns.is_some()),
                 Sometimes::OldRoute => self.asked_by_old_route,
-                Sometimes::SnapshotUnderLoad => self.snapshot_under_load?,
+                Sometimes::SnapshotUnderLoad => snapshot_applied.or(self.snapshot_under_load)?,
                 Sometimes::SplitUnderLoad => served(|it| it.step == FaultStep::Split),
                 Sometimes::MergeUnderLoad => served(|it| it.step == FaultStep::Merge),
                 Sometimes::MembersUnderLoad => served(changes_members),
@@ -249,7 +273,12 @@ impl CoverageFinder {
             };
             Some((situation, reached))
         });
-        RunCoverage { cells, sometimes: sometimes.collect() }
+        RunCoverage {
+            cells,
+            sometimes: sometimes.collect(),
+            server_events: server_events.unwrap_or_default(),
+            lease: self.lease.finish(),
+        }
     }
 }
 

@@ -1,8 +1,8 @@
 //! The combinations that a run tried, and the situations that it reached.
 //!
-//! In: a history's events, and the samples of the cluster beside it. Out: a [`RunCoverage`], part
-//! of verdict.json. No verdict rests on it. `campaigns` adds the runs up and knows what was never
-//! tried.
+//! In: a history's events, and the cluster's samples and logs beside it. Out: a [`RunCoverage`],
+//! part of verdict.json. No run's verdict rests on it. `campaigns` adds the runs up and knows what
+//! was never tried.
 //!
 //! A cell counts operations that were in flight while a step of a fault was in force, if they were
 //! about a key of the fault's region. The history says the fault, its victims, the region's bounds
@@ -10,10 +10,12 @@
 //! says is *not known*. A fault without an effect was none, so it has no cells.
 
 mod finder;
+mod lease;
 mod samples;
+mod server_events;
 
 pub(crate) use finder::CoverageFinder;
-pub(crate) use samples::ClusterSamples;
+pub use lease::LeaseSeen;
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -125,8 +127,8 @@ words! {
     OldLeaderAlone "old-leader-alone" "a store with old state ran while the others were paused",
     /// A client asked a store that did not lead the region.
     OldRoute "old-route" "a client with an old route asked",
-    /// A replica waited for a snapshot while clients were served.
-    SnapshotUnderLoad "snapshot-under-load" "a replica waited for a snapshot under load",
+    /// A replica got a snapshot while clients were served.
+    SnapshotUnderLoad "snapshot-under-load" "a replica got a snapshot under load",
     /// A region was split while clients were served.
     SplitUnderLoad "split-under-load" "a region was split under load",
     /// Regions were merged while clients were served.
@@ -141,6 +143,34 @@ words! {
     Overlap "overlap" "a fault began while another one was in force",
     /// A situation of another version.
     Other "other" "a situation that this version does not know",
+}
+
+words! {
+    /// An event that a store reports in its own log.
+    ServerEvent:
+    /// A store won an election.
+    Election "election" "a store won an election",
+    /// A store applied a snapshot.
+    Snapshot "snapshot" "a store applied a snapshot",
+    /// A store applied a split.
+    Split "split" "a store applied a split",
+    /// A store applied a merge.
+    Merge "merge" "a store applied a merge",
+    /// A store applied a change of a region's replicas.
+    Members "members" "a store applied a change of replicas",
+    /// An event of another version.
+    Other "other" "an event that this version does not know",
+}
+
+/// The numbers of the servers' events, by the name of the fault in force.
+pub type ServerEventCounts = BTreeMap<String, BTreeMap<ServerEvent, u64>>;
+
+/// Adds counts to sums.
+pub fn add_counts<K: Ord + Clone>(sums: &mut BTreeMap<K, u64>, counts: &BTreeMap<K, u64>) {
+    for (key, count) in counts {
+        let sum = sums.entry(key.clone()).or_default();
+        *sum = sum.saturating_add(*count);
+    }
 }
 
 impl Sometimes {
@@ -191,6 +221,13 @@ pub struct RunCoverage {
     pub cells: BTreeMap<CoverageCell, u64>,
     /// True for each situation that was reached; those that the files cannot tell are absent.
     pub sometimes: BTreeMap<Sometimes, bool>,
+    /// The events in the stores' logs during each fault and the recovery from it. A fault is absent
+    /// if the logs cannot tell.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub server_events: ServerEventCounts,
+    /// The end of the leaders' lease, if a leader without followers answered reads.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lease: Option<LeaseSeen>,
 }
 
 impl RunCoverage {
@@ -201,10 +238,11 @@ impl RunCoverage {
 
     /// Adds another part of the run.
     pub fn merge(&mut self, other: &Self) {
-        for (cell, met) in &other.cells {
-            let sum = self.cells.entry(cell.clone()).or_default();
-            *sum = sum.saturating_add(*met);
+        add_counts(&mut self.cells, &other.cells);
+        for (fault, events) in &other.server_events {
+            add_counts(self.server_events.entry(fault.clone()).or_default(), events);
         }
+        self.lease = self.lease.or(other.lease);
         for (situation, reached) in &other.sometimes {
             *self.sometimes.entry(*situation).or_default() |= reached;
         }

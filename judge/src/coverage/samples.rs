@@ -92,10 +92,11 @@ fn state(region: &RegionSeen, leader: Option<u64>, away: &BTreeSet<u64>) -> Regi
         return RegionState::Electing;
     }
     match region.waits_for_snapshot {
-        Some(true) => RegionState::Snapshot,
+        // PD also calls the replica on a store that is away pending.
+        Some(true) if lost == 0 => RegionState::Snapshot,
         _ if !region.learners.is_empty() => RegionState::Members,
         Some(false) => RegionState::Idle,
         // Earlier versions did not note snapshots.
-        None => RegionState::NotKnown,
+        Some(true) | None => RegionState::NotKnown,
     }
 }

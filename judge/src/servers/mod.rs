@@ -5,23 +5,15 @@
 //! and decides nothing: the verdict rests on the history alone. What is not known is left out: logs
 //! of other machines, and all times while a fault bends the stores' clocks.
 
-mod log_line;
-
-pub use log_line::LogLine;
-
-use crate::Judgement;
-use checker::FindingRole;
-use histories::{
-    cluster_sample::Sample,
-    jsonl::{self, Text},
+use crate::{
+    Judgement,
+    logs::{self, LogLine},
 };
+use checker::FindingRole;
+use histories::jsonl::{self, Text};
 use run_directory::{RunDirectory, plain_file};
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    io::BufReader,
-    path::Path,
-};
+use std::{collections::BTreeSet, path::Path};
 
 /// Lines are kept if they were written this long before the first finding or later.
 const BEFORE_NS: u64 = 10_000_000_000;
@@ -141,59 +133,17 @@ fn lines(
     judgement: &Judgement,
     regions: &BTreeSet<u64>,
 ) -> Vec<(u64, u64, LogLine)> {
-    let bends_clocks = judgement.faults.iter().any(|it| it.seen.name.starts_with("clock-"));
+    let bends_clocks = judgement.faults.iter().any(|it| it.seen.bends_clocks());
     if regions.is_empty() || bends_clocks {
         return Vec::new();
     }
-    let clock = WallClock::of(run);
     let mut found = Vec::new();
-    for log in std::fs::read_dir(run.path().join("logs")).into_iter().flatten().flatten() {
-        let path = log.path();
-        let mut store = store_named(&path);
-        let Ok(file) = plain_file::open(&path) else { continue };
-        plain_file::each_line(BufReader::new(file), |line| {
-            let Some(line) = std::str::from_utf8(line).ok().and_then(LogLine::parse) else {
-                return;
-            };
-            store = line.own_store().or(store);
-            let wanted = line.region.is_some_and(|region| regions.contains(&region));
-            if wanted && let Some((at_ns, store)) = clock.run_ns(line.at_ms).zip(store) {
-                found.push((at_ns, store, line));
-            }
-        });
-    }
-    found
-}
-
-/// Returns the store whose log bears this name, where the name has its id.
-fn store_named(path: &Path) -> Option<u64> {
-    path.file_stem()?.to_str()?.strip_prefix("store-")?.parse().ok()
-}
-
-/// The wall clock on the run's own, from the samples of the cluster.
-#[derive(Debug, Default)]
-struct WallClock(BTreeMap<u64, u64>);
-
-impl WallClock {
-    fn of(run: &RunDirectory) -> Self {
-        let mut clock = Self::default();
-        if let Ok(file) = plain_file::open(&run.samples()) {
-            plain_file::each_line(BufReader::new(file), |line| {
-                let sample = serde_json::from_slice::<Sample>(line).ok();
-                clock.0.extend(sample.and_then(|it| Some((it.at_ms, it.run_ns?))));
-            });
+    logs::visit(run, |at_ns, store, line| {
+        if line.region.is_some_and(|region| regions.contains(&region)) {
+            found.push((at_ns, store, line));
         }
-        clock
-    }
-
-    /// Returns a time on the run's clock, by the sample before it. What was before the run counts
-    /// as its beginning. Returns none without samples.
-    fn run_ns(&self, at_ms: u64) -> Option<u64> {
-        let before = self.0.range(..=at_ms).next_back();
-        let (sample_ms, run_ns) = before.or_else(|| self.0.iter().next())?;
-        let since_ms = i128::from(at_ms) - i128::from(*sample_ms);
-        Some(u64::try_from(i128::from(*run_ns) + since_ms * 1_000_000).unwrap_or(0))
-    }
+    });
+    found
 }
 
 /// Returns the stores that gave these answers (client and time), where the client recorded them.

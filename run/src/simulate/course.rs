@@ -55,8 +55,7 @@ impl SimulatedCourse<'_> {
                 let after = Duration::from_micros(at_us);
                 simulation.branch(after.saturating_sub(Duration::from_nanos(clock.now_ns())), seed);
             }
-            let _watch =
-                cluster_samples::watch_simulated(&files.samples(), simulation.clone(), clock);
+            let _watch = cluster_samples::watch_simulated(files.clone(), simulation.clone(), clock);
             self.record(workers).await
         };
         self.stage.record(&files.history(), options, course).await

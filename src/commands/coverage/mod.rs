@@ -42,6 +42,11 @@ pub fn command(args: &CoverageArgs) -> Result<Exit, Failure> {
     }
     terminal::result(shown.headline());
     table.lines().iter().for_each(terminal::result);
+    let events = tables::server_events(&shown, args.fault.as_deref());
+    if !events.rows.is_empty() {
+        terminal::result("Events in the stores' logs");
+        events.lines().iter().for_each(terminal::result);
+    }
     for line in shown.situations() {
         terminal::result(line);
     }
@@ -103,11 +108,14 @@ impl Shown {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use judge::coverage::ServerEvent;
     use plan::config::TargetConfig;
 
     fn shown(cells: &[(&str, u64)]) -> Shown {
         let cells = cells.iter().map(|(cell, met)| ((*cell).to_owned().into(), *met)).collect();
-        let runs = TargetCoverage { runs: 3, cells, sometimes: [(Sometimes::OldRoute, 2)].into() };
+        let server_events = [("split".into(), [(ServerEvent::Split, 3)].into())].into();
+        let sometimes = [(Sometimes::OldRoute, 2)].into();
+        let runs = TargetCoverage { runs: 3, cells, sometimes, server_events };
         let possible = possible(&TargetConfig::Simulated).collect();
         Shown { targets: "3 simulated".into(), runs, possible }
     }
@@ -128,6 +136,8 @@ mod tests {
         let tried = of_one.iter().position(|line| line.contains("put") && line.ends_with('7'));
         assert_eq!(tried, Some(of_one.len() - 2), "{of_one:#?}");
         assert!(of_one.iter().any(|line| line.contains("scan") && line.ends_with('–')));
+        let events = tables::server_events(&shown, None).rows;
+        assert_eq!(events, [["split", "never", "never", "3", "never", "never"]]);
         let situations = shown.situations();
         assert!(
             situations[1].contains("never") && situations.last().expect("one").contains("2 runs")

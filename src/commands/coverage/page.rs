@@ -26,10 +26,12 @@ pub fn html(shown: &Shown) -> String {
          <p>{}.</p>\n\
          <p class=\"dim\">A combination is an operation in flight while a fault was in force on its region, and its \
          fate. The columns are the region's state before the fault.</p>\n\
-         {}\n<h2>Situations</h2><ul>{}</ul>\n<h2>Each fault</h2>\n{}\
+         {}\n<h2>Events in the stores' logs</h2>{}\n\
+         <h2>Situations</h2><ul>{}</ul>\n<h2>Each fault</h2>\n{}\
          <h2>Words</h2><dl>{}</dl></main>\n",
         escaped(&shown.headline()),
         table(&tables::overview(shown), "All faults"),
+        table(&tables::server_events(shown, None), "Events"),
         situations.collect::<Vec<_>>().concat(),
         of_faults.concat(),
         words()

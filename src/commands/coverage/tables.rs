@@ -3,7 +3,7 @@
 //! In: the runs that are shown. Out: a [`Table`], whose rows with the fewest tries come first.
 
 use super::Shown;
-use judge::coverage::{CoverageCell, OperationFate, RegionState, VictimRole};
+use judge::coverage::{CoverageCell, OperationFate, RegionState, ServerEvent, VictimRole};
 use std::collections::BTreeMap;
 
 /// A combination that no run tried.
@@ -81,6 +81,24 @@ pub fn overview(shown: &Shown) -> Table {
                 names.chain(RegionState::ALL.iter().map(|it| text(states, it))).collect()
             })
             .collect(),
+    }
+}
+
+/// The events that stores logged under each fault, or under one.
+pub fn server_events(shown: &Shown, fault: Option<&str>) -> Table {
+    let events = || ServerEvent::ALL.iter().filter(|it| **it != ServerEvent::Other);
+    let mut rows: Vec<_> = shown.runs.server_events.iter().collect();
+    rows.retain(|(name, _)| fault.is_none_or(|fault| fault == *name));
+    rows.sort_by_key(|(_, counts)| counts.len());
+    let rows = rows.into_iter().map(|(name, counts)| {
+        let text = |event| counts.get(event).map_or_else(|| NEVER.to_owned(), u64::to_string);
+        std::iter::once(name.clone()).chain(events().map(text)).collect()
+    });
+    Table {
+        heads: std::iter::once("fault").chain(events().map(|it| it.name())).collect(),
+        widths: std::iter::once(29).chain(events().map(|_| 10)).collect(),
+        words: 1,
+        rows: rows.collect(),
     }
 }
 

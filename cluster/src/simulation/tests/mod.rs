@@ -181,7 +181,7 @@ fn a_leader_that_is_cut_off_is_replaced_and_a_partition_heals() {
 }
 
 /// The notes of a run with faults, from beginning to end.
-fn trace(seed: u64) -> Vec<(u64, u64, String)> {
+fn trace(seed: u64) -> Vec<(u64, u64, Option<u64>, String)> {
     simulated(seed, async |simulation| {
         whole(simulation).await;
         for round in 0..5_u64 {
@@ -199,7 +199,7 @@ fn trace(seed: u64) -> Vec<(u64, u64, String)> {
             simulation.start(&[store]);
         }
         let mut notes = simulation.take_notes();
-        notes.push((simulation.now_us(), 0, get(simulation, "k").await.unwrap_or_default()));
+        notes.push((simulation.now_us(), 0, None, get(simulation, "k").await.unwrap_or_default()));
         notes
     })
 }

@@ -77,8 +77,8 @@ pub struct World {
     pub disk_faults: DiskFaults,
     pub starvation: Starvation,
     pub config: SimulationConfig,
-    /// Notes for a log, with the world's time and the store.
-    pub notes: Vec<(u64, u64, String)>,
+    /// Notes for a log, with the world's time, the store and the region.
+    pub notes: Vec<(u64, u64, Option<u64>, String)>,
     random: ChaCha8Rng,
     /// The time from which on all randomness comes from another seed, and that seed.
     pub branch: Option<(u64, u64)>,
@@ -310,7 +310,7 @@ impl World {
             let usual_us =
                 if persist.batch.must_sync { self.random.random_range(SYNC_US) } else { WRITE_US };
             let Some(takes_us) = self.disk_faults.write(NetworkNode::Store(id), usual_us) else {
-                self.notes.push((self.now_us, id, "its disk fails, and it ends".into()));
+                self.notes.push((self.now_us, id, None, "its disk fails, and it ends".into()));
                 self.kill(id);
                 return;
             };
@@ -344,7 +344,7 @@ impl World {
             self.send_to_pd(id, PdMessage::AskTimestamp(question));
         }
         let now_us = self.now_us;
-        let words = |note: Note| format!("region {}: {}", note.region, note.text);
-        self.notes.extend(outputs.notes.into_iter().map(|note| (now_us, id, words(note))));
+        let line = |note: Note| (now_us, id, Some(note.region), note.text);
+        self.notes.extend(outputs.notes.into_iter().map(line));
     }
 }

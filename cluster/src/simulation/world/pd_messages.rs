@@ -191,7 +191,7 @@ impl World {
         };
         let safe_point = pd.core().gc_safe_point();
         if let Err(refusal) = heard {
-            self.notes.push((now_us, store, format!("heartbeat refused: {refusal}")));
+            self.notes.push((now_us, store, None, format!("heartbeat refused: {refusal}")));
         }
         let mut effects = steps(messages);
         if is_of_store && safe_point != 0 {

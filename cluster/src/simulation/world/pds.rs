@@ -181,7 +181,7 @@ impl World {
         let now_us = self.now_us;
         if self.pd(member).begins_to_lead(now_us) {
             self.last_leader = member;
-            self.notes.push((now_us, 0, format!("pd{member} leads")));
+            self.notes.push((now_us, 0, None, format!("pd{member} leads")));
         }
         self.pd(member).leads(now_us)
     }

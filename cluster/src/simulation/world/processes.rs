@@ -18,7 +18,7 @@ impl World {
             return;
         }
         if let Err(corrupt) = store.start(now_us, config) {
-            self.notes.push((now_us, id, format!("does not start: {}", corrupt.0)));
+            self.notes.push((now_us, id, None, format!("does not start: {}", corrupt.0)));
             return;
         }
         self.set_timer(id);

@@ -42,6 +42,14 @@ impl LogLine {
         Some(Self { at_ms, message, region, store })
     }
 
+    /// Returns a line in this form, with its line end. `at_ms` counts from 1970.
+    pub fn text(at_ms: u64, message: &str, region: Option<u64>) -> String {
+        let at = Timestamp::from_millisecond(at_ms as i64).unwrap_or_default();
+        let (at, message) = (at.strftime("%Y/%m/%d %H:%M:%S%.3f"), serde_json::json!(message));
+        let region = region.map_or_else(String::new, |id| format!(" [region_id={id}]"));
+        format!("[{at} +00:00] [INFO] [<unknown>] [{message}]{region}\n")
+    }
+
     /// Returns the term if the line says that the store became leader.
     pub fn elected(&self) -> Option<u64> {
         self.message.strip_prefix("became leader at term ")?.parse().ok()
