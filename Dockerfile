@@ -10,7 +10,7 @@ COPY . .
 # The caches stay with the builder, so another build compiles only what changed.
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/source/target \
-    CARGO_PROFILE_RELEASE_STRIP=symbols cargo build --release --locked \
+    CARGO_PROFILE_RELEASE_STRIP=symbols cargo build --release --locked --features parquet \
     && install -D target/release/jepsen-tikv LICENSE -t /out
 
 FROM debian:bookworm-slim

@@ -91,9 +91,8 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             let plan = args.plan()?;
             if let Some(runs) = args.runs {
                 let shard = args.shard.unwrap_or_default();
-                let seeds = (0..runs).filter(|place| shard.has_place(*place));
                 let is_drawn = args.plan.is_none();
-                return campaigns::replay::seeds(&plan, is_drawn, seeds, &args.runs_dir());
+                return campaigns::replay::seeds(&plan, is_drawn, runs, shard, &args.runs_dir());
             }
             let options = args.test.run_options()?;
             commands::test::carry_out(&plan, &args.runs_dir(), options)

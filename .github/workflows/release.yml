@@ -28,7 +28,7 @@ jobs:
       - name: Build
         env:
           CARGO_PROFILE_RELEASE_STRIP: symbols
-        run: cargo build --release --locked --target "$TARGET"
+        run: cargo build --release --locked --features parquet --target "$TARGET"
       # Alpine has no glibc, so a binary that runs there needs nothing of the machine.
       - name: The binary runs anywhere
         run: |

@@ -57,13 +57,14 @@ jobs:
           PATH="$PWD/bin:$PATH"
           # If this machine fails early, it must not hand in the last night.
           rm -f nights/latest
-          jepsen-tikv nightly --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --fresh
+          jepsen-tikv nightly --budget "$BUDGET" --seed "$SEED" --shard ${{ matrix.shard }}/10 --out nights --runs-dir nights --fresh
       - uses: actions/upload-artifact@v4
         if: always()
         with:
           name: shard-${{ matrix.shard }}
           path: |
             nights/latest/journal.jsonl
+            nights/latest/coverage.json
             nights/latest/failing
             nights/latest/runs/**/plan.json
 

@@ -12,6 +12,7 @@ pub mod fuzz;
 pub mod nightly;
 pub mod parts;
 pub mod replay;
+pub mod seed_shards;
 pub mod self_test;
 pub mod shrink;
 pub mod when;

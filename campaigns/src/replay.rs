@@ -8,9 +8,11 @@
 use crate::{
     attempts::{Attempts, PlanAttempt},
     coverage::RunsCounted,
+    seed_shards::SeedRecord,
 };
 use checker::Validity;
 use failure::{Exit, Failure};
+use histories::Shard;
 use judge::anomalies::Anomalies;
 use plan::{Plan, config::TargetConfig};
 use run::interrupt;
@@ -67,41 +69,51 @@ pub fn many(plan: &Plan, from: &Path, times: u32, runs_dir: &Path) -> Result<Exi
     Ok(rate.exit())
 }
 
-/// Executes a plan with several seeds, each so far behind its own, and reports how many runs
+/// Executes a plan with a shard's part of the seeds from its own on, and reports how many runs
 /// failed. Runs that are valid leave nothing behind. If the plan was drawn from flags, its faults
 /// are drawn again from each seed.
 pub fn seeds(
     plan: &Plan,
     is_drawn: bool,
-    places: impl Iterator<Item = u64>,
+    runs: u64,
+    shard: Shard,
     runs_dir: &Path,
 ) -> Result<Exit, Failure> {
     let attempts = Attempts::new()?;
     let mut rate = Rate::default();
-    for place in places {
+    let mut counted = RunsCounted::new(runs_dir);
+    let options = serde_json::json!({ "plan": plan, "drawn": is_drawn, "runs": runs });
+    let mut record = SeedRecord::begin(&options, shard, runs_dir);
+    for place in (0..runs).filter(|place| shard.has_place(*place)) {
         let mut plan = plan.clone();
         plan.config.seed = plan.config.seed.wrapping_add(place);
         if is_drawn {
             plan = Plan::draw(plan.config)?;
         }
-        let attempt = attempts.make(&plan, runs_dir)?;
+        let attempt = attempts.make_apart(&plan, runs_dir)?;
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             attempt.discard();
             break;
         }
         terminal::result(format_args!("seed {}: {}", plan.config.seed, attempt.in_words()));
         rate.count(&attempt, false)?;
+        record.count(plan.config.seed, &plan, &attempt);
+        if let Ok(judgement) = &attempt.judged {
+            counted.count(&plan, &judgement.coverage);
+        }
         if attempt.validity() == Validity::Valid {
             attempt.discard();
         } else {
+            attempt.keep(runs_dir);
             terminal::result(format_args!("    {}", shown(&attempt.run)));
         }
     }
+    record.end(attempts.are_interrupted());
     rate.in_words(None).iter().for_each(terminal::result);
     if attempts.are_interrupted() && rate.failed.is_empty() {
         return Err(Failure::new(Exit::Interrupted, "interrupted: the other seeds were not run"));
     }
-    Ok(rate.exit())
+    Ok(record.exit())
 }
 
 /// Returns the anomalies of a run directory whose run was judged invalid.

@@ -343,7 +343,7 @@ pub struct PlannedFault {
 impl Action {
     /// Returns the expected length in milliseconds. The time spent waiting for the cluster is a
     /// guess.
-    pub(crate) fn expected_ms(mut self) -> u64 {
+    pub fn expected_ms(mut self) -> u64 {
         const CLUSTER_REACTS_MS: u64 = 1_000;
         let waits_ms = match self {
             Self::KillLeaderLast { alone_ms, .. } => alone_ms,

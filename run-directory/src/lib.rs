@@ -36,7 +36,7 @@ impl RunDirectory {
     }
 
     /// Links `latest` to this run.
-    fn become_latest(&self, runs_dir: &Path) -> io::Result<()> {
+    pub fn become_latest(&self, runs_dir: &Path) -> io::Result<()> {
         let name = self.path.file_name().unwrap_or_default();
         let test = self.path.parent().and_then(Path::file_name).unwrap_or_default();
         // Linked under another name first: at every moment `latest` is a whole link.

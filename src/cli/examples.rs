@@ -57,7 +57,7 @@ const ALL: [Examples; 46] = [
         ["simulate --nemesis mix --seed 1", "simulate --nemesis partition-ring --time 10m"],
     ),
     ("shrink", ["shrink runs/latest", "shrink runs/latest --simulate --for 5m"]),
-    ("when", ["when runs/latest", "when runs/latest --branches 200"]),
+    ("when", ["when runs/latest", "when runs/latest --branches 20"]),
     (
         "bisect",
         [

@@ -18,7 +18,7 @@ pub struct ExportArgs {
     #[arg(long, conflicts_with = "out")]
     pub key: Option<String>,
     /// A file for each key, into this folder; or, if its name ends with .parquet, one Parquet file
-    /// of all events (docs/files.md)
+    /// of all events; `parquet` alone means history.parquet (docs/files.md)
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
 }

@@ -7,11 +7,11 @@ use super::{
 };
 use campaigns::fuzz::{FuzzProfile, Fuzzing, Space};
 use clap::Args;
-use cluster::{defects::Defect, read_mode::ReadMode};
+use cluster::read_mode::ReadMode;
 use failure::{Exit, Failure};
 use histories::Shard;
 use nemesis::Faults;
-use plan::config::{ApiVersion, ClientName, Config, TargetConfig, WorkloadName};
+use plan::config::{ApiVersion, ClientName, Config, TargetConfig};
 use std::{path::PathBuf, time::Duration};
 use targets::survey::surveyed;
 
@@ -115,18 +115,6 @@ impl FuzzArgs {
         if !self.client.is_empty() {
             profile.libraries.clone_from(&self.client);
         }
-        let is_shown_by_transactions = |text: &String| {
-            let name = text.split('@').next().unwrap_or_default();
-            // The defects of transactions come last.
-            Defect::from_name(name).is_some_and(|defect| defect >= Defect::ReadSkipsLock)
-        };
-        if profile.workloads.is_empty()
-            && !self.defect.is_empty()
-            && self.defect.iter().all(is_shown_by_transactions)
-        {
-            use WorkloadName::{Append, Bank, Counter, Set, TxnRegister};
-            profile.workloads = vec![Bank, Append, TxnRegister, Counter, Set];
-        }
         if let Some(time_max) = self.time_max {
             profile.time_ms = (profile.time_ms.0.min(time_max), time_max);
         }
@@ -148,14 +136,16 @@ impl FuzzArgs {
             }
             None => Failure::usage(reason),
         })?;
-        Ok(Space {
+        let space = Space {
             read: self.read(&config),
             api_version: self.api_version,
             target: config.target,
             prefix: config.workload.prefix,
             defects: self.defect.clone(),
             profile,
-        })
+        };
+        // A comparison searches for each defect by itself.
+        Ok(if self.compare_guided.is_some() { space } else { space.fitted_to_defects() })
     }
 
     /// Returns the checked common part of all plans: the target, as it was found, and its defects.
@@ -167,22 +157,14 @@ impl FuzzArgs {
         config.workload.prefix = self.target.prefix()?;
         config.cluster.defects.clone_from(&self.defect);
         config.cluster.api_version = self.api_version.unwrap_or_default();
-        if let Some(read) = self.read(&config) {
-            config.cluster.read = read;
-        }
+        let read = self.read(&config).or(Space::read_needed_by(&self.defect));
+        config.cluster.read = read.unwrap_or_default();
         config.check()?;
         surveyed(config)
     }
 
-    /// Returns the read mode: the given one, or the one that a defect needs. It can be chosen only
-    /// for the embedded cluster.
+    /// Returns the read mode; `None` = drawn. It can be chosen only for the embedded cluster.
     fn read(&self, config: &Config) -> Option<ReadMode> {
-        let of_leases = self.defect.iter().any(|text| text.starts_with(Defect::LongLease.name()));
-        match self.read {
-            Some(read) => Some(read),
-            None if of_leases => Some(ReadMode::Lease),
-            None if config.target.offers().defects => None,
-            None => Some(ReadMode::default()),
-        }
+        self.read.or_else(|| (!config.target.offers().defects).then(ReadMode::default))
     }
 }

@@ -200,6 +200,7 @@ pub enum Command {
     /// Run a night: self-test, what failed before, and a matrix of runs, in a time budget
     Nightly(NightlyArgs),
     /// Look after a cluster that runs already, for months: few operations, no faults
+    #[command(alias = "watch")]
     Monitor(Box<MonitorArgs>),
     /// Measure what recording costs (docs/benchmarks.md)
     #[command(hide = true)]

@@ -45,7 +45,7 @@ pub struct NightlyArgs {
 /// The subcommands of `nightly`.
 #[derive(Debug, Subcommand)]
 pub enum NightlyCommand {
-    /// Make one night of the shards that several machines ran
+    /// Make one result of the shards of a night, of `fuzz`, or of `simulate --runs`
     Merge(MergeArgs),
 }
 
@@ -53,10 +53,11 @@ pub enum NightlyCommand {
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct MergeArgs {
-    /// Folders of the shards: a night's, or one of nights, whose latest is meant
+    /// Folders of the shards: a night's; one of nights, whose latest is meant; or the --runs-dir of
+    /// `fuzz` or `simulate`
     #[arg(required = true, value_name = "DIR")]
     pub shards: Vec<PathBuf>,
-    /// Folder of nights that gets the whole night
+    /// Folder that gets the result, and whose coverage.json counts its runs
     #[arg(long, value_name = "DIR", default_value = "nights")]
     pub out: PathBuf,
     /// Print what failed as annotations of GitHub's workflows as well

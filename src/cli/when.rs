@@ -8,7 +8,7 @@ use plan::{Plan, config::TargetConfig};
 use std::path::PathBuf;
 
 /// The default number of runs for each moment in virtual time.
-const IN_VIRTUAL_TIME: u32 = 50;
+const IN_VIRTUAL_TIME: u32 = 200;
 /// The default number of runs for each moment on real processes, which take the run's own time.
 const ON_PROCESSES: u32 = 5;
 
@@ -18,7 +18,7 @@ const ON_PROCESSES: u32 = 5;
 pub struct WhenArgs {
     /// A run directory whose run failed
     pub run: PathBuf,
-    /// Number of runs for each moment [default: 50; on real processes 5]
+    /// Number of runs for each moment [default: 200; on real processes 5]
     #[arg(long, value_name = "RUNS", value_parser = clap::value_parser!(u32).range(1..))]
     pub branches: Option<u32>,
     /// Number of moments

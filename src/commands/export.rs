@@ -19,6 +19,9 @@ use std::{ffi::OsStr, path::Path};
 /// Exports a history.
 pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     let path = check::history(&args.history)?;
+    if args.out.as_ref().is_some_and(|out| is_parquet(out.as_os_str())) {
+        return parquet(args, &path, Path::new("history.parquet"));
+    }
     if let Some(file) = args.out.as_ref().filter(|it| it.extension().is_some_and(is_parquet)) {
         return parquet(args, &path, file);
     }

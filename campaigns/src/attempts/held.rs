@@ -226,6 +226,8 @@ async fn one(
             return Err(failure);
         }
     };
+    // The judge reads the events of the servers there.
+    keep_logs(&cluster.home, files);
     let history = files.clone();
     let judge = move || judge::of_run(&history, &Judging::default());
     let judged = tokio::task::spawn_blocking(judge).await.map_err(Failure::software)?;

@@ -66,6 +66,7 @@ impl Attempts {
     }
 
     /// Executes a plan in a new run directory, on the cluster of the last such run if it will do.
+    /// `latest` stays at another run.
     pub fn make_held(
         &self,
         held: &mut HeldCluster,
@@ -73,11 +74,11 @@ impl Attempts {
         runs_dir: &Path,
     ) -> Result<PlanAttempt, Failure> {
         if !plan.config.target.is_ours() {
-            return self.make(plan, runs_dir);
+            return self.make_apart(plan, runs_dir);
         }
         heal::before_a_run()?;
         let plan = held.with_own_keys(plan);
-        let run = RunDirectory::create(runs_dir, &plan.config.name)?;
+        let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
         let order = Order::of(&run, run.output());
         held.run(
@@ -140,6 +141,12 @@ impl PlanAttempt {
         self.judged.as_ref().map_or(Validity::Unknown, |judgement| judgement.validity)
     }
 
+    /// Returns the number of operations, of all outcomes.
+    pub fn operations(&self) -> u64 {
+        let counts = self.judged.as_ref().map(|judgement| &judgement.checked.operations);
+        counts.map_or(0, |counts| counts.ok + counts.fail + counts.info)
+    }
+
     /// Returns the anomalies that the attempt shows.
     pub fn anomalies(&self) -> Anomalies {
         self.judged.as_ref().map(Anomalies::of).unwrap_or_default()
@@ -157,6 +164,13 @@ impl PlanAttempt {
                     format!("unknown: {reason}")
                 }
             },
+        }
+    }
+
+    /// Points `latest` at the run. A failure to do so is harmless and only logged.
+    pub fn keep(&self, runs_dir: &Path) {
+        if let Err(error) = self.run.become_latest(runs_dir) {
+            tracing::warn!(%error, "latest does not point at {}", self.run.path().display());
         }
     }
 

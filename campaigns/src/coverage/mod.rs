@@ -4,7 +4,7 @@
 //! | field | meaning |
 //! |---|---|
 //! | `format`, `version` | `jepsen-tikv coverage`, 1 |
-//! | `targets` | by kind of target: `runs`; `cells`, the operations met, by combination (`judge/src/coverage`); `sometimes`, the runs that reached a situation |
+//! | `targets` | by kind of target: `runs`; `cells`, the operations met, by combination (`judge/src/coverage`); `sometimes`, the runs that reached a situation; `server-events`, the events in the stores' logs, by fault |
 //!
 //! In: the coverage of single runs. Out: their sums. A run on a cluster that is wrong on purpose is
 //! not counted: it says nothing of what the correct one was put through. Testers add to the file at
@@ -15,7 +15,7 @@ mod possible;
 pub use possible::possible;
 
 use failure::{Exit, Failure};
-use judge::coverage::{CoverageCell, RunCoverage, Sometimes};
+use judge::coverage::{CoverageCell, RunCoverage, ServerEventCounts, Sometimes, add_counts};
 use plan::Plan;
 use run_directory::{
     plain_file::{self, VERDICT_BYTES_MAX},
@@ -57,6 +57,8 @@ pub struct TargetCoverage {
     pub cells: BTreeMap<CoverageCell, u64>,
     /// The number of runs that reached a situation.
     pub sometimes: BTreeMap<Sometimes, u64>,
+    /// The number of events in the stores' logs, by fault.
+    pub server_events: ServerEventCounts,
 }
 
 impl Default for CoverageMap {
@@ -68,26 +70,30 @@ impl Default for CoverageMap {
 impl TargetCoverage {
     /// Adds a run. Returns the number of combinations and situations that are new.
     pub fn count(&mut self, run: &RunCoverage) -> usize {
-        let known = self.cells.len() + self.sometimes.len();
+        let known = self.size();
         let reached = run.sometimes.iter().filter(|(_, reached)| **reached);
         self.add(&Self {
             runs: 1,
             cells: run.cells.clone(),
             sometimes: reached.map(|(situation, _)| (*situation, 1)).collect(),
+            server_events: run.server_events.clone(),
         });
-        self.cells.len() + self.sometimes.len() - known
+        self.size() - known
+    }
+
+    /// The number of combinations, situations, and pairs of fault and event that were reached.
+    fn size(&self) -> usize {
+        let pairs: usize = self.server_events.values().map(BTreeMap::len).sum();
+        self.cells.len() + self.sometimes.len() + pairs
     }
 
     /// Adds other runs.
     pub fn add(&mut self, other: &Self) {
         self.runs = self.runs.saturating_add(other.runs);
-        for (cell, met) in &other.cells {
-            let sum = self.cells.entry(cell.clone()).or_default();
-            *sum = sum.saturating_add(*met);
-        }
-        for (situation, runs) in &other.sometimes {
-            let sum = self.sometimes.entry(*situation).or_default();
-            *sum = sum.saturating_add(*runs);
+        add_counts(&mut self.cells, &other.cells);
+        add_counts(&mut self.sometimes, &other.sometimes);
+        for (fault, events) in &other.server_events {
+            add_counts(self.server_events.entry(fault.clone()).or_default(), events);
         }
     }
 }
@@ -98,6 +104,13 @@ impl CoverageMap {
         let config = &plan.config;
         if config.cluster.defects.is_empty() && config.workload.lie.is_none() && !run.is_empty() {
             self.targets.entry(config.target.name().to_owned()).or_default().count(run);
+        }
+    }
+
+    /// Adds other runs.
+    pub fn add(&mut self, other: &Self) {
+        for (target, runs) in &other.targets {
+            self.targets.entry(target.clone()).or_default().add(runs);
         }
     }
 
@@ -133,18 +146,23 @@ impl CoverageMap {
         directory.lock().map_err(cannot)?;
         let mut all = Self::read(runs_dir)?.unwrap_or_default();
         let known = all.size();
-        for (target, runs) in &self.targets {
-            all.targets.entry(target.clone()).or_default().add(runs);
-        }
+        all.add(self);
         let text = serde_json::to_string_pretty(&all).map_err(Failure::software)? + "\n";
         write_whole(&runs_dir.join(FILE), text.as_bytes())?;
         self.targets.clear();
         Ok(all.size() - known)
     }
 
+    /// Adds these runs to the coverage of their night, and to that of a runs directory. Returns the
+    /// number of combinations and situations that are new in the latter. A failure is only said.
+    pub fn save_in_both(mut self, night: &Path, runs_dir: &Path) -> u64 {
+        terminal::complain(self.clone().save(night));
+        terminal::complain(self.save(runs_dir)).unwrap_or_default()
+    }
+
     /// The number of combinations and situations that were reached, by any target.
     fn size(&self) -> u64 {
-        self.targets.values().map(|it| (it.cells.len() + it.sometimes.len()) as u64).sum()
+        self.targets.values().map(|it| it.size() as u64).sum()
     }
 
     /// The sums over all kinds of target, or of one.
@@ -156,22 +174,20 @@ impl CoverageMap {
     }
 }
 
-/// Counts one run in the coverage of a runs directory. Returns the number of combinations and
-/// situations that are new there. A failure is only said: the run has its verdict all the same.
-pub fn count(runs_dir: &Path, plan: &Plan, run: &RunCoverage) -> u64 {
-    let mut map = CoverageMap::default();
-    map.count(plan, run);
-    terminal::complain(map.save(runs_dir)).unwrap_or_default()
+/// Counts one run in the coverage of a runs directory. A failure is only said: the run has its
+/// verdict all the same.
+pub fn count(runs_dir: &Path, plan: &Plan, run: &RunCoverage) {
+    RunsCounted::new(runs_dir).count(plan, run);
 }
 
-/// Moves the runs that one folder counts to another. Returns the number of combinations and
-/// situations that are new there.
-pub fn move_up(from: &Path, runs_dir: &Path) -> u64 {
-    let Some(Some(mut map)) = terminal::complain(CoverageMap::read(from)) else { return 0 };
-    let new = terminal::complain(map.save(runs_dir)).unwrap_or_default();
-    // It only repeats what the other folder counts now.
+/// Takes the coverage out of a folder, to count it elsewhere.
+pub fn take(from: &Path) -> CoverageMap {
+    let Some(Some(map)) = terminal::complain(CoverageMap::read(from)) else {
+        return CoverageMap::default();
+    };
+    // A file that stays is counted by nobody.
     let _ = std::fs::remove_file(from.join(FILE));
-    new
+    map
 }
 
 /// The runs of a campaign that are not yet in the coverage of its runs directory. They get there
@@ -218,7 +234,11 @@ mod tests {
     fn run() -> RunCoverage {
         let cell = CoverageCell::from("split/nobody/idle/get/ok".to_owned());
         let sometimes = [(Sometimes::OldRoute, true), (Sometimes::PdAway, false)];
-        RunCoverage { cells: [(cell, 2)].into(), sometimes: sometimes.into() }
+        RunCoverage {
+            cells: [(cell, 2)].into(),
+            sometimes: sometimes.into(),
+            ..RunCoverage::default()
+        }
     }
 
     #[test]

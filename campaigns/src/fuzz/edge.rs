@@ -1,76 +1,112 @@
-//! The edge of an election: how long a leader must be paused until another store leads. A leader
-//! that runs again at that moment meets an election under way, which pauses of any other length
-//! reach only by luck.
+//! The edges in a cluster's timing: the end of a leader's lease, and the election of another one. A
+//! fault that ends at an edge meets a state that faults of other lengths reach only by luck.
 //!
-//! In: the faults of judged runs, with the times of their signals. Out: lengths for the pauses of
-//! the next plans. The longest pause that a leader outlived and the shortest one that replaced it
-//! enclose the edge, and the next length halves the gap. Elections are timed at random, so the two
-//! meet and cross; from then on, lengths are drawn between them. `pause-overlap` waits for the
-//! election by itself. It resumes the old leader as soon as another one has acknowledged writes,
-//! since a lease that ends too late shows there first.
+//! In: the faults of judged runs, and the leases that they showed. Out: lengths for the faults of
+//! the next plans. The latest time seen before an edge and the earliest one seen behind it enclose
+//! it, and the next length halves the gap. Timers vary, so the two meet and cross; from then on,
+//! lengths are drawn between them. `pause-overlap` waits for the election by itself. It resumes the
+//! old leader as soon as another one has acknowledged writes, since a lease that ends too late
+//! shows there first.
 
 use histories::FaultStep;
-use judge::faults_seen::{FaultSeen, StoreFaultStep};
+use judge::{coverage::LeaseSeen, faults_seen::FaultSeen};
 use nemesis::{Action, Whom};
 use plan::Plan;
 use rand::RngExt;
 
-/// The edge, as far as it is known.
+/// An edge as far as it is known, milliseconds after a fault's beginning.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct ElectionEdge {
-    /// The longest pause after which a leader still led, milliseconds.
-    stayed_ms: u64,
-    /// The shortest pause in which another store began to lead, milliseconds.
-    moved_ms: Option<u64>,
+struct Edge {
+    /// The latest time that was seen to lie before the edge.
+    before_ms: u64,
+    /// The earliest time that was seen to lie behind the edge.
+    behind_ms: Option<u64>,
 }
 
-impl ElectionEdge {
+/// The edges of a cluster.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Edges {
+    election: Edge,
+    lease: Edge,
+}
+
+impl Edge {
+    fn narrow(&mut self, before_ms: u64, behind_ms: Option<u64>) {
+        self.before_ms = self.before_ms.max(before_ms);
+        self.behind_ms = self.behind_ms.into_iter().chain(behind_ms).min();
+    }
+
+    /// Returns the next length to try.
+    fn next_ms(self, random: &mut impl RngExt) -> u64 {
+        match self.behind_ms {
+            None => 2 * self.before_ms,
+            Some(behind_ms) if behind_ms > self.before_ms => self.before_ms.midpoint(behind_ms),
+            Some(behind_ms) => random.random_range(behind_ms..=self.before_ms),
+        }
+    }
+
+    fn in_words(self) -> String {
+        let before = self.before_ms as f64 / 1e3;
+        match self.behind_ms.map(|ms| ms as f64 / 1e3) {
+            None => format!("more than {before:.2} s"),
+            Some(behind) => format!("{:.2} to {:.2} s", before.min(behind), before.max(behind)),
+        }
+    }
+}
+
+impl Edges {
     /// Learns from a fault that paused a leader and did nothing else.
     pub fn learn(&mut self, fault: &FaultSeen) {
         let [pause, resume] = fault.steps.as_slice() else { return };
         let is_pause = (&pause.f, &resume.f) == (&FaultStep::Pause, &FaultStep::Resume);
-        if !is_pause || !pause.leader {
+        if !is_pause || !pause.leader || pause.stores.len() > 1 {
             return;
         }
         let length_ms = resume.at_ns.saturating_sub(pause.at_ns) / 1_000_000;
-        let StoreFaultStep { stores, .. } = pause;
-        let replaced = |from: Option<u64>| from.is_some_and(|from| stores.contains(&from));
-        if fault.leader_moves.iter().any(|it| replaced(it.from)) {
-            self.moved_ms = Some(self.moved_ms.map_or(length_ms, |known| known.min(length_ms)));
+        if fault.leader_moves.iter().any(|it| it.from == pause.stores.first().copied()) {
+            self.election.narrow(0, Some(length_ms));
         } else {
-            self.stayed_ms = self.stayed_ms.max(length_ms);
+            self.election.narrow(length_ms, None);
         }
     }
 
-    /// Moves the pauses of a plan's leaders to the edge. Returns a sentence about it, or `None` if
-    /// the edge is not known or the plan has no such pause.
-    pub fn put_into(&self, plan: &mut Plan, random: &mut impl RngExt) -> Option<String> {
-        let moved_ms = self.moved_ms?;
-        let (low, high) = (self.stayed_ms.min(moved_ms), self.stayed_ms.max(moved_ms));
-        let is_crossed = moved_ms <= self.stayed_ms;
+    /// Learns from the reads that leaders answered without their followers.
+    pub fn learn_lease(&mut self, seen: LeaseSeen) {
+        self.lease.narrow(seen.held_ms, seen.over_ms);
+    }
+
+    /// Moves a plan's faults to one of the edges, each to `most_ms` at most. Returns a sentence
+    /// about it, or `None` if no edge is known or the plan has no such fault.
+    pub fn put_into(
+        &self,
+        plan: &mut Plan,
+        most_ms: u64,
+        random: &mut impl RngExt,
+    ) -> Option<String> {
+        let is_lease = match [self.lease, self.election].map(|edge| edge != Edge::default()) {
+            [false, false] => return None,
+            [true, true] => random.random(),
+            [is_lease, _] => is_lease,
+        };
+        let (edge, name) =
+            if is_lease { (self.lease, "a lease's end") } else { (self.election, "an election") };
         let mut is_moved = false;
         for fault in &mut plan.schedule {
-            match &mut fault.what {
-                Action::Pause { whom: Whom::Leader, length_ms } => {
-                    *length_ms = if is_crossed {
-                        random.random_range(low..=high)
-                    } else {
-                        low.midpoint(high)
-                    };
-                }
-                Action::PauseOverlap { serve_ms, .. } => *serve_ms = 0,
+            match (&mut fault.what, is_lease) {
+                (Action::Pause { whom: Whom::Leader, length_ms: ms }, _)
+                | (
+                    Action::Pause { whom: Whom::TwoFollowers, length_ms: ms }
+                    | Action::KillFollowers { alone_ms: ms, .. }
+                    | Action::KillLeaderLast { alone_ms: ms, .. },
+                    true,
+                ) => *ms = edge.next_ms(random).min(most_ms),
+                (Action::PauseOverlap { serve_ms, .. }, false) => *serve_ms = 0,
                 _ => continue,
             }
             is_moved = true;
         }
-        let seconds = |ms: u64| ms as f64 / 1e3;
         is_moved.then(|| {
-            format!(
-                "its leaders run again at the edge of an election: others led after pauses of {:.2} s \
-                 and more, and not yet after some of {:.2} s",
-                seconds(moved_ms),
-                seconds(self.stayed_ms)
-            )
+            format!("its faults were timed for the edge of {name}, seen after {}", edge.in_words())
         })
     }
 }
@@ -78,7 +114,7 @@ impl ElectionEdge {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use judge::faults_seen::LeaderMove;
+    use judge::faults_seen::{LeaderMove, StoreFaultStep};
     use plan::config::Config;
     use rand::SeedableRng;
     use rand_chacha::ChaCha8Rng;
@@ -99,7 +135,9 @@ mod tests {
 
     fn length_ms(plan: &Plan) -> u64 {
         let lengths = plan.schedule.iter().map(|fault| match fault.what {
-            Action::Pause { length_ms, .. } => length_ms,
+            Action::Pause { length_ms, .. } | Action::KillFollowers { alone_ms: length_ms, .. } => {
+                length_ms
+            }
             other => panic!("{other:?}"),
         });
         lengths.max().expect("pauses")
@@ -111,32 +149,49 @@ mod tests {
         config.nemesis.faults = vec!["pause-leader".into()];
         let mut plan = Plan::draw(config).expect("a plan");
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        let mut edge = ElectionEdge::default();
-        assert_eq!(edge.put_into(&mut plan, &mut random), None, "nothing was seen yet");
+        let mut edge = Edges::default();
+        assert_eq!(edge.put_into(&mut plan, 9_000, &mut random), None, "nothing was seen yet");
         edge.learn(&pause(4_000, true));
         for _ in 0..14 {
-            edge.put_into(&mut plan, &mut random).expect("it has pauses");
+            edge.put_into(&mut plan, 9_000, &mut random).expect("it has pauses");
             let length_ms = length_ms(&plan);
             edge.learn(&pause(length_ms, length_ms >= 1_370));
         }
-        assert_eq!(edge, ElectionEdge { stayed_ms: 1_369, moved_ms: Some(1_370) });
+        assert_eq!(edge.election, Edge { before_ms: 1_369, behind_ms: Some(1_370) });
         // Another election took longer.
         edge.learn(&pause(1_800, false));
         for _ in 0..20 {
-            edge.put_into(&mut plan, &mut random).expect("it has pauses");
+            edge.put_into(&mut plan, 9_000, &mut random).expect("it has pauses");
             assert!((1_370..=1_800).contains(&length_ms(&plan)));
         }
     }
 
     #[test]
+    fn a_leader_is_left_alone_until_its_lease_ends() {
+        let mut config = Config::default();
+        config.nemesis.faults = vec!["kill-followers".into()];
+        let mut plan = Plan::draw(config).expect("a plan");
+        let mut random = ChaCha8Rng::seed_from_u64(1);
+        let (mut edges, mut alone_ms, mut sentence) = (Edges::default(), 150, String::new());
+        for _ in 0..14 {
+            let over_ms = Some(alone_ms).filter(|ms| *ms >= 900);
+            edges.learn_lease(LeaseSeen { held_ms: over_ms.map_or(alone_ms, |_| 100), over_ms });
+            sentence = edges.put_into(&mut plan, 9_000, &mut random).expect("it has such faults");
+            alone_ms = length_ms(&plan);
+        }
+        assert_eq!(alone_ms, 899);
+        assert!(sentence.ends_with("a lease's end, seen after 0.90 to 0.90 s"), "{sentence}");
+    }
+
+    #[test]
     fn only_pauses_of_leaders_teach() {
-        let mut edge = ElectionEdge::default();
+        let mut edge = Edges::default();
         let mut of_follower = pause(4_000, false);
         of_follower.steps[0].leader = false;
         let mut killed = pause(4_000, true);
         killed.steps[0].f = FaultStep::Kill;
         edge.learn(&of_follower);
         edge.learn(&killed);
-        assert_eq!(edge, ElectionEdge::default());
+        assert_eq!(edge, Edges::default());
     }
 }

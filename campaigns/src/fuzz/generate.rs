@@ -27,6 +27,8 @@ use proptest::{
 
 /// The generator's version: another generator draws other plans from the same seeds.
 pub const GENERATOR: u32 = 7;
+/// The smallest age of the past that transactions read, milliseconds.
+pub const STALENESS_MS_MIN: u32 = 500;
 
 /// Returns the plan of a seed in a space, with these faults in place of drawn ones.
 pub fn plan(seed: u64, space: &Space, chosen: Option<Vec<FaultKind>>) -> Result<Plan, Failure> {
@@ -121,13 +123,18 @@ fn operations(
     })
 }
 
+/// Returns the workloads that plans are drawn from.
+pub fn workload_names(space: &Space) -> Vec<WorkloadName> {
+    match space.profile.workloads.as_slice() {
+        [] => vec![WorkloadName::Register, WorkloadName::YcsbA],
+        names => names.to_vec(),
+    }
+}
+
 /// Draws the clients' workload.
 fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
     let FuzzProfile { keys, value_bytes, clients, idle_clients, rate, .. } = space.profile;
-    let names = match space.profile.workloads.as_slice() {
-        [] => vec![WorkloadName::Register, WorkloadName::YcsbA],
-        names => names.to_vec(),
-    };
+    let names = workload_names(space);
     // A profile that names delete-range wants the mode that has it.
     let ranges = space.profile.operations.contains(&OperationName::DeleteRange);
     let atomic = move |name: WorkloadName| if ranges { AtomicMode::Off } else { name.atomic() };
@@ -188,7 +195,7 @@ fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
 /// Draws the way in which transactions are made.
 fn transactions() -> impl Strategy<Value = TransactionConfig> + use<> {
     // Mostly the present, which is judged by stronger promises.
-    let staleness = prop_oneof![5 => Just(0_u32), 1 => 500_u32..=5_000];
+    let staleness = prop_oneof![5 => Just(0_u32), 1 => STALENESS_MS_MIN..=5_000];
     (any::<bool>(), any::<bool>(), 1_u32..=8, staleness).prop_map(
         |(async_commit, one_pc, length_max, read_staleness_ms)| TransactionConfig {
             async_commit,
@@ -269,12 +276,12 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
 }
 
 /// The largest weight of a fault.
-pub const WEIGHT_MAX: usize = 8;
+const WEIGHT_MAX: usize = 8;
 
 /// Returns the weight of a fault in the drawing. Faults made of several steps in a certain order
 /// weigh most: they reach states that single steps reach only by luck. Faults that real clusters
 /// can suffer weigh more than the rest.
-pub fn weight(kind: FaultKind) -> usize {
+fn weight(kind: FaultKind) -> usize {
     match kind {
         kind if kind.is_choreography() => WEIGHT_MAX,
         kind if kind.hurts_disks() || kind.hurts_clocks() => 1,

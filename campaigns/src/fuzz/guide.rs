@@ -3,44 +3,38 @@
 //!
 //! In: seeds, and the coverage of each run. Out: plans. The seed and the runs decide all, so in
 //! virtual time the same seed gives the same plans. Guided means:
-//! - **Turns instead of luck.** Each fault gets its turns as often as its weight says, several
-//!   faults in a plan, at equal distances from a first one that the seed decides. So faults of
-//!   several steps come soon, and none is left out by luck for long.
-//! - **Density.** Runs are short, and their faults follow each other soon.
-//! - **Breeding.** Once every fault had a turn, every other plan is bred from those that reached
+//! - **Rounds.** Fresh plans pack faults densely, and give each its turn ([`super::rounds`]).
+//! - **Breeding.** After the first plans, a fourth of them is bred from those that reached
 //!   something new. A child has another interleaving, and perhaps another workload, a fault once
 //!   more, or faults of a second parent. In virtual time a child may also be a fork: its parent's
 //!   run up to the moment where something new was reached, and another future from there.
-//! - **Edges.** Pauses of leaders end where elections do ([`super::edge`]) in every other plan.
+//! - **Swarm.** Another fourth is drawn by chance, so that no part of the space is left out.
+//! - **Edges.** In every other plan faults end where leases or elections do ([`super::edge`]).
 
 use super::{
     Space,
-    edge::ElectionEdge,
+    edge::Edges,
     generate,
-    space::Range,
+    rounds::Rounds,
     upcoming::{Drawn, Upcoming},
 };
 use crate::coverage::TargetCoverage;
 use failure::Failure;
 use judge::Judgement;
-use nemesis::FaultKind;
-use plan::{Branch, Plan, config::TargetConfig};
+use plan::{
+    Branch, Plan,
+    config::{ClusterShape, NetworkMode, TargetConfig},
+};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The number of parents that are remembered: the last ones that reached something new.
 const PARENTS_MAX: usize = 32;
 /// The share of forks among the children that can be one.
 const FORKED: f64 = 0.25;
-/// The number of faults whose turn comes in one plan. A single one reaches deep states.
-const TURNS: std::ops::RangeInclusive<usize> = 1..=4;
-/// The time between two turns of a fault of weight 1, in which one of weight 8 has eight turns.
-const ROUND: usize = 1_000 * generate::WEIGHT_MAX;
-/// The longest time from one fault's end to the next one's beginning, about, milliseconds.
-const INTERVAL_MS_MAX: u64 = 800;
-/// The longest fault: elections are over by then.
-const PAUSE_MS_MAX: u64 = 2_500;
+/// The number of fresh plans in a row. From the second row on, a row of other plans follows each.
+const IN_A_ROW: u64 = 8;
 
 /// The plans of a fuzzing.
 pub struct Plans<'a> {
@@ -56,7 +50,7 @@ type AllDrawn<'a> = Box<dyn Iterator<Item = Result<Drawn, Failure>> + 'a>;
 /// A source of plans.
 enum Source<'a> {
     ByChance(Box<Upcoming<AllDrawn<'a>>>),
-    Guided(Box<dyn Iterator<Item = (u64, u64)> + 'a>, Guide),
+    Guided(Box<dyn Iterator<Item = (u64, u64)> + 'a>, Box<Guide>),
 }
 
 /// The memory of a guided fuzzing.
@@ -64,9 +58,12 @@ enum Source<'a> {
 struct Guide {
     seen: TargetCoverage,
     parents: VecDeque<Parent>,
-    /// The next turn of each fault. Before its first one it is less than the fault's distance.
-    turns: BTreeMap<FaultKind, usize>,
-    election: ElectionEdge,
+    rounds: Option<Rounds>,
+    /// The number of plans so far.
+    plans: u64,
+    edges: Edges,
+    /// The cluster of the last fresh plan, if clusters take time to start.
+    cluster: Option<ClusterShape>,
     /// The sentence about the edge that the last plan was moved to.
     edge: Option<String>,
 }
@@ -89,7 +86,7 @@ impl<'a> Plans<'a> {
         guided: bool,
     ) -> Self {
         let source = if guided {
-            Source::Guided(Box::new(seeds), Guide::default())
+            Source::Guided(Box::new(seeds), Box::default())
         } else {
             let drawn =
                 seeds.map(|(run, seed)| Ok((run, seed, generate::plan(seed, space, None)?)));
@@ -127,7 +124,8 @@ impl<'a> Plans<'a> {
         if self.earlier.contains(&seed) {
             return;
         }
-        judgement.faults.iter().for_each(|fault| guide.election.learn(&fault.seen));
+        judgement.faults.iter().for_each(|fault| guide.edges.learn(&fault.seen));
+        judgement.coverage.lease.into_iter().for_each(|seen| guide.edges.learn_lease(seen));
         let reached = &judgement.coverage;
         let is_new = |fault: &str| {
             let mut of_fault = reached.cells.keys().filter(|cell| cell.fault == fault);
@@ -150,33 +148,43 @@ impl Guide {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         // A stream of its own: the plan's parts are drawn from the same seed.
         random.set_stream(3);
-        let mut kinds = generate::offered(space);
-        let space = &dense(space);
-        for kind in &kinds {
-            let first = || random.random_range(0..distance(*kind));
-            self.turns.entry(*kind).or_insert_with(first);
+        let row = self.plans / IN_A_ROW;
+        if self.plans.is_multiple_of(IN_A_ROW) {
+            self.cluster = None;
         }
-        let all_had_a_turn = self.turns.iter().all(|(kind, next)| *next >= distance(*kind));
-        let child = if all_had_a_turn && random.random_bool(0.5) {
-            self.child(seed, space, &mut random)?
-        } else {
-            None
+        self.plans += 1;
+        let other = match row {
+            _ if row < 2 || row % 2 == 1 => None,
+            _ if self.plans % IN_A_ROW < IN_A_ROW / 2 => self.child(seed, space, &mut random)?,
+            _ => Some(generate::plan(seed, space, None)?),
         };
-        let mut plan = if let Some(child) = child {
-            child
-        } else {
-            kinds.sort_by_key(|kind| self.turns.get(kind));
-            kinds.truncate(random.random_range(TURNS));
-            // One that does not fit the plan's cluster had its turn all the same.
-            for kind in &kinds {
-                *self.turns.entry(*kind).or_default() += distance(*kind);
-            }
-            generate::plan(seed, space, Some(kinds))?
-        };
+        let mut plan = other.map_or_else(|| self.fresh(seed, space, &mut random), Ok)?;
         // A fork's past stays as it was.
         let is_free = plan.branch.is_none() && random.random_bool(0.5);
-        let election = is_free.then_some(self.election);
-        self.edge = election.and_then(|edge| edge.put_into(&mut plan, &mut random));
+        let (edges, most_ms) = (is_free.then_some(self.edges), space.profile.pause_ms.1);
+        self.edge = edges.and_then(|edges| edges.put_into(&mut plan, most_ms, &mut random));
+        Ok(plan)
+    }
+
+    /// A plan in rounds. Those of a row have one shape, so that they can share a real cluster.
+    fn fresh(
+        &mut self,
+        seed: u64,
+        space: &Space,
+        random: &mut ChaCha8Rng,
+    ) -> Result<Plan, Failure> {
+        let rounds = self.rounds.get_or_insert_with(|| Rounds::new(space, random));
+        let mut plan = rounds.plan(seed, space, self.cluster.as_ref(), random)?;
+        // The faults that are allowed may need a larger cluster, or not fit one plan together.
+        if plan.schedule.is_empty() || plan.check().is_err() {
+            return generate::plan(seed, space, None);
+        }
+        if space.target.is_ours() {
+            if generate::offered(space).iter().any(|kind| kind.hurts_network()) {
+                plan.config.cluster.network = NetworkMode::Proxy;
+            }
+            self.cluster = Some(plan.config.cluster.clone());
+        }
         Ok(plan)
     }
 
@@ -230,30 +238,6 @@ impl Guide {
     }
 }
 
-/// The space with shorter runs, in which faults follow each other sooner.
-fn dense(space: &Space) -> Space {
-    let mut space = space.clone();
-    let cut = |(least, most): Range, longest: u64| (least, most.min(longest.max(least)));
-    let profile = &mut space.profile;
-    profile.time_ms = cut(profile.time_ms, profile.time_ms.0 * 3 / 2);
-    profile.interval_ms = cut(profile.interval_ms, INTERVAL_MS_MAX);
-    profile.pause_ms = cut(profile.pause_ms, PAUSE_MS_MAX);
-    space
-}
-
-/// The time from one turn of a fault to the next.
-fn distance(kind: FaultKind) -> usize {
-    ROUND / weight(kind)
-}
-
-/// The weight of a fault among the turns: merges that go wrong take several steps, too.
-fn weight(kind: FaultKind) -> usize {
-    match kind {
-        FaultKind::MergeLagging | FaultKind::MergeRollback => generate::WEIGHT_MAX,
-        kind => generate::weight(kind),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -265,59 +249,77 @@ mod tests {
         Space { target, prefix, defects, read, api_version: None, profile }
     }
 
+    /// The first plans of a guided fuzzing.
+    fn first(space: &Space, seed: u64, count: u64) -> Vec<Plan> {
+        let mut guide = Guide::default();
+        (0..count).map(|run| guide.plan(1_000 * seed + run, space).expect("a plan")).collect()
+    }
+
     #[test]
-    fn faults_have_turns_by_their_weight_from_the_first_plans_on() {
-        let space = space();
-        for first in 0..10 {
-            let mut guide = Guide::default();
-            for seed in first..first + 20 {
-                guide.plan(seed, &space).expect("a plan");
-            }
-            for (kind, next) in &guide.turns {
-                let (turns, weight) = (next / distance(*kind), weight(*kind));
-                let expected = if weight == generate::WEIGHT_MAX { 2..=6 } else { 0..=weight };
-                assert!(expected.contains(&turns), "{first}: {turns} turns of {}", kind.name());
+    fn every_fault_of_several_steps_comes_in_the_first_row() {
+        for seed in 0..10 {
+            let plans = first(&space(), seed, IN_A_ROW);
+            for name in [
+                "pause-overlap",
+                "kill-leader-last",
+                "kill-followers",
+                "merge-lagging",
+                "merge-rollback",
+            ] {
+                assert!(plans.iter().any(|it| it.planned().contains_key(name)), "{seed}: {name}");
             }
         }
     }
 
-    /// The clusters' time until each fault of several steps was planned, by search, milliseconds.
-    fn first_planned(guided: bool) -> BTreeMap<FaultKind, Vec<u64>> {
-        let space = space();
-        let kinds: Vec<FaultKind> = generate::offered(&space);
-        let kinds = kinds.into_iter().filter(|kind| weight(*kind) == generate::WEIGHT_MAX);
-        let mut first: BTreeMap<FaultKind, Vec<u64>> = kinds.map(|it| (it, Vec::new())).collect();
-        for search in 0..15 {
-            let seeds = (0..).map(|run| (run, 1_000 * search + run));
-            let mut plans = Plans::new(&space, seeds, Vec::new(), guided);
-            let mut worked_ms = 0;
-            while first.values().any(|all| all.len() as u64 <= search) {
-                let (.., plan) = plans.take_next().expect("a plan").expect("seeds without end");
-                worked_ms += plan.config.time_ms;
-                for (kind, all) in &mut first {
-                    let is_planned = plan.schedule.iter().any(|fault| fault.kind == *kind);
-                    if is_planned && all.len() as u64 == search {
-                        all.push(worked_ms);
-                    }
+    #[test]
+    fn the_seed_decides_the_plans_and_the_defect_does_not() {
+        let wrong = Space { defects: vec!["vote-twice".into()], ..space() };
+        let mut plans = first(&wrong, 1, 30);
+        for plan in &mut plans {
+            plan.config.cluster.defects.clear();
+        }
+        assert_eq!(plans, first(&space(), 1, 30));
+        assert_ne!(plans, first(&space(), 2, 30));
+    }
+
+    #[test]
+    fn plans_keep_to_their_profile_and_can_be_run() {
+        let profiles = [
+            "",
+            "stores = [1, 2]\nreplicas = [1, 1]\nkeys = [1, 1]\ntime-ms = [1000, 1000]",
+            "stores = [6, 9]\nreplicas = [4, 7]\ninterval-ms = [20000, 30000]",
+            "stores = [5, 5]\nfaults = ['replicas', 'move-replica', 'partition-ring']",
+            "faults = ['replicas']",
+            "faults = ['kill-pd-leader', 'split']",
+            "faults = ['mix']",
+            "workloads = ['bank', 'set', 'register']\noperations = ['get', 'put-ttl']",
+        ];
+        for text in profiles {
+            let profile = FuzzProfile::parse(text).expect("a profile");
+            for target in [TargetConfig::Simulated, TargetConfig::Embedded] {
+                let space = Space { target, profile: profile.clone(), ..space() };
+                for plan in first(&space, 1, 2 * IN_A_ROW) {
+                    assert_eq!(plan.check(), Ok(()), "{text}");
+                    assert!(!plan.schedule.is_empty(), "{text}");
+                    let config = &plan.config;
+                    let is_within = |(least, most), it: u64| (least..=most).contains(&it);
+                    assert!(is_within(profile.time_ms, config.time_ms), "{text}");
+                    assert!(is_within(profile.stores, config.cluster.stores.into()), "{text}");
+                    assert!(is_within(profile.keys, config.workload.keys), "{text}");
+                    let mut names = config.nemesis.faults.iter();
+                    assert!(
+                        profile.faults.is_empty() || names.all(|it| profile.faults.contains(it))
+                    );
                 }
             }
         }
-        first
     }
 
     #[test]
-    fn faults_of_several_steps_come_sooner_than_by_chance() {
-        let median_s = |mut all: Vec<u64>| {
-            all.sort_unstable();
-            all[all.len() / 2] / 1_000
-        };
-        let [by_chance, guided] = [false, true].map(first_planned);
-        let mut sums = (0, 0);
-        for ((kind, by_chance), guided) in by_chance.into_iter().zip(guided.into_values()) {
-            let (by_chance, guided) = (median_s(by_chance), median_s(guided));
-            println!("| `{}` | {by_chance} s | {guided} s |", kind.name());
-            sums = (sums.0 + by_chance, sums.1 + guided);
-        }
-        assert!(2 * sums.1 < sums.0, "{sums:?}");
+    fn fresh_plans_of_a_row_share_a_real_cluster() {
+        let mut space = Space { target: TargetConfig::Embedded, ..space() };
+        space.profile.faults = ["partition-one", "kill-followers", "split"].map(Into::into).into();
+        let plans = first(&space, 1, IN_A_ROW);
+        assert!(plans.iter().all(|plan| plan.cluster_needed() == plans[0].cluster_needed()));
     }
 }

@@ -10,7 +10,9 @@ mod edge;
 mod generate;
 mod guide;
 mod regressions;
+mod rounds;
 mod space;
+mod turns;
 mod upcoming;
 
 pub use comparison::compare;
@@ -19,6 +21,7 @@ pub use space::{FuzzProfile, Space};
 use crate::{
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
     coverage::RunsCounted,
+    seed_shards::SeedRecord,
 };
 use checker::Validity;
 use failure::{Exit, Failure};
@@ -65,13 +68,9 @@ pub struct Fuzzing {
 }
 
 /// The results of the runs.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Tally {
-    valid: u64,
-    unknown: u64,
-    failed: Vec<u64>,
-    /// True if a failed run gave a wrong answer; false if all of them only did not recover.
-    wrong: bool,
+    seeds: SeedRecord,
     /// The clusters' working time, by their own clocks.
     worked: Duration,
     not_carried_out_in_a_row: u64,
@@ -95,7 +94,7 @@ pub fn command(fuzzing: &Fuzzing) -> Result<Exit, Failure> {
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
     let started = Instant::now();
-    let mut tally = Tally::default();
+    let mut tally = Tally::begin(fuzzing);
     let mut counted = RunsCounted::new(&fuzzing.runs_dir);
     let seeds = fuzzing.seeds(earlier.clone());
     let mut plans = Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided);
@@ -123,6 +122,7 @@ pub fn command(fuzzing: &Fuzzing) -> Result<Exit, Failure> {
             fuzzing.discard(attempt);
             continue;
         }
+        attempt.keep(&fuzzing.runs_dir);
         // A guided plan is more than its seed: it stays in its run directory.
         if !fuzzing.guided {
             regressions.add(seed, &fuzzing.space)?;
@@ -137,15 +137,16 @@ pub fn command(fuzzing: &Fuzzing) -> Result<Exit, Failure> {
             break;
         }
     }
-    let exit = print_result(&tally, started.elapsed());
+    tally.seeds.end(attempts.are_interrupted());
+    print_result(&tally, started.elapsed());
     if attempts.are_interrupted() {
         let said = tally.interrupted(fuzzing.runs_max);
-        if tally.failed.is_empty() {
+        if tally.seeds.failed.is_empty() {
             return Err(Failure::new(Exit::Interrupted, said));
         }
         terminal::note(said);
     }
-    Ok(exit)
+    Ok(tally.seeds.exit())
 }
 
 impl Fuzzing {
@@ -165,32 +166,35 @@ impl Fuzzing {
 
     /// Removes an attempt that is of no further use.
     fn discard(&self, attempt: PlanAttempt) {
-        if !self.keep_runs {
+        if self.keep_runs {
+            attempt.keep(&self.runs_dir);
+        } else {
             attempt.discard();
         }
     }
 }
 
 impl Tally {
+    fn begin(fuzzing: &Fuzzing) -> Self {
+        let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
+        let options =
+            serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });
+        let seeds = SeedRecord::begin(&options, *shard, runs_dir);
+        Self { seeds, worked: Duration::ZERO, not_carried_out_in_a_row: 0 }
+    }
+
     fn interrupted(&self, runs_max: u64) -> String {
-        let failed = self.failed.len() as u64;
-        let outcomes = [(self.valid, "valid"), (self.unknown, "unknown"), (failed, "failed")];
+        let SeedRecord { valid, unknown, failed, .. } = &self.seeds;
+        let outcomes = [(*valid, "valid"), (*unknown, "unknown"), (failed.len() as u64, "failed")];
         let of = Some(runs_max).filter(|runs_max| *runs_max < u64::MAX);
-        interrupt::progress_summary(self.valid + self.unknown + failed, of, "plans", &outcomes)
+        interrupt::progress_summary(self.seeds.runs(), of, "plans", &outcomes)
     }
 
     fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) -> Result<(), Failure> {
         self.worked += Duration::from_millis(plan.config.time_ms);
-        match attempt.validity() {
-            Validity::Valid => self.valid += 1,
-            Validity::Unknown => self.unknown += 1,
-            Validity::Invalid => self.failed.push(seed),
-        }
+        self.seeds.count(seed, plan, attempt);
         match &attempt.judged {
-            Ok(judgement) => {
-                self.wrong |= judgement.exit() == Exit::Invalid;
-                self.not_carried_out_in_a_row = 0;
-            }
+            Ok(_) => self.not_carried_out_in_a_row = 0,
             Err(reason) => {
                 self.not_carried_out_in_a_row += 1;
                 if self.not_carried_out_in_a_row >= NOT_CARRIED_OUT_MAX {
@@ -228,35 +232,29 @@ fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), Failure> {
 }
 
 fn line(seed: u64, plan: &Plan, attempt: &PlanAttempt) -> String {
-    let operations = attempt.judged.as_ref().map_or(0, |judgement| {
-        let counts = &judgement.checked.operations;
-        counts.ok + counts.fail + counts.info
-    });
-    let faults = plan.config.nemesis.faults.join(",");
+    let operations = attempt.operations();
+    let faults = match plan.config.nemesis.faults.as_slice() {
+        [] => "no fault".to_owned(),
+        few @ ([_] | [_, _] | [_, _, _]) => few.join(","),
+        many => format!("{} faults of {} kinds", plan.schedule.len(), many.len()),
+    };
     format!(
-        "seed {seed:<10} {:>2} s {operations:>6} operations, {} stores, {}: {}",
+        "seed {seed:<10} {:>2} s {operations:>6} operations, {} stores, {faults}: {}",
         plan.config.time_ms / 1_000,
         plan.config.cluster.stores,
-        if faults.is_empty() { "no fault" } else { &faults },
         attempt.in_words()
     )
 }
 
-fn print_result(tally: &Tally, elapsed: Duration) -> Exit {
-    let runs = tally.valid + tally.unknown + tally.failed.len() as u64;
+fn print_result(tally: &Tally, elapsed: Duration) {
     terminal::result(format_args!(
-        "{runs} runs: {} valid, {} unknown, {} failed; {:.0} s of the clusters' time in {:.1} s",
-        tally.valid,
-        tally.unknown,
-        tally.failed.len(),
+        "{}; {:.0} s of the clusters' time in {:.1} s",
+        tally.seeds.in_words(),
         tally.worked.as_secs_f64(),
         elapsed.as_secs_f64()
     ));
-    if !tally.failed.is_empty() {
-        let seeds: Vec<String> = tally.failed.iter().map(ToString::to_string).collect();
+    let seeds: Vec<String> = tally.seeds.failed.iter().map(|it| it.seed.to_string()).collect();
+    if !seeds.is_empty() {
         terminal::result(format_args!("seeds that failed: {}", seeds.join(", ")));
-        return if tally.wrong { Exit::Invalid } else { Exit::Stuck };
     }
-    // Runs that could not be judged tested nothing.
-    if tally.valid == 0 { Exit::Unknown } else { Exit::Valid }
 }

@@ -6,7 +6,7 @@
 //! Ranges are `[least, most]`, both included. Lists name the allowed values, and an empty one
 //! allows everything.
 
-use cluster::{api_version::ApiVersion, read_mode::ReadMode};
+use cluster::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
 use failure::{Exit, Failure};
 use plan::{
     can_suffer,
@@ -36,6 +36,35 @@ pub struct Space {
     pub api_version: Option<ApiVersion>,
     /// The profile for the rest.
     pub profile: FuzzProfile,
+}
+
+impl Space {
+    /// Returns the space with the read mode and the workloads without which its defects have no
+    /// effect, unless others are chosen.
+    #[must_use]
+    pub fn fitted_to_defects(mut self) -> Self {
+        use WorkloadName::{Append, Bank, Counter, Set, TxnRegister};
+        self.read = self.read.or(Self::read_needed_by(&self.defects));
+        // The defects of transactions come last.
+        let first = self.defects.iter().filter_map(|text| defect(text)).min();
+        if self.profile.workloads.is_empty() && first >= Some(Defect::ReadSkipsLock) {
+            self.profile.workloads = vec![Bank, Append, TxnRegister, Counter, Set];
+        }
+        self
+    }
+
+    /// Returns the read mode that one of these defects needs.
+    pub fn read_needed_by(defects: &[String]) -> Option<ReadMode> {
+        defects
+            .iter()
+            .any(|text| defect(text) == Some(Defect::LongLease))
+            .then_some(ReadMode::Lease)
+    }
+}
+
+/// Returns the defect that a value of `--defect` names.
+fn defect(text: &str) -> Option<Defect> {
+    Defect::from_name(text.split('@').next()?)
 }
 
 /// The ranges and lists that a plan's parts are drawn from.

@@ -201,13 +201,12 @@ impl Steps {
                 }
             }
         }
-        let new = match (step.plan, &judgement) {
-            // A run on a held cluster is counted by nobody else.
-            (Some(plan), Some(judgement)) => {
-                coverage::count(&self.runs_dir, plan, &judgement.coverage)
-            }
-            _ => coverage::move_up(&folder, &self.runs_dir),
-        };
+        let mut covered = coverage::take(&folder);
+        // A run on a held cluster is counted by nobody else.
+        if let (Some(plan), Some(judgement)) = (step.plan, &judgement) {
+            covered.count(plan, &judgement.coverage);
+        }
+        let new = covered.save_in_both(&self.night, &self.runs_dir);
         let mut row = NightRow {
             label: step.label.clone(),
             kind: step.kind,

@@ -14,13 +14,17 @@ use super::{
     night::publish,
     nights::{JOURNAL, Nights},
     outcome::{NightRow, RunOutcome, StepReason},
+    settings::NightSettings,
     summary::Summary,
+};
+use crate::{
+    coverage::CoverageMap,
+    seed_shards::{self, SeedRecord},
 };
 use failure::{Exit, Failure};
 use histories::Shard;
 use run_directory::plain_file::{self, Fresh};
 use std::{
-    collections::BTreeSet,
     io,
     path::{Component, Path, PathBuf},
 };
@@ -46,22 +50,31 @@ struct ShardNight {
     journal: NightJournal,
 }
 
-/// Merges the shards of a night.
+/// Merges the shards of a night, or those of `fuzz` or `simulate`.
 pub fn merge(args: &Merging) -> Result<Exit, Failure> {
-    let mut shards = Vec::new();
+    let (mut shards, mut of_seeds) = (Vec::new(), Vec::new());
     for path in &args.shards {
         let latest = path.join("latest");
         let folder = if latest.is_dir() { latest } else { path.clone() };
+        let records = SeedRecord::all_in(path);
+        let has_seeds = !records.is_empty();
+        of_seeds.extend(records);
         // A machine that failed leaves nothing behind, and the others count all the same.
         match NightJournal::read(&folder.join(JOURNAL)) {
             Ok(journal) => shards.push(ShardNight { folder, journal }),
+            Err(_) if has_seeds => {}
             Err(failure) => terminal::note(format_args!("left out: {failure}")),
         }
     }
     shards.sort_by_key(|shard| shard.journal.header.shard);
     let Some(first) = shards.first() else {
-        return Err(Failure::new(Exit::NoInput, "none of these folders holds a night"));
+        return seed_shards::merge(of_seeds, &args.out);
     };
+    if !of_seeds.is_empty() {
+        return Err(Failure::usage(
+            "these folders hold shards of a night and of fuzz or simulate: merge each kind by itself",
+        ));
+    }
     refuse_other_nights(&shards)?;
     let mut header = first.journal.header.clone();
     header.shard = Shard::default();
@@ -73,6 +86,9 @@ pub fn merge(args: &Merging) -> Result<Exit, Failure> {
     matrix.least_tried_first(journal.header.seed, &nights.tried_before(&night));
     let failing = FailingPlans::of(nights.path());
     for shard in &mut shards {
+        if let Some(Some(coverage)) = complain(CoverageMap::read(&shard.folder)) {
+            coverage.save_in_both(&night, nights.path());
+        }
         for row in &mut shard.journal.rows {
             adopt(row, &shard.folder, &night, &failing);
         }
@@ -98,9 +114,14 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), Failure> {
         let [one, other] = [&pair[0], &pair[1]];
         let (a, b) = (&one.journal.header, &other.journal.header);
         let [one, other] = [one.folder.display(), other.folder.display()];
-        if (a.seed, a.settings.axes(), a.shard.of) != (b.seed, b.settings.axes(), b.shard.of) {
+        // Each machine may have a budget of its own.
+        let shared = [a, b].map(|it| {
+            let settings = NightSettings { budget: a.settings.budget, ..it.settings.clone() };
+            (it.seed, settings, it.shard.of, &it.tool_version)
+        });
+        if shared[0] != shared[1] {
             return Err(Failure::usage(format!(
-                "{one} and {other} are no shards of one night: seed, settings and N of --shard I/N must be the same"
+                "{one} and {other} are no shards of one night: version, seed, settings and N of --shard I/N must be the same"
             )));
         }
         if a.shard == b.shard {
@@ -187,21 +208,9 @@ fn lacking(shards: &[&NightJournal]) -> Vec<NightRow> {
             ),
             Some(_) => return None,
         };
-        Some(NightRow {
-            label: format!("shard-{}-of-{}", shard.number, shard.of),
-            kind: StepReason::Shard,
-            command: format!("jepsen-tikv nightly --seed {} --shard {shard} …", header.seed),
-            seed: None,
-            outcome: RunOutcome::Unknown,
-            exit_code: None,
-            reasons: vec![reason],
-            seconds: 0.0,
-            measured: None,
-            reached: BTreeSet::new(),
-            new: 0,
-            run: None,
-            archive: None,
-        })
+        let label = format!("shard-{}-of-{}", shard.number, shard.of);
+        let command = format!("jepsen-tikv nightly --seed {} --shard {shard} …", header.seed);
+        Some(NightRow::lacking(label, StepReason::Shard, command, reason))
     };
     header.shard.all().filter_map(row).collect()
 }
@@ -210,7 +219,6 @@ fn lacking(shards: &[&NightJournal]) -> Vec<NightRow> {
 mod tests {
     use super::{
         super::{
-            NightSettings,
             journal::NightHeader,
             summary::{
                 tests::{row, summary},

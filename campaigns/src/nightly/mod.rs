@@ -21,6 +21,7 @@ mod night;
 mod nights;
 mod outcome;
 mod settings;
+mod situations;
 mod summary;
 mod table;
 

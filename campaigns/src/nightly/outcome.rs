@@ -75,12 +75,20 @@ pub enum StepReason {
     Matrix,
     /// None of its own: a shard of the night is missing, or did not end.
     Shard,
+    /// None of its own: no run reached a situation that the night must reach.
+    Situation,
 }
 
 impl StepReason {
     /// All kinds, in the order of a night.
-    pub const ALL: [Self; 5] =
-        [Self::SelfTest, Self::EarlierFailure, Self::KnownIssue, Self::Matrix, Self::Shard];
+    pub const ALL: [Self; 6] = [
+        Self::SelfTest,
+        Self::EarlierFailure,
+        Self::KnownIssue,
+        Self::Matrix,
+        Self::Shard,
+        Self::Situation,
+    ];
 }
 
 impl fmt::Display for StepReason {
@@ -91,6 +99,7 @@ impl fmt::Display for StepReason {
             Self::KnownIssue => "known issue",
             Self::Matrix => "matrix",
             Self::Shard => "shard",
+            Self::Situation => "situation",
         })
     }
 }
@@ -152,6 +161,25 @@ pub struct NightRow {
 }
 
 impl NightRow {
+    /// Returns the row of something that a night lacks, which makes the night unknown.
+    pub fn lacking(label: String, kind: StepReason, command: String, reason: String) -> Self {
+        Self {
+            label,
+            kind,
+            command,
+            seed: None,
+            outcome: RunOutcome::Unknown,
+            exit_code: None,
+            reasons: vec![reason],
+            seconds: 0.0,
+            measured: None,
+            reached: BTreeSet::new(),
+            new: 0,
+            run: None,
+            archive: None,
+        }
+    }
+
     /// Returns the first reason, for a line.
     pub fn reason(&self) -> &str {
         self.reasons.first().map_or("", String::as_str)

@@ -7,6 +7,7 @@
 
 use super::known::{KnownIssue, track_record};
 use failure::{Exit, Failure};
+use judge::coverage::Sometimes;
 use plan::times::parse_ms;
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_named_to_string;
@@ -101,6 +102,9 @@ pub struct NightSettings {
     pub clients: Vec<String>,
     /// Violations that are expected.
     pub known_issues: Vec<KnownIssue>,
+    /// The situations without which the night is unknown; `None` = those that its faults are for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub must_reach: Option<Vec<Sometimes>>,
 }
 
 impl Default for NightSettings {
@@ -138,6 +142,7 @@ impl Default for NightSettings {
             profiles: owned(&["fast", "tikv --time 90"]),
             clients: owned(&["tikv-client", "direct"]),
             known_issues: Vec::new(),
+            must_reach: None,
         }
     }
 }
@@ -169,6 +174,13 @@ impl NightSettings {
     pub fn check(&self) -> Result<(), Failure> {
         if self.budget.ms == 0 || self.time.ms == 0 {
             return Err(Failure::usage("budget and time of a night must be longer than nothing"));
+        }
+        if self.must_reach.iter().flatten().any(|it| *it == Sometimes::Other) {
+            let names: Vec<&str> = Sometimes::looked_for().map(Sometimes::name).collect();
+            let names = names.join(", ");
+            return Err(Failure::usage(format!(
+                "must-reach names an unknown situation: choose from {names}"
+            )));
         }
         match self.axes().iter().find(|(_, values)| values.is_empty()) {
             Some((axis, _)) => Err(Failure::usage(format!(

@@ -7,7 +7,7 @@
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
 //! | `never-reached` | situations that no run of the night reached, though runs should now and then (`judge/src/coverage`) |
@@ -24,6 +24,7 @@ use super::{
     matrix::Matrix,
     outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
+    situations,
 };
 use failure::{Exit, Failure};
 use histories::Shard;
@@ -117,7 +118,8 @@ impl Summary {
         nights: &[PathBuf],
     ) -> Self {
         let header = &journal.header;
-        let (outcome, exit) = worst(&journal.rows);
+        let rows = [journal.rows.clone(), situations::missed(journal, matrix)].concat();
+        let (outcome, exit) = worst(&rows);
         let impossible = matrix.impossible.iter();
         let impossible = impossible
             .map(|(label, reason)| Impossible { label: label.clone(), reason: reason.clone() });
@@ -133,7 +135,7 @@ impl Summary {
             trusted: trusted(&journal.rows),
             settings: header.settings.clone(),
             shard: header.shard,
-            rows: journal.rows.clone(),
+            rows,
             not_run,
             impossible: impossible.collect(),
             never_reached: never_reached(&journal.rows),

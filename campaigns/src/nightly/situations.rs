@@ -1,0 +1,108 @@
+//! The situations that a night must reach in order to count.
+//!
+//! In: a night's journal and matrix. Out: an unknown row for each situation that was due and that
+//! no run reached. The settings name them; otherwise they follow from the faults of valid cells.
+//! Only a whole night that is over owes any: another shard or a later run may still reach them.
+
+use super::{
+    journal::NightJournal,
+    matrix::Matrix,
+    outcome::{NightRow, RunOutcome, StepReason},
+};
+use judge::coverage::Sometimes;
+use nemesis::FaultKind;
+use plan::{Plan, config::ClientName};
+use std::collections::BTreeSet;
+
+/// Returns a row for each situation that the night owes.
+pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
+    let header = &journal.header;
+    if journal.over.is_none() || !header.shard.is_whole() {
+        return Vec::new();
+    }
+    let runs = || journal.rows.iter().filter(|row| row.kind != StepReason::SelfTest);
+    let is_valid =
+        |label: &str| runs().any(|it| it.label == label && it.outcome == RunOutcome::Valid);
+    let valid = matrix.cells.iter().filter(|cell| is_valid(&cell.label));
+    let mut due: BTreeSet<Sometimes> = match &header.settings.must_reach {
+        Some(named) => named.iter().copied().collect(),
+        None => valid.flat_map(|cell| purposes(&cell.plan)).collect(),
+    };
+    due.retain(|situation| runs().all(|row| !row.reached.contains(situation)));
+    let row = |situation: Sometimes| {
+        let command = format!("jepsen-tikv nightly --seed {} …", header.seed);
+        let reason = format!("in no run {}: test more, or set must-reach", situation.meaning());
+        NightRow::lacking(situation.name().into(), StepReason::Situation, command, reason)
+    };
+    due.into_iter().map(row).collect()
+}
+
+/// Returns the situations that the faults named by a plan are for, as far as its files can tell.
+fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
+    let (config, workload) = (&plan.config, &plan.config.workload);
+    // Other clients follow a moved leader without a word.
+    let shows_routes = workload.client == ClientName::Direct && !workload.name.is_transactional();
+    let has_logs = config.target.is_started_here();
+    let is_named = |kind: &FaultKind| config.nemesis.faults.iter().any(|name| name == kind.name());
+    FaultKind::ALL.into_iter().filter(is_named).filter_map(move |kind| match kind {
+        FaultKind::PauseLeader => Some(Sometimes::WriteAtPausedLeader),
+        FaultKind::KillAll => Some(Sometimes::WriteAtKilledLeader),
+        FaultKind::PauseOverlap => Some(Sometimes::OldLeaderAlone),
+        FaultKind::TransferLeader if shows_routes => Some(Sometimes::OldRoute),
+        FaultKind::Replicas | FaultKind::MoveReplica if has_logs => {
+            Some(Sometimes::SnapshotUnderLoad)
+        }
+        FaultKind::Split => Some(Sometimes::SplitUnderLoad),
+        FaultKind::Merge => Some(Sometimes::MergeUnderLoad),
+        _ => None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::nightly::{
+        NightSettings,
+        journal::NightHeader,
+        matrix::Cell,
+        summary::{Summary, tests::row},
+    };
+    use failure::Exit;
+    use plan::config::Config;
+
+    /// The exit code of a night whose one cell paused leaders, and reached only this situation.
+    fn exit(settings: &str, shard: &str, reached: Sometimes) -> Exit {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut header = NightHeader::now(7, NightSettings::parse(settings).expect("settings"));
+        header.shard = shard.parse().expect("a shard");
+        let mut journal = NightJournal::create(&folder.path().join("j"), header).expect("begun");
+        for (label, kind) in [("self-test-1", StepReason::SelfTest), ("a", StepReason::Matrix)] {
+            let row = row(label, kind, RunOutcome::Valid, Some(0));
+            journal.ended(NightRow { reached: [reached].into(), ..row }).expect("noted");
+        }
+        journal.is_over().expect("noted");
+        let mut config = Config::default();
+        config.nemesis.faults = vec!["pause-leader".into()];
+        let (plan, label) = (Plan::draw(config).expect("a plan"), "a".into());
+        let mut matrix = Matrix::default();
+        matrix.cells =
+            vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
+        Summary::of(&journal, &matrix, Vec::new(), &[]).exit()
+    }
+
+    #[test]
+    fn a_night_counts_only_with_the_situations_that_its_faults_are_for() {
+        assert_eq!(exit("", "1/1", Sometimes::WriteAtPausedLeader), Exit::Valid);
+        assert_eq!(exit("", "1/1", Sometimes::OldRoute), Exit::Unknown);
+        assert_eq!(exit("", "1/2", Sometimes::OldRoute), Exit::Valid, "the merge decides");
+    }
+
+    #[test]
+    fn the_settings_name_other_situations() {
+        let settings = r#"must-reach = ["old-route"]"#;
+        assert_eq!(exit(settings, "1/1", Sometimes::OldRoute), Exit::Valid);
+        assert_eq!(exit(settings, "1/1", Sometimes::WriteAtPausedLeader), Exit::Unknown);
+        let misspelt = NightSettings::parse(r#"must-reach = ["old-rout"]"#).expect("settings");
+        assert!(misspelt.check().is_err_and(|it| it.sentence.contains("old-route")));
+    }
+}

@@ -1,0 +1,213 @@
+//! The shards of `fuzz` and `simulate --runs`: the record that each one leaves, and their merge.
+//!
+//! `seeds-I-of-N.json` in a shard's runs directory, and `seeds.json` for all of them, version 1:
+//!
+//! | field | meaning |
+//! |---|---|
+//! | `format`, `version` | `jepsen-tikv seeds`, 1 |
+//! | `campaign` | everything that decides the seeds and their plans; equal in all shards |
+//! | `shard`, `over` | the part, and true if it ran to its end |
+//! | `valid`, `unknown` | the numbers of such runs |
+//! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
+//! | `coverage` | as in [`crate::coverage`], of these runs alone |
+
+use crate::{attempts::PlanAttempt, coverage::CoverageMap};
+use checker::Validity;
+use failure::{Exit, Failure};
+use histories::Shard;
+use plan::Plan;
+use run_directory::{
+    plain_file::{self, VERDICT_BYTES_MAX},
+    write_whole,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+
+const FORMAT: &str = "jepsen-tikv seeds";
+const VERSION: u32 = 1;
+
+/// The results of one shard's seeds, or of all.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct SeedRecord {
+    format: String,
+    version: u32,
+    campaign: Value,
+    shard: Shard,
+    over: bool,
+    /// The number of valid runs.
+    pub valid: u64,
+    /// The number of runs without a verdict.
+    pub unknown: u64,
+    /// The runs that failed.
+    pub failed: Vec<FailedSeed>,
+    coverage: CoverageMap,
+    #[serde(skip)]
+    runs_dir: PathBuf,
+}
+
+/// A run that failed.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct FailedSeed {
+    /// The run's seed.
+    pub seed: u64,
+    what: String,
+    wrong: bool,
+    run: PathBuf,
+}
+
+impl SeedRecord {
+    /// Begins a record, which replaces that of an earlier campaign. `options` are those that all
+    /// shards share. A campaign on one machine leaves no file.
+    pub fn begin(options: &Value, shard: Shard, runs_dir: &Path) -> Self {
+        let record = Self {
+            format: FORMAT.into(),
+            version: VERSION,
+            campaign: json!({ "tool-version": env!("CARGO_PKG_VERSION"), "options": options }),
+            shard,
+            over: false,
+            valid: 0,
+            unknown: 0,
+            failed: Vec::new(),
+            coverage: CoverageMap::default(),
+            runs_dir: runs_dir.to_owned(),
+        };
+        record.save();
+        record
+    }
+
+    /// Counts a run. A failure is on disk at once.
+    pub fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) {
+        if let Ok(judgement) = &attempt.judged {
+            self.coverage.count(plan, &judgement.coverage);
+        }
+        match attempt.validity() {
+            Validity::Valid => self.valid += 1,
+            Validity::Unknown => self.unknown += 1,
+            Validity::Invalid => {
+                let name = attempt.run.path().file_name().unwrap_or_default();
+                self.failed.push(FailedSeed {
+                    seed,
+                    what: attempt.anomalies().to_string(),
+                    wrong: attempt.judged.as_ref().is_ok_and(|it| it.exit() == Exit::Invalid),
+                    run: Path::new(&plan.config.name).join(name),
+                });
+                self.save();
+            }
+        }
+    }
+
+    /// Ends the record.
+    pub fn end(&mut self, is_interrupted: bool) {
+        self.over = !is_interrupted;
+        self.save();
+    }
+
+    /// Returns the number of runs.
+    pub fn runs(&self) -> u64 {
+        self.valid.saturating_add(self.unknown).saturating_add(self.failed.len() as u64)
+    }
+
+    /// Returns the numbers of runs by outcome, in words.
+    pub fn in_words(&self) -> String {
+        let Self { valid, unknown, failed, .. } = self;
+        format!("{} runs: {valid} valid, {unknown} unknown, {} failed", self.runs(), failed.len())
+    }
+
+    /// Returns the exit code. Runs that could not be judged tested nothing.
+    pub fn exit(&self) -> Exit {
+        match self.failed.iter().map(|it| it.wrong).max() {
+            Some(true) => Exit::Invalid,
+            Some(false) => Exit::Stuck,
+            None if self.over && self.valid > 0 => Exit::Valid,
+            None => Exit::Unknown,
+        }
+    }
+
+    fn save(&self) {
+        if !self.shard.is_whole() {
+            let Shard { number, of } = self.shard;
+            terminal::complain(self.write(&self.runs_dir, &format!("seeds-{number}-of-{of}.json")));
+        }
+    }
+
+    fn write(&self, folder: &Path, name: &str) -> Result<(), Failure> {
+        std::fs::create_dir_all(folder).map_err(|error| {
+            Failure::target_or_disk(format!("cannot make {}: {error}", folder.display()))
+        })?;
+        let text = serde_json::to_string_pretty(self).map_err(Failure::software)? + "\n";
+        write_whole(&folder.join(name), text.as_bytes())
+    }
+
+    /// Reads the records in a folder. One that cannot be read is left out with a note.
+    pub fn all_in(folder: &Path) -> Vec<Self> {
+        let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+        let entries = entries.filter(|it| it.file_name().to_string_lossy().starts_with("seeds-"));
+        let read = |path: PathBuf| {
+            let why = match plain_file::json::<Self>(&path, VERDICT_BYTES_MAX) {
+                Ok(record) if (&*record.format, record.version) == (FORMAT, VERSION) => {
+                    return Some(Self { runs_dir: folder.to_owned(), ..record });
+                }
+                Ok(_) => "it is of another version".to_owned(),
+                Err(error) => error.to_string(),
+            };
+            terminal::note(format_args!("left out: {}: {why}", path.display()));
+            None
+        };
+        entries.map(|entry| entry.path()).filter_map(read).collect()
+    }
+}
+
+/// Merges shards: prints their summary, writes `seeds.json` in `out`, and adds their coverage to
+/// that folder's. A shard that is missing or did not end makes the whole unknown at best.
+pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<Exit, Failure> {
+    shards.sort_by_key(|record| record.shard);
+    refuse_other_campaigns(&shards)?;
+    let Some(first) = shards.first() else {
+        return Err(Failure::new(Exit::NoInput, "none of these folders holds a night or a shard"));
+    };
+    let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), out);
+    (whole.campaign, whole.over) = (first.campaign.clone(), true);
+    for shard in first.shard.all() {
+        let Some(record) = shards.iter().find(|record| record.shard == shard) else {
+            terminal::result(format_args!("shard {shard} is missing"));
+            whole.over = false;
+            continue;
+        };
+        let ending = if record.over { "" } else { " did not end" };
+        terminal::result(format_args!("shard {shard}{ending}: {}", record.in_words()));
+        for failed in &record.failed {
+            let run = record.runs_dir.join(&failed.run);
+            terminal::result(format_args!("    seed {}: {}", failed.seed, failed.what));
+            terminal::result(format_args!("        {}", run.display()));
+            whole.failed.push(FailedSeed { run, ..failed.clone() });
+        }
+        whole.over &= record.over;
+        whole.valid = whole.valid.saturating_add(record.valid);
+        whole.unknown = whole.unknown.saturating_add(record.unknown);
+        whole.coverage.add(&record.coverage);
+    }
+    let rest = if whole.over { "" } else { "; the other seeds are unknown" };
+    terminal::result(format_args!("{}{rest}", whole.in_words()));
+    if terminal::complain(whole.write(out, "seeds.json")).is_some() {
+        terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
+        terminal::complain(whole.coverage.save(out));
+    }
+    Ok(whole.exit())
+}
+
+/// Refuses shards that are not of one campaign, and a shard that is named twice.
+fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), Failure> {
+    for (a, b) in shards.iter().zip(shards.iter().skip(1)) {
+        let why = if (&a.campaign, a.shard.of) != (&b.campaign, b.shard.of) {
+            "are not of one command: all flags but I of --shard I/N must be the same"
+        } else if a.shard == b.shard {
+            "are the same: name one of them"
+        } else {
+            continue;
+        };
+        let [a, b] = [a, b].map(|it| format!("shard {} in {}", it.shard, it.runs_dir.display()));
+        return Err(Failure::usage(format!("{a} and {b} {why}")));
+    }
+    Ok(())
+}
