@@ -117,7 +117,7 @@ impl Rounds {
                 [(TransactionMode::Optimistic, 3), (TransactionMode::Both, 1)],
                 random,
             ),
-            reads_the_past: Turns::new([(true, 1), (false, 1)], random),
+            reads_the_past: Turns::new([(true, 2), (false, 3)], random),
         }
     }
 
@@ -216,6 +216,10 @@ impl Rounds {
     ) -> Vec<PlannedFault> {
         let (background, changes) = match aim {
             Aim::Races => (FaultKind::DelayMessages, 12),
+            // Any replica answers a read of the past, and one that lags is put to the test.
+            Aim::Losses if config.workload.transactions.read_staleness_ms > 0 => {
+                (FaultKind::PartitionOne, 4)
+            }
             Aim::Losses => (FaultKind::AbandonTransaction, 4),
         };
         let step_ms = space.profile.interval_ms.0.max(STEP_MS_MIN);
