@@ -59,6 +59,24 @@ fn comments_end_at_column_100_and_ask_nothing() {
     assert!(broken.is_empty(), "say it in the indicative, within 100:\n{}", broken.join("\n"));
 }
 
+/// Code uses the field's terms. Comments and texts may use any word.
+#[test]
+fn no_name_is_a_metaphor() {
+    let metaphors = ["wish", "pulse", "feel", "books", "speaker", "beneath", "strike", "calm"];
+    let mut broken = Vec::new();
+    for file in all_sources() {
+        let text = std::fs::read_to_string(&file).expect("a source").to_lowercase();
+        for (number, line) in text.lines().enumerate() {
+            let code = line.split("//").next().unwrap_or_default().split('"').step_by(2);
+            let mut words = code.flat_map(|it| it.split(|it: char| !it.is_alphabetic()));
+            if let Some(word) = words.find(|word| metaphors.iter().any(|it| word.starts_with(it))) {
+                broken.push(format!("{}:{}: {word}", file.display(), number + 1));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "name the thing itself:\n{}", broken.join("\n"));
+}
+
 /// Returns the file that declares the module of a source file, and the module's name; `None` for a
 /// crate's root.
 fn declared_in(file: &Path) -> Option<(PathBuf, String)> {

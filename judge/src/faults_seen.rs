@@ -340,7 +340,7 @@ impl FaultSeen {
                 self.confirmed = !self.doubtful && !self.stores.is_empty();
             }
             // A disturbance without an effect was no fault.
-            StepKind::Disturbs | StepKind::Calms => {
+            StepKind::Disturbs | StepKind::Restores => {
                 let touched = step.get(field::TOUCHED);
                 self.confirmed |= !self.doubtful && touched.is_some();
                 self.seen.extend(touched);

@@ -52,8 +52,8 @@ impl Injection {
         let mut ended = begun.clone().with(field::REGIONS, self.record.regions.clone());
         let begun = begun.with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(begun));
-        let calmed = self.shared.target.end_disturbance(self.record.fault).await;
-        match &calmed {
+        let restored = self.shared.target.end_disturbance(self.record.fault).await;
+        match &restored {
             Ok(Some(touched)) => {
                 ended.set(field::TOUCHED, touched.clone());
                 self.record.effects.push(touched.clone());
@@ -62,7 +62,7 @@ impl Injection {
             Err(error) => ended.set(field::ERROR, error.to_string()),
         }
         self.complete(ended);
-        calmed?;
+        restored?;
         self.shared.note_disturbance_ended(self.record.fault);
         self.disturbance = None;
         Ok(())

@@ -164,9 +164,9 @@ impl SharedState {
         down: Down,
         choose: impl FnOnce(&BTreeSet<StoreId>) -> Option<(T, Vec<StoreId>)>,
     ) -> Option<(T, Vec<StoreId>)> {
-        let mut books = self.records();
-        let (choice, stores) = choose(&books.out_of_reach())?;
-        books.down.extend(stores.iter().map(|store| (*store, down)));
+        let mut records = self.records();
+        let (choice, stores) = choose(&records.out_of_reach())?;
+        records.down.extend(stores.iter().map(|store| (*store, down)));
         Some((choice, stores))
     }
 
@@ -183,37 +183,37 @@ impl SharedState {
     /// Notes that a fault is in force from now on, or has just taken more stores. If that leaves a
     /// region without a majority, every fault in force is marked.
     pub(crate) fn in_force(&self, record: &FaultRecord, regions: &[Region]) {
-        let mut books = self.records();
+        let mut records = self.records();
         let fresh = InForce { name: record.name, majority_left: true };
-        books.in_force.entry(record.fault).or_insert(fresh);
-        let cuts = books.disturbed.values().flat_map(Disturbance::cuts).copied();
+        records.in_force.entry(record.fault).or_insert(fresh);
+        let cuts = records.disturbed.values().flat_map(Disturbance::cuts).copied();
         let cuts: BTreeSet<(NetworkPlace, NetworkPlace)> = cuts.collect();
-        let out = books.disturbed.values().filter_map(Disturbance::takes_out);
-        let out = books.down.keys().copied().chain(out).collect();
+        let out = records.disturbed.values().filter_map(Disturbance::takes_out);
+        let out = records.down.keys().copied().chain(out).collect();
         if !majority_runs(regions, &out, &cuts) {
-            books.in_force.values_mut().for_each(|fault| fault.majority_left = false);
+            records.in_force.values_mut().for_each(|fault| fault.majority_left = false);
         }
-        self.publish(&books);
+        self.publish(&records);
     }
 
     /// Notes that a fault is over. Returns true if it left a majority all the time.
     pub(crate) fn over(&self, record: &FaultRecord) -> bool {
-        let mut books = self.records();
-        let ended = books.in_force.remove(&record.fault);
-        self.publish(&books);
+        let mut records = self.records();
+        let ended = records.in_force.remove(&record.fault);
+        self.publish(&records);
         ended.is_none_or(|fault| fault.majority_left)
     }
 
-    fn publish(&self, books: &Records) {
-        let names: Vec<_> = books.in_force.values().map(|fault| fault.name).collect();
+    fn publish(&self, records: &Records) {
+        let names: Vec<_> = records.in_force.values().map(|fault| fault.name).collect();
         self.observer.in_force(&names);
     }
 
     /// Notes that a choreography has hurt a store as a leader.
     pub(crate) fn note_led(&self, leader: StoreId) {
-        let mut books = self.records();
-        *books.leaders_hurt.times.entry(leader).or_default() += 1;
-        books.leaders_hurt.changed = None;
+        let mut records = self.records();
+        *records.leaders_hurt.times.entry(leader).or_default() += 1;
+        records.leaders_hurt.changed = None;
     }
 
     /// Notes that a region's membership was changed by its leader.
@@ -249,8 +249,8 @@ impl SharedState {
     /// Notes the number of replicas wanted from now on. Returns the number before; `None` = the
     /// number to restore is unknown.
     pub(crate) fn want_replicas(&self, replicas: u32) -> Option<u32> {
-        let mut books = self.records();
-        let noted = books.replicas.as_mut()?;
+        let mut records = self.records();
+        let noted = records.replicas.as_mut()?;
         Some(std::mem::replace(&mut noted.wanted, replicas))
     }
 
@@ -263,8 +263,8 @@ impl SharedState {
     /// failures in sentences.
     pub(crate) async fn heal(&self) -> Vec<String> {
         let of = |wanted| {
-            let books = self.records();
-            let down = books.down.iter().filter(|(_, down)| **down == wanted);
+            let records = self.records();
+            let down = records.down.iter().filter(|(_, down)| **down == wanted);
             down.map(|(store, _)| *store).collect::<Vec<_>>()
         };
         let mut unhealed = Vec::new();
@@ -312,8 +312,8 @@ impl SharedState {
         let mut unhealed = Vec::new();
         for (fault, disturbance) in left {
             let (_, step) = disturbance.steps();
-            let calm = || async { self.target.end_disturbance(fault).await.map(|_| ()) };
-            match self.heal_step(FaultEvent::new(step.clone()), calm).await {
+            let restore = || async { self.target.end_disturbance(fault).await.map(|_| ()) };
+            match self.heal_step(FaultEvent::new(step.clone()), restore).await {
                 Ok(()) => self.note_disturbance_ended(fault),
                 Err(error) => unhealed.push(format!("{} failed: {error}", step.name())),
             }

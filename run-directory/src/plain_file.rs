@@ -90,12 +90,12 @@ pub fn json<T: DeserializeOwned>(path: &Path, bytes_max: u64) -> io::Result<T> {
 }
 
 /// Passes on one line after the other, without its end, up to the first that exceeds our longest.
-pub fn each_line(mut source: impl BufRead, mut hear: impl FnMut(&[u8])) {
+pub fn each_line(mut source: impl BufRead, mut visit: impl FnMut(&[u8])) {
     let mut line = Vec::new();
     loop {
         line.clear();
         match source.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut line) {
-            Ok(1..) if line.ends_with(b"\n") => hear(&line[..line.len() - 1]),
+            Ok(1..) if line.ends_with(b"\n") => visit(&line[..line.len() - 1]),
             // A torn last line and a line that is too long look alike: neither is whole.
             _ => return,
         }

@@ -48,7 +48,7 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
 async fn count(
     library: &dyn RawKv,
     prefix: &[u8],
-    mut hear: impl FnMut(&[u8]),
+    mut visit: impl FnMut(&[u8]),
 ) -> Result<u64, Failure> {
     let end = end_of(prefix);
     let (mut start, mut counted) = (prefix.to_vec(), 0);
@@ -60,7 +60,7 @@ async fn count(
             return Err(Failure::software("a page of keys is not in order"));
         }
         for key in &keys {
-            hear(key);
+            visit(key);
         }
         counted += keys.len() as u64;
         match keys.last().filter(|_| keys.len() >= PAGE_KEYS as usize) {

@@ -184,7 +184,7 @@ mod tests {
         assert!(!disks.disturb(3, &Disturbance::PdStopped(NetworkPlace::Pd)));
         let now = || disk.change_and_see();
         assert_eq!(now(), (10, true, false));
-        assert!(disks.end(0).is_some_and(|calmed| calmed.touched.is_none()));
+        assert!(disks.end(0).is_some_and(|restored| restored.touched.is_none()));
         assert_eq!(now(), (5, true, false));
         assert!(disks.end(2).is_some() && disks.end(1).is_some() && disks.end(1).is_some());
         disks.forget(1);

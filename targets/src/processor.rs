@@ -40,7 +40,7 @@ struct StoodStill {
 }
 
 impl ProcessorPressure {
-    /// Leaves a process this share of the processor, until [`ProcessorPressure::calm`]. `process`
+    /// Leaves a process this share of the processor, until [`ProcessorPressure::restore`]. `process`
     /// finds it again after a restart.
     pub fn begin(
         &self,
@@ -79,7 +79,7 @@ impl ProcessorPressure {
 
     /// Ends a fault's pressure; the process runs when this returns. `None` = the fault pressed
     /// nobody.
-    pub fn calm(&self, fault: usize) -> Option<EndedDisturbance> {
+    pub fn restore(&self, fault: usize) -> Option<EndedDisturbance> {
         let Pressed { begun, end, thread } = lock(&self.0).remove(&fault)?;
         drop(end);
         let StoodStill { times, time } = thread.join().unwrap_or_default();
@@ -110,12 +110,12 @@ mod tests {
         paused.pause(std::slice::from_ref(&process)).expect("paused");
         std::thread::sleep(3 * PERIOD);
         assert!(stopped(process.state()), "nobody but the fault that paused it resumes it");
-        let touched = pressure.calm(7).and_then(|it| it.touched).expect("an effect");
+        let touched = pressure.restore(7).and_then(|it| it.touched).expect("an effect");
         assert!(touched.starts_with("it stood still "), "{touched}");
         assert!(stopped(process.state()));
         paused.resume(std::slice::from_ref(&process)).expect("resumed");
         assert_eq!(process.state(), ProcessState::Running);
-        assert!(pressure.calm(7).is_none());
+        assert!(pressure.restore(7).is_none());
         child.kill().expect("killed");
         child.wait().expect("reaped");
     }

@@ -286,9 +286,9 @@ impl Pd {
                     Err(_) => return self.leave(at),
                 },
                 _ = current.changed() => return,
-                wish = next(&mut responses), if responses.is_some() => {
-                    let Some(wish) = wish else { return self.leave(at) };
-                    if events.send(Event::Input(Input::Operator(Box::new(wish)))).await.is_err() {
+                operator = next(&mut responses), if responses.is_some() => {
+                    let Some(operator) = operator else { return self.leave(at) };
+                    if events.send(Event::Input(Input::Operator(Box::new(operator)))).await.is_err() {
                         return;
                     }
                 }

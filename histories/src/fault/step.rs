@@ -62,67 +62,67 @@ steps! {
     /// Connections between processes are cut.
     StartPartition "start-partition" Disturbs,
     /// Cut connections are mended.
-    StopPartition "stop-partition" Calms,
+    StopPartition "stop-partition" Restores,
     /// Messages are delayed.
     StartDelay "start-delay" Disturbs,
     /// Messages are no longer delayed.
-    StopDelay "stop-delay" Calms,
+    StopDelay "stop-delay" Restores,
     /// Messages are lost, repeated or late.
     StartLoss "start-loss" Disturbs,
     /// Messages are no longer lost.
-    StopLoss "stop-loss" Calms,
+    StopLoss "stop-loss" Restores,
     /// Few bytes pass between stores.
     StartSlowNetwork "start-slow-network" Disturbs,
     /// The network is fast again.
-    StopSlowNetwork "stop-slow-network" Calms,
+    StopSlowNetwork "stop-slow-network" Restores,
     /// A disk is slow.
     StartSlowDisk "start-slow-disk" Disturbs,
     /// The disk is fast again.
-    StopSlowDisk "stop-slow-disk" Calms,
+    StopSlowDisk "stop-slow-disk" Restores,
     /// A disk answers nothing.
     StartHungDisk "start-hung-disk" Disturbs,
     /// The disk answers again.
-    StopHungDisk "stop-hung-disk" Calms,
+    StopHungDisk "stop-hung-disk" Restores,
     /// A disk has no space.
     StartDiskFull "start-disk-full" Disturbs,
     /// The disk has space again.
-    StopDiskFull "stop-disk-full" Calms,
+    StopDiskFull "stop-disk-full" Restores,
     /// A store is started anew, and one bit of what it reads is flipped.
     StartFlipBit "start-flip-bit" Disturbs,
     /// The store is started anew, and reads what was written.
-    StopFlipBit "stop-flip-bit" Calms,
+    StopFlipBit "stop-flip-bit" Restores,
     /// A clock is wrong.
     StartClockSkew "start-clock-skew" Disturbs,
     /// The clock is right again.
-    StopClockSkew "stop-clock-skew" Calms,
+    StopClockSkew "stop-clock-skew" Restores,
     /// A wall clock jumps.
     StartClockJump "start-clock-jump" Disturbs,
     /// The wall clock is right again.
-    StopClockJump "stop-clock-jump" Calms,
+    StopClockJump "stop-clock-jump" Restores,
     /// A store is frozen.
     StartFreeze "start-freeze" Disturbs,
     /// The store is thawed.
-    StopFreeze "stop-freeze" Calms,
+    StopFreeze "stop-freeze" Restores,
     /// A store gets little of the processor.
     StartCpuPressure "start-cpu-pressure" Disturbs,
     /// The store gets the processor again.
-    StopCpuPressure "stop-cpu-pressure" Calms,
+    StopCpuPressure "stop-cpu-pressure" Restores,
     /// A store gets no more memory.
     StartMemoryPressure "start-memory-pressure" Disturbs,
     /// The store gets memory again.
-    StopMemoryPressure "stop-memory-pressure" Calms,
+    StopMemoryPressure "stop-memory-pressure" Restores,
     /// Clients stop between the phases of their commits.
     StartAbandoning "start-abandoning" Disturbs,
     /// Clients finish their commits again.
-    StopAbandoning "stop-abandoning" Calms,
+    StopAbandoning "stop-abandoning" Restores,
     /// PD is paused.
     PausePd "pause-pd" Disturbs,
     /// PD is resumed.
-    ResumePd "resume-pd" Calms,
+    ResumePd "resume-pd" Restores,
     /// PD is killed.
     KillPd "kill-pd" Disturbs,
     /// PD is started again.
-    StartPd "start-pd" Calms,
+    StartPd "start-pd" Restores,
     /// PD's members are asked to choose another leader.
     TransferPdLeader "transfer-pd-leader" AsksPd,
     /// PD is asked to move a region's leader.
@@ -165,7 +165,7 @@ pub enum StepKind {
     /// Begins a disturbance of network, disks, clocks or PD.
     Disturbs,
     /// Ends such a disturbance.
-    Calms,
+    Restores,
     /// Asks PD for a change of the cluster.
     AsksPd,
     /// Records an observation; it does nothing to the cluster.
@@ -182,7 +182,7 @@ impl StepKind {
 
     /// Returns true for both ends of a disturbance.
     pub fn is_disturbance(self) -> bool {
-        matches!(self, Self::Disturbs | Self::Calms)
+        matches!(self, Self::Disturbs | Self::Restores)
     }
 }
 

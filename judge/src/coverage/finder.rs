@@ -24,7 +24,7 @@ const IN_FORCE_MAX: usize = 1_000;
 
 /// A step of a fault, from its begin until it was healed or done.
 #[derive(Debug)]
-struct Strike {
+struct StepSpan {
     begin_ns: u64,
     end_ns: u64,
     fault: u64,
@@ -48,9 +48,9 @@ pub struct CoverageFinder {
     lease: LeaseFinder,
     /// The time in which clients were asked to work, nanoseconds since the run's start.
     load_ns: Option<(u64, u64)>,
-    in_force: Vec<Strike>,
-    /// The strikes that are over, in the order of their ends.
-    over: Vec<Strike>,
+    in_force: Vec<StepSpan>,
+    /// The spans that are over, in the order of their ends.
+    over: Vec<StepSpan>,
     /// Stores that are down or cut off, with their fault.
     away: BTreeSet<(u64, u64)>,
     /// Requests to PD that have not ended, with their faults and regions; no region = all.
@@ -106,13 +106,13 @@ impl CoverageFinder {
         }
         let Some(invoked_ns) = invoked_ns else { return };
         self.lease.completed(operation, fate == OperationFate::Ok, (invoked_ns, event.time_ns));
-        let over = self.over.iter_mut().rev().take_while(|strike| strike.end_ns >= invoked_ns);
-        for strike in over.chain(&mut self.in_force) {
-            if strike.begin_ns <= event.time_ns
-                && strike.bounds.as_ref().is_none_or(|bounds| bounds.touched_by(operation))
+        let over = self.over.iter_mut().rev().take_while(|span| span.end_ns >= invoked_ns);
+        for span in over.chain(&mut self.in_force) {
+            if span.begin_ns <= event.time_ns
+                && span.bounds.as_ref().is_none_or(|bounds| bounds.touched_by(operation))
             {
-                strike.began_under_write |= !operation.is_read() && invoked_ns <= strike.begin_ns;
-                strike.meet(operation.name(), fate);
+                span.began_under_write |= !operation.is_read() && invoked_ns <= span.begin_ns;
+                span.meet(operation.name(), fate);
             }
         }
     }
@@ -126,19 +126,19 @@ impl CoverageFinder {
         let region = step.get(field::REGION);
         let regions: Vec<u64> = region.into_iter().chain(step.get(field::INTO)).collect();
         // Another fault may have taken the stores that a step was about to hurt.
-        let strikes = match kind {
+        let has_effect = match kind {
             StepKind::Hurts => !stores(step).is_empty(),
             _ => matches!(kind, StepKind::Disturbs | StepKind::AsksPd),
         };
         let has_room = self.in_force.len() < IN_FORCE_MAX;
-        if let Some(fault) = step.get(field::FAULT).filter(|_| strikes && has_room) {
+        if let Some(fault) = step.get(field::FAULT).filter(|_| has_effect && has_room) {
             let bounds = step.get(field::BOUNDS);
             // The region of an operation is not known without bounds, unless all are alike.
             let region = match region {
                 Some(_) if bounds.is_none() => RegionState::NotKnown,
                 _ => self.state(step, at_ns, region),
             };
-            self.in_force.push(Strike {
+            self.in_force.push(StepSpan {
                 begin_ns: at_ns,
                 end_ns: u64::MAX,
                 fault,
@@ -170,18 +170,18 @@ impl CoverageFinder {
                 self.under_way.retain(|(begun, of, _)| (begun, *of) != (&step.step, fault));
             }
             StepKind::Heals => self.away.retain(|(store, _)| !back.contains(store)),
-            StepKind::Calms => self.away.retain(|(_, of)| Some(*of) != fault),
+            StepKind::Restores => self.away.retain(|(_, of)| Some(*of) != fault),
             _ => return,
         }
-        let is_over = |strike: &mut Strike| match kind {
-            StepKind::Heals => strike.stores.iter().any(|store| back.contains(store)),
-            StepKind::Calms => {
-                strike.step.kind() == StepKind::Disturbs && Some(strike.fault) == fault
+        let is_over = |span: &mut StepSpan| match kind {
+            StepKind::Heals => span.stores.iter().any(|store| back.contains(store)),
+            StepKind::Restores => {
+                span.step.kind() == StepKind::Disturbs && Some(span.fault) == fault
             }
-            _ => strike.step == step.step && Some(strike.fault) == fault,
+            _ => span.step == step.step && Some(span.fault) == fault,
         };
         let over = self.in_force.extract_if(.., is_over);
-        self.over.extend(over.map(|strike| Strike { end_ns: at_ns, ..strike }));
+        self.over.extend(over.map(|span| StepSpan { end_ns: at_ns, ..span }));
     }
 
     /// The state of a step's region before the step.
@@ -204,16 +204,16 @@ impl CoverageFinder {
     pub fn finish(self, faults: &[FaultJudged]) -> RunCoverage {
         let confirmed: BTreeMap<u64, &FaultJudged> =
             faults.iter().filter(|it| it.seen.confirmed).map(|it| (it.seen.fault, it)).collect();
-        let strikes = self.over.iter().chain(&self.in_force);
-        let strikes: Vec<(&Strike, &FaultJudged)> =
-            strikes.filter_map(|it| Some((it, *confirmed.get(&it.fault)?))).collect();
+        let spans = self.over.iter().chain(&self.in_force);
+        let spans: Vec<(&StepSpan, &FaultJudged)> =
+            spans.filter_map(|it| Some((it, *confirmed.get(&it.fault)?))).collect();
         let mut cells = BTreeMap::new();
-        for (strike, fault) in &strikes {
-            for (operation, fate, met) in &strike.met {
+        for (span, fault) in &spans {
+            for (operation, fate, met) in &span.met {
                 let cell = CoverageCell {
                     fault: fault.seen.name.clone(),
-                    victim: strike.victim,
-                    region: strike.region,
+                    victim: span.victim,
+                    region: span.region,
                     operation: (*operation).to_owned(),
                     fate: *fate,
                 };
@@ -221,14 +221,14 @@ impl CoverageFinder {
             }
         }
         let hit_writing_leader = |steps: &[FaultStep]| {
-            strikes.iter().any(|(it, _)| {
+            spans.iter().any(|(it, _)| {
                 let of_leader = matches!(it.victim, VictimRole::Leader | VictimRole::Both);
                 let is_sure = it.bounds.is_some() && it.began_under_write;
                 of_leader && is_sure && steps.contains(&it.step)
             })
         };
-        let served = |is: fn(&Strike) -> bool| {
-            strikes.iter().any(|(strike, fault)| is(strike) && fault.ok_during > 0)
+        let served = |is: fn(&StepSpan) -> bool| {
+            spans.iter().any(|(span, fault)| is(span) && fault.ok_during > 0)
         };
         let any = |is: fn(&FaultJudged) -> bool| confirmed.values().any(|fault| is(fault));
         let mut times: Vec<(u64, u64)> =
@@ -236,7 +236,7 @@ impl CoverageFinder {
         times.sort_unstable();
         let overlap = times.windows(2).any(|pair| pair[0].0 < pair[1].0 && pair[1].0 < pair[0].1);
         let changes_members =
-            |it: &Strike| matches!(it.step, FaultStep::MoveReplica | FaultStep::MaxReplicas);
+            |it: &StepSpan| matches!(it.step, FaultStep::MoveReplica | FaultStep::MaxReplicas);
         let bends_clocks = faults.iter().any(|it| it.seen.bends_clocks());
         let logged = self.server_events.as_ref().filter(|_| !bends_clocks);
         let snapshot_applied = logged.zip(self.load_ns).map(|(logged, (begin_ns, end_ns))| {
@@ -282,7 +282,7 @@ impl CoverageFinder {
     }
 }
 
-impl Strike {
+impl StepSpan {
     fn meet(&mut self, operation: &'static str, fate: OperationFate) {
         let known = self.met.iter_mut().find(|it| (it.0, it.1) == (operation, fate));
         match known {

@@ -342,8 +342,10 @@ impl Target for Fake {
         Box::pin(async move {
             let mut cluster = self.now();
             let what = cluster.disturbed.get(&fault).cloned();
-            cluster
-                .call("calm", what.as_ref().map_or("nothing".into(), |it| it.steps().1.into()))?;
+            cluster.call(
+                "restore",
+                what.as_ref().map_or("nothing".into(), |it| it.steps().1.into()),
+            )?;
             cluster.disturbed.remove(&fault);
             Ok(what.map(|_| "it was met".to_owned()))
         })

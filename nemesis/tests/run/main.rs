@@ -497,9 +497,9 @@ async fn a_disturbance_is_healed_when_the_run_ends_early_and_said_if_it_cannot_b
     assert!(fake.now().disturbed.is_empty());
 
     let fake = Arc::new(Fake::of_six());
-    fake.now().broken = Some("calm");
+    fake.now().broken = Some("restore");
     let report = run(&fake, &Arc::new(Notes::new()), &[partition(5)]).await;
-    assert_eq!(report.unhealed, ["stop-partition failed: calm is broken"]);
+    assert_eq!(report.unhealed, ["stop-partition failed: restore is broken"]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -24,7 +24,7 @@ use std::{collections::BTreeSet, fmt::Write};
 const SHOWN_MAX: usize = 5;
 /// The legend of the pictures, shown once.
 const HOW_TO_READ: &str = "<p class=\"dim\">A lane for each client; blue bars read, orange bars write; ✗ marks the operations that clash. \
-     Pink behind: faults in force. Beneath: what the processes of the stores concerned did; a flag is an election that the store won. Time is to scale \
+     Pink behind: faults in force. Below: what the processes of the stores concerned did; a flag is an election that the store won. Time is to scale \
      between two marks, and cut at the double strokes. The numbers are the longest order that can be explained.</p>\n";
 /// The maximal number of keys named for a wrong scan.
 const NAMED_MAX: usize = 20;

@@ -377,7 +377,7 @@ impl Groups {
     }
 
     /// Ends a fault's disturbance; `None` = it was none of these groups.
-    pub fn calm(&self, fault: usize) -> Option<EndedDisturbance> {
+    pub fn restore(&self, fault: usize) -> Option<EndedDisturbance> {
         let mut in_force = lock(&self.in_force);
         let it = in_force.remove(&fault)?;
         let group = self.groups.get(&it.store)?;
@@ -432,11 +432,11 @@ mod tests {
         let read = |name: &str| fs::read_to_string(file(name)).expect("there");
         assert_eq!((read("memory.high"), read("cgroup.freeze")), ("70536".into(), "1".into()));
         fs::write(file("memory.events"), "low 0\nhigh 10\nmax 0\n").expect("written");
-        let calm = |fault| groups.calm(fault).and_then(|calmed| calmed.touched);
-        assert_eq!(calm(0).as_deref(), Some("7 requests for memory had to wait"));
+        let restore = |fault| groups.restore(fault).and_then(|restored| restored.touched);
+        assert_eq!(restore(0).as_deref(), Some("7 requests for memory had to wait"));
         assert_eq!((read("memory.high"), read("cgroup.freeze")), ("max".into(), "1".into()));
-        assert_eq!(calm(1).as_deref(), Some("store-1 was frozen"));
-        assert_eq!((read("cgroup.freeze"), calm(1)), ("0".into(), None));
+        assert_eq!(restore(1).as_deref(), Some("store-1 was frozen"));
+        assert_eq!((read("cgroup.freeze"), restore(1)), ("0".into(), None));
 
         fs::write(file("io.stat"), "8:0 rbytes=1 wbytes=9 rios=1 wios=30\n").expect("written");
         let slow = Disturbance::SlowDisk { place: NetworkPlace::Store(1), times: 50 };
@@ -444,7 +444,7 @@ mod tests {
         groups.disturb(2, &slow).expect("slowed");
         assert_eq!(read("io.max"), "8:0 riops=20 wiops=20");
         fs::write(file("io.stat"), "8:0 rbytes=1 wbytes=9 rios=1 wios=37\n").expect("written");
-        assert_eq!(calm(2).as_deref(), Some("7 writes passed at 20 a second at most"));
+        assert_eq!(restore(2).as_deref(), Some("7 writes passed at 20 a second at most"));
         assert_eq!(read("io.max"), "8:0 riops=max wiops=max");
     }
 

@@ -162,7 +162,7 @@ impl Network {
     }
 
     /// Returns the address on which a process listens in its own namespace, which is made for it;
-    /// `None` = it has none. Without a wish (`port` is 0) it is TiKV's usual port.
+    /// `None` = it has none. If `port` is 0 it is TiKV's usual port.
     pub fn connect(
         &self,
         (number, door): (ProcessNumber, Door),

@@ -152,8 +152,8 @@ impl UnderTest {
     }
 
     /// Starts a store again that errors of its disk have ended, or that has read something wrong.
-    async fn revive(&self, calmed: EndedDisturbance) -> Result<Option<String>, TargetError> {
-        let EndedDisturbance { touched, to_revive, to_restart } = calmed;
+    async fn revive(&self, restored: EndedDisturbance) -> Result<Option<String>, TargetError> {
+        let EndedDisturbance { touched, to_revive, to_restart } = restored;
         if let Some(store) = to_restart {
             let ended = if self.restart(store).await? { ", which ended the store" } else { "" };
             return Ok(touched.map(|touched| touched + ended));
@@ -191,21 +191,21 @@ impl UnderTest {
                     return Ok(Some(touched));
                 }
             }
-            if let Some(calmed) = self.disks.end(fault) {
+            if let Some(restored) = self.disks.end(fault) {
                 let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
-                let touched = self.revive(calmed).await?;
+                let touched = self.revive(restored).await?;
                 self.disks.forget(fault);
                 return Ok(if of_pd { self.with_leader(touched).await } else { touched });
             }
-            if let Some(calmed) = self.small_disks.end(fault) {
-                let touched = self.revive(calmed.map_err(failed)?).await?;
+            if let Some(restored) = self.small_disks.end(fault) {
+                let touched = self.revive(restored.map_err(failed)?).await?;
                 self.small_disks.forget(fault);
                 return Ok(touched);
             }
             let (groups, processor) = (Arc::clone(&self.groups), Arc::clone(&self.processor));
-            let calm = move || groups.calm(fault).or_else(|| processor.calm(fault));
-            if let Some(calmed) = spawn_blocking(calm).await.map_err(failed)? {
-                return Ok(calmed.touched);
+            let restore = move || groups.restore(fault).or_else(|| processor.restore(fault));
+            if let Some(restored) = spawn_blocking(restore).await.map_err(failed)? {
+                return Ok(restored.touched);
             }
             let network = Arc::clone(&self.network);
             let ended = spawn_blocking(move || network.end(fault)).await;

@@ -1,4 +1,4 @@
-//! The fake's PD: members, regions by key, stores; frozen on wish.
+//! The fake's PD: members, regions by key, stores; frozen on request.
 
 use super::State;
 use proto::metapb;

@@ -264,12 +264,14 @@ impl Node {
                     peer.snapshot_sent(peer_id, ok);
                 }
             }
-            Input::Operator(wish) => {
-                self.touched.insert(wish.region_id);
-                if let Some(target) = wish.merge.as_ref().and_then(|merge| merge.target.as_ref()) {
-                    self.begin_merge(&wish, target);
-                } else if let Some(peer) = self.peers.get_mut(&wish.region_id) {
-                    peer.operate(&wish, &mut self.shared);
+            Input::Operator(operator) => {
+                self.touched.insert(operator.region_id);
+                if let Some(target) =
+                    operator.merge.as_ref().and_then(|merge| merge.target.as_ref())
+                {
+                    self.begin_merge(&operator, target);
+                } else if let Some(peer) = self.peers.get_mut(&operator.region_id) {
+                    peer.operate(&operator, &mut self.shared);
                 }
             }
             Input::SplitIds { region, parts } => {

@@ -83,18 +83,19 @@ impl Peer {
     }
 
     /// Follows PD's operator, or drops it.
-    pub fn operate(&mut self, wish: &pdpb::RegionHeartbeatResponse, shared: &mut Shared) {
+    pub fn operate(&mut self, operator: &pdpb::RegionHeartbeatResponse, shared: &mut Shared) {
         let epoch = self.region().region_epoch;
-        if !self.is_leader() || wish.region_epoch.is_some_and(|requested| Some(requested) != epoch)
+        if !self.is_leader()
+            || operator.region_epoch.is_some_and(|requested| Some(requested) != epoch)
         {
             return;
         }
-        if self.raw.store().merging.is_some() && wish.transfer_leader.is_none() {
+        if self.raw.store().merging.is_some() && operator.transfer_leader.is_none() {
             return;
         }
-        if let Some(change) = &wish.change_peer {
+        if let Some(change) = &operator.change_peer {
             self.change_peer(change, shared);
-        } else if let Some(changes) = &wish.change_peer_v2 {
+        } else if let Some(changes) = &operator.change_peer_v2 {
             match changes.changes.as_slice() {
                 [change] => self.change_peer(change, shared),
                 several => {
@@ -103,7 +104,7 @@ impl Peer {
                     shared.out.note(self.region().id, refused);
                 }
             }
-        } else if let Some(transfer) = &wish.transfer_leader {
+        } else if let Some(transfer) = &operator.transfer_leader {
             let wanted = transfer.peer.iter().chain(&transfer.peers).find(|peer| {
                 self.region()
                     .peers
@@ -113,7 +114,7 @@ impl Peer {
             if let Some(peer_id) = wanted.map(|peer| peer.id).filter(|id| *id != self.peer_id()) {
                 self.transfer_leader(peer_id);
             }
-        } else if let Some(split) = &wish.split_region {
+        } else if let Some(split) = &operator.split_region {
             match split.policy() {
                 CheckPolicy::Usekey => self.ask_split(&split.keys, shared),
                 // TiKV scans for the middle or trusts the statistics of its tables; here it is

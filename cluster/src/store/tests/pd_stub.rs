@@ -29,7 +29,7 @@ pub struct State {
     /// Regions by id with their leaders, as last reported.
     pub regions: BTreeMap<u64, (metapb::Region, Option<metapb::Peer>)>,
     /// The answer to the next heartbeat of a region.
-    pub wishes: BTreeMap<u64, pdpb::RegionHeartbeatResponse>,
+    pub operators: BTreeMap<u64, pdpb::RegionHeartbeatResponse>,
     bootstrapped: bool,
 }
 
@@ -166,36 +166,37 @@ impl Pd for PdStub {
         &self,
         request: Request<Streaming<pdpb::RegionHeartbeatRequest>>,
     ) -> Answer<BoxStream<pdpb::RegionHeartbeatResponse>> {
-        let (sender, wishes) = mpsc::channel(16);
+        let (sender, operators) = mpsc::channel(16);
         let mut heartbeats = request.into_inner();
         let stub = self.clone();
         tokio::spawn(async move {
             while let Ok(Some(heartbeat)) = heartbeats.message().await {
-                let wish = stub.hear(heartbeat);
-                if let Some(wish) = wish
-                    && sender.send(Ok(wish)).await.is_err()
+                let operator = stub.observe(heartbeat);
+                if let Some(operator) = operator
+                    && sender.send(Ok(operator)).await.is_err()
                 {
                     return;
                 }
             }
         });
-        Ok(Response::new(Box::pin(ReceiverStream::new(wishes))))
+        Ok(Response::new(Box::pin(ReceiverStream::new(operators))))
     }
 }
 
 impl PdStub {
-    fn hear(
+    fn observe(
         &self,
         heartbeat: pdpb::RegionHeartbeatRequest,
     ) -> Option<pdpb::RegionHeartbeatResponse> {
         let region = heartbeat.region?;
         let mut state = self.state();
-        let wish = state.wishes.remove(&region.id).map(|wish| pdpb::RegionHeartbeatResponse {
-            region_id: region.id,
-            region_epoch: region.region_epoch,
-            ..wish
-        });
+        let operator =
+            state.operators.remove(&region.id).map(|operator| pdpb::RegionHeartbeatResponse {
+                region_id: region.id,
+                region_epoch: region.region_epoch,
+                ..operator
+            });
         state.regions.insert(region.id, (region, heartbeat.leader));
-        wish
+        operator
     }
 }

@@ -108,7 +108,8 @@ async fn context(pd: &PdStub) -> kv::Context {
 async fn change(pd: &PdStub, kind: ConfChangeType, peer: Peer) {
     let region_id = context(pd).await.region_id;
     let change = pdpb::ChangePeer { peer: Some(peer), change_type: kind as i32 };
-    let wish = pdpb::RegionHeartbeatResponse { change_peer: Some(change), ..Default::default() };
+    let operator =
+        pdpb::RegionHeartbeatResponse { change_peer: Some(change), ..Default::default() };
     let role = i32::from(kind == ConfChangeType::AddLearnerNode);
     // PD repeats itself until the region has changed: a leader may be unable to follow at the
     // moment.
@@ -122,7 +123,7 @@ async fn change(pd: &PdStub, kind: ConfChangeType, peer: Peer) {
         if done {
             return Some(());
         }
-        state.wishes.insert(region_id, wish.clone());
+        state.operators.insert(region_id, operator.clone());
         None
     })
     .await;

@@ -318,8 +318,8 @@ async fn a_key_that_cannot_be_loaded_is_named_and_ends_the_load() {
 
 #[tokio::test(start_paused = true)]
 async fn a_rate_is_kept_over_all_busy_clients() {
-    let calm = Library { not_applied_every: None, unknown_every: None, ..mishaps() };
-    let bench = bench(WorkloadName::YcsbA, calm, vec![], Some(100));
+    let reliable = Library { not_applied_every: None, unknown_every: None, ..mishaps() };
+    let bench = bench(WorkloadName::YcsbA, reliable, vec![], Some(100));
     let operations = invoked(&bench.work(false, Duration::from_secs(10)).await).count();
     assert!((980..=1020).contains(&operations), "{operations} in ten seconds at 100 a second");
 }

@@ -9,8 +9,9 @@ fn scanned(defects: &[Defect]) -> usize {
     }
     let keys = vec![b"m".to_vec()];
     let split = pdpb::SplitRegion { policy: pdpb::CheckPolicy::Usekey as i32, keys };
-    let wish = pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
-    stores.operate(REGION, wish);
+    let operator =
+        pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
+    stores.operate(REGION, operator);
     let left = stores.splits_done[0][0].id;
     let context = Some(stores.context(1, left));
     let id = stores.send(1, kv::RawScanRequest { context, limit: 10, ..Default::default() });

@@ -104,13 +104,13 @@ fn a_transfer_of_leadership_ends_the_lease_for_good() {
     let to = Some(peer(others[0]));
     let transfer = pdpb::TransferLeader { peer: to, peers: Vec::new() };
     let region = stores.nodes[&leader].peers[&REGION].region().clone();
-    let wish = pdpb::RegionHeartbeatResponse {
+    let operator = pdpb::RegionHeartbeatResponse {
         region_id: REGION,
         region_epoch: region.region_epoch,
         transfer_leader: Some(transfer),
         ..Default::default()
     };
-    stores.put_in(leader, Input::Operator(Box::new(wish)));
+    stores.put_in(leader, Input::Operator(Box::new(operator)));
     stores.run_ms(10);
     let read = stores.ask_get_at(leader, REGION, "k");
     stores.run_ms(50);

@@ -175,9 +175,9 @@ fn a_split_without_keys_falls_into_the_middle() {
     let mut stores = Stores::new(3, 3, &[]);
     let split = |stores: &mut Stores, policy: pdpb::CheckPolicy| {
         let split = pdpb::SplitRegion { policy: policy.into(), keys: Vec::new() };
-        let wish =
+        let operator =
             pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
-        stores.operate(REGION, wish);
+        stores.operate(REGION, operator);
         stores.run_ms(500);
     };
     stores.put(REGION, "a", "v");
@@ -231,16 +231,16 @@ fn leadership_moves_on_request() {
 }
 
 #[test]
-fn a_wish_for_an_older_state_of_the_region_is_dropped() {
+fn an_operator_for_an_older_state_of_the_region_is_dropped() {
     let mut stores = Stores::new(4, 3, &[]);
     let change = pdpb::ChangePeer { peer: Some(peer(4)), change_type: AddLearnerNode as i32 };
-    let wish = pdpb::RegionHeartbeatResponse {
+    let operator = pdpb::RegionHeartbeatResponse {
         region_id: REGION,
         region_epoch: Some(RegionEpoch { conf_ver: 1, version: 1 }),
         change_peer: Some(change),
         ..Default::default()
     };
-    stores.put_in(1, Input::Operator(Box::new(wish)));
+    stores.put_in(1, Input::Operator(Box::new(operator)));
     stores.run_ms(500);
     assert_eq!(stores.region(REGION).peers.len(), 3);
 }

@@ -19,8 +19,9 @@ fn halves(defects: &[Defect]) -> (Stores, u64) {
 fn split_at(stores: &mut Stores, region: u64, key: &str) -> u64 {
     let keys = vec![key.as_bytes().to_vec()];
     let split = pdpb::SplitRegion { policy: pdpb::CheckPolicy::Usekey as i32, keys };
-    let wish = pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
-    stores.operate(region, wish);
+    let operator =
+        pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
+    stores.operate(region, operator);
     stores.splits_done.last().expect("it was split")[0].id
 }
 
@@ -36,8 +37,8 @@ fn lead(stores: &mut Stores, region: u64, store: u64) {
     let members = stores.nodes[&leader].peers[&region].region().peers.clone();
     let peer = members.into_iter().find(|peer| peer.store_id == store);
     let transfer_leader = Some(pdpb::TransferLeader { peer, peers: Vec::new() });
-    let wish = pdpb::RegionHeartbeatResponse { transfer_leader, ..Default::default() };
-    stores.operate(region, wish);
+    let operator = pdpb::RegionHeartbeatResponse { transfer_leader, ..Default::default() };
+    stores.operate(region, operator);
     assert_eq!(stores.leader(region), Some(store));
 }
 
@@ -191,13 +192,13 @@ fn a_restart_at_any_moment_leaves_a_merge_whole() {
         let leader = stores.leader(REGION).expect("it has one");
         let target = stores.nodes[&leader].peers[&REGION].region().clone();
         let source = stores.leader(left).expect("it has one");
-        let wish = pdpb::RegionHeartbeatResponse {
+        let operator = pdpb::RegionHeartbeatResponse {
             region_id: left,
             region_epoch: stores.nodes[&source].peers[&left].region().region_epoch,
             merge: Some(pdpb::Merge { target: Some(target) }),
             ..Default::default()
         };
-        stores.put_in(source, Input::Operator(Box::new(wish)));
+        stores.put_in(source, Input::Operator(Box::new(operator)));
         stores.run_ms(moment * 5);
         for store in 1..=3 {
             if moment % 4 == 0 || store == moment % 4 {

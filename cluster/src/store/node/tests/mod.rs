@@ -362,11 +362,11 @@ impl Stores {
     }
 
     /// Sends PD's request to the leader and lets some time pass.
-    pub fn operate(&mut self, region_id: u64, wish: pdpb::RegionHeartbeatResponse) {
+    pub fn operate(&mut self, region_id: u64, operator: pdpb::RegionHeartbeatResponse) {
         let leader = self.leader(region_id).expect("the region has a leader");
         let region_epoch = self.nodes[&leader].peers[&region_id].region().region_epoch;
-        let wish = pdpb::RegionHeartbeatResponse { region_id, region_epoch, ..wish };
-        self.put_in(leader, Input::Operator(Box::new(wish)));
+        let operator = pdpb::RegionHeartbeatResponse { region_id, region_epoch, ..operator };
+        self.put_in(leader, Input::Operator(Box::new(operator)));
         self.run_ms(300);
     }
 

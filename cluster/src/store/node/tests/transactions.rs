@@ -116,8 +116,8 @@ impl Stores {
     fn lead(&mut self, store: u64) {
         let transfer_leader =
             Some(pdpb::TransferLeader { peer: Some(peer(store)), peers: Vec::new() });
-        let wish = pdpb::RegionHeartbeatResponse { transfer_leader, ..Default::default() };
-        self.operate(REGION, wish);
+        let request = pdpb::RegionHeartbeatResponse { transfer_leader, ..Default::default() };
+        self.operate(REGION, request);
         assert_eq!(self.leader(REGION), Some(store));
     }
 }
@@ -425,8 +425,8 @@ fn commit_after_split(defects: &[Defect]) -> Option<KeyError> {
     // As PD names it after a look at the data: a version of a key.
     let keys = vec![keys::version(&keys::encoded(b"m"), 7)];
     let split = pdpb::SplitRegion { policy: pdpb::CheckPolicy::Usekey as i32, keys };
-    let wish = pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
-    stores.operate(REGION, wish);
+    let request = pdpb::RegionHeartbeatResponse { split_region: Some(split), ..Default::default() };
+    stores.operate(REGION, request);
     let left = stores.splits_done[0][0].clone();
     assert_eq!(left.end_key, keys::encoded(b"m"));
     let commit_ts = stores.commit(start_ts, &["x"]);
@@ -434,8 +434,8 @@ fn commit_after_split(defects: &[Defect]) -> Option<KeyError> {
     if error.is_none() {
         assert_eq!(stores.read_in(left.id, "a", commit_ts), value("v"));
         let target = Some(pdpb::Merge { target: Some(left.clone()) });
-        let wish = pdpb::RegionHeartbeatResponse { merge: target, ..Default::default() };
-        stores.operate(REGION, wish);
+        let request = pdpb::RegionHeartbeatResponse { merge: target, ..Default::default() };
+        stores.operate(REGION, request);
         stores.run_ms(500);
         assert_eq!(stores.read_in(left.id, "x", commit_ts), value("v"), "merged");
     }

@@ -37,17 +37,17 @@ impl Peer {
         response: StoreResponse,
         shared: &mut Shared,
     ) -> Option<StoreResponse> {
-        let StoreRequest::PessimisticLock(wish) = request else { return Some(response) };
+        let StoreRequest::PessimisticLock(locking) = request else { return Some(response) };
         let StoreResponse::PessimisticLock(answer) = &response else { return Some(response) };
         let Some(lock) = answer.errors.first().and_then(|error| error.locked.clone()) else {
             return Some(response);
         };
-        let wait_ms = match wish.wait_timeout {
+        let wait_ms = match locking.wait_timeout {
             ..0 => return Some(response),
             0 => WAIT_MS_MAX,
             ms => WAIT_MS_MAX.min(ms as u64),
         };
-        let waiter_ts = wish.start_version;
+        let waiter_ts = locking.start_version;
         let mut holder = Some(lock.lock_version);
         while let Some(ts) = holder {
             if ts == waiter_ts {

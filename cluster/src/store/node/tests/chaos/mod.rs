@@ -102,10 +102,10 @@ impl Chaos {
                 self.stores.cut.insert((store, other));
             }
             11..14 => self.stores.cut.clear(),
-            14..16 => self.wish(|_, _| None),
-            16..22 => self.wish(Self::replica_change),
+            14..16 => self.operator(|_, _| None),
+            16..22 => self.operator(Self::replica_change),
             23..30 if self.merges => self.merge(),
-            22 if self.merges || self.dice.one_in(10) => self.wish(|_, _| {
+            22 if self.merges || self.dice.one_in(10) => self.operator(|_, _| {
                 let keys = vec![b"k".to_vec(), b"t".to_vec()];
                 Some(pdpb::RegionHeartbeatResponse {
                     split_region: Some(pdpb::SplitRegion {
@@ -121,7 +121,10 @@ impl Chaos {
 
     /// Sends PD's request for a random region to a random store that leads it; a leader transfer if
     /// `make` returns none.
-    fn wish(&mut self, make: impl Fn(&mut Self, &Region) -> Option<pdpb::RegionHeartbeatResponse>) {
+    fn operator(
+        &mut self,
+        make: impl Fn(&mut Self, &Region) -> Option<pdpb::RegionHeartbeatResponse>,
+    ) {
         let store = 1 + self.dice.below(STORES);
         let led: Vec<Region> = self.stores.nodes[&store]
             .peers
@@ -133,7 +136,7 @@ impl Chaos {
             return;
         }
         let region = led[self.dice.below(led.len() as u64) as usize].clone();
-        let wish = make(self, &region).unwrap_or_else(|| {
+        let operator = make(self, &region).unwrap_or_else(|| {
             let at = self.dice.below(region.peers.len() as u64) as usize;
             let peer = Some(region.peers[at]);
             pdpb::RegionHeartbeatResponse {
@@ -142,8 +145,8 @@ impl Chaos {
             }
         });
         let (region_id, region_epoch) = (region.id, region.region_epoch);
-        let wish = pdpb::RegionHeartbeatResponse { region_id, region_epoch, ..wish };
-        self.stores.put_in(store, Input::Operator(Box::new(wish)));
+        let operator = pdpb::RegionHeartbeatResponse { region_id, region_epoch, ..operator };
+        self.stores.put_in(store, Input::Operator(Box::new(operator)));
     }
 
     /// Asks for the merge of two neighbours, or for a step that brings the source's replicas to the
@@ -181,14 +184,14 @@ impl Chaos {
         let change = change
             .map(|(kind, peer)| pdpb::ChangePeer { peer: Some(peer), change_type: kind as i32 });
         let merge = change.is_none().then(|| pdpb::Merge { target: Some(target.clone()) });
-        let wish = pdpb::RegionHeartbeatResponse {
+        let operator = pdpb::RegionHeartbeatResponse {
             region_id: source.id,
             region_epoch: source.region_epoch,
             change_peer: change,
             merge,
             ..Default::default()
         };
-        self.stores.put_in(leader, Input::Operator(Box::new(wish)));
+        self.stores.put_in(leader, Input::Operator(Box::new(operator)));
     }
 
     /// Promotes a learner, adds a replica if there are few, or removes one if there are many.
