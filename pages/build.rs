@@ -18,8 +18,8 @@ fn main() {
     println!("cargo:rerun-if-changed=build.rs");
     println!("cargo:rerun-if-changed=../Cargo.lock");
     let version = locked_version();
-    let mut places = unpacked_by_cargo(&version).into_iter().chain(named_by_cargo());
-
+    // Without a network Cargo names no folder while it lacks the crates of tests.
+    let mut places = named_by_cargo().into_iter().chain(unpacked_by_cargo(&version));
     let script = places.find_map(|place| script_in(&place)).unwrap_or_else(|| {
         panic!(
             "{CARRIER} {version} is locked, but its sources with ECharts inside are not to be found"
