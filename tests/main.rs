@@ -18,6 +18,7 @@ mod documents;
 mod embedded_cluster;
 mod endings;
 mod every_fault;
+mod exploring;
 mod foreign_runs;
 mod fuzz_targets;
 mod hardening;

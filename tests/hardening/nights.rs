@@ -78,6 +78,13 @@ fn a_night_that_was_killed_goes_on_and_does_nothing_twice() {
     let coverage = std::fs::read(dir.path().join("runs/coverage.json")).expect("it is counted");
     let coverage: serde_json::Value = serde_json::from_slice(&coverage).expect("JSON");
     assert_eq!(coverage["targets"]["embedded"]["runs"], 1, "{coverage}");
+
+    // The night's folder alone gives a merge its coverage.
+    let mut merge = Command::new(PROGRAM);
+    merge.args(words("nightly merge nights --out merged")).current_dir(dir.path());
+    assert_eq!(Tester::start(dir.path(), &mut merge).end().code, code);
+    let read = |folder: &str| std::fs::read(dir.path().join(folder).join("coverage.json")).ok();
+    assert_eq!([read("merged"), read("merged/latest")], [read("runs"), read("runs")]);
 }
 
 /// Settings whose runs end at once, because their servers do.
@@ -145,7 +152,7 @@ fn shards_of_a_night_say_together_what_one_machine_says() {
         run(&format!("nightly merge {} {} --out merged", nights[2], nights[1]));
     let merged = summary("merged/latest");
     assert_eq!((code, runs(&merged)), (codes[0], runs(&whole)), "{said}");
-    for field in ["outcome", "exit-code", "trusted", "not-run", "impossible"] {
+    for field in ["outcome", "exit-code", "trusted", "not-run", "impossible", "never-reached"] {
         assert_eq!(merged[field], whole[field], "{field}");
     }
     let Ended { said, .. } = run(&format!("nightly merge {} --out half", nights[1]));

@@ -1,12 +1,19 @@
 //! Small runs with known coverage.
 
 use super::*;
-use crate::{Judging, judge};
+use crate::{Judging, judge, logs::LogLine};
 use serde_json::{Value, json};
 
 /// Judges a run of these lines: time in milliseconds, process, type, `f`, and the rest.
 fn coverage(lines: &[(u64, Value, &str, &str, Value)], samples: &[Value]) -> RunCoverage {
+    logged(lines, samples, "")
+}
+
+/// Judges such a run with this log of a store.
+fn logged(lines: &[(u64, Value, &str, &str, Value)], samples: &[Value], log: &str) -> RunCoverage {
     let run = tempfile::tempdir().expect("a directory");
+    std::fs::create_dir(run.path().join("logs")).expect("made");
+    std::fs::write(run.path().join("logs/store-2.log"), log).expect("written");
     let mut history =
         vec![json!({ "format": "jepsen-tikv history", "version": 1, "nemesis": ["mix"] })];
     for (index, (ms, process, kind, f, rest)) in lines.iter().enumerate() {
@@ -118,6 +125,27 @@ fn a_regions_state_is_as_the_files_say_or_not_known() {
     let cut_off = json!({ "value": { "fault": 4, "stores": [{ "id": 1 }], "cuts": [["pd", 1]] } });
     let cut_off = (1, json!("nemesis"), "invoke", "start-partition", cut_off);
     assert_eq!(with(&[cut_off]), "pause-leader/leader/electing/put/unknown");
+}
+
+#[test]
+fn a_snapshot_counts_if_a_store_logged_it_under_load() {
+    let work =
+        |ms, kind| vec![(ms, json!("nemesis"), kind, "clients-work", json!({ "value": {} }))];
+    let lines = [work(5, "invoke"), pause(10), work(200, "info")].concat();
+    // PD calls the paused replica pending.
+    let samples = [sample(0, &json!({ "waits_for_snapshot": true }))];
+    assert!(!coverage(&lines, &samples).sometimes[&Sometimes::SnapshotUnderLoad]);
+    for (at_ms, is_reached) in [(2, false), (150, true), (9_000, false)] {
+        let log = LogLine::text(50, "became leader at term 7", Some(7))
+            + &LogLine::text(at_ms, "begin to apply snapshot", Some(7));
+        let found = logged(&lines, &samples, &log);
+        assert_eq!(found.sometimes[&Sometimes::SnapshotUnderLoad], is_reached, "{at_ms}");
+        let events = &found.server_events["pause-leader"];
+        assert_eq!(
+            (events[&ServerEvent::Election], events.contains_key(&ServerEvent::Snapshot)),
+            (1, is_reached)
+        );
+    }
 }
 
 #[test]

@@ -1,0 +1,116 @@
+//! Campaigns of many seeds on the built binary: guided search, shards and their merge, clusters
+//! that are used again, and the servers' part in coverage.
+
+use crate::place::Place;
+use serde_json::Value;
+use std::{fs, path::Path};
+
+/// The flags of a small simulated run.
+const SMALL: &str = "--stores 4 --keys 20 --rate 60 --concurrency 6 --time 8 --seed 7";
+
+fn json(place: &Place, path: impl AsRef<Path>) -> Value {
+    let text = fs::read(place.0.path().join(path)).expect("the file is there");
+    serde_json::from_slice(&text).expect("JSON")
+}
+
+/// Runs a command that must end with this code, and returns its output.
+fn said(place: &Place, words: &str, code: i32) -> String {
+    let (ended, said) = place.run(words);
+    assert_eq!(ended, Some(code), "{words}: {said}");
+    said
+}
+
+#[test]
+fn shards_of_seeds_say_together_what_one_machine_says() {
+    let simulate = format!("simulate {SMALL} --nemesis pause-leader --runs 4");
+    for command in ["fuzz --simulate --seed 7 --runs 4 --time-max 8", &simulate] {
+        let place = Place::new();
+        for (shard, folder) in [("1/1", "whole"), ("1/2", "a"), ("2/2", "b")] {
+            said(&place, &format!("{command} --shard {shard} --runs-dir {folder}"), 0);
+        }
+        assert!(said(&place, "nightly merge b a --out both", 0).contains("4 runs: "));
+        assert_eq!(json(&place, "both/coverage.json"), json(&place, "whole/coverage.json"));
+        assert!(!place.0.path().join("a/latest").is_symlink(), "it would lead nowhere");
+        assert!(said(&place, "nightly merge a", 2).contains("shard 2/2 is missing"));
+        assert!(said(&place, "nightly merge a a", 64).contains("name one of them"));
+        place.run(&format!("{command} --read lease --shard 2/2 --runs-dir b"));
+        assert!(said(&place, "nightly merge a b", 64).contains("not of one command"));
+    }
+}
+
+#[test]
+fn a_failure_in_one_shard_fails_the_merge_and_names_its_run() {
+    let place = Place::new();
+    let wrong = "--workload register --nemesis none --defect failed-cas-writes";
+    said(&place, &format!("simulate {SMALL} {wrong} --runs 2 --shard 2/2 --runs-dir b"), 1);
+    fs::rename(place.0.path().join("b"), place.0.path().join("sent")).expect("moved");
+    said(&place, "nightly merge sent", 1);
+    let failed = &json(&place, "nights/seeds.json")["failed"][0];
+    assert_eq!(failed["seed"], 8);
+    said(&place, &format!("check {}", failed["run"].as_str().expect("a path")), 1);
+}
+
+#[test]
+fn a_guided_search_finds_a_lost_lock_by_a_plan_that_a_correct_cluster_passes() {
+    let place = Place::new();
+    said(&place, "fuzz --simulate --guided --seed 1 --runs 16 --defect lock-lost-in-split", 1);
+    let mut plan = json(&place, "runs/latest/plan.json");
+    plan["config"]["cluster"]["defects"] = Value::Array(Vec::new());
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    said(&place, "replay plan.json", 0);
+}
+
+#[test]
+fn coverage_has_the_events_that_stores_logged_and_the_end_of_a_lease() {
+    let place = Place::new();
+    let coverage = |flags: &str| {
+        place.run(&format!("simulate {SMALL} --nemesis-interval 1 {flags}"));
+        json(&place, "runs/latest/verdict.json")["coverage"].take()
+    };
+    for (fault, event, situation) in [
+        ("move-replica", "snapshot", "snapshot-under-load"),
+        ("move-replica", "members", "members-under-load"),
+        ("split", "split", "split-under-load"),
+        ("merge", "merge", "merge-under-load"),
+        ("pause-overlap", "election", "old-leader-alone"),
+    ] {
+        let found = coverage(&format!("--nemesis {fault}"));
+        assert!(found["server-events"][fault][event].as_u64() > Some(0), "{found}");
+        assert_eq!(found["sometimes"][situation], true, "{fault}");
+    }
+    let paused = coverage("--nemesis pause-two");
+    assert!(paused["lease"].is_null(), "each read asks the followers: {paused}");
+    let lease = &coverage("--nemesis pause-two --read lease")["lease"];
+    assert!(lease["held-ms"].as_u64().is_some_and(|ms| ms <= 900), "{lease}");
+}
+
+#[test]
+fn a_cluster_is_used_again_with_fresh_keys_unless_a_run_failed_on_it() {
+    let profile = "stores = [3, 3]\nreplicas = [3, 3]\nregions = [1, 1]\nkeys = [3, 3]\n\
+        rate = [60, 60]\nclients = [4, 4]\nidle-clients = [0, 0]\ntime-ms = [5000, 5000]\n\
+        interval-ms = [500, 500]\nworkloads = ['ycsb-a']\nfaults = ['transfer-leader']";
+    // For each run but the last: its verdict, and true if the next run had the same processes.
+    let successions = |flags: &str| -> Vec<(Value, bool)> {
+        let place = Place::new();
+        fs::write(place.0.path().join("small.toml"), profile).expect("written");
+        let fixed = "--profile small.toml --read read-index --api-version 1 --seed 1 --runs 4";
+        place.run(&format!("fuzz {fixed} --keep-runs --keep-going {flags}"));
+        assert_eq!(place.servers(), [""; 0]);
+        let runs = fs::read_dir(place.0.path().join("runs/fuzz")).expect("runs").flatten();
+        let mut runs: Vec<_> = runs.map(|entry| entry.path()).collect();
+        runs.sort();
+        let succession = |pair: &[std::path::PathBuf]| {
+            let both = |name| [0, 1].map(|run| json(&place, pair[run].join(name)));
+            let prefixes = both("plan.json").map(|it| it["config"]["workload"]["prefix"].clone());
+            assert_ne!(prefixes[0], prefixes[1]);
+            let [one, next] = both("cluster.json");
+            (both("verdict.json")[0]["validity"].clone(), one == next)
+        };
+        runs.windows(2).map(succession).collect()
+    };
+    let correct = successions("");
+    assert!(correct.contains(&("valid".into(), true)), "{correct:?}");
+    let wrong = successions("--defect put-reports-failure-but-applies");
+    assert!(wrong.contains(&("invalid".into(), false)), "{wrong:?}");
+    assert!(!wrong.contains(&("invalid".into(), true)), "{wrong:?}");
+}
