@@ -260,6 +260,8 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
     // All faults at once, overlapping, is a plan too.
     let mix = Just(vec!["mix".to_owned()]);
     let enabled = if may_occur(space, "mix") {
+        // A profile may allow nothing else.
+        let some = some.prop_map(|it| if it.is_empty() { vec!["mix".to_owned()] } else { it });
         prop_oneof![7 => some, 1 => mix].boxed()
     } else {
         some.boxed()
