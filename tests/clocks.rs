@@ -177,5 +177,9 @@ fn of_other_programs_only_wall_clocks_are_bent_and_only_by_a_library() {
     let (code, mix) = place.run(&format!("plan draw --time 600 {}", with("mix")));
     assert!(code == Some(0) && mix.contains("partition-") && !mix.contains("clock-"), "{mix}");
     let (code, drawn) = place.run(&format!("plan draw --time 600 {}", with("clock-skew")));
-    assert!(code == Some(0) && drawn.contains("\"wall_offset_ms\": 0"), "{drawn}");
+    if targets::clocks::find_library().is_some() {
+        assert!(code == Some(0) && drawn.contains("\"wall_offset_ms\": 0"), "{drawn}");
+    } else {
+        assert!(code == Some(64) && drawn.contains("apt-get install faketime"), "{drawn}");
+    }
 }
