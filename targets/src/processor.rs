@@ -40,7 +40,7 @@ struct StoodStill {
 }
 
 impl ProcessorPressure {
-    /// Leaves a process this share of the processor, until [`ProcessorPressure::restore`]. `process`
+    /// Leaves a process this share of the processor, until [`Self::restore`]. `process`
     /// finds it again after a restart.
     pub fn begin(
         &self,

@@ -36,7 +36,9 @@ impl ServerEventTimes {
                 times.entry(*event).or_default().push(at_ns);
             }
         });
-        times.values_mut().for_each(|times| times.sort_unstable());
+        for times in times.values_mut() {
+            times.sort_unstable();
+        }
         (!times.is_empty()).then_some(Self(times))
     }
 
