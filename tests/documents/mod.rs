@@ -52,15 +52,13 @@ fn documented() -> BTreeSet<String> {
     all.into_iter().filter(|command| !walked.contains(command)).collect()
 }
 
-/// Carries out one half of the documented commands. They wait most of the time, so both halves run
-/// side by side, each in a place of its own.
-fn carry_out_half(half: usize) {
-    let documented: Vec<String> = documented().into_iter().collect();
+#[test]
+fn every_command_of_the_documents_is_carried_out() {
+    let documented = documented();
     assert!(documented.len() > 60, "only {} commands were found", documented.len());
     let mut place = Place::new();
     let mut failed = Vec::new();
-    let halves = documented.chunks(documented.len().div_ceil(2));
-    for (number, command) in halves.skip(half).take(1).flatten().enumerate() {
+    for (number, command) in documented.iter().enumerate() {
         let (line, way) = shortened(command, &place.pd, number);
         place.before(command);
         let ended = match way {
@@ -81,14 +79,4 @@ fn carry_out_half(half: usize) {
         }
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
-}
-
-#[test]
-fn the_first_half_of_the_documented_commands_is_carried_out() {
-    carry_out_half(0);
-}
-
-#[test]
-fn the_second_half_of_the_documented_commands_is_carried_out() {
-    carry_out_half(1);
 }
