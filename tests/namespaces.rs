@@ -107,7 +107,9 @@ fn faults_and_targets_without_namespaces_are_refused() {
         ),
     ] {
         let (code, said) = place.run(&format!("test --network namespaces {words}"));
-        assert!(said.contains(reason), "{words}: {said}");
+        // A machine without the means says that first.
+        let lacks_means = said.contains("--network namespaces cannot be used here");
+        assert!(said.contains(reason) || lacks_means, "{words}: {said}");
         assert_eq!(code, Some(64), "{words}: {said}");
     }
 }
