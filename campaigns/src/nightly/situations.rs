@@ -42,11 +42,13 @@ fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
     let (config, workload) = (&plan.config, &plan.config.workload);
     // Other clients follow a moved leader without a word.
     let shows_routes = workload.client == ClientName::Direct && !workload.name.is_transactional();
+    // At a limited rate clients mostly wait, and a write in flight is luck.
+    let is_busy = workload.rate.is_none();
     let has_logs = config.target.is_started_here();
     let is_named = |kind: &FaultKind| config.nemesis.faults.iter().any(|name| name == kind.name());
     FaultKind::ALL.into_iter().filter(is_named).filter_map(move |kind| match kind {
-        FaultKind::PauseLeader => Some(Sometimes::WriteAtPausedLeader),
-        FaultKind::KillAll => Some(Sometimes::WriteAtKilledLeader),
+        FaultKind::PauseLeader if is_busy => Some(Sometimes::WriteAtPausedLeader),
+        FaultKind::KillAll if is_busy => Some(Sometimes::WriteAtKilledLeader),
         FaultKind::PauseOverlap => Some(Sometimes::OldLeaderAlone),
         FaultKind::TransferLeader if shows_routes => Some(Sometimes::OldRoute),
         FaultKind::Replicas | FaultKind::MoveReplica if has_logs => {
