@@ -8,13 +8,14 @@
 
 mod cli;
 mod commands;
+mod failure;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
 mod logging;
 mod stand_ins;
 mod watch;
 
-use failure::{Exit, Failure};
+use failure::{Exit, Failure, ending};
 use std::process::ExitCode;
 use targets::survey::surveyed;
 
@@ -34,10 +35,7 @@ pub fn main() -> ExitCode {
         // Nobody reads "valid" in an empty file.
         Ok(Exit::Valid) if terminal::output_is_lost() => ExitCode::from(Exit::TargetOrDisk.code()),
         Ok(exit) => ExitCode::from(exit.code()),
-        Err(failure) => {
-            terminal::failure(&failure);
-            ExitCode::from(failure.exit.code())
-        }
+        Err(failure) => ExitCode::from(failure.report()),
     }
 }
 
@@ -46,28 +44,31 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Defects { name } => commands::defects::command(name.as_deref()),
         cli::Command::Nemeses { matrix } => Ok(commands::nemeses::command(matrix)),
         cli::Command::Export(args) => commands::export::command(&args),
-        cli::Command::Heal(args) => targets::heal::command(args.directory.as_deref()),
+        cli::Command::Heal(args) => {
+            let healed = targets::heal::command(args.directory.as_deref())?;
+            Ok(if healed.doubtful.is_empty() { Exit::Valid } else { Exit::Unknown })
+        }
         cli::Command::InternalClient => commands::internal_client::command(),
-        cli::Command::InternalExec(args) => args.run(),
-        cli::Command::InternalProbe(args) => args.run(),
-        cli::Command::InternalPd(args) => args.run(),
+        cli::Command::InternalExec(args) => Ok(args.run().map(|()| Exit::Valid)?),
+        cli::Command::InternalProbe(args) => Ok(args.run().map(|()| Exit::Valid)?),
+        cli::Command::InternalPd(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalRun(args) => commands::internal_run::command(&args),
-        cli::Command::InternalRuns(args) => campaigns::attempts::held::serve(&args.directory),
+        cli::Command::InternalRuns(args) => commands::internal_run::many(&args),
         cli::Command::TargetCheck(args) => commands::target_check::command(&args),
-        cli::Command::InternalStore(args) => args.run(),
-        cli::Command::SelfTest(args) => campaigns::self_test::command(&args.self_test()?),
+        cli::Command::InternalStore(args) => Ok(args.run().map(|()| Exit::Valid)?),
+        cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
             commands::test::recording_cost(&plan::Plan::draw(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
-        cli::Command::When(args) => campaigns::when::command(&args.search()?),
+        cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
         cli::Command::Verify(args) => commands::verify::command(&args),
         cli::Command::Replay(args) => {
             let plan = args.plan()?.on(|config| surveyed(config.clone()))?;
             if let Some(times) = args.times {
-                return campaigns::replay::many(&plan, &args.run, times, &args.runs_dir);
+                return ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir));
             }
             let options =
                 cli::RunOptions { output: args.ending.output(), ..args.watching.run_options()? };
@@ -84,20 +85,26 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Ycsb(args) => commands::ycsb::run(&args),
         cli::Command::Count(args) => commands::count::command(&args),
         cli::Command::Fuzz(args) => match args.compare_guided {
-            Some(seeds) => campaigns::fuzz::compare(&args.fuzzing()?, seeds),
-            None => campaigns::fuzz::command(&args.fuzzing()?),
+            Some(seeds) => ending(campaigns::fuzz::compare(&args.fuzzing()?, seeds)),
+            None => ending(campaigns::fuzz::command(&args.fuzzing()?)),
         },
         cli::Command::Simulate(args) => {
             let plan = args.plan()?;
             if let Some(runs) = args.runs {
                 let shard = args.shard.unwrap_or_default();
                 let is_drawn = args.plan.is_none();
-                return campaigns::replay::seeds(&plan, is_drawn, runs, shard, &args.runs_dir());
+                return ending(campaigns::replay::seeds(
+                    &plan,
+                    is_drawn,
+                    runs,
+                    shard,
+                    &args.runs_dir(),
+                ));
             }
             let options = args.test.run_options()?;
             commands::test::carry_out(&plan, &args.runs_dir(), options)
         }
-        cli::Command::Shrink(args) => campaigns::shrink::command(&args.shrinking()?),
+        cli::Command::Shrink(args) => ending(campaigns::shrink::command(&args.shrinking()?)),
         cli::Command::Doctor(args) => commands::doctor::command(&args),
         cli::Command::Completions(args) => args.run(),
         cli::Command::Man(args) => args.run(),

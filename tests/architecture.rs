@@ -10,10 +10,9 @@ use std::{
 
 /// crate → the crates that it uses, the lowest first. The list is complete, so that a removed arrow
 /// must be removed here too.
-const EDGES: [(&str, &[&str]); 20] = [
+const EDGES: [(&str, &[&str]); 19] = [
     ("histories", &[]),
     ("proto", &[]),
-    ("failure", &[]),
     ("checker", &["histories"]),
     ("verifier", &["histories"]),
     ("nemesis", &["histories"]),
@@ -21,10 +20,10 @@ const EDGES: [(&str, &[&str]); 20] = [
     ("client", &["histories", "proto"]),
     ("cluster", &["proto"]),
     ("benchmarks", &["checker", "histories"]),
-    ("terminal", &["failure", "histories"]),
-    ("run-directory", &["failure", "histories"]),
+    ("terminal", &["histories"]),
+    ("run-directory", &["histories"]),
     // The names of defects and profiles come from the cluster.
-    ("plan", &["cluster", "failure", "histories", "nemesis", "run-directory"]),
+    ("plan", &["cluster", "histories", "nemesis", "run-directory"]),
     ("workload", &["histories", "plan", "proto"]),
     (
         "targets",
@@ -32,7 +31,6 @@ const EDGES: [(&str, &[&str]); 20] = [
             "client",
             "cluster",
             "disk",
-            "failure",
             "histories",
             "nemesis",
             "plan",
@@ -42,9 +40,9 @@ const EDGES: [(&str, &[&str]); 20] = [
             "workload",
         ],
     ),
-    ("judge", &["checker", "failure", "histories", "plan", "run-directory"]),
-    // The cluster's HTTP servers and ours share one rule against requests of foreign web pages.
-    ("pages", &["cluster", "failure", "terminal"]),
+    ("judge", &["checker", "histories", "plan", "run-directory"]),
+    // The cluster's HTTP servers and ours share the rules against foreign pages and unset clocks.
+    ("pages", &["cluster", "terminal"]),
     // The judge only ends a run at the first broken promise.
     (
         "run",
@@ -52,7 +50,6 @@ const EDGES: [(&str, &[&str]); 20] = [
             "checker",
             "client",
             "cluster",
-            "failure",
             "histories",
             "judge",
             "nemesis",
@@ -63,17 +60,13 @@ const EDGES: [(&str, &[&str]); 20] = [
             "workload",
         ],
     ),
-    (
-        "report",
-        &["checker", "failure", "histories", "judge", "pages", "plan", "run-directory", "terminal"],
-    ),
+    ("report", &["checker", "histories", "judge", "pages", "plan", "run-directory", "terminal"]),
     (
         "campaigns",
         &[
             "checker",
             "client",
             "cluster",
-            "failure",
             "histories",
             "judge",
             "nemesis",
@@ -139,9 +132,8 @@ fn rooms_know_what_the_list_says_and_nothing_else() {
 }
 
 /// The source folders of the program's own crates.
-const PROGRAM: [&str; 12] = [
+const PROGRAM: [&str; 11] = [
     "src",
-    "failure/src",
     "terminal/src",
     "run-directory/src",
     "plan/src",
@@ -265,6 +257,38 @@ fn the_checker_has_no_runtime_and_no_clock() {
     }
 }
 
+/// The one file of a library that ends its process; ARCHITECTURE.md says why.
+const ENDS_ITS_PROCESS: &str = "cluster/src/pd/group/driver.rs";
+
+#[test]
+fn only_the_program_knows_exit_codes() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let libraries = EDGES.iter().filter(|(name, _)| *name != "benchmarks");
+    let mut found = Vec::new();
+    for (file, code) in libraries.flat_map(|(name, _)| sources(&root.join(name).join("src"))) {
+        let mut words = code.split(|it: char| !it.is_alphanumeric());
+        if code.contains("process::exit") || words.any(|it| matches!(it, "Exit" | "ExitCode")) {
+            found.push(Path::new(&file).to_owned());
+        }
+    }
+    assert_eq!(found, [root.join(ENDS_ITS_PROCESS)], "return an error or a verdict instead");
+}
+
+#[test]
+fn each_stage_has_an_error_enum_whose_causes_the_program_maps_one_by_one() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let (_, mapping) = &sources(&root.join("src/failure/of_libraries.rs"))[0];
+    assert!(!mapping.contains("_ =>"), "a new cause would get an exit code unseen");
+    // Printing and generating operations cannot fail.
+    for source in PROGRAM.iter().filter(|it| !["src", "terminal/src", "workload/src"].contains(it))
+    {
+        let (file, code) = &sources(&root.join(source).join("error.rs"))[0];
+        let (_, declared) = code.split_once("thiserror::Error)]\npub enum ").expect(file);
+        let conversion = format!("impl From<{}> for Failure", name_at(declared));
+        assert!(mapping.contains(&conversion), "{conversion} is missing");
+    }
+}
+
 /// The folders and files that run in a simulation beside the cluster's own logic.
 const ON_A_SIMULATIONS_WAY: [&str; 17] = [
     "cluster/src/simulation",
@@ -342,7 +366,7 @@ fn nothing_on_a_simulations_way_asks_a_clock_or_chance() {
 
 /// The files that may read the wall clock, each with the purpose. Anybody may set that clock during
 /// a run. So no duration, no wait and no time in a history comes from it.
-const WALL_CLOCK: [(&str, &str); 18] = [
+const WALL_CLOCK: [(&str, &str); 17] = [
     ("src/watch/live_tester.rs", "when something was said, for a person"),
     ("terminal/src/progress.rs", "when something was said, for a person"),
     ("targets/src/server_log.rs", "when a process of the cluster said something"),
@@ -351,7 +375,6 @@ const WALL_CLOCK: [(&str, &str); 18] = [
     ("src/commands/clusters/watch.rs", "the time of day on the screen"),
     ("run-directory/src/lib.rs", "a run directory's name"),
     ("targets/src/state/own.rs", "a record's name"),
-    ("failure/src/wall_clock.rs", "a clock before 1970, which the storage crate does not survive"),
     ("campaigns/src/nightly/nights.rs", "a night's name"),
     ("campaigns/src/nightly/journal.rs", "when a night began and ended, for a person"),
     ("campaigns/src/nightly/failing_plans.rs", "files' times: the newest first"),
@@ -363,7 +386,7 @@ const WALL_CLOCK: [(&str, &str); 18] = [
         "targets/src/clocks/library.rs",
         "the clock that faults bend, and the second in which they do",
     ),
-    ("cluster/src/process_clock.rs", "PD's timestamps, and when keys expire, as in TiKV"),
+    ("cluster/src/process_clock.rs", "PD's timestamps, when keys expire, and a time before 1970"),
 ];
 
 #[test]

@@ -7,9 +7,9 @@
 //! good after so many valid runs that half the rate of the newest one would hardly have given them
 //! all.
 
-use crate::attempts::Attempts;
+use crate::{CampaignError, attempts::Attempts};
 use checker::Validity;
-use failure::{Exit, Failure};
+use judge::RunVerdict;
 use plan::{Plan, config::TargetConfig};
 use std::path::Path;
 use targets::heal;
@@ -61,9 +61,9 @@ pub fn command(
     versions: &[Version],
     runs_max: u32,
     runs_dir: &Path,
-) -> Result<Exit, Failure> {
+) -> Result<RunVerdict, CampaignError> {
     let plans = versions.iter().map(|version| of_version(plan, version));
-    let plans = plans.collect::<Result<Vec<Plan>, Failure>>()?;
+    let plans = plans.collect::<Result<Vec<Plan>, CampaignError>>()?;
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
     let mut failure = None;
@@ -92,24 +92,23 @@ pub fn command(
                 versions[place].name,
                 (1.0 - WRONG_MAX) * 100.0
             ));
-            Ok(Exit::Valid)
+            Ok(RunVerdict::Valid)
         }
         Found::Unclear { place, runs } => {
             terminal::result(format_args!(
                 "cannot tell after {runs} runs on {}: give more with --runs, or a plan that fails more often",
                 versions[place].name
             ));
-            Ok(Exit::Unknown)
+            Ok(RunVerdict::Unknown)
         }
-        Found::Interrupted => Err(Failure::new(
-            Exit::Interrupted,
-            "interrupted before the first bad version was found",
+        Found::Interrupted => Err(CampaignError::Interrupted(
+            "interrupted before the first bad version was found".into(),
         )),
     }
 }
 
 /// Returns the same plan on a version.
-fn of_version(plan: &Plan, version: &Version) -> Result<Plan, Failure> {
+fn of_version(plan: &Plan, version: &Version) -> Result<Plan, CampaignError> {
     let mut plan = plan.clone();
     // A plan in virtual time stays there: the logic of the embedded cluster is the same.
     if !(plan.config.target == TargetConfig::Simulated && version.target == TargetConfig::Embedded)
@@ -118,7 +117,10 @@ fn of_version(plan: &Plan, version: &Version) -> Result<Plan, Failure> {
     }
     plan.config.cluster.defects.clone_from(&version.defects);
     plan.check().map_err(|reason| {
-        Failure::usage(format!("the plan cannot be carried out on {}: {reason}", version.name))
+        CampaignError::Unsuited(format!(
+            "the plan cannot be carried out on {}: {reason}",
+            version.name
+        ))
     })?;
     Ok(plan)
 }

@@ -3,11 +3,13 @@
 //!
 //! In: plans and options. Out: run directories, and a summary of all runs. An attempt on real
 //! processes is this program again, started as a process of its own; one in virtual time runs in
-//! this process. Knows no flags: the caller of a night passes in the parser of flags.
+//! this process. Knows no flags and no exit codes: the caller of a night passes both in.
 
 pub mod attempts;
 pub mod bisect;
+mod command_end;
 pub mod coverage;
+mod error;
 pub mod fuzz;
 pub mod nightly;
 pub mod parts;
@@ -16,3 +18,6 @@ pub mod seed_shards;
 pub mod self_test;
 pub mod shrink;
 pub mod when;
+
+pub use command_end::{CommandEnd, ExitCodes};
+pub use error::CampaignError;

@@ -6,14 +6,14 @@
 //! decides everything, and the histories are compared byte for byte.
 
 use crate::{
+    CampaignError,
     attempts::{Attempts, PlanAttempt},
     coverage::RunsCounted,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
-use failure::{Exit, Failure};
 use histories::Shard;
-use judge::anomalies::Anomalies;
+use judge::{RunVerdict, anomalies::Anomalies};
 use plan::{Plan, config::TargetConfig};
 use run::interrupt;
 use run_directory::{RunDirectory, shown};
@@ -22,7 +22,12 @@ use targets::{consent, heal};
 
 /// Executes a plan several times, and reports how many runs failed. `from` is the run or the plan
 /// that is repeated.
-pub fn many(plan: &Plan, from: &Path, times: u32, runs_dir: &Path) -> Result<Exit, Failure> {
+pub fn many(
+    plan: &Plan,
+    from: &Path,
+    times: u32,
+    runs_dir: &Path,
+) -> Result<RunVerdict, CampaignError> {
     consent::ask(plan)?;
     heal::before_a_run()?;
     let virtual_time = plan.config.target == TargetConfig::Simulated;
@@ -62,11 +67,11 @@ pub fn many(plan: &Plan, from: &Path, times: u32, runs_dir: &Path) -> Result<Exi
     if attempts.are_interrupted() {
         let said = rate.interrupted(times);
         if rate.failed.is_empty() {
-            return Err(Failure::new(Exit::Interrupted, said));
+            return Err(CampaignError::Interrupted(said));
         }
         terminal::note(said);
     }
-    Ok(rate.exit())
+    Ok(rate.verdict())
 }
 
 /// Executes a plan with a shard's part of the seeds from its own on, and reports how many runs
@@ -78,7 +83,7 @@ pub fn seeds(
     runs: u64,
     shard: Shard,
     runs_dir: &Path,
-) -> Result<Exit, Failure> {
+) -> Result<RunVerdict, CampaignError> {
     let attempts = Attempts::new()?;
     let mut rate = Rate::default();
     let mut counted = RunsCounted::new(runs_dir);
@@ -111,9 +116,9 @@ pub fn seeds(
     record.end(attempts.are_interrupted());
     rate.in_words(None).iter().for_each(terminal::result);
     if attempts.are_interrupted() && rate.failed.is_empty() {
-        return Err(Failure::new(Exit::Interrupted, "interrupted: the other seeds were not run"));
+        return Err(CampaignError::Interrupted("interrupted: the other seeds were not run".into()));
     }
-    Ok(record.exit())
+    Ok(record.verdict())
 }
 
 /// Returns the anomalies of a run directory whose run was judged invalid.
@@ -154,14 +159,14 @@ fn hash(history: &Path) -> std::io::Result<u32> {
 
 impl Rate {
     /// Counts one more attempt.
-    pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), Failure> {
+    pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), CampaignError> {
         match attempt.validity() {
             Validity::Valid => self.valid += 1,
             Validity::Unknown => self.unknown += 1,
             Validity::Invalid => self.failed.push(attempt.anomalies()),
         }
         if compare {
-            let hash = hash(&attempt.run.history()).map_err(Failure::software)?;
+            let hash = hash(&attempt.run.history()).map_err(CampaignError::System)?;
             self.histories.insert(hash);
         }
         Ok(())
@@ -185,11 +190,11 @@ impl Rate {
     }
 
     /// Returns invalid if any attempt failed; otherwise valid if any was valid.
-    pub fn exit(&self) -> Exit {
+    pub fn verdict(&self) -> RunVerdict {
         match (self.failed.is_empty(), self.valid) {
-            (false, _) => Exit::Invalid,
-            (true, 0) => Exit::Unknown,
-            (true, _) => Exit::Valid,
+            (false, _) => RunVerdict::Invalid,
+            (true, 0) => RunVerdict::Unknown,
+            (true, _) => RunVerdict::Valid,
         }
     }
 
@@ -276,8 +281,8 @@ mod tests {
         let said = rate.in_words(Some(&stale)).join("\n");
         assert!(said.contains("not the same anomaly class"), "{said}");
         assert!(said.ends_with("2 of 3 as the run itself"), "{said}");
-        assert_eq!(rate.exit(), Exit::Invalid);
-        assert_eq!(Rate { unknown: 3, ..Rate::default() }.exit(), Exit::Unknown);
-        assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.exit(), Exit::Valid);
+        assert_eq!(rate.verdict(), RunVerdict::Invalid);
+        assert_eq!(Rate { unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);
+        assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Valid);
     }
 }

@@ -11,10 +11,10 @@
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
-use crate::{attempts::PlanAttempt, coverage::CoverageMap};
+use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap};
 use checker::Validity;
-use failure::{Exit, Failure};
 use histories::Shard;
+use judge::RunVerdict;
 use plan::Plan;
 use run_directory::{
     plain_file::{self, VERDICT_BYTES_MAX},
@@ -89,7 +89,10 @@ impl SeedRecord {
                 self.failed.push(FailedSeed {
                     seed,
                     what: attempt.anomalies().to_string(),
-                    wrong: attempt.judged.as_ref().is_ok_and(|it| it.exit() == Exit::Invalid),
+                    wrong: attempt
+                        .judged
+                        .as_ref()
+                        .is_ok_and(|it| it.verdict() == RunVerdict::Invalid),
                     run: Path::new(&plan.config.name).join(name),
                 });
                 self.save();
@@ -114,13 +117,13 @@ impl SeedRecord {
         format!("{} runs: {valid} valid, {unknown} unknown, {} failed", self.runs(), failed.len())
     }
 
-    /// Returns the exit code. Runs that could not be judged tested nothing.
-    pub fn exit(&self) -> Exit {
+    /// Returns the verdict. Runs that could not be judged tested nothing.
+    pub fn verdict(&self) -> RunVerdict {
         match self.failed.iter().map(|it| it.wrong).max() {
-            Some(true) => Exit::Invalid,
-            Some(false) => Exit::Stuck,
-            None if self.over && self.valid > 0 => Exit::Valid,
-            None => Exit::Unknown,
+            Some(true) => RunVerdict::Invalid,
+            Some(false) => RunVerdict::Stuck,
+            None if self.over && self.valid > 0 => RunVerdict::Valid,
+            None => RunVerdict::Unknown,
         }
     }
 
@@ -131,12 +134,11 @@ impl SeedRecord {
         }
     }
 
-    fn write(&self, folder: &Path, name: &str) -> Result<(), Failure> {
-        std::fs::create_dir_all(folder).map_err(|error| {
-            Failure::target_or_disk(format!("cannot make {}: {error}", folder.display()))
-        })?;
-        let text = serde_json::to_string_pretty(self).map_err(Failure::software)? + "\n";
-        write_whole(&folder.join(name), text.as_bytes())
+    fn write(&self, folder: &Path, name: &str) -> Result<(), CampaignError> {
+        std::fs::create_dir_all(folder)
+            .map_err(|error| CampaignError::File("make", folder.into(), error))?;
+        let text = serde_json::to_string_pretty(self)? + "\n";
+        Ok(write_whole(&folder.join(name), text.as_bytes())?)
     }
 
     /// Reads the records in a folder. One that cannot be read is left out with a note.
@@ -160,11 +162,11 @@ impl SeedRecord {
 
 /// Merges shards: prints their summary, writes `seeds.json` in `out`, and adds their coverage to
 /// that folder's. A shard that is missing or did not end makes the whole unknown at best.
-pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<Exit, Failure> {
+pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, CampaignError> {
     shards.sort_by_key(|record| record.shard);
     refuse_other_campaigns(&shards)?;
     let Some(first) = shards.first() else {
-        return Err(Failure::new(Exit::NoInput, "none of these folders holds a night or a shard"));
+        return Err(CampaignError::NoShards);
     };
     let mut whole = SeedRecord::begin(&Value::Null, Shard::default(), out);
     (whole.campaign, whole.over) = (first.campaign.clone(), true);
@@ -193,11 +195,11 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<Exit, Failure> {
         terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
         terminal::complain(whole.coverage.save(out));
     }
-    Ok(whole.exit())
+    Ok(whole.verdict())
 }
 
 /// Refuses shards that are not of one campaign, and a shard that is named twice.
-fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), Failure> {
+fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), CampaignError> {
     for (a, b) in shards.iter().zip(shards.iter().skip(1)) {
         let why = if (&a.campaign, a.shard.of) != (&b.campaign, b.shard.of) {
             "are not of one command: all flags but I of --shard I/N must be the same"
@@ -207,7 +209,7 @@ fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), Failure> {
             continue;
         };
         let [a, b] = [a, b].map(|it| format!("shard {} in {}", it.shard, it.runs_dir.display()));
-        return Err(Failure::usage(format!("{a} and {b} {why}")));
+        return Err(CampaignError::OtherCampaign(format!("{a} and {b} {why}")));
     }
     Ok(())
 }

@@ -6,11 +6,10 @@
 //! it only shows it. Real processes cannot be rewound, so there shorter runs of the same plan are
 //! tried. Moments are first tried at equal distances, then between the neighbours that differ most.
 
-use crate::{attempts::Attempts, replay};
+use crate::{CampaignError, attempts::Attempts, replay};
 use checker::Validity;
-use failure::{Exit, Failure};
 use judge::{
-    Judgement,
+    Judgement, RunVerdict,
     anomalies::Anomalies,
     chances::{Chances, Moment, Way},
 };
@@ -49,11 +48,11 @@ pub struct Search {
 }
 
 /// Measures the chances, and writes them.
-pub fn command(search: &Search) -> Result<Exit, Failure> {
+pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     let run = RunDirectory::at(search.run.clone());
     let failed = judge::read_verdict(&run).filter(|it| it.validity == Validity::Invalid);
     let (Some(judgement), Some(original)) = (failed, replay::shown_by(run.path())) else {
-        return Err(Failure::usage(format!(
+        return Err(CampaignError::Unsuited(format!(
             "{} is not the directory of a run that failed: name one, such as runs/latest",
             search.run.display()
         )));
@@ -88,9 +87,9 @@ pub fn command(search: &Search) -> Result<Exit, Failure> {
     terminal::result(format_args!("report   {}", run_directory::shown_path(&run.html())));
     if attempts.are_interrupted() {
         let said = format!("interrupted: {} of {} moments", chances.moments.len(), search.moments);
-        return Err(Failure::new(Exit::Interrupted, said));
+        return Err(CampaignError::Interrupted(said));
     }
-    Ok(Exit::Valid)
+    Ok(RunVerdict::Valid)
 }
 
 impl Search {
@@ -107,7 +106,7 @@ impl Search {
         at_ns: u64,
         original: &Anomalies,
         attempts: &Attempts,
-    ) -> Result<u32, Failure> {
+    ) -> Result<u32, CampaignError> {
         let (begun, failed) = (AtomicU32::new(0), AtomicU32::new(0));
         let broken = Mutex::new(None);
         let work = || {

@@ -9,7 +9,7 @@
 //! In: measured moments. Out: the file, and the jump: the moments between which the chance rises
 //! most.
 
-use failure::Failure;
+use crate::JudgeError;
 use run_directory::{RunDirectory, plain_file, write_whole};
 use serde::{Deserialize, Serialize};
 
@@ -73,9 +73,9 @@ impl Chances {
     }
 
     /// Writes them beside the run's other files.
-    pub fn write(&self, run: &RunDirectory) -> Result<(), Failure> {
-        let text = serde_json::to_string_pretty(self).map_err(Failure::software)? + "\n";
-        write_whole(&run.chances(), text.as_bytes())
+    pub fn write(&self, run: &RunDirectory) -> Result<(), JudgeError> {
+        let text = serde_json::to_string_pretty(self)? + "\n";
+        Ok(write_whole(&run.chances(), text.as_bytes())?)
     }
 
     /// Returns the neighbours between which the chance rises most, if it rises at all.

@@ -9,9 +9,8 @@
 //! then have one name. The lines of an imported history also
 //! give the places of the operations in its file.
 
-use crate::{Judgement, Places};
+use crate::{JudgeError, Judgement, Places};
 use checker::{Anomalous, Counterexample, Finding, KeyVerdict};
-use failure::Failure;
 use histories::{Header, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
 use serde_json::json;
@@ -77,15 +76,15 @@ pub fn all(judgement: &Judgement) -> Vec<(String, &Counterexample)> {
 
 /// Writes all counterexamples into a directory, which is created if there are any. Returns their
 /// number.
-pub fn write(judgement: &Judgement, directory: &Path) -> Result<usize, Failure> {
+pub fn write(judgement: &Judgement, directory: &Path) -> Result<usize, JudgeError> {
     let mut names = BTreeSet::new();
     for (of, found) in all(judgement) {
         if names.is_empty() {
-            std::fs::create_dir_all(directory).map_err(|error| cannot(directory, &error))?;
+            std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
         }
         let name = distinct(&file_name(&of), &mut names);
         let path = directory.join(format!("counterexample-{name}.jsonl"));
-        write_one(&of, found, &judgement.places, &path).map_err(|error| cannot(&path, &error))?;
+        write_one(&of, found, &judgement.places, &path).map_err(|error| cannot(&path, error))?;
     }
     Ok(names.len())
 }
@@ -101,8 +100,8 @@ pub fn distinct(name: &str, taken: &mut BTreeSet<String>) -> String {
     name_and_number
 }
 
-fn cannot(path: &Path, error: &io::Error) -> Failure {
-    Failure::target_or_disk(format!("cannot write counterexamples to {}: {error}", path.display()))
+fn cannot(path: &Path, error: io::Error) -> JudgeError {
+    JudgeError::Counterexamples(path.into(), error)
 }
 
 fn is_invalid(key: &KeyVerdict) -> bool {

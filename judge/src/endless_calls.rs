@@ -145,8 +145,7 @@ fn kind(operation: OperationRef<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{Judgement, Judging, judge};
-    use failure::Exit;
+    use crate::{Judgement, Judging, RunVerdict, judge};
     use std::fmt::Write;
 
     /// Judges a run in which client 0 scans and each scan ends after its deadline of a second,
@@ -187,14 +186,14 @@ mod tests {
     #[test]
     fn a_client_that_does_not_end_its_scans_is_stuck_and_a_late_one_is_not() {
         let stuck = judged("tikv-client-stock", 3, &[]);
-        assert_eq!(stuck.exit(), Exit::Stuck, "{:?}", stuck.reasons);
+        assert_eq!(stuck.verdict(), RunVerdict::Stuck, "{:?}", stuck.reasons);
         assert!(
             stuck.reasons[0].contains("3 calls of scan without an end did not end within 1.0 s"),
             "{:?}",
             stuck.reasons
         );
-        assert_eq!(judged("tikv-client-stock", 2, &[]).exit(), Exit::Valid);
-        assert_eq!(judged("direct", 3, &[]).exit(), Exit::Valid);
+        assert_eq!(judged("tikv-client-stock", 2, &[]).verdict(), RunVerdict::Valid);
+        assert_eq!(judged("direct", 3, &[]).verdict(), RunVerdict::Valid);
     }
 
     #[test]
@@ -203,6 +202,6 @@ mod tests {
             r#"{"index":0,"time":0,"process":"nemesis","type":"invoke","f":"pause","value":{"region":1,"stores":[{"id":1,"address":"a:1","pid":1,"role":"leader"}],"length_ms":9000,"fault":0,"name":"pause-one"}}"#,
             r#"{"index":1,"time":0,"process":"nemesis","type":"info","f":"pause","value":{"stores":[{"id":1,"pid":1,"state":"stopped"}],"fault":0}}"#,
         ];
-        assert_eq!(judged("tikv-client-stock", 3, &pause).exit(), Exit::Valid);
+        assert_eq!(judged("tikv-client-stock", 3, &pause).verdict(), RunVerdict::Valid);
     }
 }

@@ -17,6 +17,7 @@ pub mod coverage;
 pub mod ended_early;
 pub mod ended_processes;
 pub mod endless_calls;
+mod error;
 pub mod experiment;
 pub mod faults_seen;
 pub mod key_count;
@@ -30,6 +31,8 @@ pub mod shards;
 pub mod timestamps;
 pub mod traffic;
 pub mod transactions;
+
+pub use error::JudgeError;
 
 use crate::{
     bounded_numbers::BoundedNumbers,
@@ -53,7 +56,6 @@ use checker::{
     Collector, DecidedBy, Engine, KeyVerdict, Model, Options, ProofLine, ReadAgain, Validity,
     Verdict,
 };
-use failure::{Exit, Failure};
 use histories::{
     FaultStep, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
     fault::field,
@@ -286,26 +288,26 @@ impl Judgement {
     }
 
     /// Writes the judgement as a verdict.json.
-    pub fn write(&mut self, path: &Path, listed: KeysListed) -> Result<(), Failure> {
-        write_whole(path, self.json(listed)?.as_bytes())
+    pub fn write(&mut self, path: &Path, listed: KeysListed) -> Result<(), JudgeError> {
+        Ok(write_whole(path, self.json(listed)?.as_bytes())?)
     }
 
     /// The text of verdict.json, or of its head. The judgement is unchanged afterwards.
-    pub fn json(&mut self, listed: KeysListed) -> Result<String, Failure> {
+    pub fn json(&mut self, listed: KeysListed) -> Result<String, JudgeError> {
         if listed == KeysListed::All {
-            return serde_json::to_string_pretty(self).map_err(Failure::software);
+            return serde_json::to_string_pretty(self).map_err(JudgeError::Json);
         }
         let few = self.checked.keys.iter().filter(|key| listed.lists(key)).cloned().collect();
         let all = std::mem::replace(&mut self.checked.keys, few);
         let value = serde_json::to_value(&*self);
         self.checked.keys = all;
-        let mut value = value.map_err(Failure::software)?;
+        let mut value = value?;
         if listed == KeysListed::None
             && let Some(checked) = value["checked"].as_object_mut()
         {
             checked.shift_remove("keys");
         }
-        serde_json::to_string_pretty(&value).map_err(Failure::software)
+        serde_json::to_string_pretty(&value).map_err(JudgeError::Json)
     }
 
     /// Keys by verdict, also in verdicts of earlier versions.
@@ -313,13 +315,13 @@ impl Judgement {
         self.keys_judged.unwrap_or_else(|| KeysJudged::of(&self.checked))
     }
 
-    /// The exit code for this judgement.
-    pub fn exit(&self) -> Exit {
+    /// The verdict in one word.
+    pub fn verdict(&self) -> RunVerdict {
         match self.validity {
-            Validity::Valid => Exit::Valid,
-            Validity::Invalid if self.is_only_stuck() => Exit::Stuck,
-            Validity::Invalid => Exit::Invalid,
-            Validity::Unknown => Exit::Unknown,
+            Validity::Valid => RunVerdict::Valid,
+            Validity::Invalid if self.is_only_stuck() => RunVerdict::Stuck,
+            Validity::Invalid => RunVerdict::Invalid,
+            Validity::Unknown => RunVerdict::Unknown,
         }
     }
 }
@@ -345,6 +347,19 @@ pub struct Judging {
     pub named: bool,
 }
 
+/// The verdict on a run, or on many, in one word.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RunVerdict {
+    /// Every history was valid, and something was tested.
+    Valid,
+    /// A promise was broken.
+    Invalid,
+    /// A budget was exceeded, or too little was tested.
+    Unknown,
+    /// No answer was wrong, but the cluster did not serve again.
+    Stuck,
+}
+
 /// The reason why a history is not judged.
 #[derive(Debug, thiserror::Error)]
 enum Refusal {
@@ -361,7 +376,7 @@ enum Refusal {
 }
 
 /// Judges the history in a file. It is read once, on rayon's current pool.
-pub fn judge(path: &Path, judging: &Judging) -> Result<Judgement, Failure> {
+pub fn judge(path: &Path, judging: &Judging) -> Result<Judgement, JudgeError> {
     judge_watched(path, judging, &OnceLock::new())
 }
 
@@ -370,7 +385,7 @@ pub fn judge_watched(
     path: &Path,
     judging: &Judging,
     watch: &OnceLock<Position>,
-) -> Result<Judgement, Failure> {
+) -> Result<Judgement, JudgeError> {
     let mut source = opened(path, judging)?;
     watch.get_or_init(|| source.position.clone());
     let mut header = source.header.clone();
@@ -501,23 +516,22 @@ fn places_of(checked: &Verdict, all: &[FilePosition]) -> Places {
     operations.filter_map(place).collect()
 }
 
-fn refused(path: &Path, refusal: &Refusal) -> Failure {
+fn refused(path: &Path, refusal: &Refusal) -> JudgeError {
     match refusal {
         Refusal::Read(error) => unreadable(path, error),
-        _ => Failure::new(Exit::Malformed, format!("{}: {refusal}", path.display())),
+        _ => JudgeError::MalformedHistory(format!("{}: {refusal}", path.display())),
     }
 }
 
 /// The failure of a history that cannot be read, whoever reads it.
-pub fn unreadable(history: &Path, error: &ReadError) -> Failure {
-    let exit = match error {
-        ReadError::Io(_) => Exit::NoInput,
-        _ => Exit::Malformed,
-    };
-    Failure::new(exit, error.in_history(history))
+pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
+    match error {
+        ReadError::Io(_) => JudgeError::UnreadableHistory(error.in_history(history)),
+        _ => JudgeError::MalformedHistory(error.in_history(history)),
+    }
 }
 
-fn opened(path: &Path, judging: &Judging) -> Result<Source, Failure> {
+fn opened(path: &Path, judging: &Judging) -> Result<Source, JudgeError> {
     let open = if judging.named { histories::source::open } else { histories::source::open_found };
     let source = open(path, judging.reading);
     source.map_err(|error| refused(path, &Refusal::Read(error)))
@@ -538,7 +552,7 @@ fn collector(path: &Path, judging: &Judging, initial: Option<Value>) -> Collecto
 }
 
 /// The checker's verdict. If it needs forgotten calls, the history is read a second time.
-fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdict, Failure> {
+fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdict, JudgeError> {
     let history = collector.finish();
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
@@ -561,7 +575,7 @@ fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdi
 
 /// Returns the proof of each key's verdict, and of that on transactions. The history is read and
 /// judged once more, and nothing of it is forgotten on the way.
-pub fn prove(path: &Path, judging: &Judging) -> Result<Vec<ProofLine>, Failure> {
+pub fn prove(path: &Path, judging: &Judging) -> Result<Vec<ProofLine>, JudgeError> {
     let mut collector = Collector::new();
     opened(path, judging)?
         .visit(|event| collector.observe(event).map_err(Refusal::Event))
@@ -746,9 +760,12 @@ fn vacuous(
 }
 
 /// Judges the history of a run. A run whose directory somebody removed is a failure that says so.
-pub fn of_run(run: &run_directory::RunDirectory, judging: &Judging) -> Result<Judgement, Failure> {
+pub fn of_run(
+    run: &run_directory::RunDirectory,
+    judging: &Judging,
+) -> Result<Judgement, JudgeError> {
     if !run.history().exists() {
-        return Err(lost(run));
+        return Err(JudgeError::HistoryLost(run.history()));
     }
     let mut judgement = judge(&run.history(), judging)?;
     judgement.servers = servers::read(run, &judgement);
@@ -764,14 +781,6 @@ pub fn read_verdict(run: &run_directory::RunDirectory) -> Option<Judgement> {
 fn read_judgement(source: impl Read) -> serde_json::Result<Judgement> {
     let bounded = BoundedNumbers::new(source.take(VERDICT_BYTES_MAX));
     serde_json::from_reader(BufReader::with_capacity(1 << 16, bounded))
-}
-
-/// The failure of a run whose history has disappeared.
-pub fn lost(run: &run_directory::RunDirectory) -> Failure {
-    Failure::target_or_disk(format!(
-        "the history is lost: {} is not there any more, somebody removed it while the run went; nothing can be judged",
-        run.history().display()
-    ))
 }
 
 #[cfg(test)]
@@ -795,13 +804,13 @@ mod tests {
     #[test]
     fn a_short_history_of_no_run_is_just_judged() {
         let judgement = judge_lines("", &PUT);
-        assert_eq!(judgement.exit(), Exit::Valid);
+        assert_eq!(judgement.verdict(), RunVerdict::Valid);
     }
 
     #[test]
     fn a_run_that_did_next_to_nothing_is_vacuous_not_valid() {
         let judgement = judge_lines(r#","concurrency":16,"nemesis":["pause-one"]"#, &PUT);
-        assert_eq!(judgement.exit(), Exit::Unknown);
+        assert_eq!(judgement.verdict(), RunVerdict::Unknown);
         assert!(judgement.vacuous);
         let said = judgement.reasons.join("\n");
         assert!(said.contains("only 1 operations"), "{said}");
@@ -821,10 +830,10 @@ mod tests {
         };
         let recovered = recovery("");
         let judgement = judge_lines("", &[PUT[0], PUT[1], &recovered]);
-        assert_eq!(judgement.exit(), Exit::Valid, "{:?}", judgement.reasons);
+        assert_eq!(judgement.verdict(), RunVerdict::Valid, "{:?}", judgement.reasons);
         let stuck = recovery(r#""region 7, without a leader as far as PD knows""#);
         let judgement = judge_lines("", &[PUT[0], PUT[1], &stuck]);
-        assert_eq!(judgement.exit(), Exit::Stuck);
+        assert_eq!(judgement.verdict(), RunVerdict::Stuck);
         let said = judgement.reasons.join("\n");
         assert!(said.contains("liveness: 120 s") && said.contains("region 7"), "{said}");
     }
@@ -838,6 +847,6 @@ mod tests {
             r#"{"index":3,"time":4,"process":0,"type":"ok","f":"get","key":"a","value":null}"#,
         ];
         let judgement = judge_lines(r#","concurrency":16"#, &stale);
-        assert_eq!(judgement.exit(), Exit::Invalid);
+        assert_eq!(judgement.verdict(), RunVerdict::Invalid);
     }
 }

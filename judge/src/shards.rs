@@ -4,37 +4,31 @@
 //! all keys at once. Each shard read the whole history, so all say the same of traffic and faults,
 //! and each has the verdicts on its own keys. A missing shard makes the whole unknown.
 
-use crate::{Judgement, KeysJudged, read_judgement};
+use crate::{JudgeError, Judgement, KeysJudged, read_judgement};
 use checker::{Options, Validity, Verdict};
-use failure::{Exit, Failure};
 use histories::Shard;
 use std::{fs::File, path::PathBuf};
 
 /// Reads the judgements of shards and puts them together.
-pub fn merged(files: &[PathBuf], options: &Options) -> Result<Judgement, Failure> {
+pub fn merged(files: &[PathBuf], options: &Options) -> Result<Judgement, JudgeError> {
     let read = |path: &PathBuf| {
-        let refused = |exit, error: String| {
-            Failure::new(exit, format!("cannot read {}: {error}", path.display()))
-        };
-        let file = File::open(path).map_err(|error| refused(Exit::NoInput, error.to_string()))?;
-        read_judgement(file).map_err(|error| {
-            let sentence = format!("{error}; name what `check --shard I/N --json` printed");
-            refused(Exit::Malformed, sentence)
-        })
+        let file =
+            File::open(path).map_err(|error| JudgeError::UnreadableShard(path.clone(), error))?;
+        read_judgement(file).map_err(|error| JudgeError::MalformedShard(path.clone(), error))
     };
     put_together(files.iter().map(read).collect::<Result<_, _>>()?, options)
 }
 
-fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgement, Failure> {
+fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgement, JudgeError> {
     shards.sort_by_key(|it| it.shard);
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
         if one.shard == other.shard {
-            return Err(Failure::usage(format!("shard {} is named twice", one.shard)));
+            return Err(JudgeError::Shards(format!("shard {} is named twice", one.shard)));
         }
         let of_history = |it: &Judgement| (it.shard.of, it.ended_ns, it.checked.operations);
         if of_history(one) != of_history(other) || one.target != other.target {
-            return Err(Failure::usage(format!(
+            return Err(JudgeError::Shards(format!(
                 "shards {} and {} are not of one history",
                 one.shard, other.shard
             )));
@@ -46,7 +40,7 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
     let places = shards.iter_mut().flat_map(|it| std::mem::take(&mut it.places)).collect();
     let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.checked)).collect();
     let Some(first) = shards.into_iter().next() else {
-        return Err(Failure::usage("there is no judgement to put together"));
+        return Err(JudgeError::Shards("there is no judgement to put together".into()));
     };
     let checked = Verdict::of_shards(verdicts, options);
     let beside_keys = first.reasons.iter().skip(reasons_of_keys);
@@ -74,7 +68,7 @@ mod tests {
     use std::path::Path;
 
     /// Judges a part of a history's keys, with little patience for hard ones.
-    fn of_shard(history: &Path, shard: Shard) -> Result<Judgement, Failure> {
+    fn of_shard(history: &Path, shard: Shard) -> Result<Judgement, JudgeError> {
         let budget = checker::Budget { configurations: 2_000, ..checker::Budget::default() };
         let options = Options { budget, ..Options::default() };
         judge(history, &Judging { options, shard, ..Judging::default() })
@@ -116,7 +110,7 @@ mod tests {
             ["shard 1/2 is missing: its keys and the transactions were not judged"]
         );
         for wrong in [["1/2", "1/2"], ["1/2", "1/3"]] {
-            assert_eq!(merged(&wrong).expect_err("refused").exit, Exit::Usage);
+            assert!(matches!(merged(&wrong).expect_err("refused"), JudgeError::Shards(..)));
         }
     }
 }

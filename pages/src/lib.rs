@@ -6,7 +6,10 @@
 //! subject.
 
 mod connections;
+mod error;
 pub mod serving;
+
+pub use error::PageError;
 
 use serde_json::Value;
 use std::borrow::Cow;

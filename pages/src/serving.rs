@@ -5,6 +5,7 @@
 //! one is picked. Knows nothing of pages.
 
 use super::connections::{self, Limits};
+use crate::PageError;
 use axum::{
     Router,
     extract::Request,
@@ -12,8 +13,7 @@ use axum::{
     middleware::{Next, from_fn},
     response::{IntoResponse, Response},
 };
-use cluster::foreign_requests;
-use failure::{Failure, wall_clock::refuse_before_1970};
+use cluster::{foreign_requests, process_clock::refuse_before_1970};
 use futures::{FutureExt, future::BoxFuture};
 use std::{
     collections::BTreeSet,
@@ -39,17 +39,15 @@ pub fn blocked() -> BTreeSet<u16> {
 }
 
 /// Refuses a port that no browser opens. `what` names the service, in words: "the live page".
-pub fn refuse_blocked(what: &str, port: u16) -> Result<(), Failure> {
+pub fn refuse_blocked(what: &str, port: u16) -> Result<(), PageError> {
     if BLOCKED.contains(&port) {
-        return Err(Failure::usage(format!(
-            "no browser opens port {port}, which is known for another protocol: choose another one for {what}, or 0"
-        )));
+        return Err(PageError::BlockedPort(what.into(), port));
     }
     Ok(())
 }
 
 /// Listens at an address (port 0 = pick one).
-pub fn listen(what: &str, addr: SocketAddr) -> BoxFuture<'_, Result<TcpListener, Failure>> {
+pub fn listen(what: &str, addr: SocketAddr) -> BoxFuture<'_, Result<TcpListener, PageError>> {
     async move {
         refuse_blocked(what, addr.port())?;
         refuse_before_1970()?;
@@ -61,11 +59,9 @@ pub fn listen(what: &str, addr: SocketAddr) -> BoxFuture<'_, Result<TcpListener,
                     ErrorKind::AddrInUse => "that port is in use".to_owned(),
                     _ => error.to_string(),
                 };
-                Failure::target_or_disk(format!(
-                    "{what} cannot be served at {addr}: {why}; choose another port, or 0 for any"
-                ))
+                PageError::Bind(what.into(), addr, why)
             })?;
-            let port = listener.local_addr().map_err(Failure::target_or_disk)?.port();
+            let port = listener.local_addr().map_err(PageError::Socket)?.port();
             if !BLOCKED.contains(&port) {
                 return Ok(listener);
             }
@@ -126,7 +122,6 @@ fn named_address(request: &Request) -> Option<IpAddr> {
 mod tests {
     use super::*;
     use axum::routing::get;
-    use failure::Exit;
     use tokio::{
         io::{AsyncReadExt, AsyncWriteExt},
         net::TcpStream,
@@ -139,8 +134,8 @@ mod tests {
         for port in [6000, 6667, 10_080] {
             let failure = listen("the page", SocketAddr::from(([127, 0, 0, 1], port))).await;
             let failure = failure.expect_err("blocked");
-            assert_eq!(failure.exit, Exit::Usage);
-            assert!(failure.sentence.contains(&port.to_string()), "{failure}");
+            assert!(matches!(failure, PageError::BlockedPort(..)));
+            assert!(failure.to_string().contains(&port.to_string()), "{failure}");
         }
     }
 
@@ -150,8 +145,8 @@ mod tests {
         let first = listen("the page", any).await.expect("a port");
         let taken = first.local_addr().expect("an address");
         let failure = listen("the page", taken).await.expect_err("in use");
-        assert_eq!(failure.exit, Exit::TargetOrDisk);
-        assert!(failure.sentence.contains("in use"), "{failure}");
+        assert!(matches!(failure, PageError::Bind(..)));
+        assert!(failure.to_string().contains("in use"), "{failure}");
     }
 
     /// A page, and its address.

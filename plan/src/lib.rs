@@ -11,11 +11,14 @@
 //! offer is refused before anything starts.
 
 pub mod config;
+mod error;
 pub mod key_range;
 pub mod numbered;
 mod reading;
 pub mod scenario;
 pub mod times;
+
+pub use error::PlanError;
 
 use crate::{
     config::{
@@ -25,7 +28,6 @@ use crate::{
     scenario::{ScenarioConfig, ScenarioName},
 };
 use cluster::read_mode::ReadMode;
-use failure::Failure;
 use nemesis::{
     Action, BendableClocks, Capabilities, DisksToHurt, FAULTS_MAX, FaultKind, Faults, PlannedFault,
     Possible, ScheduleConfig, schedule,
@@ -74,7 +76,7 @@ pub struct Branch {
 
 impl Plan {
     /// Draws a plan. Refuses faults that are unknown or that the target does not support.
-    pub fn draw(config: Config) -> Result<Self, Failure> {
+    pub fn draw(config: Config) -> Result<Self, PlanError> {
         let schedule = schedule(&ScheduleConfig {
             faults: faults(&config)?,
             replicas: config.cluster.replicas,
@@ -87,7 +89,7 @@ impl Plan {
             seed: config.seed,
         });
         if schedule.len() > FAULTS_MAX {
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "these flags draw more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
             )));
         }
@@ -104,13 +106,13 @@ impl Plan {
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
     /// the target does not support.
-    pub fn of_scenario(config: Config, scenario: ScenarioConfig) -> Result<Self, Failure> {
+    pub fn of_scenario(config: Config, scenario: ScenarioConfig) -> Result<Self, PlanError> {
         fits(&config, &scenario)?;
         Ok(Self { scenario: Some(scenario), ..Self::draw(config)? })
     }
 
     /// The command that repeats the plan, without flags at their defaults.
-    pub fn command_line(&self) -> Result<String, Failure> {
+    pub fn command_line(&self) -> Result<String, PlanError> {
         let Some(scenario) = &self.scenario else {
             return Ok(self.config.command_line(&Config::default()));
         };
@@ -124,8 +126,8 @@ impl Plan {
 
     /// The command that repeats the plan, or, if no flags draw its schedule, the one that replays
     /// the file.
-    pub fn repeated_by(&self, file: &Path) -> Result<String, Failure> {
-        let is_edited = || -> Result<bool, Failure> {
+    pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
+        let is_edited = || -> Result<bool, PlanError> {
             Ok(Self::draw(self.config.clone())?.schedule != self.schedule)
         };
         if self.branch.is_some() || self.scenario.is_none() && is_edited()? {
@@ -142,10 +144,10 @@ impl Plan {
     }
 
     /// The plan with its configuration updated by `survey`, which looks at the target.
-    pub fn on(
+    pub fn on<E: From<PlanError>>(
         mut self,
-        survey: impl FnOnce(&Config) -> Result<Config, Failure>,
-    ) -> Result<Self, Failure> {
+        survey: impl FnOnce(&Config) -> Result<Config, E>,
+    ) -> Result<Self, E> {
         self.config = survey(&self.config)?;
         faults(&self.config)?;
         Ok(self)
@@ -192,7 +194,7 @@ impl Plan {
     }
 
     /// Warnings for the user before the start, in sentences.
-    pub fn warnings(&self) -> Result<Vec<String>, Failure> {
+    pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
         Ok(faults(&self.config)?.warnings(&possible(&self.config)))
     }
 
@@ -251,12 +253,12 @@ impl Plan {
     }
 
     /// Reads a plan again, and checks it as flags are checked.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
+    pub fn read(path: &Path) -> Result<Self, PlanError> {
         reading::read(path)
     }
 
     /// Reads the plan at the path that the user gave: a run directory or a file.
-    pub fn named(path: &Path) -> Result<Self, Failure> {
+    pub fn named(path: &Path) -> Result<Self, PlanError> {
         reading::named(path)
     }
 
@@ -266,21 +268,21 @@ impl Plan {
     }
 
     /// The format as a JSON Schema, kept in `docs/plan.schema.json`.
-    pub fn json_schema() -> Result<String, Failure> {
+    pub fn json_schema() -> Result<String, PlanError> {
         let schema = schemars::schema_for!(Self);
-        let text = serde_json::to_string_pretty(&schema).map_err(Failure::software)?;
+        let text = serde_json::to_string_pretty(&schema)?;
         Ok(text + "\n")
     }
 
     /// Refuses clocks that drift further than lease reads allow, since no cluster is correct then.
-    fn clocks_fit(&self) -> Result<(), Failure> {
+    fn clocks_fit(&self) -> Result<(), PlanError> {
         let most_ppm = drift_ppm_max(&self.config);
         for fault in &self.schedule {
             if let Action::ClockSkew { drift_ppm, .. } = fault.what
                 && self.config.cluster.read == ReadMode::Lease
                 && drift_ppm.unsigned_abs() > most_ppm
             {
-                return Err(Failure::usage(format!(
+                return Err(PlanError::Config(format!(
                     "drift_ppm {drift_ppm} with lease reads: a lease is safe up to {most_ppm}; use less, or \
                      \"read\": \"read-index\""
                 )));
@@ -290,8 +292,8 @@ impl Plan {
     }
 
     /// The contents of plan.json.
-    pub fn to_json(&self) -> Result<Vec<u8>, Failure> {
-        let mut text = serde_json::to_vec_pretty(self).map_err(Failure::software)?;
+    pub fn to_json(&self) -> Result<Vec<u8>, PlanError> {
+        let mut text = serde_json::to_vec_pretty(self)?;
         text.push(b'\n');
         Ok(text)
     }
@@ -371,10 +373,9 @@ fn drift_ppm_max(config: &Config) -> u32 {
     }
 }
 
-fn faults(config: &Config) -> Result<Faults, Failure> {
+fn faults(config: &Config) -> Result<Faults, PlanError> {
     let faults = Faults::parse(&config.nemesis.faults);
-    let mut faults =
-        faults.and_then(|faults| faults.fit(&possible(config))).map_err(Failure::usage)?;
+    let mut faults = faults.and_then(|faults| faults.fit(&possible(config)))?;
     let is_unfit = |kind: FaultKind| !fits_clients(kind.name(), &config.workload, &config.target);
     if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
         let instead = match kind {
@@ -388,7 +389,7 @@ fn faults(config: &Config) -> Result<Faults, Failure> {
                 "it stops clients between the phases of a commit: use --workload bank --client direct"
             }
         };
-        return Err(Failure::usage(format!(
+        return Err(PlanError::Config(format!(
             "--nemesis {} does not go with these clients, since {instead}",
             kind.name()
         )));
@@ -410,7 +411,7 @@ pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfi
 }
 
 /// Checks that a large enough cluster of this kind supports a fault.
-pub fn can_suffer(target: &TargetConfig, name: &str) -> Result<(), Failure> {
+pub fn can_suffer(target: &TargetConfig, name: &str) -> Result<(), PlanError> {
     let shape = ClusterShape { stores: 100, replicas: 3, pds: 3, ..ClusterShape::default() };
     fits_cluster(target, &shape, &[name])
 }
@@ -420,17 +421,17 @@ pub fn fits_cluster<S: AsRef<str>>(
     target: &TargetConfig,
     shape: &ClusterShape,
     names: &[S],
-) -> Result<(), Failure> {
+) -> Result<(), PlanError> {
     Faults::parse(names)
         .and_then(|faults| faults.fit(&possible_in(target, shape, names)))
         .map(|_| ())
-        .map_err(Failure::usage)
+        .map_err(PlanError::Faults)
 }
 
 /// Refuses a scenario that needs more than the target has.
-fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), Failure> {
+fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), PlanError> {
     if config.workload.name.is_transactional() {
-        return Err(Failure::usage(format!(
+        return Err(PlanError::Scenario(format!(
             "scenario {} counts keys of single operations: use --workload ycsb-a",
             scenario.name.name()
         )));
@@ -442,7 +443,7 @@ fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), Failure> {
     let faults = Faults::parse(like).and_then(|faults| faults.fit(&possible(config)));
     faults
         .map(|_| ())
-        .map_err(|error| Failure::usage(format!("scenario {}: {error}", scenario.name.name())))
+        .map_err(|error| PlanError::Scenario(format!("scenario {}: {error}", scenario.name.name())))
 }
 
 fn counted(number: u64, what: &str) -> String {
@@ -457,7 +458,6 @@ pub fn hash(contents: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use failure::Exit;
 
     fn drawn(seed: u64) -> Plan {
         let mut config = Config { seed, ..Config::default() };
@@ -496,9 +496,12 @@ mod tests {
         let file = tempfile::NamedTempFile::new().expect("a file");
         for text in ["", "{}", "[1]", r#"{"format":"jepsen-tikv history","version":1}"#] {
             std::fs::write(file.path(), text).expect("written");
-            assert_eq!(Plan::read(file.path()).expect_err("refused").exit, Exit::Malformed);
+            assert!(matches!(
+                Plan::read(file.path()).expect_err("refused"),
+                PlanError::Malformed(..)
+            ));
         }
         let absent = Plan::read(Path::new("/no/such/plan.json")).expect_err("refused");
-        assert_eq!(absent.exit, Exit::NoInput);
+        assert!(matches!(absent, PlanError::Unreadable(..)));
     }
 }

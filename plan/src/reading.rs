@@ -5,8 +5,10 @@
 //! The values make sense together, like those of flags.
 
 use super::{FORMAT, Plan, VERSION, faults, fits, possible};
-use crate::config::{ClientName, bounds::WEEK_MS};
-use failure::{Exit, Failure};
+use crate::{
+    PlanError,
+    config::{ClientName, bounds::WEEK_MS},
+};
 use histories::json_numbers::quoted_as_written;
 use nemesis::{Action, FAULTS_MAX, Faults};
 use run_directory::plain_file::{self, PLAN_BYTES_MAX};
@@ -58,27 +60,21 @@ struct Kind {
 }
 
 /// Reads a plan found in a run directory, and checks it as flags are checked.
-pub fn read(path: &Path) -> Result<Plan, Failure> {
+pub fn read(path: &Path) -> Result<Plan, PlanError> {
     checked(path, plain_file::read(path, PLAN_BYTES_MAX))
 }
 
 /// Reads the plan at the path that the user gave: a run directory, or a file of any kind.
-pub fn named(path: &Path) -> Result<Plan, Failure> {
+pub fn named(path: &Path) -> Result<Plan, PlanError> {
     if path.is_dir() {
         return read(&path.join("plan.json"));
     }
     checked(path, plain_file::read_named(path, PLAN_BYTES_MAX))
 }
 
-fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Plan, Failure> {
-    let text = text.map_err(|error| {
-        Failure::new(Exit::NoInput, format!("cannot read the plan {}: {error}", path.display()))
-    })?;
-    parse(&text).map_err(|reason| {
-        let sentence =
-            format!("{} is not a plan that can be carried out: {reason}", path.display());
-        Failure::new(Exit::Malformed, sentence)
-    })
+fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Plan, PlanError> {
+    let text = text.map_err(|error| PlanError::Unreadable(path.into(), error))?;
+    parse(&text).map_err(|reason| PlanError::Malformed(path.into(), reason))
 }
 
 /// Parses a plan. The error says what is wrong with the text.
@@ -125,9 +121,9 @@ fn no_stray_field_of_target(text: &[u8]) -> Result<(), String> {
 
 /// Checks that the values make sense together.
 pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
-    let in_field = |failure: Failure| match field_of(&failure.sentence) {
+    let in_field = |failure: PlanError| match field_of(&failure.to_string()) {
         Some(field) => format!("{field}: {failure}"),
-        None => failure.sentence,
+        None => failure.to_string(),
     };
     plan.config.check().map_err(in_field)?;
     faults(&plan.config).map_err(|failure| format!("config.nemesis.faults: {failure}"))?;

@@ -7,6 +7,7 @@ mod cause;
 mod details;
 mod drawing;
 mod ending;
+mod error;
 mod faults;
 mod figures;
 mod frame;
@@ -18,13 +19,13 @@ mod transactions;
 
 use ending::html as ending_html;
 pub use ending::{RunContext, ending, headline, in_short};
+pub use error::ReportError;
 pub use frame::{Form, wrapped};
 pub use larger_budget::larger_budget;
 
 use checker::Validity;
-use failure::{Exit, Failure};
 use judge::{
-    Judgement, KeysListed, counterexamples,
+    JudgeError, Judgement, KeysListed, RunVerdict, counterexamples,
     experiment::{ExperimentResult, Weight},
 };
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
@@ -144,26 +145,26 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
     lines
 }
 
-/// Tells what a run was judged to be, and returns how the program ends. `troubles` are the target's
-/// own, `repeat` is the command that repeats the run. The verdict is printed before any file is
-/// written, and decides how the program ends even if a file beside it cannot be written.
+/// Tells what a run was judged to be, and returns the verdict. `troubles` are the target's own,
+/// `repeat` is the command that repeats the run. The verdict is printed before any file is
+/// written, and is returned even if a file beside it cannot be written.
 pub fn conclude(
     run: &RunDirectory,
-    judged: Result<Judgement, Failure>,
+    judged: Result<Judgement, JudgeError>,
     troubles: &[String],
     repeat: &str,
     output: Output,
-) -> Result<Exit, Failure> {
+) -> Result<RunVerdict, ReportError> {
     let mut judgement = match judged {
         Ok(judgement) => judgement,
         Err(failure) => {
             // A page beside a history that is gone would only hide that.
             if run.history().exists() {
-                let refusal = serde_json::json!({ "reason": failure.sentence }).to_string();
+                let refusal = serde_json::json!({ "reason": failure.to_string() }).to_string();
                 complain(write_whole(&run.refusal(), refusal.as_bytes()));
                 complain(html::write(run, Err(&failure)));
             }
-            return Err(failure);
+            return Err(failure.into());
         }
     };
     if output.json {
@@ -184,10 +185,10 @@ pub fn conclude(
     complain(judgement.write(&run.verdict(), listed));
     complain(counterexamples::write(&judgement, run.path()));
     complain(html::write(run, Ok(&judgement)));
-    match (judgement.exit(), troubles.first()) {
+    match (judgement.verdict(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
-        (Exit::Valid, Some(trouble)) => Err(Failure::target_or_disk(trouble)),
-        (exit, _) => Ok(exit),
+        (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),
+        (verdict, _) => Ok(verdict),
     }
 }
 
@@ -214,14 +215,14 @@ mod tests {
         for taken in [run.verdict(), run.html(), counterexample] {
             std::fs::create_dir_all(taken.join("in-the-way")).expect("made");
         }
-        let exit = conclude(
+        let verdict = conclude(
             &run,
             judge::of_run(&run, &judging),
             &["a trouble".into()],
             "",
             Output::default(),
         );
-        assert_eq!(exit.expect("a verdict"), Exit::Invalid);
+        assert_eq!(verdict.expect("a verdict"), RunVerdict::Invalid);
         std::fs::remove_dir_all(run.verdict()).expect("removed");
         conclude(&run, judge::of_run(&run, &judging), &[], "", Output::default())
             .expect("a verdict");
@@ -239,7 +240,7 @@ mod tests {
             conclude(&run, judged, &[], "", Output::default())
         };
         let refused = concluded(format!("{header}{{\"index\":7}}\n")).expect_err("refused");
-        assert_eq!(refused.exit, Exit::Malformed);
+        assert!(matches!(refused, ReportError::Judge(JudgeError::MalformedHistory(_))));
         let text = std::fs::read_to_string(run.refusal()).expect("the reason");
         assert!(text.contains("reason") && !run.verdict().exists(), "{text}");
         concluded(header.to_owned()).expect("judged");

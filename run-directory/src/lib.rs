@@ -4,12 +4,13 @@
 //! In: the runs directory and a test's name. Out: the paths of the run's files. Knows names only,
 //! no contents.
 
+mod error;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
 
 pub use crate::plain_file::write_whole;
-use failure::Failure;
+pub use error::RunDirectoryError;
 use std::{
     io,
     path::{Path, PathBuf},
@@ -24,14 +25,10 @@ pub struct RunDirectory {
 
 impl RunDirectory {
     /// Makes a new directory below `runs_dir` and points `latest` at it.
-    pub fn create(runs_dir: &Path, test_name: &str) -> Result<Self, Failure> {
+    pub fn create(runs_dir: &Path, test_name: &str) -> Result<Self, RunDirectoryError> {
         let run = Self::create_apart(runs_dir, test_name)?;
-        run.become_latest(runs_dir).map_err(|error| {
-            Failure::target_or_disk(format!(
-                "cannot point {}/latest at the run: {error}; name a writable place with --runs-dir",
-                runs_dir.display()
-            ))
-        })?;
+        run.become_latest(runs_dir)
+            .map_err(|error| RunDirectoryError::Latest(runs_dir.into(), error))?;
         Ok(run)
     }
 
@@ -47,14 +44,9 @@ impl RunDirectory {
 
     /// Makes a new directory below `runs_dir` for a run that may be removed again, and leaves
     /// `latest` as it is.
-    pub fn create_apart(runs_dir: &Path, test_name: &str) -> Result<Self, Failure> {
+    pub fn create_apart(runs_dir: &Path, test_name: &str) -> Result<Self, RunDirectoryError> {
         let folder = runs_dir.join(test_name);
-        let refuse = |error: io::Error| {
-            Failure::target_or_disk(format!(
-                "cannot make a run directory in {}: {error}; name a writable place with --runs-dir",
-                folder.display()
-            ))
-        };
+        let refuse = |error: io::Error| RunDirectoryError::Create(folder.clone(), error);
         std::fs::create_dir_all(&folder).map_err(refuse)?;
         let stamp = claim(&folder).map_err(refuse)?;
         let path = folder.join(&stamp);
@@ -199,7 +191,7 @@ mod tests {
     fn a_place_that_cannot_be_written_is_one_sentence() {
         let place = tempfile::NamedTempFile::new().expect("a file");
         let failure = RunDirectory::create(place.path(), "a").expect_err("not a directory");
-        assert_eq!(failure.exit, failure::Exit::TargetOrDisk);
-        assert!(failure.sentence.contains("--runs-dir"));
+        assert!(matches!(failure, RunDirectoryError::Create(..)));
+        assert!(failure.to_string().contains("--runs-dir"));
     }
 }

@@ -9,7 +9,7 @@ pub use histories::plain_file::{
     open, open_with, read, read_named, read_named_to_string, read_to_string,
 };
 
-use failure::Failure;
+use crate::RunDirectoryError;
 use serde::de::DeserializeOwned;
 use std::{
     fs::{File, Permissions},
@@ -74,13 +74,8 @@ pub fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
 }
 
 /// Writes a file of a run directory atomically.
-pub fn write_whole(path: &Path, contents: &[u8]) -> Result<(), Failure> {
-    write(path, contents).map_err(|error| {
-        Failure::target_or_disk(format!(
-            "cannot write {}: {error}; make room, or name another place",
-            path.display()
-        ))
-    })
+pub fn write_whole(path: &Path, contents: &[u8]) -> Result<(), RunDirectoryError> {
+    write(path, contents).map_err(|error| RunDirectoryError::Write(path.into(), error))
 }
 
 /// Reads JSON that is too large to be held as text; `bytes_max` bounds it all the same.

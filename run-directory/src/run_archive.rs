@@ -8,12 +8,11 @@
 //! came.
 
 use crate::{
-    RunDirectory,
+    RunDirectory, RunDirectoryError,
     plain_file::{self, Fresh},
     run_files::{self, RunFile},
     write_whole,
 };
-use failure::Failure;
 use serde::Serialize;
 use std::{
     io::{self, Read, Write},
@@ -45,10 +44,8 @@ struct Versions<'a> {
 }
 
 /// Writes the archive atomically. Its folder has the archive's name.
-pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), Failure> {
-    let cannot = |error: io::Error| {
-        Failure::target_or_disk(format!("cannot write {}: {error}", archive.display()))
-    };
+pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), RunDirectoryError> {
+    let cannot = |error: io::Error| RunDirectoryError::Archive(archive.into(), error);
     let versions = Versions {
         format: "jepsen-tikv versions",
         version: 1,
@@ -58,7 +55,7 @@ pub fn write(run: &RunDirectory, command: &str, archive: &Path) -> Result<(), Fa
         architecture: std::env::consts::ARCH,
         command,
     };
-    let text = serde_json::to_vec_pretty(&versions).map_err(Failure::software)?;
+    let text = serde_json::to_vec_pretty(&versions)?;
     write_whole(&run.path().join("versions.json"), &text)?;
     let folder = archive.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let pack = || -> io::Result<()> {

@@ -1,7 +1,6 @@
 //! The audience of a run: listeners join when its recording begins and are dropped at its end.
 
-use crate::{listener::Listener, recording::Recording};
-use failure::Failure;
+use crate::{RunError, listener::Listener, recording::Recording};
 use std::{future::Future, pin::Pin, sync::Arc};
 use targets::under_test::UnderTest;
 use terminal::progress::Progress;
@@ -23,7 +22,7 @@ pub struct Running {
 pub type Listeners = Vec<Arc<dyn Listener>>;
 
 /// A future that yields the listeners.
-pub type Joining<'a> = Pin<Box<dyn Future<Output = Result<Listeners, Failure>> + Send + 'a>>;
+pub type Joining<'a> = Pin<Box<dyn Future<Output = Result<Listeners, RunError>> + Send + 'a>>;
 
 /// Supplies a run with listeners.
 pub trait Audience: Sync {

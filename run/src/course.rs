@@ -8,11 +8,11 @@ use super::{
     Purpose, RunSettings,
     event_lines::EventLines,
     fail_fast::{self, FailFast},
-    interrupted,
     leaders::LeadersWatched,
     watcher::{self, Ending, RunObserver, Watcher},
 };
 use crate::{
+    RunError,
     audience::{Audience, Running},
     cluster_samples,
     interrupt::{Interrupt, Urgency},
@@ -29,7 +29,6 @@ use client::{
     TikvClient, TikvClientOptions, TimestampClient, TransactionalClient, direct::Dialed,
 };
 use cluster::profile::Profile;
-use failure::Failure;
 use histories::{Event, Recorder, RecorderOptions, jsonl::Text};
 use judge::{
     ended_early::{EndedEarly, Why},
@@ -90,7 +89,7 @@ impl Course<'_> {
         &self,
         purpose: Purpose,
         interrupt: &Interrupt,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<Vec<String>, RunError> {
         self.progress.phase("waiting until every region has its replicas", None);
         self.stage.prepare().await?;
         let (looking, listener) = self.looks_for_violations()?;
@@ -109,7 +108,7 @@ impl Course<'_> {
         recorder: &Recorder,
         looking: Option<FailFast>,
         interrupt: &Interrupt,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<Vec<String>, RunError> {
         let (target, recording) = (&self.stage.cluster, &workers.recording);
         let watched = cluster_samples::watch(
             &self.run.samples(),
@@ -200,7 +199,7 @@ impl Course<'_> {
         watcher: &Watcher<'_>,
         stopped: &watch::Receiver<bool>,
         interrupt: &Interrupt,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, RunError> {
         self.progress.phase_of_operations("loading the keys", self.stage.plan.config.workload.keys);
         let load_started = Instant::now();
         let missing = tokio::select! {
@@ -208,7 +207,7 @@ impl Course<'_> {
             () = watcher.lost() => Vec::new(),
             ended = watcher.watch(None, interrupt) => {
                 ended?;
-                return Err(interrupted());
+                return Err(RunError::Interrupted);
             }
         };
         watcher.lines(load_started);
@@ -231,7 +230,7 @@ impl Course<'_> {
             self.note_not_whole(&workers.recording, failure).await;
             return Ok(true);
         }
-        Err(Failure::target_or_disk(format!(
+        Err(RunError::Loading(format!(
             "{failure}; look whether the disk is full, and at the logs in {}",
             self.run.path().display()
         )))
@@ -244,7 +243,7 @@ impl Course<'_> {
         recorder: &Recorder,
         looking: Option<FailFast>,
         interrupt: &Interrupt,
-    ) -> Result<Worked, Failure> {
+    ) -> Result<Worked, RunError> {
         let (stop, stopped) = watch::channel(false);
         let watcher = Watcher {
             recording: &workers.recording,
@@ -361,11 +360,11 @@ impl Course<'_> {
 
     /// Starts looking for violations if the options ask for it. Also returns the sender of its
     /// events.
-    fn looks_for_violations(&self) -> Result<(Option<FailFast>, Option<Sender<Event>>), Failure> {
+    fn looks_for_violations(&self) -> Result<(Option<FailFast>, Option<Sender<Event>>), RunError> {
         if !self.options.fail_fast {
             return Ok((None, None));
         }
-        let (looking, events) = FailFast::begin().map_err(Failure::software)?;
+        let (looking, events) = FailFast::begin().map_err(RunError::System)?;
         Ok((Some(looking), Some(events)))
     }
 

@@ -4,7 +4,7 @@
 //! In: signals. Out: an [`Interrupt`] that any waiting code can wait for too. Knows nothing of
 //! runs.
 
-use failure::{Exit, Failure};
+use crate::RunError;
 use tokio::{
     runtime::Runtime,
     signal::unix::{SignalKind, signal},
@@ -78,14 +78,14 @@ pub struct SignalListener {
 
 impl SignalListener {
     /// Listens from now on, until it is dropped.
-    pub fn start() -> Result<Self, Failure> {
+    pub fn start() -> Result<Self, RunError> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .enable_all()
             .build()
-            .map_err(Failure::software)?;
+            .map_err(RunError::System)?;
         let interrupt =
-            runtime.block_on(async { Interrupt::listen() }).map_err(Failure::software)?;
+            runtime.block_on(async { Interrupt::listen() }).map_err(RunError::System)?;
         Ok(Self { runtime, interrupt })
     }
 
@@ -93,19 +93,15 @@ impl SignalListener {
     pub fn interrupt(&self) -> Interrupt {
         self.interrupt.clone()
     }
-}
 
-/// Quits the process at the next signal, with the sentence, for as long as the value lives: for
-/// work that no longer has anything to heal, which tokio's handlers would let nobody interrupt.
-pub fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
-    let listener = SignalListener::start()?;
-    let interrupt = listener.interrupt();
-    listener.runtime.spawn(async move {
-        interrupt.at_least(Urgency::Early).await;
-        terminal::failure(&Failure::new(Exit::Interrupted, sentence));
-        std::process::exit(Exit::Interrupted.code().into());
-    });
-    Ok(listener)
+    /// Calls `act` at the first signal, unless the listener is dropped before.
+    pub fn at_first_signal(&self, act: impl FnOnce() + Send + 'static) {
+        let interrupt = self.interrupt();
+        self.runtime.spawn(async move {
+            interrupt.at_least(Urgency::Early).await;
+            act();
+        });
+    }
 }
 
 /// Summarizes the work done until the interrupt: `done` of `of` items called `what`, and the count

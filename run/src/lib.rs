@@ -10,6 +10,7 @@ pub mod clock;
 mod cluster_samples;
 mod counting;
 pub mod course;
+mod error;
 mod event_lines;
 mod fail_fast;
 pub mod interrupt;
@@ -28,6 +29,8 @@ mod timestamps;
 mod watcher;
 mod workers;
 
+pub use error::RunError;
+
 use crate::{
     audience::Audience,
     course::Course,
@@ -35,11 +38,10 @@ use crate::{
     pace::Free,
     stage::Stage,
 };
-use failure::{Exit, Failure};
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Header, jsonl::Text};
 use plan::{Plan, key_range::CountedRange};
-use run_directory::{RunDirectory, shown, write_whole};
+use run_directory::{RunDirectory, write_whole};
 use std::sync::Arc;
 use targets::under_test::UnderTest;
 use terminal::progress::Progress;
@@ -89,9 +91,9 @@ pub struct Run<'a> {
 
 impl Run<'_> {
     /// Carries the plan out. Returns the target's own troubles, in sentences.
-    pub fn carry_out(&self, purpose: Purpose) -> BoxFuture<'_, Result<Vec<String>, Failure>> {
+    pub fn carry_out(&self, purpose: Purpose) -> BoxFuture<'_, Result<Vec<String>, RunError>> {
         async move {
-            let interrupt = Interrupt::listen().map_err(Failure::software)?;
+            let interrupt = Interrupt::listen().map_err(RunError::System)?;
             let target = self.start(self.directory, &interrupt).await?;
             let result = self.carry_out_on(&target, purpose, &interrupt).await;
             self.progress.phase(self.plan.config.target.ending(), None);
@@ -106,14 +108,14 @@ impl Run<'_> {
         &'a self,
         directory: &'a RunDirectory,
         interrupt: &'a Interrupt,
-    ) -> BoxFuture<'a, Result<Arc<UnderTest>, Failure>> {
+    ) -> BoxFuture<'a, Result<Arc<UnderTest>, RunError>> {
         async move {
             let range = Workload::of(&self.plan.config).range();
             self.progress.phase(self.plan.config.target.beginning(), None);
             let started = self.plan.started();
             let mut target = tokio::select! {
                 target = UnderTest::start(&started, directory, range) => target?,
-                () = interrupt.at_least(Urgency::Early) => return Err(interrupted()),
+                () = interrupt.at_least(Urgency::Early) => return Err(RunError::Interrupted),
             };
             if !self.plan.is_destructive() {
                 target.change_keys_only()?;
@@ -129,7 +131,7 @@ impl Run<'_> {
         target: &'a Arc<UnderTest>,
         purpose: Purpose,
         interrupt: &'a Interrupt,
-    ) -> BoxFuture<'a, Result<Vec<String>, Failure>> {
+    ) -> BoxFuture<'a, Result<Vec<String>, RunError>> {
         async move {
             let Self { plan, directory, options, progress, audience } = *self;
             let workload = Workload::of(&plan.config);
@@ -140,7 +142,7 @@ impl Run<'_> {
                 }
                 let paced = tokio::select! {
                     paced = pace::paced(plan, options.free, target, progress) => paced?,
-                    () = interrupt.at_least(Urgency::Early) => return Err(interrupted()),
+                    () = interrupt.at_least(Urgency::Early) => return Err(RunError::Interrupted),
                 };
                 if let Some(paced) = &paced {
                     write_whole(&directory.plan(), &paced.to_json()?)?;
@@ -157,7 +159,7 @@ impl Run<'_> {
             };
             let result = tokio::select! {
                 result = staged => result,
-                () = interrupt.at_least(Urgency::Now) => Err(interrupted()),
+                () = interrupt.at_least(Urgency::Now) => Err(RunError::Interrupted),
             };
             // Processes that ended earlier are in the history.
             let mut troubles: Vec<String> =
@@ -167,30 +169,6 @@ impl Run<'_> {
         }
         .boxed()
     }
-}
-
-/// The failure of a run interrupted twice, or once before the cluster and the keys were ready.
-pub fn interrupted() -> Failure {
-    Failure::new(Exit::Interrupted, "interrupted; faults are healed, nothing was judged")
-}
-
-/// Returns the failure, or its cause: a removed run directory or a full disk.
-pub fn explained(failure: Failure, run: &RunDirectory) -> Failure {
-    let may_be_of_a_file = matches!(failure.exit, Exit::TargetOrDisk | Exit::NoInput);
-    if may_be_of_a_file && !run.path().is_dir() {
-        return judge::lost(run);
-    }
-    if failure.exit != Exit::TargetOrDisk {
-        return failure;
-    }
-    let is_full = nix::sys::statvfs::statvfs(run.path()).is_ok_and(|disk| {
-        disk.blocks_available() == 0 || disk.files_available() == 0 && disk.files() > 0
-    });
-    if is_full {
-        let sentence = format!("{failure}; the disk under {} is full: make room", shown(run));
-        return Failure::target_or_disk(sentence);
-    }
-    failure
 }
 
 /// The header of a plan's history, for any target.

@@ -7,7 +7,7 @@
 //! measured. If the plan kills stores, a store that we can start again is killed to measure it. A
 //! cluster that somebody else started is only asked to move a leader there and back.
 
-use failure::Failure;
+use crate::RunError;
 use nemesis::{Action, Region, RegionId, StoreId, Target};
 use plan::{
     Plan,
@@ -53,7 +53,7 @@ pub async fn paced(
     free: Free,
     target: &UnderTest,
     progress: &Progress,
-) -> Result<Option<Plan>, Failure> {
+) -> Result<Option<Plan>, RunError> {
     let is_known = matches!(plan.config.target, TargetConfig::Embedded | TargetConfig::Simulated);
     let is_free = free.interval || free.pause_max;
     if is_known || !is_free || plan.schedule.is_empty() || plan.scenario.is_some() {
@@ -68,20 +68,20 @@ pub async fn paced(
     let mut config = plan.config.clone();
     config.nemesis = at_pace(&config.nemesis, free, pace, config.time_ms);
     progress.line(&in_words(pace, &config.nemesis));
-    Plan::draw(config).map(Some)
+    Ok(Plan::draw(config).map(Some)?)
 }
 
-async fn measure(target: &UnderTest, kills: bool) -> Result<Pace, Failure> {
+async fn measure(target: &UnderTest, kills: bool) -> Result<Pace, RunError> {
     let mut pace = Pace::default();
-    let regions = target.regions().await.map_err(Failure::target_or_disk)?;
+    let regions = target.regions().await.map_err(RunError::Pace)?;
     let led = regions.iter().find_map(|region| Some((region, region.leader?)));
     let Some((region, leader)) = led else { return Ok(pace) };
     if kills && target.capabilities().kill {
-        target.kill(vec![leader]).await.map_err(Failure::target_or_disk)?;
+        target.kill(vec![leader]).await.map_err(RunError::Pace)?;
         let moved = |now: &Region| now.leader.is_some_and(|now| now != leader);
         pace.election = until(target, region.id, moved).await;
         let begun = Instant::now();
-        target.start(vec![leader]).await.map_err(Failure::target_or_disk)?;
+        target.start(vec![leader]).await.map_err(RunError::Pace)?;
         target.await_whole(WHOLE_WITHIN).await?;
         pace.restart = Some(begun.elapsed());
     } else if target.capabilities().schedule

@@ -10,10 +10,9 @@ use crate::{
     measurement::Measurement,
 };
 use client::{RawKv, Reply};
-use failure::Failure;
 use histories::{
-    Attempt, ClientId, Key, Operation, Outcome, Process, RecordError, RecordedEvent,
-    RecorderHandle, Transaction, What,
+    Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle,
+    Transaction, What,
 };
 use judge::ended_early::EndedEarly;
 use std::{
@@ -30,13 +29,6 @@ use workload::transactions::Draft;
 pub const WAIT_AFTER_FAILURE: Duration = Duration::from_millis(200);
 /// The number of last acknowledged writes that are remembered.
 const FRESH_KEYS_MAX: usize = 32;
-
-/// The failure of a run whose history could not be written. The file still holds a valid history.
-pub fn not_recorded(error: &RecordError) -> Failure {
-    Failure::target_or_disk(format!(
-        "{error}; make room or choose another --runs-dir; what was recorded until then is whole: jepsen-tikv check judges it"
-    ))
-}
 
 /// The state that all clients of a run share.
 #[derive(Debug)]

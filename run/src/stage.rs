@@ -6,14 +6,13 @@
 //! interrupts and listeners, and `crate::simulate` in virtual time.
 
 use crate::{
-    IDLE_BEYOND_PAUSE_MS,
+    IDLE_BEYOND_PAUSE_MS, RunError,
     clock::Clock,
     counting, reading_again,
-    recording::{Recording, not_recorded},
+    recording::Recording,
     workers::{Libraries, Workers},
 };
 use client::{DirectClient, RawKv, TransactionalOptions};
-use failure::Failure;
 use histories::{Header, Recorder, RecorderOptions};
 use plan::{
     Plan,
@@ -76,7 +75,7 @@ pub struct Stage<'a, C> {
 
 impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Waits until the cluster is whole, and splits it as the plan says.
-    pub async fn prepare(&self) -> Result<(), Failure> {
+    pub async fn prepare(&self) -> Result<(), RunError> {
         let regions = self.plan.config.cluster.regions;
         self.cluster.await_whole(self.whole_within()).await?;
         if regions > 1 {
@@ -93,16 +92,16 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         &self,
         history: &Path,
         options: RecorderOptions,
-        course: impl AsyncFnOnce(&Workers, &Recorder) -> Result<Vec<String>, Failure>,
-    ) -> Result<Vec<String>, Failure> {
+        course: impl AsyncFnOnce(&Workers, &Recorder) -> Result<Vec<String>, RunError>,
+    ) -> Result<Vec<String>, RunError> {
         let libraries = self.libraries();
         let busy_clients = self.busy_clients() as usize;
-        libraries.prepare(busy_clients).await.map_err(Failure::target_or_disk)?;
+        libraries.prepare(busy_clients).await.map_err(RunError::Clients)?;
         let recorder =
-            Recorder::create(history, &self.header(), options).map_err(Failure::target_or_disk)?;
+            Recorder::create(history, &self.header(), options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
         let unhealed = course(&self.workers(&recording, libraries), &recorder).await?;
-        recorder.finish().map_err(|error| not_recorded(&error))?;
+        recorder.finish().map_err(RunError::Recording)?;
         Ok(unhealed)
     }
 

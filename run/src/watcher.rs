@@ -2,13 +2,13 @@
 
 use super::{event_lines::EventLines, leaders::LeadersWatched};
 use crate::{
+    RunError,
     interrupt::{Interrupt, Urgency},
     listener::RunEvent,
-    recording::{Recording, not_recorded},
+    recording::Recording,
 };
-use failure::Failure;
 use histories::{Recorder, What};
-use judge::ended_early::Why;
+use judge::{JudgeError, ended_early::Why};
 use nemesis::Observer;
 use run_directory::RunDirectory;
 use std::{
@@ -55,7 +55,7 @@ impl Watcher<'_> {
         &self,
         time: Option<Duration>,
         interrupt: &Interrupt,
-    ) -> Result<Ending, Failure> {
+    ) -> Result<Ending, RunError> {
         let started = Instant::now();
         let mut next_lines = crate::measurement::INTERVAL;
         let mut looks = VecDeque::from([self.look()]);
@@ -69,11 +69,11 @@ impl Watcher<'_> {
                 }
             }
             if let Some(failure) = self.recorder.failure() {
-                return Err(not_recorded(&failure));
+                return Err(RunError::Recording(failure));
             }
             if !self.run.path().is_dir() {
                 // Further events would go to a file that nobody can find.
-                return Err(judge::lost(self.run));
+                return Err(JudgeError::HistoryLost(self.run.history()).into());
             }
             note_ended(self.target, self.recording, self.progress);
             let elapsed = started.elapsed();

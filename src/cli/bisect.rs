@@ -4,9 +4,9 @@ use super::{
     named::NamedArgs,
     target::{on_path, program},
 };
+use crate::failure::{Exit, Failure};
 use campaigns::bisect::Version;
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::{
     Plan,
     config::{BinariesConfig, PlaygroundConfig, TargetConfig},
@@ -43,7 +43,7 @@ impl BisectArgs {
             plan.config.target = TargetConfig::Embedded;
         }
         NamedArgs::of_client(self.client_command.clone()).name_in(&mut plan)?;
-        campaigns::bisect::command(&plan, &versions, self.runs, &self.runs_dir)
+        Ok(campaigns::bisect::command(&plan, &versions, self.runs, &self.runs_dir)?.into())
     }
 
     fn versions(&self) -> Result<Vec<Version>, Failure> {

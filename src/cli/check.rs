@@ -1,8 +1,7 @@
 //! The flags of `check`, and the options of its judge.
 
-use crate::cli::reading::ReadArgs;
+use crate::{cli::reading::ReadArgs, failure::Exit};
 use clap::{Args, ValueEnum};
-use failure::Exit;
 use histories::Shard;
 use judge::Judging;
 use std::path::PathBuf;

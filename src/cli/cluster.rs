@@ -3,9 +3,9 @@
 
 use super::PdFlags;
 use super::suggested::{Suggested, defect_names};
+use crate::failure::Exit;
 use clap::{Args, Subcommand};
 use cluster::{profile::Profile, read_mode::ReadMode};
-use failure::Exit;
 use plan::config::ApiVersion;
 use std::{net::IpAddr, path::PathBuf};
 

@@ -1,8 +1,8 @@
 //! The flags of `count`.
 
 use super::PdFlags;
+use crate::failure::Exit;
 use clap::Args;
-use failure::Exit;
 use plan::config::ApiVersion;
 
 /// The flags of `count`.

@@ -1,7 +1,7 @@
 //! The flags of `coverage`.
 
+use crate::failure::Exit;
 use clap::Args;
-use failure::Exit;
 use nemesis::FaultKind;
 use std::path::PathBuf;
 

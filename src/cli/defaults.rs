@@ -17,9 +17,9 @@
 //! results must not depend on a shell's settings.
 
 use super::{Cli, help};
+use crate::failure::{Exit, Failure};
 use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
 use clap::{Arg, CommandFactory};
-use failure::{Exit, Failure};
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_named_to_string;
 use std::path::Path;

@@ -1,8 +1,7 @@
 //! The flags of `export`.
 
-use crate::cli::reading::ReadArgs;
+use crate::{cli::reading::ReadArgs, failure::Exit};
 use clap::Args;
-use failure::Exit;
 use std::path::PathBuf;
 
 /// The flags of `export`.

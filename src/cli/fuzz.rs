@@ -5,10 +5,10 @@ use super::{
     suggested::{Suggested, defect_names},
     target::TargetArgs,
 };
+use crate::failure::{Exit, Failure};
 use campaigns::fuzz::{FuzzProfile, Fuzzing, Space};
 use clap::Args;
 use cluster::read_mode::ReadMode;
-use failure::{Exit, Failure};
 use histories::Shard;
 use nemesis::Faults;
 use plan::config::{ApiVersion, ClientName, Config, TargetConfig};
@@ -160,7 +160,7 @@ impl FuzzArgs {
         let read = self.read(&config).or(Space::read_needed_by(&self.defect));
         config.cluster.read = read.unwrap_or_default();
         config.check()?;
-        surveyed(config)
+        Ok(surveyed(config)?)
     }
 
     /// Returns the read mode; `None` = drawn. It can be chosen only for the embedded cluster.

@@ -84,8 +84,8 @@ mod tests {
         super::{Cli, parse_from},
         *,
     };
+    use crate::failure::Exit;
     use clap::CommandFactory;
-    use failure::Exit;
 
     /// Every visible command, with its words after the program's name.
     fn visible(command: &Command, words: &str, found: &mut Vec<(String, Command)>) {

@@ -81,9 +81,9 @@ pub use verify::VerifyArgs;
 pub use when::WhenArgs;
 pub use ycsb::YcsbArgs;
 
+use crate::failure::{Exit, Failure};
 use ::plan::config::bounds;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use failure::{Exit, Failure};
 use std::{ffi::OsString, path::PathBuf};
 use terminal::escaped;
 

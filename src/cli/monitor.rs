@@ -1,8 +1,8 @@
 //! The flags of `monitor`.
 
 use super::{parse_ms, target::TargetArgs};
+use crate::failure::{Exit, Failure};
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::config::{ClientName, Config, NemesisConfig, TargetConfig, WorkloadConfig, WorkloadName};
 use std::{net::SocketAddr, path::PathBuf};
 

@@ -6,8 +6,8 @@
 //! Starts nothing, and contacts nobody.
 
 use super::target::{on_path, program};
+use crate::failure::Failure;
 use clap::Args;
-use failure::Failure;
 use plan::{
     Plan,
     config::{

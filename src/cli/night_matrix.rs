@@ -111,7 +111,7 @@ fn what_some_combinations_cannot_is_said_and_what_none_can_is_refused() {
         ("workloads = [\"ycsb-a --no-such-flag\"]", "--no-such-flag"),
     ] {
         let refused = of(&settings(lines), 1, read_test_flags).expect_err("refused");
-        assert!(refused.sentence.contains(named), "{refused}");
+        assert!(refused.to_string().contains(named), "{refused}");
     }
 }
 

@@ -1,9 +1,12 @@
 //! The flags of `nightly`.
 
 use super::{Command, parse_from, parse_ms};
-use campaigns::nightly::{self, Merging, NightSettings, Nightly, Span};
+use crate::failure::{Exit, Failure, ending};
+use campaigns::{
+    ExitCodes,
+    nightly::{self, Merging, NightSettings, Nightly, Span},
+};
 use clap::{Args, Subcommand};
-use failure::{Exit, Failure};
 use histories::Shard;
 use plan::config::Config;
 use std::path::PathBuf;
@@ -65,18 +68,22 @@ pub struct MergeArgs {
     pub github_annotations: bool,
 }
 
+/// The codes that a night reads from its runs, and writes into its summary.
+const EXIT_CODES: ExitCodes = ExitCodes(|end| Exit::from(end).code());
+
 impl NightlyArgs {
     /// Runs a night, or merges the shards of one.
     pub fn run(&self) -> Result<Exit, Failure> {
         let Some(NightlyCommand::Merge(merge)) = &self.command else {
-            return nightly::command(&self.night()?);
+            return ending(nightly::command(&self.night()?));
         };
-        nightly::merge(&Merging {
+        ending(nightly::merge(&Merging {
             shards: merge.shards.clone(),
             out: merge.out.clone(),
             github_annotations: merge.github_annotations,
             read_flags: read_test_flags,
-        })
+            exit_codes: EXIT_CODES,
+        }))
     }
 
     /// Returns the night with checked settings.
@@ -91,6 +98,7 @@ impl NightlyArgs {
             shard: self.shard.unwrap_or_default(),
             github_annotations: self.github_annotations,
             read_flags: read_test_flags,
+            exit_codes: EXIT_CODES,
         })
     }
 
@@ -109,15 +117,14 @@ impl NightlyArgs {
 }
 
 /// Parses the words of a command line that begins with `test`, as a user would type them.
-pub fn read_test_flags(words: &[String]) -> Result<Config, Failure> {
+pub fn read_test_flags(words: &[String]) -> Result<Config, String> {
     let program = std::iter::once("jepsen-tikv".to_owned());
-    let Command::Test(args) = parse_from(program.chain(words.iter().cloned()))?.command else {
-        return Err(Failure::software("the matrix made another command than test"));
+    let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| it.sentence)?;
+    let Command::Test(args) = parsed.command else {
+        return Err("the matrix made another command than test".into());
     };
     if args.rotate_keys.is_some() {
-        return Err(Failure::usage(
-            "--rotate-keys is for one long run, which is a command of its own",
-        ));
+        return Err("--rotate-keys is for one long run, which is a command of its own".into());
     }
-    args.config()
+    args.config().map_err(|it| it.sentence)
 }

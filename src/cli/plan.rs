@@ -1,8 +1,8 @@
 //! The flags of `plan` and its subcommands.
 
 use super::TestArgs;
+use crate::failure::{Exit, Failure};
 use clap::{Args, Subcommand};
-use failure::{Exit, Failure};
 use plan::Plan;
 use std::path::PathBuf;
 use targets::survey::surveyed;

@@ -1,8 +1,8 @@
 //! The flags of `replay`.
 
 use super::{EndingArgs, named::NamedArgs, watching::WatchingArgs};
+use crate::failure::{Exit, Failure};
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::{
     Plan,
     config::{ClientName, TargetConfig},

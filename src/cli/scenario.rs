@@ -3,9 +3,9 @@
 use super::{
     EndingArgs, TestArgs, parse_ms, shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs,
 };
+use crate::failure::{Exit, Failure};
 use clap::Args;
 use cluster::profile::Profile;
-use failure::{Exit, Failure};
 use plan::{
     config::{ClientName, Config},
     scenario::{ScenarioConfig, ScenarioName},
@@ -139,7 +139,7 @@ mod tests {
             panic!("not a scenario")
         };
         let scenario = args.scenario()?;
-        Plan::of_scenario(args.config()?, scenario)
+        Ok(Plan::of_scenario(args.config()?, scenario)?)
     }
 
     #[test]

@@ -4,9 +4,9 @@ use super::{
     suggested::{Suggested, defect_names},
     target::TargetArgs,
 };
+use crate::failure::{Exit, Failure};
 use campaigns::self_test::SelfTest;
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::config::{TargetConfig, defect_named};
 use std::{path::PathBuf, thread::available_parallelism};
 

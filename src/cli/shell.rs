@@ -3,9 +3,9 @@
 //! In: a shell's name, or a folder. Out: a script on stdout; pages on stdout or in the folder.
 
 use super::defaults::{self, leaked};
+use crate::failure::{Exit, Failure};
 use clap::{Args, Command};
 use clap_complete::Shell;
-use failure::{Exit, Failure};
 use std::{io::Write, path::PathBuf};
 
 /// The argument of `completions`.

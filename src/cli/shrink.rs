@@ -1,9 +1,9 @@
 //! The flags of `shrink`.
 
 use super::{named::NamedArgs, parse_ms, replay::simulated};
+use crate::failure::{Exit, Failure};
 use campaigns::shrink::Shrinking;
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::{Plan, config::TargetConfig};
 use std::{path::PathBuf, time::Duration};
 

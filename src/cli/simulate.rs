@@ -1,8 +1,8 @@
 //! The flags of `simulate`: those of `test`, or a plan.
 
 use super::{TestArgs, replay::simulated};
+use crate::failure::{Exit, Failure};
 use clap::{ArgMatches, Args, Command, parser::ValueSource};
-use failure::{Exit, Failure};
 use histories::Shard;
 use plan::{Plan, config::TargetConfig};
 use std::path::PathBuf;

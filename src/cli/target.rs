@@ -1,7 +1,7 @@
 //! The flags that name the cluster under test, which several commands share.
 
+use crate::failure::Failure;
 use clap::{Args, ValueEnum};
-use failure::Failure;
 use plan::config::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, PlaygroundConfig, SecurityConfig, TargetConfig,
 };

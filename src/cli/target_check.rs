@@ -1,8 +1,8 @@
 //! The flags of `target-check`.
 
 use super::{shape::ShapeArgs, target::TargetArgs};
+use crate::failure::{Exit, Failure};
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::config::Config;
 use std::path::PathBuf;
 

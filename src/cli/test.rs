@@ -4,9 +4,11 @@ use super::{
     EndingArgs, parse_ms, shape::ShapeArgs, suggested::Suggested, target::TargetArgs,
     transactions::TransactionArgs, watching::WatchingArgs,
 };
-use crate::cli::RunOptions;
+use crate::{
+    cli::RunOptions,
+    failure::{Exit, Failure},
+};
 use clap::Args;
-use failure::{Exit, Failure};
 use nemesis::Faults;
 use plan::config::{
     AtomicMode, ClientName, ClusterShape, Config, Distribution, FaultTimes, Lie, NemesisConfig,

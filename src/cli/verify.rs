@@ -1,7 +1,7 @@
 //! The flags of `verify`.
 
+use crate::failure::Exit;
 use clap::Args;
-use failure::Exit;
 use std::path::PathBuf;
 
 /// The flags of `verify`.

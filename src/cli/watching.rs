@@ -1,8 +1,7 @@
 //! The flags for watching a run in progress, which all commands that run something share.
 
-use crate::{cli::RunOptions, watch::live};
+use crate::{cli::RunOptions, failure::Failure, watch::live};
 use clap::Args;
-use failure::Failure;
 use pages::serving;
 use std::{io::IsTerminal, net::SocketAddr};
 

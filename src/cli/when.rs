@@ -1,9 +1,9 @@
 //! The flags of `when`.
 
 use super::named::NamedArgs;
+use crate::failure::{Exit, Failure};
 use campaigns::when::Search;
 use clap::Args;
-use failure::{Exit, Failure};
 use plan::{Plan, config::TargetConfig};
 use std::path::PathBuf;
 

@@ -1,8 +1,8 @@
 //! The flags of `load` and `ycsb`: go-ycsb's, and the address of PD.
 
 use super::{PdFlags, parse_ms};
+use crate::failure::Exit;
 use clap::Args;
-use failure::Exit;
 use plan::config::ClientName;
 use std::time::Duration;
 

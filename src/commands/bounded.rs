@@ -6,9 +6,9 @@ use crate::{
         clusters::options::ClusterOptions,
         ycsb::{Properties, settings::YcsbSettings},
     },
+    failure::{Exit, Failure},
 };
 use clap::{Arg, Command, CommandFactory};
-use failure::{Exit, Failure};
 use plan::{
     Plan,
     config::bounds::{BOUNDS, flag},
@@ -72,15 +72,15 @@ fn numeric_flags() -> Vec<(Vec<String>, Arg)> {
 fn prepare(words: &[String]) -> Result<(), Failure> {
     use cli::Command::{BenchRecording, Fuzz, Load, Scenario, Simulate, Test, Ycsb};
     match cli::parse_from(words)?.command {
-        Test(args) | BenchRecording(args) => Plan::draw(args.config()?).map(drop),
+        Test(args) | BenchRecording(args) => Ok(Plan::draw(args.config()?).map(drop)?),
         Simulate(args) => args.plan().map(drop),
         Fuzz(args) => args.fuzzing().map(drop),
         Scenario(args) => {
             let scenario = args.scenario()?;
-            Plan::of_scenario(args.config()?, scenario).map(drop)
+            Ok(Plan::of_scenario(args.config()?, scenario).map(drop)?)
         }
         cli::Command::Plan(args) => match args.command {
-            cli::plan::PlanCommand::Draw(args) => Plan::draw(args.config()?).map(drop),
+            cli::plan::PlanCommand::Draw(args) => Ok(Plan::draw(args.config()?).map(drop)?),
             _ => Ok(()),
         },
         Load(args) => YcsbSettings::of(&Properties::of(&args)?, true).map(drop),

@@ -4,8 +4,10 @@
 //! table for several, or JSON; counterexamples as files; and the exit code of the worst verdict. A
 //! malformed history is refused, and its exit code outranks every verdict.
 
-use crate::cli::{CheckArgs, EngineName};
-use failure::{Exit, Failure};
+use crate::{
+    cli::{CheckArgs, EngineName},
+    failure::{Exit, Failure},
+};
 use judge::{Judgement, Judging, counterexamples, parts::kept::Kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, larger_budget};
@@ -36,9 +38,9 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     for path in &paths {
         let judged = history(path).and_then(|history| {
             let judging = Judging { named: !path.is_dir(), ..args.judging() };
-            reading_progress::during(path, |watch| {
+            Ok(reading_progress::during(path, |watch| {
                 pool.install(|| judge::judge_watched(&history, &judging, watch))
-            })
+            })?)
         });
         match judged {
             Ok(judgement) => judgements.push((path.clone(), judgement)),
@@ -48,8 +50,11 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     }
     let judged_paths: Vec<&Path> = judgements.iter().map(|(path, _)| path.as_path()).collect();
     let directories = directories(args, &judged_paths);
-    let proof =
-        args.proof.as_ref().map(|file| Ok((file, proof(args, &judged_paths)?))).transpose()?;
+    let proof = args
+        .proof
+        .as_ref()
+        .map(|file| proof(args, &judged_paths).map(|it| (file, it)))
+        .transpose()?;
     let judged_here = judgements.len();
     if args.json {
         judgements.append(&mut recorded);
@@ -88,7 +93,7 @@ fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
     if let Some(folder) = &args.counterexamples {
         counterexamples::write(&judgement, folder)?;
     }
-    let exit = judgement.exit();
+    let exit = Exit::from(judgement.verdict());
     if args.json {
         print_json(&[(PathBuf::new(), judgement)])?;
     } else {
@@ -186,7 +191,8 @@ fn again(
 }
 
 fn worst(judgements: &[(PathBuf, Judgement)]) -> Exit {
-    let exits: Vec<Exit> = judgements.iter().map(|(_, judgement)| judgement.exit()).collect();
+    let exits: Vec<Exit> =
+        judgements.iter().map(|(_, judgement)| Exit::from(judgement.verdict())).collect();
     let order = [Exit::Invalid, Exit::Stuck, Exit::Unknown];
     order.into_iter().find(|exit| exits.contains(exit)).unwrap_or(Exit::Valid)
 }

@@ -5,9 +5,12 @@
 //! never printed as the whole. The pages are not one snapshot, so a key written during the count
 //! may or may not be counted.
 
-use crate::{cli::CountArgs, commands::pd_endpoints};
+use crate::{
+    cli::CountArgs,
+    commands::pd_endpoints,
+    failure::{Exit, Failure},
+};
 use client::{Answer, Operation, RawKv, RequestOutcome};
-use failure::{Exit, Failure};
 use std::time::Duration;
 use targets::survey::refuse_other_api;
 

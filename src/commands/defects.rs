@@ -1,9 +1,9 @@
 //! `defects`: the embedded cluster's defects; of a named one also the plan that catches it, and the
 //! evidence that shows it.
 
+use crate::failure::{Exit, Failure};
 use campaigns::self_test::{evidence, trials};
 use cluster::defects::Defect;
-use failure::{Exit, Failure};
 use plan::config::defect_named;
 use report::Form;
 

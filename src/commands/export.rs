@@ -5,8 +5,11 @@
 //! otherwise a file for each key. Operations that EDN cannot express are refused, or counted on
 //! stderr (`histories::export` lists them). Judges nothing.
 
-use crate::{cli::ExportArgs, commands::check};
-use failure::{Exit, Failure};
+use crate::{
+    cli::ExportArgs,
+    commands::check,
+    failure::{Exit, Failure},
+};
 use histories::{
     Key, ReadError, ReadOptions,
     export::{Keys, Splitter, edn, elle},

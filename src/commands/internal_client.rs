@@ -3,8 +3,8 @@
 //!
 //! In: the session and operations on stdin. Out: a line for each on stdout. Ends with stdin.
 
+use crate::failure::{Exit, Failure};
 use client::{ApiVersion, DirectClient, DirectOptions, RawKv, RequestOutcome};
-use failure::{Exit, Failure};
 use histories::{Outcome, jsonl::exchange};
 use std::{
     io::{BufRead, Write},

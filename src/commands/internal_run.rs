@@ -1,10 +1,11 @@
-//! The hidden subcommand `internal-run`: executes the plan that a run directory already has.
+//! The hidden subcommands `internal-run` and `internal-runs`: they execute the plans that run
+//! directories already have.
 
 use crate::{
     cli::{InternalRunArgs, RunOptions},
     commands::test,
+    failure::{Exit, Failure},
 };
-use failure::{Exit, Failure};
 use plan::Plan;
 use run_directory::RunDirectory;
 
@@ -14,4 +15,13 @@ pub fn command(args: &InternalRunArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::at(args.directory.clone());
     let plan = Plan::read(&run.plan())?;
     test::carry_out_in(&plan, &run, RunOptions::default(), None)
+}
+
+/// Executes the plans of the directories that standard input names, on a cluster that is kept.
+pub fn many(args: &InternalRunArgs) -> Result<Exit, Failure> {
+    campaigns::attempts::held::serve(&args.directory, |ended, run| match ended {
+        Ok(verdict) => Exit::from(verdict).code(),
+        Err(error) => Failure::from(error).explained(run).report(),
+    })?;
+    Ok(Exit::Valid)
 }

@@ -6,8 +6,11 @@
 //! used up before all were looked at, which is said. Of several invalid keys (the first hundred)
 //! and anomalies of transactions the one with the fewest operations is taken.
 
-use crate::{cli::MinimizeArgs, commands::check};
-use failure::{Exit, Failure};
+use crate::{
+    cli::MinimizeArgs,
+    commands::check,
+    failure::{Exit, Failure},
+};
 use judge::{Judging, counterexamples};
 use terminal::complain;
 
@@ -36,7 +39,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             args.history.display(),
             judgement.validity
         ));
-        return Ok(judgement.exit());
+        return Ok(Exit::from(judgement.verdict()));
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
     let what = if key.is_some() { "key " } else { "" };

@@ -1,6 +1,6 @@
 //! `nemeses`: the faults, what each needs, and the targets that offer it.
 
-use failure::Exit;
+use crate::failure::Exit;
 use nemesis::FaultKind;
 use plan::{
     can_suffer,

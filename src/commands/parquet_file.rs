@@ -12,7 +12,7 @@
 //! | `key` | string, null for operations on several keys | the key; bytes that are not UTF-8 as JSON |
 //! | `value` | string, null if absent | the value as JSON |
 
-use failure::Failure;
+use crate::failure::Failure;
 use histories::{ReadError, Source, jsonl::event_line};
 use parquet::{
     basic::{Compression, ZstdLevel},
@@ -97,7 +97,7 @@ enum Reason {
 /// Writes all events of a history, and returns their number.
 pub fn write(source: Source, history: &Path, file: &Path) -> Result<u64, Failure> {
     written(source, file).map_err(|reason| match reason {
-        Reason::Read(error) => judge::unreadable(history, &error),
+        Reason::Read(error) => judge::unreadable(history, &error).into(),
         other => Failure::target_or_disk(format!("cannot write {}: {other}", file.display())),
     })
 }

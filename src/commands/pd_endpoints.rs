@@ -2,9 +2,8 @@
 //!
 //! In: flags and properties. Out: addresses of a PD that answers, or one sentence. Starts nothing.
 
-use crate::{cli::PdFlags, commands::clusters};
+use crate::{cli::PdFlags, commands::clusters, failure::Failure};
 use client::{DirectClient, DirectOptions, PdHttp, RawKv, TikvClient, TikvClientOptions};
-use failure::Failure;
 use plan::config::{ApiVersion, ClientName};
 use std::{sync::Arc, time::Duration};
 

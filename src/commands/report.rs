@@ -1,7 +1,9 @@
 //! `report RUN`: writes report.html, prints its path, and opens it if asked to.
 
-use crate::cli::ReportArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::ReportArgs,
+    failure::{Exit, Failure},
+};
 use report::{
     Output, RunContext,
     html::{judged, write},
@@ -23,11 +25,11 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             let around =
                 RunContext { run: Some(run_directory::shown(&run)), ..RunContext::default() };
             report::print(judgement, &around, Output::default());
-            return Err(failure);
+            return Err(failure.into());
         }
         (written, Err(_)) => {
             complain(written);
-            return judged.map(|_| Exit::Valid);
+            return Ok(judged.map(|_| Exit::Valid)?);
         }
     };
     terminal::result(path.display());
@@ -37,7 +39,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         // The page is written: a machine without a browser is no failure of the report.
         terminal::note(sentence);
     }
-    judged.map(|_| Exit::Valid)
+    Ok(judged.map(|_| Exit::Valid)?)
 }
 
 fn no_run(path: &Path) -> Failure {

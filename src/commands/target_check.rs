@@ -11,13 +11,13 @@ use crate::{
         check_list::{CheckResult, Grade},
         transactions_check::transactions,
     },
+    failure::{Exit, Failure},
 };
 use client::{
     Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome, TikvClient,
     TikvClientOptions,
 };
 use cluster::api_version::ApiVersion;
-use failure::{Exit, Failure};
 use nemesis::{ProcessState, Region, StoreId, Target};
 use plan::{
     Plan,

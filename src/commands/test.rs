@@ -5,6 +5,7 @@
 
 use crate::{
     cli::{RunOptions, TestArgs},
+    failure::{Exit, Failure, ending},
     watch::{
         audience::Watching,
         ended_page::{Conclusion, EndedPage},
@@ -12,10 +13,9 @@ use crate::{
     },
 };
 use campaigns::{coverage, parts};
-use failure::{Exit, Failure};
 use plan::{Plan, config::TargetConfig};
 use run::{
-    Purpose, Run, RunSettings, audience::Nobody, explained, interrupt, open_files, simulate,
+    Purpose, Run, RunSettings, audience::Nobody, interrupt::SignalListener, open_files, simulate,
 };
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
@@ -32,7 +32,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         parts::prepare(&mut config, part_ms)?;
         let plan = Plan::draw(surveyed(config)?)?;
         consent::ask(&plan)?;
-        return parts::test(&plan, part_ms, &args.runs_dir, args.free());
+        return ending(parts::test(&plan, part_ms, &args.runs_dir, args.free()));
     }
     let plan = Plan::draw(surveyed(config)?)?;
     carry_out(&plan, &args.runs_dir, args.run_options()?)
@@ -69,9 +69,9 @@ pub fn carry_out_in(
     } else {
         real(plan, files, &options, &mut page)
     };
-    let troubles = recorded.map_err(|failure| page.failed(explained(failure, files), files))?;
+    let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
     let shown_run = shown(files);
-    let quits = interrupt::quits_at_once(format!(
+    let quits = quits_at_once(format!(
         "interrupted before the verdict; the history is whole: jepsen-tikv check {shown_run}"
     ))?;
     terminal::note("judging the history");
@@ -81,11 +81,20 @@ pub fn carry_out_in(
         coverage::count(runs_dir, plan, &judgement.coverage);
     }
     let conclusion = Conclusion::of(&judged);
-    let exit =
+    let verdict =
         report::conclude(files, judged, &troubles, &repeated_by(plan, files), options.output);
     drop(quits);
     page.end(conclusion, files);
-    exit
+    ending(verdict)
+}
+
+/// Quits the process at the next signal, with the sentence, for as long as the value lives: for
+/// work that no longer has anything to heal, which tokio's handlers would let nobody interrupt.
+fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
+    let listener = SignalListener::start()?;
+    let failure = Failure::new(Exit::Interrupted, sentence);
+    listener.at_first_signal(move || std::process::exit(failure.report().into()));
+    Ok(listener)
 }
 
 fn is_simulated(plan: &Plan) -> bool {
@@ -95,8 +104,8 @@ fn is_simulated(plan: &Plan) -> bool {
 /// Writes the history of a run in virtual time. Returns the faults that could not be healed, in
 /// sentences.
 fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> {
-    let listener = interrupt::SignalListener::start()?;
-    simulate::record(plan, files, &listener.interrupt())
+    let listener = SignalListener::start()?;
+    Ok(simulate::record(plan, files, &listener.interrupt())?)
 }
 
 /// Writes the history of a run on real processes, and leaves its live page, which waits for the
@@ -128,7 +137,7 @@ fn real(
     runtime.shutdown_timeout(Duration::from_secs(5));
     drop(tui);
     progress.finish();
-    troubles
+    Ok(troubles?)
 }
 
 /// The command that repeats a run. The target's measure may have changed the plan in its file.

@@ -4,8 +4,10 @@
 //! in the crate `verifier`.
 
 use super::check::history;
-use crate::cli::VerifyArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::VerifyArgs,
+    failure::{Exit, Failure},
+};
 use histories::{ReadError, ReadOptions, source};
 use std::{
     fs::File,

@@ -3,8 +3,10 @@
 //! In: an error from anywhere. Out: the code for the shell and the sentence for stderr. The table
 //! in `--help` is made from this list, so that it cannot disagree.
 
-pub mod wall_clock;
+mod of_libraries;
 
+use judge::JudgeError;
+use run_directory::{RunDirectory, shown};
 use std::fmt;
 
 /// Every way the program can end.
@@ -120,6 +122,35 @@ impl Failure {
     pub fn software(sentence: impl fmt::Display) -> Self {
         Self::new(Exit::Software, sentence)
     }
+
+    /// Returns the failure of a run, or its cause: a removed run directory or a full disk.
+    pub fn explained(self, run: &RunDirectory) -> Self {
+        let may_be_of_a_file = matches!(self.exit, Exit::TargetOrDisk | Exit::NoInput);
+        if may_be_of_a_file && !run.path().is_dir() {
+            return JudgeError::HistoryLost(run.history()).into();
+        }
+        if self.exit != Exit::TargetOrDisk {
+            return self;
+        }
+        let is_full = nix::sys::statvfs::statvfs(run.path()).is_ok_and(|disk| {
+            disk.blocks_available() == 0 || disk.files_available() == 0 && disk.files() > 0
+        });
+        if is_full {
+            let sentence = format!("{self}; the disk under {} is full: make room", shown(run));
+            return Self::target_or_disk(sentence);
+        }
+        self
+    }
+
+    /// Prints the sentence, and returns the exit code.
+    pub fn report(&self) -> u8 {
+        if self.has_lines {
+            terminal::failure_in_lines(&self.sentence);
+        } else {
+            terminal::failure(self);
+        }
+        self.exit.code()
+    }
 }
 
 impl fmt::Display for Failure {
@@ -129,6 +160,11 @@ impl fmt::Display for Failure {
 }
 
 impl std::error::Error for Failure {}
+
+/// Returns the ending of a command that a library carried out.
+pub fn ending(result: Result<impl Into<Exit>, impl Into<Failure>>) -> Result<Exit, Failure> {
+    result.map(Into::into).map_err(Into::into)
+}
 
 #[cfg(test)]
 mod tests {

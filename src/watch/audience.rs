@@ -3,17 +3,20 @@
 //! In: the user's choice of watchers, and a run that has begun. Out: listeners. The watchers end
 //! when the run drops the listeners.
 
-use crate::watch::{
-    ended_page::EndedPage,
-    live::{self, Live, Watched},
-    live_tester::LiveTester,
-    metrics::{self, Endpoint, RunInfo, TesterMetrics},
-    tui::Seen,
+use crate::{
+    failure::Failure,
+    watch::{
+        ended_page::EndedPage,
+        live::{self, Live, Watched},
+        live_tester::LiveTester,
+        metrics::{self, Endpoint, RunInfo, TesterMetrics},
+        tui::Seen,
+    },
 };
-use failure::Failure;
 use histories::Outcome;
 use plan::Plan;
 use run::{
+    RunError,
     audience::{Audience, Joining, Listeners, Running},
     listener::{Listener, RunEvent},
 };
@@ -102,7 +105,8 @@ impl Audience for Watching {
             if let Some((metrics, _)) = &self.metrics {
                 listeners.push(metrics.clone());
             }
-            listeners.extend(self.look(running).await?);
+            let shown = self.look(running).await;
+            listeners.extend(shown.map_err(|failure| RunError::Audience(failure.into()))?);
             Ok(listeners)
         })
     }

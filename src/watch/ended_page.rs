@@ -3,9 +3,11 @@
 //! In: the page's server, and the run's conclusion. Out: events for the pages that are open. The
 //! process waits a little for them to fetch the report, and not at all if there are none.
 
-use crate::watch::live::{End, Live};
-use failure::Failure;
-use judge::Judgement;
+use crate::{
+    failure::Failure,
+    watch::live::{End, Live},
+};
+use judge::{JudgeError, Judgement};
 use run_directory::{RunDirectory, shown_path};
 use std::{
     thread::sleep,
@@ -31,7 +33,7 @@ pub struct Conclusion {
 
 impl Conclusion {
     /// The verdict, or the reason why there is none.
-    pub fn of(judged: &Result<Judgement, Failure>) -> Self {
+    pub fn of(judged: &Result<Judgement, JudgeError>) -> Self {
         match judged {
             Ok(judgement) => Self {
                 verdict: judgement.validity.to_string(),
@@ -42,8 +44,8 @@ impl Conclusion {
     }
 
     /// The conclusion of a run without a verdict.
-    fn failed(failure: &Failure) -> Self {
-        Self { verdict: String::new(), reason: failure.sentence.clone() }
+    fn failed(failure: &impl ToString) -> Self {
+        Self { verdict: String::new(), reason: failure.to_string() }
     }
 }
 

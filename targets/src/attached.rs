@@ -12,8 +12,8 @@ use super::{
     state::OwnRecord,
     user_commands::{self, KilledStore},
 };
+use crate::UnderTestError;
 use client::{PdHttp, Security, pd_http::PdStore};
-use failure::Failure;
 use futures::{FutureExt, future::BoxFuture};
 use nemesis::{ProcessIdentity, ProcessState, RemoteHost, StoreId};
 use plan::config::AttachConfig;
@@ -63,21 +63,19 @@ impl AttachedCluster {
     pub fn find<'a>(
         config: &'a AttachConfig,
         security: Option<&'a Security>,
-    ) -> BoxFuture<'a, Result<Self, Failure>> {
+    ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
-            let pd = PdHttp::of_members(&config.pd, PD_PATIENCE, security);
-            let pd = pd.map_err(Failure::target_or_disk)?;
+            let pd = PdHttp::of_members(&config.pd, PD_PATIENCE, security)?;
             let pd_endpoints = members(&pd, &config.pd).await?;
-            let stores = pd.stores().await.map_err(Failure::target_or_disk)?;
+            let stores = pd.stores().await?;
             let commands = config.commands()?;
             let config = config.clone();
             let found = tokio::task::spawn_blocking(move || {
                 let hosts = Hosts::reach(&config)?;
                 let processes = stores.iter().map(|store| hosts.process(&store.address)).collect();
-                Ok::<_, Failure>((processes, stores, hosts))
+                Ok::<_, UnderTestError>((processes, stores, hosts))
             });
-            let (processes, stores, hosts): (Vec<Found>, Vec<PdStore>, Hosts) =
-                found.await.map_err(Failure::software)??;
+            let (processes, stores, hosts): (Vec<Found>, Vec<PdStore>, Hosts) = found.await??;
             let mut unknown = Vec::new();
             let mut place = |(store, process): (PdStore, Found)| {
                 let process = process.map_err(|reason| {
@@ -110,10 +108,14 @@ impl AttachedCluster {
     }
 
     /// The commands for these stores: one that kills, and one that starts it again.
-    fn commands_for(&self, stores: &[StoreId]) -> Result<Vec<(KilledStore, Vec<String>)>, Failure> {
+    fn commands_for(
+        &self,
+        stores: &[StoreId],
+    ) -> Result<Vec<(KilledStore, Vec<String>)>, UnderTestError> {
         let no_command = "stores that somebody else started are killed and started by your commands \
                           alone: give --kill-command and --start-command";
-        let [kill, start] = self.commands.as_ref().ok_or_else(|| Failure::usage(no_command))?;
+        let [kill, start] =
+            self.commands.as_ref().ok_or_else(|| UnderTestError::Unsuited(no_command.into()))?;
         let of = |store: &StoreId| {
             let address = self.stores.get(store).map(|place| place.address.clone());
             let address = address.ok_or_else(|| format!("there is no store-{store}"))?;
@@ -122,7 +124,7 @@ impl AttachedCluster {
             Ok((KilledStore { store: *store, address, start }, kill))
         };
         let all: Result<_, String> = stores.iter().map(of).collect();
-        all.map_err(Failure::target_or_disk)
+        all.map_err(UnderTestError::Process)
     }
 
     /// Waits until a store is gone: its process, where that is known, or else its listener.
@@ -146,25 +148,25 @@ impl AttachedCluster {
 fn side_by_side<T: Sync>(
     all: &[T],
     act: impl Fn(&T) -> Result<(), String> + Sync,
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     let act = &act;
     let done: Result<Vec<()>, String> = std::thread::scope(|scope| {
         let threads: Vec<_> = all.iter().map(|it| scope.spawn(move || act(it))).collect();
         let panicked = |_| Err("a thread panicked".to_owned());
         threads.into_iter().map(|it| it.join().unwrap_or_else(panicked)).collect()
     });
-    done.map(|_| ()).map_err(Failure::target_or_disk)
+    done.map(|_| ()).map_err(UnderTestError::Process)
 }
 
 /// The addresses of PD's members: the given ones first, then others that PD names, so that a leader
 /// may move.
-async fn members(pd: &PdHttp, given: &[String]) -> Result<Vec<String>, Failure> {
+async fn members(pd: &PdHttp, given: &[String]) -> Result<Vec<String>, UnderTestError> {
     let bare = |url: &str| {
         let bare = url.rsplit_once("://").map_or(url, |(_, bare)| bare);
         bare.trim_end_matches('/').to_owned()
     };
     let mut all: Vec<String> = given.iter().map(|it| bare(it)).collect();
-    for member in pd.members().await.map_err(Failure::target_or_disk)? {
+    for member in pd.members().await? {
         let urls: Vec<String> = member.client_urls.iter().map(|url| bare(url)).collect();
         // A member that listens on all interfaces cannot be reached by that name.
         let reachable = urls.into_iter().find(|url| !url.starts_with("0.0.0.0:"));
@@ -174,10 +176,10 @@ async fn members(pd: &PdHttp, given: &[String]) -> Result<Vec<String>, Failure> 
 }
 
 impl Hosts {
-    fn reach(config: &AttachConfig) -> Result<Self, Failure> {
+    fn reach(config: &AttachConfig) -> Result<Self, UnderTestError> {
         let reach = |destination: &String| {
             let host = RemoteHost::reach(&config.ssh_command, destination).map_err(|reason| {
-                Failure::target_or_disk(format!(
+                UnderTestError::Process(format!(
                     "{reason}; --ssh needs a host that your own ssh reaches without a password"
                 ))
             })?;
@@ -186,7 +188,7 @@ impl Hosts {
             let addresses = addresses(&name);
             Ok((host, name, addresses))
         };
-        Ok(Self { hosts: config.ssh.iter().map(reach).collect::<Result<_, Failure>>()? })
+        Ok(Self { hosts: config.ssh.iter().map(reach).collect::<Result<_, UnderTestError>>()? })
     }
 
     /// The process behind a store's address: on a host given for ssh, or on this machine.
@@ -234,7 +236,7 @@ impl ClusterProcesses for AttachedCluster {
         self.stores.clone()
     }
 
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         let commands = self.commands_for(stores)?;
         for (it, _) in &commands {
             let process = self.stores.get(&it.store).and_then(|place| place.process.as_ref());
@@ -244,7 +246,7 @@ impl ClusterProcesses for AttachedCluster {
             };
             if !runs {
                 let (store, address) = (it.store, &it.address);
-                return Err(Failure::target_or_disk(format!(
+                return Err(UnderTestError::Process(format!(
                     "store-{store} does not serve at {address}, so it is not killed"
                 )));
             }
@@ -267,7 +269,7 @@ impl ClusterProcesses for AttachedCluster {
         Ok(())
     }
 
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         let killed: Vec<StoreId> =
             stores.iter().copied().filter(|store| self.killed.contains_key(store)).collect();
         if killed.is_empty() {
@@ -288,7 +290,7 @@ impl ClusterProcesses for AttachedCluster {
             let was_known = self.killed.get(&it.store).copied().unwrap_or_default();
             if was_known && let Some(place) = self.stores.get_mut(&it.store) {
                 place.process =
-                    Some(self.hosts.process(&it.address).map_err(Failure::target_or_disk)?);
+                    Some(self.hosts.process(&it.address).map_err(UnderTestError::Process)?);
             }
             if let Some(record) = &self.record {
                 record.note_runs_again(it.store)?;

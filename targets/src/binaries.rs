@@ -5,9 +5,9 @@
 //! own.
 
 use super::configuration_files;
+use crate::UnderTestError;
 use client::PdHttp;
 use cluster::{pd::MemberPlace, process::Ready};
-use failure::Failure;
 use plan::config::{BinariesConfig, ClusterShape};
 use run_directory::write_whole;
 use std::{
@@ -75,9 +75,9 @@ pub fn write_configuration(
     programs: &BinariesConfig,
     shape: &ClusterShape,
     run_path: &Path,
-) -> Result<(PathBuf, PathBuf), Failure> {
+) -> Result<(PathBuf, PathBuf), UnderTestError> {
     let folder = run_path.join("config");
-    std::fs::create_dir_all(&folder).map_err(Failure::target_or_disk)?;
+    std::fs::create_dir_all(&folder).map_err(UnderTestError::Io)?;
     let (pd, tikv) = (folder.join("pd.toml"), folder.join("tikv.toml"));
     write_whole(&pd, configuration_files::pd(shape.replicas).as_bytes())?;
     let size = programs.region_split_size.as_deref();
@@ -86,12 +86,12 @@ pub fn write_configuration(
 }
 
 /// Replaces port 0 by a port that is free now, since real servers must be told their port.
-pub fn settled(addr: SocketAddr) -> Result<SocketAddr, Failure> {
+pub fn settled(addr: SocketAddr) -> Result<SocketAddr, UnderTestError> {
     if addr.port() != 0 {
         return Ok(addr);
     }
     let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|it| it.local_addr());
-    free.map_err(Failure::target_or_disk)
+    free.map_err(UnderTestError::Io)
 }
 
 /// Asks if PD serves; None if it does not yet.

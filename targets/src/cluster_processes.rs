@@ -4,9 +4,10 @@
 //! terminated. Calls block, and are made off the runtime. It knows nothing of PD's view, of
 //! workloads, or of the order of faults.
 
-use crate::{clocks::Clocks, groups::Group, network::Network, small_disks::SmallDisk};
+use crate::{
+    UnderTestError, clocks::Clocks, groups::Group, network::Network, small_disks::SmallDisk,
+};
 use disk::{Disk, Lost};
-use failure::Failure;
 use histories::{FaultEvent, FaultStep, fault::field};
 use nemesis::{DiskErrors, NetworkPlace, ProcessIdentity, StoreId};
 use std::{
@@ -42,10 +43,10 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
     }
 
     /// Kills stores in the same instant (SIGKILL); they are gone when this returns.
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure>;
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
 
     /// Starts killed stores again: same address, same data. Stores that run are left as they are.
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure>;
+    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
 
     /// The network between the processes, if it can be disturbed.
     fn network(&self) -> Option<Arc<Network>> {
@@ -74,24 +75,28 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
 
     /// Kills stores in the same instant, and takes from their disks what was not synced. If these
     /// are all stores, PD suffers the same, and runs again when this returns.
-    fn cut_power(&mut self, _stores: &[StoreId]) -> Result<Lost, Failure> {
-        Err(Failure::usage("a store that somebody else started has a disk of its own"))
+    fn cut_power(&mut self, _stores: &[StoreId]) -> Result<Lost, UnderTestError> {
+        Err(UnderTestError::ForeignDisk)
     }
 
     /// Lets the disks of stores give errors, which should end the stores. Returns the number of
     /// operations that failed.
-    fn fail_disks(&mut self, _stores: &[StoreId], _errors: DiskErrors) -> Result<u64, Failure> {
-        Err(Failure::usage("a store that somebody else started has a disk of its own"))
+    fn fail_disks(
+        &mut self,
+        _stores: &[StoreId],
+        _errors: DiskErrors,
+    ) -> Result<u64, UnderTestError> {
+        Err(UnderTestError::ForeignDisk)
     }
 
     /// Starts a store again if an error of its disk has ended it, or is about to.
-    fn revive(&mut self, _store: StoreId) -> Result<(), Failure> {
+    fn revive(&mut self, _store: StoreId) -> Result<(), UnderTestError> {
         Ok(())
     }
 
     /// Starts a store anew. On a disk that gives errors it need not serve.
-    fn restart(&mut self, _store: StoreId) -> Result<(), Failure> {
-        Err(Failure::usage("a store that somebody else started has a disk of its own"))
+    fn restart(&mut self, _store: StoreId) -> Result<(), UnderTestError> {
+        Err(UnderTestError::ForeignDisk)
     }
 
     /// The processes of PD's members, if they were started here; `None` = that one was killed.
@@ -100,13 +105,15 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
     }
 
     /// Kills a member of PD, counted from 1 (SIGKILL); it is gone when this returns.
-    fn kill_pd(&mut self, _member: u32) -> Result<(), Failure> {
-        Err(Failure::usage("a PD that somebody else started is not killed"))
+    fn kill_pd(&mut self, _member: u32) -> Result<(), UnderTestError> {
+        Err(UnderTestError::Unsuited("a PD that somebody else started is not killed".into()))
     }
 
     /// Starts killed members of PD again: same address, same data.
-    fn start_killed_pds(&mut self) -> Result<(), Failure> {
-        Err(Failure::usage("a PD that somebody else started cannot be started here"))
+    fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
+        Err(UnderTestError::Unsuited(
+            "a PD that somebody else started cannot be started here".into(),
+        ))
     }
 
     /// The processes that ended though nobody here killed them; each is returned once.

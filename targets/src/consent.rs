@@ -3,7 +3,7 @@
 //! In: a plan. Out: sentences on stdout, and the confirmation: from the flag, or typed at the
 //! terminal.
 
-use failure::Failure;
+use crate::UnderTestError;
 use nemesis::FaultKind;
 use plan::{
     Plan,
@@ -12,7 +12,7 @@ use plan::{
 use std::io::{BufRead, IsTerminal};
 
 /// Announces the changes by a plan, and asks for confirmation if needed. Our own targets need none.
-pub fn ask(plan: &Plan) -> Result<(), Failure> {
+pub fn ask(plan: &Plan) -> Result<(), UnderTestError> {
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
     for sentence in sentences(plan, attach) {
         terminal::result(sentence);
@@ -24,7 +24,7 @@ pub fn ask(plan: &Plan) -> Result<(), Failure> {
 }
 
 /// Announces the faults of `target-check`, and asks for confirmation.
-pub fn ask_for_check(plan: &Plan) -> Result<(), Failure> {
+pub fn ask_for_check(plan: &Plan) -> Result<(), UnderTestError> {
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
     for sentence in sentences(plan, attach).into_iter().take(2) {
         terminal::result(sentence);
@@ -35,24 +35,22 @@ pub fn ask_for_check(plan: &Plan) -> Result<(), Failure> {
     if attach.allow_faults { Ok(()) } else { typed() }
 }
 
-fn typed() -> Result<(), Failure> {
+fn typed() -> Result<(), UnderTestError> {
     if is_given("this hurts a cluster that somebody else started", "to go on")? {
         return Ok(());
     }
-    Err(Failure::usage(
-        "this hurts a cluster that somebody else started, and nothing was done: give --allow-faults to allow it",
-    ))
+    Err(UnderTestError::NoConsent)
 }
 
 /// Announces `what` and asks for confirmation at the terminal. Returns false if it is refused or
 /// there is no terminal.
-pub fn is_given(what: &str, for_what: &str) -> Result<bool, Failure> {
+pub fn is_given(what: &str, for_what: &str) -> Result<bool, UnderTestError> {
     if !std::io::stdin().is_terminal() {
         return Ok(false);
     }
     terminal::result(format_args!("{what}. Type yes {for_what}:"));
     let mut answer = String::new();
-    std::io::stdin().lock().read_line(&mut answer).map_err(Failure::software)?;
+    std::io::stdin().lock().read_line(&mut answer).map_err(UnderTestError::System)?;
     Ok(answer.trim() == "yes")
 }
 

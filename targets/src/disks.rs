@@ -4,9 +4,8 @@
 //! in force (the slowest wins), and the effect in words. The file system itself is the crate
 //! `disk`.
 
-use crate::locks::lock;
+use crate::{UnderTestError, locks::lock};
 use disk::{Disk, DiskCondition, DiskCounts, DiskOperation, Failing, Lost};
-use failure::Failure;
 use nemesis::{DiskErrors, Disturbance, FailingOperation, NetworkPlace, StoreId};
 use std::{
     collections::BTreeMap,
@@ -33,10 +32,10 @@ const SORTED_FILES: &[&str] = &[".sst", "/tables/"];
 pub const PANIC_MARK: &str = "panic_mark_file";
 
 /// Makes the disk of a process in a run's directory.
-pub fn new(run_path: &Path, name: &str) -> Result<Arc<Disk>, Failure> {
+pub fn new(run_path: &Path, name: &str) -> Result<Arc<Disk>, UnderTestError> {
     let data = run_path.join("data");
     let disk = Disk::new(&data.join(name), &data.join(format!(".{name}-unlinked")));
-    disk.map_err(Failure::target_or_disk)
+    disk.map_err(UnderTestError::Io)
 }
 
 /// The operations of a disk that fail with these errors.

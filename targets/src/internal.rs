@@ -4,15 +4,15 @@
 //! and parsing of the flags are both here, so that they cannot disagree. stdout carries the one
 //! line that reports readiness, stderr is the log.
 
-use crate::{server_log::TikvLogFormat, small_disks};
+use crate::{UnderTestError, server_log::TikvLogFormat, small_disks};
 use clap::Args;
 use cluster::{
     pd::{GroupConfig, MemberPlace, PdConfig},
+    process_clock::refuse_before_1970,
     profile::Profile,
     read_mode::ReadMode,
     store::StoreConfig,
 };
-use failure::{Exit, Failure, wall_clock::refuse_before_1970};
 use plan::config::ApiVersion;
 use std::{
     ffi::CStr,
@@ -121,24 +121,27 @@ pub struct ExecArgs {
 impl ExecArgs {
     /// Becomes the given program, which ends when the tester does: the parent-death signal outlives
     /// exec.
-    pub fn run(self) -> Result<Exit, Failure> {
+    pub fn run(self) -> Result<(), UnderTestError> {
         if let Some(directory) = &self.disk {
-            let no_disk = |error| Failure::target_or_disk(format!("no disk is mounted: {error}"));
+            let no_disk = |error| UnderTestError::Equipment(format!("no disk is mounted: {error}"));
             disk::enter(directory, std::io::stdin().as_fd()).map_err(no_disk)?;
             // A process of our own gets its orders over the same socket.
             if self.called.is_none() {
                 let nothing = std::fs::File::open("/dev/null").map_err(no_disk)?;
-                nix::unistd::dup2_stdin(nothing).map_err(Failure::software)?;
+                nix::unistd::dup2_stdin(nothing)
+                    .map_err(|error| UnderTestError::Unexpected(error.to_string()))?;
             }
         }
         // A new user namespace would undo it.
-        cluster::process::die_with_parent(self.parent_pid).map_err(Failure::software)?;
-        let (program, arguments) =
-            self.command.split_first().ok_or_else(|| Failure::usage("no program was named"))?;
+        cluster::process::die_with_parent(self.parent_pid).map_err(UnderTestError::System)?;
+        let (program, arguments) = self
+            .command
+            .split_first()
+            .ok_or_else(|| UnderTestError::Unsuited("no program was named".into()))?;
         let mut command = std::process::Command::new(program);
         command.arg0(self.called.as_ref().unwrap_or(program));
         let error = command.args(arguments).exec();
-        Err(Failure::target_or_disk(format!("cannot start {program}: {error}")))
+        Err(UnderTestError::Process(format!("cannot start {program}: {error}")))
     }
 }
 
@@ -154,9 +157,9 @@ pub struct ProbeArgs {
 
 impl ProbeArgs {
     /// Tries to mount a disk. The failure says why that is not possible here.
-    pub fn run(self) -> Result<Exit, Failure> {
+    pub fn run(self) -> Result<(), UnderTestError> {
         let probe = if self.in_memory { small_disks::probe } else { disk::probe };
-        probe(&self.directory).map_err(Failure::target_or_disk).map(|()| Exit::Valid)
+        probe(&self.directory).map_err(UnderTestError::Io)
     }
 }
 
@@ -182,7 +185,7 @@ impl PdArgs {
     }
 
     /// Serves until terminated.
-    pub fn run(self) -> Result<Exit, Failure> {
+    pub fn run(self) -> Result<(), UnderTestError> {
         begin(self.parent_pid, Self::PROGRAM)?;
         let config = PdConfig {
             name: self.name,
@@ -194,7 +197,7 @@ impl PdArgs {
             group: self.peer_addr.map(|peer_addr| GroupConfig { peer_addr, members: self.member }),
             defects: plan::config::defects_named(&self.defect)?,
         };
-        cluster::pd::run(config).map_err(|error| ended("PD", error)).map(|()| Exit::Valid)
+        cluster::pd::run(config).map_err(|error| ended("PD", error))
     }
 }
 
@@ -225,7 +228,7 @@ impl StoreArgs {
     }
 
     /// Serves until terminated.
-    pub fn run(self) -> Result<Exit, Failure> {
+    pub fn run(self) -> Result<(), UnderTestError> {
         begin(self.parent_pid, Self::PROGRAM)?;
         let config = StoreConfig {
             store_id: Some(self.store_id),
@@ -243,16 +246,16 @@ impl StoreArgs {
             loses_power: self.loses_power,
             defects: plan::config::defects_named(&self.defect)?,
         };
-        cluster::store::run(config).map_err(|error| ended("the store", error)).map(|()| Exit::Valid)
+        cluster::store::run(config).map_err(|error| ended("the store", error))
     }
 }
 
 /// The common start: never outlive the tester, bear the program's name, and log to stderr.
-fn begin(parent_pid: u32, program: &CStr) -> Result<(), Failure> {
-    cluster::process::die_with_parent(parent_pid).map_err(Failure::software)?;
-    cluster::process::take_name(program).map_err(Failure::software)?;
+fn begin(parent_pid: u32, program: &CStr) -> Result<(), UnderTestError> {
+    cluster::process::die_with_parent(parent_pid).map_err(UnderTestError::System)?;
+    cluster::process::take_name(program).map_err(UnderTestError::System)?;
     refuse_before_1970()?;
-    cluster::process::obey().map_err(Failure::software)?;
+    cluster::process::obey().map_err(UnderTestError::System)?;
     tracing_subscriber::fmt()
         .with_env_filter(
             tracing_subscriber::EnvFilter::try_from_env("JEPSEN_TIKV_LOG")
@@ -267,6 +270,6 @@ fn begin(parent_pid: u32, program: &CStr) -> Result<(), Failure> {
 
 /// The failure of an embedded process that ended with an error. The process logs it, the tester
 /// reports it.
-fn ended(who: &str, error: impl std::fmt::Display) -> Failure {
-    Failure::target_or_disk(format!("{who} cannot go on: {error}"))
+fn ended(who: &str, error: impl std::fmt::Display) -> UnderTestError {
+    UnderTestError::Process(format!("{who} cannot go on: {error}"))
 }

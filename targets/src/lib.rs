@@ -10,6 +10,7 @@ mod cluster_processes;
 mod configuration_files;
 pub mod consent;
 mod disks;
+mod error;
 mod groups;
 pub mod heal;
 mod held_port;
@@ -34,16 +35,17 @@ pub mod undo;
 mod user_commands;
 pub mod wholeness;
 
+pub use error::UnderTestError;
+
 use client::Security;
-use failure::{Exit, Failure};
 use plan::config::{AttachConfig, TargetConfig};
 
 /// Reads the certificates of a target with TLS; None for targets without.
-pub fn security(target: &TargetConfig) -> Result<Option<Security>, Failure> {
+pub fn security(target: &TargetConfig) -> Result<Option<Security>, UnderTestError> {
     let TargetConfig::Attach(AttachConfig { security: Some(files), .. }) = target else {
         return Ok(None);
     };
     Security::load(&files.ca, &files.cert, &files.key)
         .map(Some)
-        .map_err(|error| Failure::new(Exit::NoInput, error))
+        .map_err(UnderTestError::Certificates)
 }

@@ -5,8 +5,7 @@
 //! reason, and the way to get it; and the disks that a configuration can have here. Each is tried
 //! as a run would use it, and nothing is left of that.
 
-use crate::{clocks, groups::hierarchy::Control, network};
-use failure::Failure;
+use crate::{UnderTestError, clocks, groups::hierarchy::Control, network};
 use nemesis::FaultKind;
 use plan::config::{Config, DiskMode};
 use std::process::Command;
@@ -38,7 +37,7 @@ pub fn all() -> Vec<Means> {
         let kinds = FaultKind::ALL.into_iter().filter(|kind| needs(*kind)).map(FaultKind::name);
         kinds.collect::<Vec<_>>().join(", ")
     };
-    let fuse = why_no_fuse().unwrap_or_else(|failure| Some(failure.sentence));
+    let fuse = why_no_fuse().unwrap_or_else(|failure| Some(failure.to_string()));
     let namespaces = network::why_no_namespaces();
     vec![
         Means {
@@ -70,13 +69,13 @@ pub fn all() -> Vec<Means> {
 }
 
 /// Refuses faults of disks that this machine cannot have.
-pub fn refuse_without_disks(config: &Config) -> Result<(), Failure> {
+pub fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
     mode_here(config).map(drop)
 }
 
 /// The disks for the faults of a configuration on this machine. Without FUSE root still has slow
 /// disks or full ones, if no other fault of disks is named. Everything else is refused.
-pub fn mode_here(config: &Config) -> Result<DiskMode, Failure> {
+pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
     let names = |kind: FaultKind| config.nemesis.faults.iter().any(|it| it == kind.name());
     let mode = config.cluster.disk_faults;
     let is_needed = match mode {
@@ -91,7 +90,7 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, Failure> {
     if mode == DiskMode::System {
         // Control groups, for slow disks, are looked for with the others.
         return why_not_full()?.map_or(Ok(mode), |why| {
-            Err(Failure::usage(format!(
+            Err(UnderTestError::NoMeans(format!(
                 "disk-full cannot be used here: {why}; only root can mount a disk in memory"
             )))
         });
@@ -106,28 +105,28 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, Failure> {
     if is_left {
         return Ok(DiskMode::System);
     }
-    Err(Failure::usage(format!(
+    Err(UnderTestError::NoMeans(format!(
         "faults of disks cannot be used here, since they need FUSE: {reason}; use another --nemesis, or \
          jepsen-tikv simulate (as root, disk-full alone or slow-disk alone may do without FUSE)"
     )))
 }
 
 /// The reason if no file system of the tester's can be mounted here.
-fn why_no_fuse() -> Result<Option<String>, Failure> {
+fn why_no_fuse() -> Result<Option<String>, UnderTestError> {
     why_not_mounted(&[])
 }
 
 /// The reason if no small disk can be mounted here.
-fn why_not_in_memory() -> Result<Option<String>, Failure> {
+fn why_not_in_memory() -> Result<Option<String>, UnderTestError> {
     why_not_mounted(&["--in-memory"])
 }
 
 /// Lets a process of its own try a mount, which ends with it.
-fn why_not_mounted(flags: &[&str]) -> Result<Option<String>, Failure> {
-    let directory = tempfile::tempdir().map_err(Failure::target_or_disk)?;
-    let this = std::env::current_exe().map_err(Failure::software)?;
+fn why_not_mounted(flags: &[&str]) -> Result<Option<String>, UnderTestError> {
+    let directory = tempfile::tempdir().map_err(UnderTestError::Io)?;
+    let this = std::env::current_exe().map_err(UnderTestError::System)?;
     let probe = Command::new(this).arg("internal-probe").arg(directory.path()).args(flags).output();
-    let probe = probe.map_err(Failure::software)?;
+    let probe = probe.map_err(UnderTestError::System)?;
     let said = String::from_utf8_lossy(&probe.stderr);
     let reason = said.trim().trim_start_matches("jepsen-tikv: ").to_owned();
     Ok((!probe.status.success()).then_some(reason))

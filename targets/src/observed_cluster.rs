@@ -4,7 +4,7 @@
 //! cluster, or the first missing part. This is the only waiting and the only splitting; clusters
 //! differ in what they look at, how often, and in the words for it.
 
-use failure::Failure;
+use crate::UnderTestError;
 use histories::Key;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -44,7 +44,7 @@ pub trait ObservedCluster: Sync {
     fn not_whole(&self, waited: Duration, missing: &str) -> String;
 
     /// The regions.
-    fn bounds(&self) -> impl Future<Output = Result<Vec<Bounds>, Failure>> + Send;
+    fn bounds(&self) -> impl Future<Output = Result<Vec<Bounds>, UnderTestError>> + Send;
 
     /// Asks PD to split a region at these keys. PD refuses while it changes the region in another
     /// way; it is asked again.
@@ -54,12 +54,17 @@ pub trait ObservedCluster: Sync {
     fn note_splits(&self, splits: usize);
 
     /// Waits until every store is up and every region has its replicas, caught up, and a leader.
-    fn await_whole(&self, patience: Duration) -> impl Future<Output = Result<(), Failure>> + Send {
+    fn await_whole(
+        &self,
+        patience: Duration,
+    ) -> impl Future<Output = Result<(), UnderTestError>> + Send {
         async move {
             let until = Instant::now() + patience;
             match self.await_whole_until(until).await? {
                 None => Ok(()),
-                Some(missing) => Err(Failure::target_or_disk(self.not_whole(patience, &missing))),
+                Some(missing) => {
+                    Err(UnderTestError::NotServing(self.not_whole(patience, &missing)))
+                }
             }
         }
     }
@@ -68,12 +73,12 @@ pub trait ObservedCluster: Sync {
     fn await_whole_until(
         &self,
         until: Instant,
-    ) -> impl Future<Output = Result<Option<String>, Failure>> + Send {
+    ) -> impl Future<Output = Result<Option<String>, UnderTestError>> + Send {
         async move {
             loop {
                 let Some(missing) = self.missing().await else { return Ok(None) };
                 if let Some(ended) = self.lost() {
-                    return Err(Failure::target_or_disk(ended));
+                    return Err(UnderTestError::Process(ended));
                 }
                 if Instant::now() >= until {
                     return Ok(Some(missing));
@@ -89,7 +94,7 @@ pub trait ObservedCluster: Sync {
         &self,
         keys: &[Key],
         patience: Duration,
-    ) -> impl Future<Output = Result<(), Failure>> + Send {
+    ) -> impl Future<Output = Result<(), UnderTestError>> + Send {
         async move {
             let deadline = Instant::now() + patience;
             let mut asked = None;
@@ -102,7 +107,7 @@ pub trait ObservedCluster: Sync {
                     return Ok(());
                 }
                 if Instant::now() >= deadline {
-                    return Err(Failure::target_or_disk(format!(
+                    return Err(UnderTestError::NotServing(format!(
                         "{} of {} splits were not made within {} s",
                         open.len(),
                         keys.len(),

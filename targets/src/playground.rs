@@ -10,9 +10,11 @@ use super::{
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
     configuration_files, listening,
 };
-use crate::state::{OwnRecord, Started};
+use crate::{
+    UnderTestError,
+    state::{OwnRecord, Started},
+};
 use client::PdHttp;
-use failure::Failure;
 use nemesis::{ProcessIdentity, ProcessState, StoreId};
 use nix::sys::signal::Signal;
 use plan::config::{AttachConfig, ClusterShape, PlaygroundConfig};
@@ -68,22 +70,22 @@ impl Playground {
         shape: &ClusterShape,
         run_path: &Path,
         record: Arc<OwnRecord>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         let folder = run_path.join("config");
-        fs::create_dir_all(&folder).map_err(Failure::target_or_disk)?;
+        fs::create_dir_all(&folder).map_err(UnderTestError::Io)?;
         let (pd, kv) = (folder.join("pd.toml"), folder.join("tikv.toml"));
         write_whole(&pd, configuration_files::pd(shape.replicas).as_bytes())?;
         let size = config.region_split_size.as_deref();
         write_whole(&kv, configuration_files::tikv(shape, size).as_bytes())?;
         let tag = format!("jepsen-tikv-{}", std::process::id());
         let output = run_path.join("logs").join("tiup.log");
-        let mut command = Command::new(std::env::current_exe().map_err(Failure::software)?);
+        let mut command = Command::new(std::env::current_exe().map_err(UnderTestError::System)?);
         command.arg("internal-exec").arg(format!("--parent-pid={}", std::process::id()));
         command.arg("--").args(arguments(config, shape, &tag, (&absolute(&pd)?, &absolute(&kv)?)));
-        let file = File::create(&output).map_err(Failure::target_or_disk)?;
-        command.stdin(Stdio::null()).stdout(file.try_clone().map_err(Failure::target_or_disk)?);
+        let file = File::create(&output).map_err(UnderTestError::Io)?;
+        command.stdin(Stdio::null()).stdout(file.try_clone().map_err(UnderTestError::Io)?);
         command.stderr(file).process_group(0);
-        let child = command.spawn().map_err(Failure::target_or_disk)?;
+        let child = command.spawn().map_err(UnderTestError::Io)?;
         let tiup = ProcessIdentity::of(child.id())
             .map(|process| Started { leads_group: true, ..Started::new("tiup".into(), process) });
         let mut starting = Starting { child: Some(child) };
@@ -119,8 +121,8 @@ fn named(process: ProcessIdentity) -> Started {
     Started::new(process.command.clone(), process)
 }
 
-fn absolute(path: &Path) -> Result<PathBuf, Failure> {
-    std::path::absolute(path).map_err(Failure::software)
+fn absolute(path: &Path) -> Result<PathBuf, UnderTestError> {
+    std::path::absolute(path).map_err(UnderTestError::System)
 }
 
 /// tiup's command line.
@@ -148,7 +150,7 @@ async fn await_up(
     starting: &mut Starting,
     shape: &ClusterShape,
     output: &Path,
-) -> Result<(String, AttachedCluster), Failure> {
+) -> Result<(String, AttachedCluster), UnderTestError> {
     let deadline = Instant::now() + UP_WITHIN;
     let said = || fs::read_to_string(output).unwrap_or_default();
     loop {
@@ -171,7 +173,7 @@ async fn await_up(
             let last = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("nothing");
             let why = if ended { "ended" } else { "did not start a cluster in time" };
             let place = output.display();
-            return Err(Failure::target_or_disk(format!(
+            return Err(UnderTestError::Process(format!(
                 "tiup {why}; it said last: {last} ({place})"
             )));
         }
@@ -242,11 +244,11 @@ impl ClusterProcesses for Playground {
         pd.chain(self.cluster.running()).collect()
     }
 
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         self.cluster.kill_stores(stores)
     }
 
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         self.cluster.start_killed_stores(stores)
     }
 

@@ -6,10 +6,10 @@
 //! was killed. Repeating it does no harm. A cluster with another id is left alone. `attached.json`
 //! in the run directory describes the changes for people.
 
+use crate::UnderTestError;
 use client::{
     Answer, DirectClient, DirectOptions, Operation, PdHttp, RawKv, RequestOutcome, Security,
 };
-use failure::Failure;
 use plan::config::{ApiVersion, AttachConfig, TargetConfig};
 use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
@@ -45,12 +45,12 @@ impl Undo {
         attach: &AttachConfig,
         (pd, pd_endpoints): (&PdHttp, &[String]),
         (prefix, api_version): (&str, ApiVersion),
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         Ok(Self {
             attach: attach.clone(),
             pd_endpoints: pd_endpoints.to_vec(),
-            cluster_id: pd.cluster_id().await.map_err(Failure::target_or_disk)?,
-            max_replicas: Some(pd.max_replicas().await.map_err(Failure::target_or_disk)?),
+            cluster_id: pd.cluster_id().await?,
+            max_replicas: Some(pd.max_replicas().await?),
             prefix: prefix.to_owned(),
             api_version,
         })
@@ -63,15 +63,20 @@ impl Undo {
     }
 
     /// Describes the changes in a run directory, for people. The file is never acted on.
-    pub fn describe(&self, run: &RunDirectory, record: &str, done: bool) -> Result<(), Failure> {
+    pub fn describe(
+        &self,
+        run: &RunDirectory,
+        record: &str,
+        done: bool,
+    ) -> Result<(), UnderTestError> {
         let described = serde_json::json!({
             "format": FORMAT, "version": VERSION, "record": record,
             "pd-endpoints": self.pd_endpoints, "cluster-id": self.cluster_id,
             "max-replicas": self.max_replicas, "prefix": self.prefix,
             "keep-keys": self.attach.keep_keys, "done": done,
         });
-        let text = serde_json::to_vec_pretty(&described).map_err(Failure::software)?;
-        write_whole(&run.attached(), &text)
+        let text = serde_json::to_vec_pretty(&described)?;
+        Ok(write_whole(&run.attached(), &text)?)
     }
 
     /// The cluster's addresses, for people.
@@ -81,7 +86,7 @@ impl Undo {
 
     /// Undoes all changes, if the cluster answers within `patience` and is the same one. Returns
     /// the actions, in sentences.
-    pub async fn carry_out(&self, patience: Duration) -> Result<Vec<String>, Failure> {
+    pub async fn carry_out(&self, patience: Duration) -> Result<Vec<String>, UnderTestError> {
         let security = super::security(&TargetConfig::Attach(self.attach.clone()))?;
         let members = self.members(security.as_ref(), patience).await?;
         let mut done = Vec::new();
@@ -100,13 +105,13 @@ impl Undo {
         &self,
         security: Option<&Security>,
         patience: Duration,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<Vec<String>, UnderTestError> {
         let deadline = Instant::now() + patience;
         loop {
             let (mut ours, mut why) = (Vec::new(), String::from("no address of it is known"));
             for endpoint in &self.pd_endpoints {
                 let pd = PdHttp::of_members(std::slice::from_ref(endpoint), PD_PATIENCE, security);
-                match pd.map_err(Failure::target_or_disk)?.cluster_id().await {
+                match pd?.cluster_id().await {
                     Ok(id) if id == self.cluster_id => ours.push(endpoint.clone()),
                     Ok(id) => why = format!("{endpoint} belongs to the cluster {id} now"),
                     Err(error) => why = error.to_string(),
@@ -119,7 +124,7 @@ impl Undo {
                 let replicas = self
                     .max_replicas
                     .map_or_else(String::new, |replicas| format!("max-replicas {replicas} and "));
-                return Err(Failure::target_or_disk(format!(
+                return Err(UnderTestError::NotUndone(format!(
                     "{replicas}the keys under {:?} were not put back on the cluster {} at {}: {why}",
                     self.prefix,
                     self.cluster_id,
@@ -134,7 +139,7 @@ impl Undo {
         &self,
         members: &[String],
         security: Option<&Security>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), UnderTestError> {
         let (start, end) = Workload::prefix_range(&self.prefix);
         let api_version = self.api_version.into();
         let options = DirectOptions { api_version, ..DirectOptions::default() };
@@ -154,7 +159,7 @@ impl Undo {
             }
             if Instant::now() >= deadline {
                 let prefix = &self.prefix;
-                return Err(Failure::target_or_disk(format!(
+                return Err(UnderTestError::NotUndone(format!(
                     "the keys under {prefix:?} could not be deleted: {deleted:?}"
                 )));
             }
@@ -167,9 +172,8 @@ async fn restore_max_replicas(
     wanted: u64,
     members: &[String],
     security: Option<&Security>,
-) -> Result<Option<String>, Failure> {
-    let pd = PdHttp::of_members(members, PD_PATIENCE, security);
-    let pd = pd.map_err(Failure::target_or_disk)?;
+) -> Result<Option<String>, UnderTestError> {
+    let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
     let deadline = Instant::now() + PATIENCE;
     loop {
         let restored = match pd.max_replicas().await {
@@ -182,7 +186,7 @@ async fn restore_max_replicas(
                 return Ok(Some(format!("set max-replicas back to {wanted}")));
             }
             Err(error) if Instant::now() >= deadline => {
-                return Err(Failure::target_or_disk(format!(
+                return Err(UnderTestError::NotUndone(format!(
                     "max-replicas could not be set back to {wanted}: {error}"
                 )));
             }

@@ -12,7 +12,6 @@
 pub mod progress;
 pub mod reading_progress;
 
-use failure::Failure;
 use std::{
     fmt::{self, Display, Write as _},
     io::{self, Write},
@@ -98,21 +97,22 @@ pub fn note(line: impl Display) {
 }
 
 /// Prints the failure that ends the program, even if notes are left out.
-pub fn failure(failure: &Failure) {
+pub fn failure(sentence: impl Display) {
+    let _ = writeln!(io::stderr().lock(), "jepsen-tikv: {}", Escaped(sentence));
+}
+
+/// Prints a failure whose line breaks are our own, and keeps them.
+pub fn failure_in_lines(text: &str) {
     let mut err = io::stderr().lock();
-    let _ = if failure.has_lines {
-        failure.sentence.lines().enumerate().try_for_each(|(number, line)| {
-            let name = if number == 0 { "jepsen-tikv: " } else { "" };
-            writeln!(err, "{name}{}", Escaped(line))
-        })
-    } else {
-        writeln!(err, "jepsen-tikv: {}", Escaped(failure))
-    };
+    let _ = text.lines().enumerate().try_for_each(|(number, line)| {
+        let name = if number == 0 { "jepsen-tikv: " } else { "" };
+        writeln!(err, "{name}{}", Escaped(line))
+    });
 }
 
 /// Prints on stderr that a file beside the verdict could not be written.
-pub fn complain<T>(written: Result<T, Failure>) -> Option<T> {
-    written.map_err(|failure| self::failure(&failure)).ok()
+pub fn complain<T>(written: Result<T, impl Display>) -> Option<T> {
+    written.map_err(failure).ok()
 }
 
 /// A text on one line, with characters that must not reach a terminal as escapes.

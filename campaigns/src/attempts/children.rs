@@ -5,7 +5,7 @@
 //! an interrupt reaches it once, through us. When we die, the kernel ends the child and everything
 //! it started. A shell's settings do not reach it.
 
-use failure::Failure;
+use crate::CampaignError;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -49,8 +49,8 @@ pub struct Children {
 
 impl Children {
     /// Children that are asked to end when we are.
-    pub fn new(interrupt: Interrupt) -> Result<Self, Failure> {
-        let program = std::env::current_exe().map_err(Failure::software)?;
+    pub fn new(interrupt: Interrupt) -> Result<Self, CampaignError> {
+        let program = std::env::current_exe().map_err(CampaignError::System)?;
         Ok(Self { program, interrupt })
     }
 
@@ -67,12 +67,12 @@ impl Children {
         arguments: &[String],
         output: &Path,
         time_max: Duration,
-    ) -> Result<Option<ChildEnd>, Failure> {
+    ) -> Result<Option<ChildEnd>, CampaignError> {
         if self.are_interrupted() {
             return Ok(None);
         }
         let mut child = self.start(arguments, output, Stdio::null()).map_err(|error| {
-            Failure::target_or_disk(format!(
+            CampaignError::NotCarriedOut(format!(
                 "cannot start a run that writes to {}: {error}",
                 output.display()
             ))
@@ -109,12 +109,12 @@ impl Children {
         child: &mut Child,
         time_max: Duration,
         ended: Option<&Path>,
-    ) -> Result<Option<ChildEnd>, Failure> {
+    ) -> Result<Option<ChildEnd>, CampaignError> {
         let begun = Instant::now();
         let (mut signalled, mut killed) = (Urgency::None, false);
         loop {
             let too_long = begun.elapsed() > time_max;
-            let status = child.try_wait().map_err(Failure::software)?;
+            let status = child.try_wait().map_err(CampaignError::System)?;
             let written = ended.and_then(|file| std::fs::read_to_string(file).ok());
             if status.is_some() || written.is_some() {
                 let took_too_long = signalled != Urgency::None;

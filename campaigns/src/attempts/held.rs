@@ -9,10 +9,9 @@
 //! new cluster, and so is every tenth run, because regions that were split stay.
 
 use super::children::{ChildEnd, Children};
-use crate::parts::delete_keys;
+use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
-use failure::{Exit, Failure};
-use judge::Judging;
+use judge::{Judging, RunVerdict};
 use plan::{
     Plan,
     config::{ClusterShape, DiskMode, TargetConfig},
@@ -21,7 +20,6 @@ use report::{Output, conclude};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
     audience::Nobody,
-    explained,
     interrupt::{Interrupt, Urgency},
     pace::Free,
 };
@@ -112,7 +110,7 @@ impl HeldCluster {
         children: &Children,
         order: &Order,
         time_max: Duration,
-    ) -> Result<Option<ChildEnd>, Failure> {
+    ) -> Result<Option<ChildEnd>, CampaignError> {
         if children.are_interrupted() {
             return Ok(None);
         }
@@ -122,7 +120,7 @@ impl HeldCluster {
         }
         let cannot = |error: std::io::Error| {
             let run = order.run.display();
-            Failure::target_or_disk(format!("cannot start the run of {run}: {error}"))
+            CampaignError::NotCarriedOut(format!("cannot start the run of {run}: {error}"))
         };
         if self.runner.is_none() {
             // Beside the run directories, on the same disk.
@@ -132,11 +130,14 @@ impl HeldCluster {
             let arguments = ["internal-runs".into(), clusters.path().display().to_string()];
             let log = clusters.path().join("output.txt");
             let mut child = children.start(&arguments, &log, Stdio::piped()).map_err(cannot)?;
-            let orders = child.stdin.take().ok_or_else(|| Failure::software("it has no input"))?;
+            let orders = child
+                .stdin
+                .take()
+                .ok_or_else(|| CampaignError::Unexpected("it has no input".into()))?;
             self.runner = Some(Runner { child, orders, _clusters: clusters });
         }
         let Some(runner) = &mut self.runner else { return Ok(None) };
-        let mut line = serde_json::to_vec(order).map_err(Failure::software)?;
+        let mut line = serde_json::to_vec(order)?;
         line.push(b'\n');
         runner.orders.write_all(&line).map_err(cannot)?;
         let ended = children.await_end(&mut runner.child, time_max, Some(&order.ended()))?;
@@ -167,32 +168,32 @@ struct Held {
     runs: u64,
 }
 
-/// Carries out the runs that standard input names, one after the other.
-pub fn serve(clusters: &Path) -> Result<Exit, Failure> {
-    let runtime = Runtime::new().map_err(Failure::software)?;
-    let interrupt = runtime.block_on(async { Interrupt::listen() }).map_err(Failure::software)?;
+/// Carries out the runs that standard input names, one after the other. `exit_code` reports how a
+/// run ended, and returns the code that a process of its own would have ended with.
+pub fn serve(
+    clusters: &Path,
+    exit_code: fn(Result<RunVerdict, CampaignError>, &RunDirectory) -> u8,
+) -> Result<(), CampaignError> {
+    let runtime = Runtime::new().map_err(CampaignError::System)?;
+    let interrupt =
+        runtime.block_on(async { Interrupt::listen() }).map_err(CampaignError::System)?;
     let mut held = None;
     for line in std::io::stdin().lock().lines() {
-        let line = line.map_err(Failure::software)?;
-        let order: Order = serde_json::from_str(&line).map_err(Failure::software)?;
-        let output = File::create(&order.output).map_err(Failure::target_or_disk)?;
-        rustix::stdio::dup2_stdout(&output).map_err(Failure::software)?;
-        rustix::stdio::dup2_stderr(&output).map_err(Failure::software)?;
+        let line = line.map_err(CampaignError::System)?;
+        let order: Order = serde_json::from_str(&line)?;
+        let output = File::create(&order.output).map_err(CampaignError::Io)?;
+        rustix::stdio::dup2_stdout(&output).map_err(|errno| CampaignError::System(errno.into()))?;
+        rustix::stdio::dup2_stderr(&output).map_err(|errno| CampaignError::System(errno.into()))?;
         let files = RunDirectory::at(order.run.clone());
         let ended = runtime.block_on(one(&order, &files, &mut held, clusters, &interrupt));
-        let exit = ended.unwrap_or_else(|failure| {
-            let failure = explained(failure, &files);
-            terminal::failure(&failure);
-            failure.exit
-        });
-        write_whole(&order.ended(), exit.code().to_string().as_bytes())?;
+        write_whole(&order.ended(), exit_code(ended, &files).to_string().as_bytes())?;
         if interrupt.urgency() != Urgency::None {
             break;
         }
     }
     runtime.block_on(end(held.take(), None));
     runtime.shutdown_timeout(Duration::from_secs(5));
-    Ok(Exit::Valid)
+    Ok(())
 }
 
 /// Carries out one run, on the cluster that is there if it will do, and judges it.
@@ -202,7 +203,7 @@ async fn one(
     held: &mut Option<Held>,
     clusters: &Path,
     interrupt: &Interrupt,
-) -> Result<Exit, Failure> {
+) -> Result<RunVerdict, CampaignError> {
     let plan = Plan::read(&files.plan())?;
     let progress = Progress::new();
     let options = RunSettings {
@@ -223,14 +224,14 @@ async fn one(
         Ok(troubles) => troubles,
         Err(failure) => {
             end(Some(cluster), Some(files)).await;
-            return Err(failure);
+            return Err(failure.into());
         }
     };
     // The judge reads the events of the servers there.
     keep_logs(&cluster.home, files);
     let history = files.clone();
     let judge = move || judge::of_run(&history, &Judging::default());
-    let judged = tokio::task::spawn_blocking(judge).await.map_err(Failure::software)?;
+    let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
     let is_whole = is_valid && troubles.is_empty() && cluster.target.lost_processes().is_empty();
     // A disk that lost power, or that hung, may show it later.
@@ -242,7 +243,7 @@ async fn one(
         end(Some(cluster), Some(files).filter(|_| !is_valid)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
-    conclude(files, judged, &troubles, &repeat, Output::default())
+    Ok(conclude(files, judged, &troubles, &repeat, Output::default())?)
 }
 
 /// Returns the cluster if the plan can run on it, and ends it otherwise.
@@ -260,7 +261,11 @@ async fn again(held: Option<Held>, plan: &Plan) -> Option<Held> {
     None
 }
 
-async fn start(run: &Run<'_>, clusters: &Path, interrupt: &Interrupt) -> Result<Held, Failure> {
+async fn start(
+    run: &Run<'_>,
+    clusters: &Path,
+    interrupt: &Interrupt,
+) -> Result<Held, CampaignError> {
     let home = RunDirectory::create_apart(clusters, "cluster")?;
     let target = run.start(&home, interrupt).await?;
     Ok(Held { target, needed: run.plan.cluster_needed(), home, runs: 1 })

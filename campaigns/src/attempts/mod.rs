@@ -8,13 +8,14 @@
 pub mod children;
 pub mod held;
 
+use crate::CampaignError;
 use checker::Validity;
 use children::Children;
-use failure::{Exit, Failure};
 use held::{HeldCluster, Order};
 use judge::{Judgement, Judging, anomalies::Anomalies};
 use plan::{Plan, config::TargetConfig};
 use run::{
+    RunError,
     interrupt::{Interrupt, SignalListener, Urgency},
     simulate,
 };
@@ -48,7 +49,7 @@ pub struct PlanAttempt {
 impl Attempts {
     /// Prepares for attempts. From now on an interrupt ends the current attempt, and no other
     /// begins.
-    pub fn new() -> Result<Self, Failure> {
+    pub fn new() -> Result<Self, CampaignError> {
         let listener = SignalListener::start()?;
         let interrupt = listener.interrupt();
         Ok(Self { children: Children::new(interrupt.clone())?, interrupt, _listener: listener })
@@ -61,7 +62,7 @@ impl Attempts {
 
     /// Executes a plan in a new run directory. After an interrupt, the attempt covers the run until
     /// then.
-    pub fn make(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, Failure> {
+    pub fn make(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
         self.make_in(RunDirectory::create(runs_dir, &plan.config.name)?, plan)
     }
 
@@ -72,7 +73,7 @@ impl Attempts {
         held: &mut HeldCluster,
         plan: &Plan,
         runs_dir: &Path,
-    ) -> Result<PlanAttempt, Failure> {
+    ) -> Result<PlanAttempt, CampaignError> {
         if !plan.config.target.is_ours() {
             return self.make_apart(plan, runs_dir);
         }
@@ -91,11 +92,11 @@ impl Attempts {
 
     /// Executes a plan in a run directory that is discarded afterwards: `latest` stays at another
     /// run.
-    pub fn make_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, Failure> {
+    pub fn make_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
         self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan)
     }
 
-    fn make_in(&self, run: RunDirectory, plan: &Plan) -> Result<PlanAttempt, Failure> {
+    fn make_in(&self, run: RunDirectory, plan: &Plan) -> Result<PlanAttempt, CampaignError> {
         write_whole(&run.plan(), &plan.to_json()?)?;
         if plan.config.target == TargetConfig::Simulated {
             self.simulate(plan, run)
@@ -106,20 +107,25 @@ impl Attempts {
         }
     }
 
-    fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, Failure> {
+    fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
         match simulate::record(plan, &run, &self.interrupt) {
             Ok(troubles) => {
                 let judged = Ok(judge::judge(&run.history(), &Judging::default())?);
                 Ok(PlanAttempt { run, judged, troubles })
             }
-            Err(failure) if failure.exit == Exit::TargetOrDisk => {
-                Ok(PlanAttempt { run, judged: Err(failure.sentence), troubles: Vec::new() })
-            }
-            Err(failure) => Err(failure),
+            // The cluster or the disk failed, which the next attempt may be spared.
+            Err(
+                error @ (RunError::UnderTest(_)
+                | RunError::Clients(_)
+                | RunError::Loading(_)
+                | RunError::NoRecorder(_)
+                | RunError::Recording(_)),
+            ) => Ok(PlanAttempt { run, judged: Err(error.to_string()), troubles: Vec::new() }),
+            Err(error) => Err(error.into()),
         }
     }
 
-    fn run(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, Failure> {
+    fn run(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
         let output = run.output();
         let arguments = ["internal-run".to_owned(), run.path().display().to_string()];
         let time_max = Duration::from_millis(plan.config.time_ms) + BESIDE_PLAN_MAX;

@@ -14,7 +14,7 @@ mod possible;
 
 pub use possible::possible;
 
-use failure::{Exit, Failure};
+use crate::CampaignError;
 use judge::coverage::{CoverageCell, RunCoverage, ServerEventCounts, Sometimes, add_counts};
 use plan::Plan;
 use run_directory::{
@@ -115,18 +115,21 @@ impl CoverageMap {
     }
 
     /// Reads the coverage of a runs directory; `None` if no run was counted there.
-    pub fn read(runs_dir: &Path) -> Result<Option<Self>, Failure> {
+    pub fn read(runs_dir: &Path) -> Result<Option<Self>, CampaignError> {
         let path = runs_dir.join(FILE);
-        let refused = |exit, why: String| {
-            Failure::new(exit, format!("{}: {why}; move it away to begin anew", path.display()))
+        let refused = |why: String| {
+            CampaignError::Malformed(format!(
+                "{}: {why}; move it away to begin anew",
+                path.display()
+            ))
         };
         let map: Self = match plain_file::json(&path, VERDICT_BYTES_MAX) {
             Ok(map) => map,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(refused(Exit::Malformed, error.to_string())),
+            Err(error) => return Err(refused(error.to_string())),
         };
         if (&*map.format, map.version) != (FORMAT, VERSION) {
-            return Err(refused(Exit::Malformed, "it is not coverage of this version".into()));
+            return Err(refused("it is not coverage of this version".into()));
         }
         Ok(Some(map))
     }
@@ -134,20 +137,18 @@ impl CoverageMap {
     /// Adds these runs to the coverage of a runs directory, and forgets them here. Returns the
     /// number of combinations and situations that are new there. The directory is locked meanwhile,
     /// so that no other tester's runs are lost.
-    pub fn save(&mut self, runs_dir: &Path) -> Result<u64, Failure> {
+    pub fn save(&mut self, runs_dir: &Path) -> Result<u64, CampaignError> {
         if self.targets.is_empty() {
             return Ok(0);
         }
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!("cannot lock {}: {error}", runs_dir.display()))
-        };
+        let cannot = |error: std::io::Error| CampaignError::File("lock", runs_dir.into(), error);
         std::fs::create_dir_all(runs_dir).map_err(cannot)?;
         let directory = File::open(runs_dir).map_err(cannot)?;
         directory.lock().map_err(cannot)?;
         let mut all = Self::read(runs_dir)?.unwrap_or_default();
         let known = all.size();
         all.add(self);
-        let text = serde_json::to_string_pretty(&all).map_err(Failure::software)? + "\n";
+        let text = serde_json::to_string_pretty(&all)? + "\n";
         write_whole(&runs_dir.join(FILE), text.as_bytes())?;
         self.targets.clear();
         Ok(all.size() - known)
@@ -271,7 +272,10 @@ mod tests {
             std::fs::write(runs_dir.path().join(FILE), text).expect("written");
             let mut map = CoverageMap::default();
             map.count(&Plan::draw(Config::default()).expect("can be drawn"), &run());
-            assert_eq!(map.save(runs_dir.path()).expect_err(text).exit, Exit::Malformed);
+            assert!(matches!(
+                map.save(runs_dir.path()).expect_err(text),
+                CampaignError::Malformed(..)
+            ));
             let kept = std::fs::read_to_string(runs_dir.path().join(FILE)).expect("there");
             assert_eq!(kept, text);
         }

@@ -6,9 +6,9 @@
 //! cluster is no part of a search. Operations are counted too, since a second holds few or many.
 
 use super::{Fuzzing, guide::Plans};
-use crate::attempts::Attempts;
+use crate::{CampaignError, attempts::Attempts};
 use checker::Validity;
-use failure::{Exit, Failure};
+use judge::RunVerdict;
 use std::time::Instant;
 
 /// The clusters' time after which a search gives up.
@@ -25,7 +25,7 @@ struct Cost {
 
 /// Searches for each defect by itself, with `seeds` seeds at most, and prints the rows. The time
 /// limit of the fuzzing is shared by the defects.
-pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<Exit, Failure> {
+pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignError> {
     let attempts = Attempts::new()?;
     terminal::result(
         "| `--defect` | by chance | guided | ratio | guided first | ratio of operations |",
@@ -44,18 +44,23 @@ pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<Exit, Failure> {
             }
             let [by_chance, guided] = [false, true].map(|it| one.until_found(seed, it, &attempts));
             if attempts.are_interrupted() {
-                return Err(run::interrupted());
+                return Err(run::RunError::Interrupted.into());
             }
             pairs.push([by_chance?, guided?]);
         }
         terminal::result(row(defect, &pairs));
     }
-    Ok(Exit::Valid)
+    Ok(RunVerdict::Valid)
 }
 
 impl Fuzzing {
     /// Runs plans until one fails.
-    fn until_found(&self, seed: u64, guided: bool, attempts: &Attempts) -> Result<Cost, Failure> {
+    fn until_found(
+        &self,
+        seed: u64,
+        guided: bool,
+        attempts: &Attempts,
+    ) -> Result<Cost, CampaignError> {
         let fuzzing = Self { seed, runs_max: u64::MAX, ..self.clone() };
         let mut plans = Plans::new(&self.space, fuzzing.seeds(Vec::new()), Vec::new(), guided);
         let mut cost = Cost { gave_up: true, ..Cost::default() };

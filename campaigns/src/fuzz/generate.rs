@@ -5,8 +5,8 @@
 //! combinations in common ones.
 
 use super::space::{FuzzProfile, Range, Space};
+use crate::CampaignError;
 use cluster::{api_version::ApiVersion, read_mode::ReadMode};
-use failure::Failure;
 use nemesis::FaultKind;
 use plan::{
     Plan, can_suffer,
@@ -31,17 +31,21 @@ pub const GENERATOR: u32 = 7;
 pub const STALENESS_MS_MIN: u32 = 500;
 
 /// Returns the plan of a seed in a space, with these faults in place of drawn ones.
-pub fn plan(seed: u64, space: &Space, chosen: Option<Vec<FaultKind>>) -> Result<Plan, Failure> {
+pub fn plan(
+    seed: u64,
+    space: &Space,
+    chosen: Option<Vec<FaultKind>>,
+) -> Result<Plan, CampaignError> {
     let mut bytes = [0; 32];
     bytes[..8].copy_from_slice(&seed.to_le_bytes());
     let random = TestRng::from_seed(RngAlgorithm::ChaCha, &bytes);
     let mut runner = TestRunner::new_with_rng(RunnerConfig::default(), random);
     let tree = configurations(seed, space, chosen)
         .new_tree(&mut runner)
-        .map_err(|reason| Failure::software(format!("no plan can be made: {reason}")))?;
+        .map_err(|reason| CampaignError::Unexpected(format!("no plan can be made: {reason}")))?;
     let config = tree.current();
     config.check()?;
-    Plan::draw(config)
+    Ok(Plan::draw(config)?)
 }
 
 fn between((least, most): Range) -> impl Strategy<Value = u64> + use<> {

@@ -18,8 +18,7 @@ use super::{
     rounds::Rounds,
     upcoming::{Drawn, Upcoming},
 };
-use crate::coverage::TargetCoverage;
-use failure::Failure;
+use crate::{CampaignError, coverage::TargetCoverage};
 use judge::Judgement;
 use plan::{
     Branch, Plan,
@@ -45,7 +44,7 @@ pub struct Plans<'a> {
     source: Source<'a>,
 }
 
-type AllDrawn<'a> = Box<dyn Iterator<Item = Result<Drawn, Failure>> + 'a>;
+type AllDrawn<'a> = Box<dyn Iterator<Item = Result<Drawn, CampaignError>> + 'a>;
 
 /// A source of plans.
 enum Source<'a> {
@@ -96,7 +95,7 @@ impl<'a> Plans<'a> {
     }
 
     /// Returns the next plan.
-    pub fn take_next(&mut self) -> Result<Option<Drawn>, Failure> {
+    pub fn take_next(&mut self) -> Result<Option<Drawn>, CampaignError> {
         let (seeds, guide) = match &mut self.source {
             Source::ByChance(upcoming) => return upcoming.take_next(),
             Source::Guided(seeds, guide) => (seeds, guide),
@@ -144,7 +143,7 @@ impl<'a> Plans<'a> {
 }
 
 impl Guide {
-    fn plan(&mut self, seed: u64, space: &Space) -> Result<Plan, Failure> {
+    fn plan(&mut self, seed: u64, space: &Space) -> Result<Plan, CampaignError> {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         // A stream of its own: the plan's parts are drawn from the same seed.
         random.set_stream(3);
@@ -172,7 +171,7 @@ impl Guide {
         seed: u64,
         space: &Space,
         random: &mut ChaCha8Rng,
-    ) -> Result<Plan, Failure> {
+    ) -> Result<Plan, CampaignError> {
         let rounds = self.rounds.get_or_insert_with(|| Rounds::new(space, random));
         let mut plan = rounds.plan(seed, space, self.cluster.as_ref(), random)?;
         // The faults that are allowed may need a larger cluster, or not fit one plan together.
@@ -194,7 +193,7 @@ impl Guide {
         seed: u64,
         space: &Space,
         random: &mut ChaCha8Rng,
-    ) -> Result<Option<Plan>, Failure> {
+    ) -> Result<Option<Plan>, CampaignError> {
         if self.parents.is_empty() {
             return Ok(None);
         }

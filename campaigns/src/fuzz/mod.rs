@@ -19,15 +19,15 @@ pub use comparison::compare;
 pub use space::{FuzzProfile, Space};
 
 use crate::{
+    CampaignError,
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
     coverage::RunsCounted,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
-use failure::{Exit, Failure};
 use guide::Plans;
 use histories::Shard;
-use judge::Judging;
+use judge::{Judging, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -77,7 +77,7 @@ struct Tally {
 }
 
 /// Runs the fuzzing.
-pub fn command(fuzzing: &Fuzzing) -> Result<Exit, Failure> {
+pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let mut regressions = Regressions::open(&fuzzing.runs_dir)?;
     let earlier = regressions.seeds(&fuzzing.space);
     let part =
@@ -142,11 +142,11 @@ pub fn command(fuzzing: &Fuzzing) -> Result<Exit, Failure> {
     if attempts.are_interrupted() {
         let said = tally.interrupted(fuzzing.runs_max);
         if tally.seeds.failed.is_empty() {
-            return Err(Failure::new(Exit::Interrupted, said));
+            return Err(CampaignError::Interrupted(said));
         }
         terminal::note(said);
     }
-    Ok(tally.seeds.exit())
+    Ok(tally.seeds.verdict())
 }
 
 impl Fuzzing {
@@ -190,7 +190,12 @@ impl Tally {
         interrupt::progress_summary(self.seeds.runs(), of, "plans", &outcomes)
     }
 
-    fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) -> Result<(), Failure> {
+    fn count(
+        &mut self,
+        seed: u64,
+        plan: &Plan,
+        attempt: &PlanAttempt,
+    ) -> Result<(), CampaignError> {
         self.worked += Duration::from_millis(plan.config.time_ms);
         self.seeds.count(seed, plan, attempt);
         match &attempt.judged {
@@ -198,7 +203,7 @@ impl Tally {
             Err(reason) => {
                 self.not_carried_out_in_a_row += 1;
                 if self.not_carried_out_in_a_row >= NOT_CARRIED_OUT_MAX {
-                    return Err(Failure::target_or_disk(format!(
+                    return Err(CampaignError::NotCarriedOut(format!(
                         "{NOT_CARRIED_OUT_MAX} runs in a row could not be carried out; the last one, {}: {reason}",
                         shown(&attempt.run)
                     )));
@@ -210,7 +215,7 @@ impl Tally {
 }
 
 /// Prints the report of a failed run, and the next steps with it.
-fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), Failure> {
+fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), CampaignError> {
     let run = &attempt.run;
     if plan.config.target == TargetConfig::Simulated {
         let repeat = plan.repeated_by(&run.plan())?;

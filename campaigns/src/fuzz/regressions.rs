@@ -8,7 +8,7 @@
 //! plans, so they are kept but not tried, and a note says so.
 
 use super::{generate::GENERATOR, space::Space};
-use failure::{Exit, Failure};
+use crate::CampaignError;
 use plan::config::TargetConfig;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -41,19 +41,20 @@ struct Failed {
 
 impl Regressions {
     /// Reads the file; a missing file counts as empty.
-    pub fn open(runs_dir: &Path) -> Result<Self, Failure> {
+    pub fn open(runs_dir: &Path) -> Result<Self, CampaignError> {
         let path = runs_dir.join(FILE);
         let text = match plain_file::read_to_string(&path, SMALL_BYTES_MAX) {
             Ok(text) => text,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
             Err(error) => {
-                let sentence = format!("cannot read {}: {error}", path.display());
-                return Err(Failure::new(Exit::NoInput, sentence));
+                return Err(CampaignError::Unreadable(path, error));
             }
         };
         let malformed = |reason: &str| {
-            let sentence = format!("{}: {reason}; move it away to begin anew", path.display());
-            Failure::new(Exit::Malformed, sentence)
+            CampaignError::Malformed(format!(
+                "{}: {reason}; move it away to begin anew",
+                path.display()
+            ))
         };
         let is_new = text.is_empty();
         let mut lines = text.lines();
@@ -94,15 +95,13 @@ impl Regressions {
     }
 
     /// Appends a seed that failed, unless it is already there.
-    pub fn add(&mut self, seed: u64, space: &Space) -> Result<(), Failure> {
+    pub fn add(&mut self, seed: u64, space: &Space) -> Result<(), CampaignError> {
         let failed = Failed { seed, generator: GENERATOR, space: remembered(space) };
         if self.failures.contains(&failed) {
             return Ok(());
         }
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!("cannot write {}: {error}", self.path.display()))
-        };
-        let mut text = serde_json::to_string(&failed).map_err(Failure::software)? + "\n";
+        let cannot = |error: std::io::Error| CampaignError::File("write", self.path.clone(), error);
+        let mut text = serde_json::to_string(&failed)? + "\n";
         if self.is_new {
             text = format!("{HEADER}\n{text}");
         }
@@ -159,7 +158,7 @@ mod tests {
         for text in ["{\"version\":3}\n", &format!("{HEADER}\n{{\"seed\":1}}\n")] {
             std::fs::write(&path, text).expect("written");
             let refused = Regressions::open(directory.path()).expect_err("refused");
-            assert_eq!(refused.exit, Exit::Malformed);
+            assert!(matches!(refused, CampaignError::Malformed(..)));
             assert_eq!(std::fs::read_to_string(&path).expect("still there"), text);
         }
     }

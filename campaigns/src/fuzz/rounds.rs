@@ -15,7 +15,7 @@
 //! take [`Turns`], and so do workloads and [`Aim`]s. Nothing here looks at the space's defects.
 
 use super::{Space, generate, space::Range, turns::Turns};
-use failure::Failure;
+use crate::CampaignError;
 use nemesis::{Action, FAULTS_MAX, FaultKind, PlannedFault};
 use plan::{
     Plan,
@@ -128,7 +128,7 @@ impl Rounds {
         space: &Space,
         cluster: Option<&ClusterShape>,
         random: &mut ChaCha8Rng,
-    ) -> Result<Plan, Failure> {
+    ) -> Result<Plan, CampaignError> {
         let workload = self.workloads.next();
         // The inserts of a set never meet.
         let aim = if workload == Some(WorkloadName::Set) { None } else { self.aims.next() };
@@ -168,7 +168,7 @@ impl Rounds {
         space: &Space,
         workload: Option<WorkloadName>,
         aim: Aim,
-    ) -> Result<Config, Failure> {
+    ) -> Result<Config, CampaignError> {
         let upper_half = |(least, most): Range| (least.midpoint(most), most);
         let mut space = space.clone();
         let profile = &mut space.profile;

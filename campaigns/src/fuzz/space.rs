@@ -6,8 +6,8 @@
 //! Ranges are `[least, most]`, both included. Lists name the allowed values, and an empty one
 //! allows everything.
 
+use crate::CampaignError;
 use cluster::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
-use failure::{Exit, Failure};
 use plan::{
     can_suffer,
     config::{ClientName, OperationName, TargetConfig, WorkloadName},
@@ -128,14 +128,14 @@ impl Default for FuzzProfile {
 
 impl FuzzProfile {
     /// Reads a profile. A wrong field is refused with its path and the reason.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
-        let text = read_named_to_string(path, SMALL_BYTES_MAX).map_err(|error| {
-            let sentence = format!("cannot read the profile {}: {error}", path.display());
-            Failure::new(Exit::NoInput, sentence)
-        })?;
+    pub fn read(path: &Path) -> Result<Self, CampaignError> {
+        let text = read_named_to_string(path, SMALL_BYTES_MAX)
+            .map_err(|error| CampaignError::UnreadableSettings("profile", path.into(), error))?;
         Self::parse(&text).map_err(|reason| {
-            let sentence = format!("{} is not a profile of fuzz: {reason}", path.display());
-            Failure::new(Exit::Malformed, sentence)
+            CampaignError::Malformed(format!(
+                "{} is not a profile of fuzz: {reason}",
+                path.display()
+            ))
         })
     }
 

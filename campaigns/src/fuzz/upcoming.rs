@@ -3,7 +3,7 @@
 //!
 //! In: seeds. Out: their plans, each once. Every plan waits for a bounded number of others.
 
-use failure::Failure;
+use crate::CampaignError;
 use plan::{
     Plan,
     config::{ClusterShape, TargetConfig},
@@ -26,14 +26,14 @@ pub struct Upcoming<S> {
     passed: u32,
 }
 
-impl<S: Iterator<Item = Result<Drawn, Failure>>> Upcoming<S> {
+impl<S: Iterator<Item = Result<Drawn, CampaignError>>> Upcoming<S> {
     /// All plans of these seeds.
     pub fn new(seeds: S) -> Self {
         Self { seeds, waiting: VecDeque::new(), last: None, passed: 0 }
     }
 
     /// Returns the next plan.
-    pub fn take_next(&mut self) -> Result<Option<Drawn>, Failure> {
+    pub fn take_next(&mut self) -> Result<Option<Drawn>, CampaignError> {
         while self.waiting.len() < AHEAD {
             let Some(drawn) = self.seeds.next().transpose()? else { break };
             let is_ours = drawn.2.config.target.is_ours();

@@ -13,14 +13,14 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
 };
 use crate::{
+    CampaignError, CommandEnd, ExitCodes,
     attempts::{
         children::{ChildEnd, Children, last_output_line, output_text},
         held::{HeldCluster, Order},
     },
     coverage, self_test,
 };
-use failure::{Exit, Failure};
-use judge::{Judgement, coverage::Sometimes};
+use judge::{Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::{
@@ -47,6 +47,8 @@ pub struct Steps {
     pub night: PathBuf,
     /// The starter of processes.
     pub children: Children,
+    /// The program's exit codes.
+    pub exit_codes: ExitCodes,
     /// The cluster of the last cell, which the next one takes if it will do.
     pub held: HeldCluster,
     /// The plans that failed.
@@ -80,7 +82,7 @@ impl Steps {
         quick: bool,
         seed: u64,
         label: &str,
-    ) -> Result<Option<NightRow>, Failure> {
+    ) -> Result<Option<NightRow>, CampaignError> {
         let extent = if quick { &["--quick"][..] } else { &[] };
         let mut arguments: Vec<String> =
             ["self-test"].iter().chain(extent).map(|word| (*word).to_owned()).collect();
@@ -92,8 +94,12 @@ impl Steps {
         let Some(ended) = self.children.run(&arguments, &output, SELF_TEST_MAX)? else {
             return Ok(None);
         };
-        let (outcome, reasons) =
-            self_test_outcome(&ended, &self_test::results(&folder), &output_text(&output));
+        let (outcome, reasons) = self_test_outcome(
+            &ended,
+            self.exit_codes,
+            &self_test::results(&folder),
+            &output_text(&output),
+        );
         if outcome == RunOutcome::Valid && !self.keep_all {
             let _ = std::fs::remove_dir_all(folder.join("self-test"));
         }
@@ -115,7 +121,11 @@ impl Steps {
     }
 
     /// Runs a cell of the matrix, or a plan that shows a known issue.
-    pub fn cell(&mut self, cell: &Cell, kind: StepReason) -> Result<Option<NightRow>, Failure> {
+    pub fn cell(
+        &mut self,
+        cell: &Cell,
+        kind: StepReason,
+    ) -> Result<Option<NightRow>, CampaignError> {
         self.step(&Step {
             label: cell.label.clone(),
             kind,
@@ -135,7 +145,7 @@ impl Steps {
         failing: &FailingPlan,
         plan: &Plan,
         named: Vec<String>,
-    ) -> Result<Option<NightRow>, Failure> {
+    ) -> Result<Option<NightRow>, CampaignError> {
         let path = failing.path.display().to_string();
         let arguments: Vec<String> = ["replay".into(), path].into_iter().chain(named).collect();
         self.step(&Step {
@@ -151,22 +161,22 @@ impl Steps {
     }
 
     /// Creates an empty folder for a step of the night, after healing what an earlier try left.
-    fn folder(&self, label: &str) -> Result<PathBuf, Failure> {
+    fn folder(&self, label: &str) -> Result<PathBuf, CampaignError> {
         let folder = self.night.join("runs").join(label);
         // Heals a cluster before the record of an interrupted try is deleted.
         let healed = heal::left_in(&folder)?;
         healed.failed.iter().chain(&healed.doubtful).for_each(terminal::note);
         if let Some(sentence) = healed.in_use.first() {
-            return Err(Failure::target_or_disk(sentence));
+            return Err(CampaignError::InUse(sentence.clone()));
         }
         // Files of an interrupted try must not be taken for this one's.
         let _ = std::fs::remove_dir_all(&folder);
-        std::fs::create_dir_all(&folder).map(|()| folder.clone()).map_err(|error| {
-            Failure::target_or_disk(format!("cannot make {}: {error}", folder.display()))
-        })
+        std::fs::create_dir_all(&folder)
+            .map(|()| folder.clone())
+            .map_err(|error| CampaignError::File("make", folder.clone(), error))
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<Option<NightRow>, Failure> {
+    fn step(&mut self, step: &Step<'_>) -> Result<Option<NightRow>, CampaignError> {
         let began = Instant::now();
         let folder = self.folder(&step.label)?;
         let output = folder.join("output.txt");
@@ -181,7 +191,7 @@ impl Steps {
         let run = std::fs::canonicalize(folder.join("latest")).ok().map(RunDirectory::at);
         let judgement: Option<Judgement> = run.as_ref().and_then(judge::read_verdict);
         let (mut outcome, mut reasons) =
-            run_outcome(&ended, &output_text(&output), judgement.as_ref());
+            run_outcome(&ended, self.exit_codes, &output_text(&output), judgement.as_ref());
         let mut measured = None;
         if let (Some(run), Some(judgement)) = (&run, &judgement) {
             let Some((checked, refuted)) = self.check_again(run, judgement, &folder)? else {
@@ -236,7 +246,7 @@ impl Steps {
         run: &RunDirectory,
         judgement: &Judgement,
         folder: &Path,
-    ) -> Result<Option<(ChildEnd, Option<String>)>, Failure> {
+    ) -> Result<Option<(ChildEnd, Option<String>)>, CampaignError> {
         let (history, proof) = (run.path().display().to_string(), folder.join("proof.jsonl"));
         let written = proof.display().to_string();
         let mut check = vec!["check".to_owned(), history.clone()];
@@ -247,7 +257,10 @@ impl Steps {
         }
         let said = folder.join("check.txt");
         let Some(checked) = self.children.run(&check, &said, CHECK_MAX)? else { return Ok(None) };
-        if checked.code != Some(i32::from(judgement.exit().code())) {
+        let says = |ended: ChildEnd, verdict| {
+            self.exit_codes.means(ended.code, CommandEnd::Judged(verdict))
+        };
+        if !says(checked, judgement.verdict()) {
             let said = last_output_line(&said);
             let refuted = format!("check does not say the same as the run: {said}");
             return Ok(Some((checked, Some(refuted))));
@@ -261,8 +274,8 @@ impl Steps {
         let _ = std::fs::remove_file(&proof);
         let Some(verified) = verified else { return Ok(None) };
         // Some keys may be without a proof.
-        let holds = [Exit::Valid, Exit::Unknown].map(|exit| Some(i32::from(exit.code())));
-        let refuted = (!holds.contains(&verified.code))
+        let holds = says(verified, RunVerdict::Valid) || says(verified, RunVerdict::Unknown);
+        let refuted = (!holds)
             .then(|| format!("verify refuses the verdict's proof: {}", last_output_line(&said)));
         Ok(Some((checked, refuted)))
     }
@@ -274,7 +287,7 @@ impl Steps {
         step: &Step<'_>,
         folder: &Path,
         output: &Path,
-    ) -> Result<Option<ChildEnd>, Failure> {
+    ) -> Result<Option<ChildEnd>, CampaignError> {
         let plan = self.held.with_own_keys(plan);
         let run = RunDirectory::create(folder, &plan.config.name)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
@@ -290,7 +303,12 @@ impl Steps {
 
     /// Keeps the files of a run that was not valid, as an archive too, and its plan for the next
     /// nights.
-    fn keep(&self, run: &RunDirectory, row: &mut NightRow, plan_name: &str) -> Result<(), Failure> {
+    fn keep(
+        &self,
+        run: &RunDirectory,
+        row: &mut NightRow,
+        plan_name: &str,
+    ) -> Result<(), CampaignError> {
         if row.outcome == RunOutcome::Valid {
             if !self.keep_all {
                 keep_only_plan_and_verdict(run);
@@ -298,7 +316,7 @@ impl Steps {
             return Ok(());
         }
         let archives = self.night.join("failing");
-        std::fs::create_dir_all(&archives).map_err(Failure::target_or_disk)?;
+        std::fs::create_dir_all(&archives).map_err(CampaignError::Io)?;
         let archive = archives.join(format!("{}.zip", row.label));
         run_archive::write(run, &row.command, &archive)?;
         row.archive = Some(self.below(&archive));

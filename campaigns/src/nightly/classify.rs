@@ -5,11 +5,11 @@
 
 use super::outcome::{Measurements, RunOutcome};
 use crate::{
+    CommandEnd, ExitCodes,
     attempts::children::{ChildEnd, last_line},
     self_test::{TaskOutcome, TaskRow},
 };
-use failure::Exit;
-use judge::{Judgement, parts::PartsJudged, traffic::OutcomeCounts};
+use judge::{Judgement, RunVerdict, parts::PartsJudged, traffic::OutcomeCounts};
 use plan::Plan;
 use workload::Workload;
 
@@ -20,17 +20,18 @@ const REASONS_MAX: usize = 5;
 /// escape is not: it only makes "valid" worthless.
 pub fn self_test_outcome(
     ended: &ChildEnd,
+    codes: ExitCodes,
     rows: &[TaskRow],
     output: &str,
 ) -> (RunOutcome, Vec<String>) {
     let accused = rows.iter().any(|row| row.outcome == TaskOutcome::Accused);
-    let outcome = match RunOutcome::of_code(ended.code) {
+    let outcome = match RunOutcome::of_code(ended.code, codes) {
         RunOutcome::Valid => return (RunOutcome::Valid, Vec::new()),
         RunOutcome::Invalid if accused => RunOutcome::Crash,
         RunOutcome::Invalid => RunOutcome::Unknown,
         as_it_says => as_it_says,
     };
-    let bad = rows.iter().filter(|row| row.outcome.exit() != Exit::Valid);
+    let bad = rows.iter().filter(|row| row.outcome.end() != CommandEnd::Judged(RunVerdict::Valid));
     let mut reasons: Vec<String> = bad.map(TaskRow::in_short).collect();
     if reasons.is_empty() {
         reasons.push(last_line(output).to_owned());
@@ -41,10 +42,11 @@ pub fn self_test_outcome(
 /// Returns the outcome of a run, and the reasons why it is worse than valid.
 pub fn run_outcome(
     ended: &ChildEnd,
+    codes: ExitCodes,
     said: &str,
     judgement: Option<&Judgement>,
 ) -> (RunOutcome, Vec<String>) {
-    let mut outcome = RunOutcome::of_code(ended.code);
+    let mut outcome = RunOutcome::of_code(ended.code, codes);
     let mut reasons = judgement.map_or_else(Vec::new, |it| it.reasons.clone());
     if reasons.len() > REASONS_MAX {
         let more = reasons.len() - REASONS_MAX;
@@ -106,23 +108,29 @@ mod tests {
             row
         };
         let escaped = [row(TaskOutcome::Caught), row(TaskOutcome::Escaped)];
-        let (outcome, reasons) = self_test_outcome(&ended(Some(1)), &escaped, "");
+        let (outcome, reasons) =
+            self_test_outcome(&ended(Some(1)), ExitCodes::EXAMPLE, &escaped, "");
         assert_eq!(outcome, RunOutcome::Unknown);
         assert_eq!(reasons, ["stale-read: ESCAPED after 0 s (0 tries)"]);
         let accused = [row(TaskOutcome::Escaped), row(TaskOutcome::Accused)];
-        assert_eq!(self_test_outcome(&ended(Some(1)), &accused, "").0, RunOutcome::Crash);
-        let passed = self_test_outcome(&ended(Some(0)), &escaped[..1], "1 caught");
+        assert_eq!(
+            self_test_outcome(&ended(Some(1)), ExitCodes::EXAMPLE, &accused, "").0,
+            RunOutcome::Crash
+        );
+        let passed =
+            self_test_outcome(&ended(Some(0)), ExitCodes::EXAMPLE, &escaped[..1], "1 caught");
         assert_eq!(passed, (RunOutcome::Valid, vec![]));
-        let (outcome, reasons) = self_test_outcome(&ended(Some(74)), &[], "a disk is full\n\n");
+        let (outcome, reasons) =
+            self_test_outcome(&ended(Some(74)), ExitCodes::EXAMPLE, &[], "a disk is full\n\n");
         assert_eq!((outcome, reasons), (RunOutcome::Crash, vec!["a disk is full".to_owned()]));
     }
 
     #[test]
     fn what_ends_well_without_a_verdict_is_no_pass() {
-        let (outcome, reasons) = run_outcome(&ended(Some(0)), "bye\n", None);
+        let (outcome, reasons) = run_outcome(&ended(Some(0)), ExitCodes::EXAMPLE, "bye\n", None);
         assert_eq!(outcome, RunOutcome::Crash);
         assert_eq!(reasons, ["bye", "the run ended without a verdict"]);
-        let (outcome, _) = run_outcome(&ended(None), "killed\n", None);
+        let (outcome, _) = run_outcome(&ended(None), ExitCodes::EXAMPLE, "killed\n", None);
         assert_eq!(outcome, RunOutcome::Crash);
     }
 }

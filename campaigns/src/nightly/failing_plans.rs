@@ -7,7 +7,7 @@
 //! that a crash of the tester, or a full disk, is no reason to leave out a broken promise.
 
 use super::outcome::RunOutcome;
-use failure::Failure;
+use crate::CampaignError;
 use run_directory::plain_file::{self, PLAN_BYTES_MAX};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -69,7 +69,7 @@ impl FailingPlans {
     }
 
     /// Keeps a plan under a name. An existing plan stays unchanged, and stands for others like it.
-    pub fn keep(&self, plan: &Path, name: &str, outcome: RunOutcome) -> Result<(), Failure> {
+    pub fn keep(&self, plan: &Path, name: &str, outcome: RunOutcome) -> Result<(), CampaignError> {
         let is_there = |name: &str| self.path.join(format!("{name}.plan.json")).exists();
         let crashed = outcome == RunOutcome::Crash;
         let same_kind = |kept: &FailingPlan| kept.name.starts_with(CRASH) == crashed;
@@ -84,9 +84,7 @@ impl FailingPlans {
             std::fs::create_dir_all(&self.path)?;
             plain_file::write(&kept, &plain_file::read(plan, PLAN_BYTES_MAX)?)
         };
-        copy().map_err(|error| {
-            Failure::target_or_disk(format!("cannot keep a plan as {}: {error}", kept.display()))
-        })
+        copy().map_err(|error| CampaignError::File("keep a plan as", kept.clone(), error))
     }
 }
 

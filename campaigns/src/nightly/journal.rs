@@ -12,7 +12,7 @@ use super::{
     outcome::{NightRow, StepReason},
     settings::NightSettings,
 };
-use failure::{Exit, Failure};
+use crate::CampaignError;
 use histories::Shard;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -79,9 +79,9 @@ pub struct NightJournal {
 
 impl NightJournal {
     /// Creates the journal of a new night.
-    pub fn create(path: &Path, header: NightHeader) -> Result<Self, Failure> {
+    pub fn create(path: &Path, header: NightHeader) -> Result<Self, CampaignError> {
         let file = OpenOptions::new().create_new(true).append(true).open(path);
-        let file = file.map_err(|error| cannot_write(path, &error))?;
+        let file = file.map_err(|error| cannot_write(path, error))?;
         let mut journal = Self {
             file,
             path: path.to_owned(),
@@ -90,29 +90,29 @@ impl NightJournal {
             interrupted: Vec::new(),
             over: None,
         };
-        let header = serde_json::to_string(&journal.header).map_err(Failure::software)?;
+        let header = serde_json::to_string(&journal.header)?;
         journal.append(&header)?;
         Ok(journal)
     }
 
     /// Opens the journal of an interrupted night to continue it.
-    pub fn open(path: &Path) -> Result<Self, Failure> {
+    pub fn open(path: &Path) -> Result<Self, CampaignError> {
         Self::open_for(path, true)
     }
 
     /// Opens a journal to look at it: the file stays as it is.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
+    pub fn read(path: &Path) -> Result<Self, CampaignError> {
         Self::open_for(path, false)
     }
 
-    fn open_for(path: &Path, is_continued: bool) -> Result<Self, Failure> {
-        let text = plain_file::read_to_string(path, SMALL_BYTES_MAX).map_err(|error| {
-            Failure::new(Exit::NoInput, format!("cannot read {}: {error}", path.display()))
-        })?;
+    fn open_for(path: &Path, is_continued: bool) -> Result<Self, CampaignError> {
+        let text = plain_file::read_to_string(path, SMALL_BYTES_MAX)
+            .map_err(|error| CampaignError::Unreadable(path.into(), error))?;
         let malformed = |line: usize, reason: &str| {
             let place = path.display();
-            let sentence = format!("{place} line {line}: {reason}; --fresh begins another night");
-            Failure::new(Exit::Malformed, sentence)
+            CampaignError::Malformed(format!(
+                "{place} line {line}: {reason}; --fresh begins another night"
+            ))
         };
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
         let mut lines = (1..).zip(text[..whole].lines());
@@ -124,17 +124,17 @@ impl NightJournal {
         }
         let mut options = OpenOptions::new();
         let mut file = plain_file::open_with(path, options.read(true).write(is_continued))
-            .map_err(|error| cannot_write(path, &error))?;
+            .map_err(|error| cannot_write(path, error))?;
         if whole < text.len() {
             terminal::note(format_args!(
                 "{}: the last line was torn by a crash; it is left out",
                 path.display()
             ));
             if is_continued {
-                file.set_len(whole as u64).map_err(|error| cannot_write(path, &error))?;
+                file.set_len(whole as u64).map_err(|error| cannot_write(path, error))?;
             }
         }
-        file.seek(SeekFrom::End(0)).map_err(|error| cannot_write(path, &error))?;
+        file.seek(SeekFrom::End(0)).map_err(|error| cannot_write(path, error))?;
         let (rows, interrupted, over) = (Vec::new(), Vec::new(), None);
         let mut journal = Self { file, path: path.to_owned(), header, rows, interrupted, over };
         for (number, line) in lines {
@@ -157,32 +157,32 @@ impl NightJournal {
     }
 
     /// Records that a step begins.
-    pub fn begun(&mut self, label: &str) -> Result<(), Failure> {
+    pub fn begun(&mut self, label: &str) -> Result<(), CampaignError> {
         self.note(Line::Begun(label.to_owned()))
     }
 
     /// Records the row of a step that ended.
-    pub fn ended(&mut self, row: NightRow) -> Result<(), Failure> {
+    pub fn ended(&mut self, row: NightRow) -> Result<(), CampaignError> {
         self.note(Line::Ended(Box::new(row)))
     }
 
     /// Records that the night is over.
-    pub fn is_over(&mut self) -> Result<(), Failure> {
+    pub fn is_over(&mut self) -> Result<(), CampaignError> {
         self.note(Line::Over(now()))
     }
 
-    fn note(&mut self, line: Line) -> Result<(), Failure> {
-        let text = serde_json::to_string(&line).map_err(Failure::software)?;
+    fn note(&mut self, line: Line) -> Result<(), CampaignError> {
+        let text = serde_json::to_string(&line)?;
         self.append(&text)?;
         self.take(line);
         Ok(())
     }
 
-    fn append(&mut self, line: &str) -> Result<(), Failure> {
+    fn append(&mut self, line: &str) -> Result<(), CampaignError> {
         let written = self.file.write_all(format!("{line}\n").as_bytes());
         written
             .and_then(|()| self.file.sync_data())
-            .map_err(|error| cannot_write(&self.path, &error))
+            .map_err(|error| cannot_write(&self.path, error))
     }
 
     /// Returns the used part of the budget, milliseconds.
@@ -206,11 +206,8 @@ fn now() -> String {
     jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
 }
 
-fn cannot_write(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::target_or_disk(format!(
-        "cannot write {}: {error}; make room or choose another --out",
-        path.display()
-    ))
+fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
+    CampaignError::NightJournal(path.into(), error)
 }
 
 #[cfg(test)]
@@ -270,7 +267,7 @@ mod tests {
         for text in ["", "{}\n", "{\"format\":\"jepsen-tikv night\",\"version\":2}\n"] {
             std::fs::write(file.path(), text).expect("written");
             let refused = NightJournal::open(file.path()).expect_err("refused");
-            assert_eq!(refused.exit, Exit::Malformed);
+            assert!(matches!(refused, CampaignError::Malformed(..)));
             assert_eq!(std::fs::read_to_string(file.path()).expect("there"), text);
         }
     }

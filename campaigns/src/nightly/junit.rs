@@ -9,13 +9,13 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     summary::Summary,
 };
-use failure::Failure;
+use crate::CampaignError;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::time::Duration;
 use terminal::escaped;
 
 /// Returns the file's contents.
-pub fn xml(summary: &Summary) -> Result<String, Failure> {
+pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     let mut report = Report::new(format!("jepsen-tikv nightly, seed {}", summary.seed));
     for kind in StepReason::ALL {
         let mut suite = TestSuite::new(kind.to_string());
@@ -30,7 +30,7 @@ pub fn xml(summary: &Summary) -> Result<String, Failure> {
             report.add_test_suite(suite);
         }
     }
-    report.to_string().map_err(Failure::software)
+    report.to_string().map_err(|error| CampaignError::Unexpected(error.to_string()))
 }
 
 fn case(row: &NightRow) -> TestCase {

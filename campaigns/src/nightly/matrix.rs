@@ -9,7 +9,7 @@
 //! of runs.
 
 use super::settings::NightSettings;
-use failure::Failure;
+use crate::CampaignError;
 use histories::Shard;
 use plan::{
     Plan,
@@ -37,7 +37,7 @@ pub struct Cell {
 }
 
 /// Parses a command line that begins with `test` into the checked configuration of its run.
-pub type ReadFlags = fn(&[String]) -> Result<Config, Failure>;
+pub type ReadFlags = fn(&[String]) -> Result<Config, String>;
 
 /// All possible runs, in order, and the impossible ones.
 #[derive(Debug, Default)]
@@ -139,7 +139,7 @@ impl Choice {
 
 /// Combines the axes. A value that cannot be combined with anything is refused: it is a mistake,
 /// unless nobody chose it.
-pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, Failure> {
+pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, CampaignError> {
     let axes = settings.axes();
     let mut matrix = Matrix::default();
     for place in places(&axes.map(|(_, values)| values.len())) {
@@ -151,7 +151,7 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
         let label = label(&values);
         match cell(&values, settings, (seed, read), &label, &place) {
             Ok(cell) => matrix.cells.push(cell),
-            Err(failure) => matrix.impossible.push((label, failure.sentence)),
+            Err(failure) => matrix.impossible.push((label, failure.to_string())),
         }
     }
     refuse_lonely_values(settings, &matrix)?;
@@ -183,7 +183,7 @@ fn cell(
     (seed, read): (u64, ReadFlags),
     label: &str,
     place: &[usize],
-) -> Result<Cell, Failure> {
+) -> Result<Cell, CampaignError> {
     let mut arguments = vec!["test".to_owned()];
     for (flag, value) in values {
         // A value that is a flag itself stands alone, as `--client-command`.
@@ -202,7 +202,7 @@ pub fn of_known(
     settings: &NightSettings,
     seed: u64,
     read: ReadFlags,
-) -> Result<Vec<Cell>, Failure> {
+) -> Result<Vec<Cell>, CampaignError> {
     let target = settings.real_target().or_else(|| settings.targets.first());
     let mut cells = Vec::new();
     for issue in settings.issues() {
@@ -215,7 +215,10 @@ pub fn of_known(
         arguments.extend(words(flags)?);
         cells.push(finished(arguments, settings, (seed, read), &issue.label(), &[]).map_err(
             |failure| {
-                Failure::usage(format!("the known issue {:?} cannot be run: {failure}", issue.name))
+                CampaignError::Settings(format!(
+                    "the known issue {:?} cannot be run: {failure}",
+                    issue.name
+                ))
             },
         )?);
     }
@@ -229,7 +232,7 @@ fn finished(
     (seed, read): (u64, ReadFlags),
     label: &str,
     place: &[usize],
-) -> Result<Cell, Failure> {
+) -> Result<Cell, CampaignError> {
     if !arguments.iter().any(|word| word == "--time" || word.starts_with("--time=")) {
         arguments.extend(["--time".to_owned(), String::from(settings.time)]);
     }
@@ -237,15 +240,16 @@ fn finished(
     let own = u64::from(crc32fast::hash(label.as_bytes()));
     let seed = u64::from(ChaCha8Rng::seed_from_u64(seed ^ (own << 32)).random::<u32>());
     arguments.extend(["--seed".to_owned(), seed.to_string()]);
-    let plan = Plan::draw(read(&arguments)?)?;
+    let plan = Plan::draw(read(&arguments).map_err(CampaignError::Settings)?)?;
     let time_ms = plan.config.time_ms;
     let (label, place) = (label.to_owned(), place.to_vec());
     Ok(Cell { label, arguments, seed, plan, time_ms, place })
 }
 
 /// Splits a value as a shell does.
-fn words(value: &str) -> Result<Vec<String>, Failure> {
-    shlex::split(value).ok_or_else(|| Failure::usage(format!("a quote is open in {value:?}")))
+fn words(value: &str) -> Result<Vec<String>, CampaignError> {
+    shlex::split(value)
+        .ok_or_else(|| CampaignError::Settings(format!("a quote is open in {value:?}")))
 }
 
 /// Returns the flags for what a plan may not choose: a target's programs and hosts, which come from
@@ -284,7 +288,7 @@ pub fn named_words(
     Some(named)
 }
 
-fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(), Failure> {
+fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(), CampaignError> {
     let defaults = NightSettings::default();
     for (axis, (flag, values)) in settings.axes().into_iter().enumerate() {
         let used = |at: usize| matrix.cells.iter().any(|cell| cell.place[axis] == at);
@@ -296,7 +300,7 @@ fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(),
         let part = label(&[(flag, &values[lonely])]);
         let about = |label: &str| label.split('.').nth(axis) == Some(&part);
         let reason = matrix.impossible.iter().find(|(label, _)| about(label));
-        return Err(Failure::usage(format!(
+        return Err(CampaignError::Settings(format!(
             "the {flag} {:?} of the settings cannot be run: {}",
             values[lonely],
             reason.map_or("no combination is left", |(_, sentence)| sentence.as_str())
@@ -324,9 +328,9 @@ mod tests {
     use super::*;
 
     /// Knows no flags, and a target that refuses wrong clocks.
-    fn read(words: &[String]) -> Result<Config, Failure> {
+    fn read(words: &[String]) -> Result<Config, String> {
         let is_refused = words.iter().any(|word| word == "clock-skew");
-        if is_refused { Err(Failure::usage("no wrong clocks")) } else { Ok(Config::default()) }
+        if is_refused { Err("no wrong clocks".into()) } else { Ok(Config::default()) }
     }
 
     #[test]
@@ -336,6 +340,6 @@ mod tests {
         assert!(!matrix.cells.is_empty() && !matrix.impossible.is_empty());
         settings.nemeses = vec!["none".to_owned(), "clock-skew".to_owned()];
         let refused = of(&settings, 1, read).expect_err("it was asked for");
-        assert!(refused.sentence.contains("\"clock-skew\""), "{refused}");
+        assert!(refused.to_string().contains("\"clock-skew\""), "{refused}");
     }
 }

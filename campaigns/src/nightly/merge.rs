@@ -18,10 +18,10 @@ use super::{
     summary::Summary,
 };
 use crate::{
+    CampaignError, CommandEnd, ExitCodes,
     coverage::CoverageMap,
     seed_shards::{self, SeedRecord},
 };
-use failure::{Exit, Failure};
 use histories::Shard;
 use run_directory::plain_file::{self, Fresh};
 use std::{
@@ -41,6 +41,8 @@ pub struct Merging {
     pub github_annotations: bool,
     /// The parser of a cell's flags.
     pub read_flags: ReadFlags,
+    /// The program's exit codes.
+    pub exit_codes: ExitCodes,
 }
 
 /// The night of one machine.
@@ -51,7 +53,7 @@ struct ShardNight {
 }
 
 /// Merges the shards of a night, or those of `fuzz` or `simulate`.
-pub fn merge(args: &Merging) -> Result<Exit, Failure> {
+pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
     let (mut shards, mut of_seeds) = (Vec::new(), Vec::new());
     for path in &args.shards {
         let latest = path.join("latest");
@@ -68,11 +70,11 @@ pub fn merge(args: &Merging) -> Result<Exit, Failure> {
     }
     shards.sort_by_key(|shard| shard.journal.header.shard);
     let Some(first) = shards.first() else {
-        return seed_shards::merge(of_seeds, &args.out);
+        return seed_shards::merge(of_seeds, &args.out).map(CommandEnd::Judged);
     };
     if !of_seeds.is_empty() {
-        return Err(Failure::usage(
-            "these folders hold shards of a night and of fuzz or simulate: merge each kind by itself",
+        return Err(CampaignError::OtherCampaign(
+            "these folders hold shards of a night and of fuzz or simulate: merge each kind by itself".into(),
         ));
     }
     refuse_other_nights(&shards)?;
@@ -103,13 +105,13 @@ pub fn merge(args: &Merging) -> Result<Exit, Failure> {
     journal.is_over()?;
     let is_left = |label: &String| journal.rows.iter().all(|row| row.label != *label);
     let not_run = matrix.cells.iter().map(|cell| cell.label.clone()).filter(is_left).collect();
-    let summary = Summary::of(&journal, &matrix, not_run, &nights.all());
+    let summary = Summary::of(&journal, &matrix, not_run, &nights.all(), args.exit_codes);
     publish(&summary, &night, args.github_annotations)?;
-    Ok(summary.exit())
+    Ok(summary.end(args.exit_codes))
 }
 
 /// Refuses folders that are not of one night, and a shard that is named twice.
-fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), Failure> {
+fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), CampaignError> {
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
         let (a, b) = (&one.journal.header, &other.journal.header);
@@ -120,12 +122,12 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), Failure> {
             (it.seed, settings, it.shard.of, &it.tool_version)
         });
         if shared[0] != shared[1] {
-            return Err(Failure::usage(format!(
+            return Err(CampaignError::OtherCampaign(format!(
                 "{one} and {other} are no shards of one night: version, seed, settings and N of --shard I/N must be the same"
             )));
         }
         if a.shard == b.shard {
-            return Err(Failure::usage(format!(
+            return Err(CampaignError::OtherCampaign(format!(
                 "{one} and {other} are both shard {} of the night: name one of them",
                 a.shard
             )));
@@ -227,6 +229,7 @@ mod tests {
         },
         *,
     };
+    use judge::RunVerdict;
 
     fn shard(folder: &Path, shard: &str, is_over: bool, rows: &[NightRow]) -> NightJournal {
         let path = folder.join(shard.replace('/', "-"));
@@ -253,22 +256,30 @@ mod tests {
         let said = |shards: &[&NightJournal]| {
             let summary = summary(rows(shards, &Matrix::default()));
             let last = summary.rows.last().expect("a row").clone();
-            (summary.exit(), trusted(&summary.rows), last)
+            (summary.end(ExitCodes::EXAMPLE), trusted(&summary.rows), last)
         };
 
         let two = shard(folder.path(), "2/3", true, &[escaped.clone(), passed.clone()]);
         let (exit, is_trusted, last) = said(&[&one, &two]);
-        assert_eq!((exit, is_trusted), (Exit::Unknown, true));
+        assert_eq!((exit, is_trusted), (CommandEnd::Judged(RunVerdict::Unknown), true));
         assert_eq!((last.label.as_str(), last.kind), ("shard-3-of-3", StepReason::Shard));
         assert!(last.reason().starts_with("shard 3/3 is missing"), "{}", last.reason());
 
         let three = shard(folder.path(), "3/3", true, std::slice::from_ref(&passed));
-        assert_eq!(said(&[&one, &two, &three]).0, Exit::Valid, "a shard may be empty");
+        assert_eq!(
+            said(&[&one, &two, &three]).0,
+            CommandEnd::Judged(RunVerdict::Valid),
+            "a shard may be empty"
+        );
         drop(three);
         std::fs::remove_file(folder.path().join("3-3")).expect("removed");
         let three = shard(folder.path(), "3/3", false, &[passed, invalid]);
         let (exit, _, last) = said(&[&one, &two, &three]);
-        assert_eq!(exit, Exit::Invalid, "what was found counts, though the shard did not end");
+        assert_eq!(
+            exit,
+            CommandEnd::Judged(RunVerdict::Invalid),
+            "what was found counts, though the shard did not end"
+        );
         assert!(last.reason().starts_with("shard 3/3 did not end: 2 of"), "{}", last.reason());
 
         std::fs::remove_file(folder.path().join("2-3")).expect("removed");

@@ -28,10 +28,12 @@ mod table;
 pub use merge::{Merging, merge};
 pub use settings::{NightSettings, Span};
 
-use crate::attempts::{children::Children, held::HeldCluster};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    attempts::{children::Children, held::HeldCluster},
+};
 use carry_out::Steps;
 use failing_plans::FailingPlans;
-use failure::{Exit, Failure};
 use histories::Shard;
 use journal::{NightHeader, NightJournal};
 use matrix::ReadFlags;
@@ -64,10 +66,12 @@ pub struct Nightly {
     pub github_annotations: bool,
     /// The parser of a cell's flags.
     pub read_flags: ReadFlags,
+    /// The program's exit codes.
+    pub exit_codes: ExitCodes,
 }
 
 /// Runs a night, or continues the last one.
-pub fn command(args: &Nightly) -> Result<Exit, Failure> {
+pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
     let settings = args.settings.clone();
     let listener = SignalListener::start()?;
     heal::before_a_run()?;
@@ -84,6 +88,7 @@ pub fn command(args: &Nightly) -> Result<Exit, Failure> {
     let steps = Steps {
         night: path,
         children: Children::new(listener.interrupt())?,
+        exit_codes: args.exit_codes,
         held: HeldCluster::default(),
         failing: FailingPlans::of(nights.path()),
         keep_all: header.settings.keep == Keep::All,
@@ -109,7 +114,7 @@ fn begin(
     nights: &Nights,
     seed: u64,
     settings: NightSettings,
-) -> Result<(PathBuf, NightJournal), Failure> {
+) -> Result<(PathBuf, NightJournal), CampaignError> {
     let interrupted = if args.fresh { None } else { nights.interrupted()? };
     let Some((path, journal)) = interrupted else {
         let mut header = NightHeader::now(seed, settings);
@@ -129,7 +134,7 @@ fn begin(
         starts(&settings) != starts(&header.settings) || (asked && settings != header.settings);
     let other = other || args.shard != header.shard;
     if other || args.seed.is_some_and(|it| it != header.seed) {
-        return Err(Failure::usage(format!(
+        return Err(CampaignError::OtherCampaign(format!(
             "the night that began at {} in {} was interrupted, and had other settings: go on with it by the same \
              flags as then, or begin another with --fresh",
             header.began,

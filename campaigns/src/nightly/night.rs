@@ -15,7 +15,7 @@ use super::{
     summary::{self, Summary, trusted},
     table,
 };
-use failure::{Exit, Failure};
+use crate::{CampaignError, CommandEnd};
 use plan::Plan;
 use run::interrupt;
 use run_directory::write_whole;
@@ -55,13 +55,13 @@ pub struct Night {
 
 impl Night {
     /// Runs all steps in order, unless an interrupt ends them.
-    pub fn run(&mut self) -> Result<(), Failure> {
+    pub fn run(&mut self) -> Result<(), CampaignError> {
         let ended = self.steps_in_order();
         self.progress.finish();
         ended
     }
 
-    fn steps_in_order(&mut self) -> Result<(), Failure> {
+    fn steps_in_order(&mut self) -> Result<(), CampaignError> {
         self.self_test()?;
         self.earlier_failures()?;
         self.known_issues()?;
@@ -72,7 +72,7 @@ impl Night {
         Ok(())
     }
 
-    fn self_test(&mut self) -> Result<(), Failure> {
+    fn self_test(&mut self) -> Result<(), CampaignError> {
         let quick = self.journal.header.settings.quick_self_test();
         for number in 1..=SELF_TEST_TRIES {
             let label = format!("self-test-{number}");
@@ -99,7 +99,7 @@ impl Night {
         Ok(())
     }
 
-    fn earlier_failures(&mut self) -> Result<(), Failure> {
+    fn earlier_failures(&mut self) -> Result<(), CampaignError> {
         for failing in self.steps.failing.all() {
             let label = again_label(&failing);
             if !self.journal.header.shard.has_name(failing.name.as_bytes()) {
@@ -145,7 +145,7 @@ impl Night {
         Ok(())
     }
 
-    fn known_issues(&mut self) -> Result<(), Failure> {
+    fn known_issues(&mut self) -> Result<(), CampaignError> {
         for cell in self.known.clone() {
             if self.is_done(&cell.label) {
                 continue;
@@ -164,7 +164,7 @@ impl Night {
         Ok(())
     }
 
-    fn cells(&mut self) -> Result<(), Failure> {
+    fn cells(&mut self) -> Result<(), CampaignError> {
         if let Some(sentence) = self.too_small() {
             self.progress.line(&sentence);
         }
@@ -223,7 +223,7 @@ impl Night {
     }
 
     /// Records and shows that a step begins.
-    fn begins(&mut self, label: &str) -> Result<(), Failure> {
+    fn begins(&mut self, label: &str) -> Result<(), CampaignError> {
         let cells = (self.of_kind(StepReason::Matrix).count(), self.matrix.cells.len());
         let times_ms = (self.journal.used_ms(), self.journal.header.settings.budget.ms);
         let (used, budget) = (Duration::from_millis(times_ms.0), Duration::from_millis(times_ms.1));
@@ -232,7 +232,7 @@ impl Night {
     }
 
     /// Records the row of a step; nothing if the step was interrupted.
-    fn note(&mut self, row: Option<NightRow>) -> Result<(), Failure> {
+    fn note(&mut self, row: Option<NightRow>) -> Result<(), CampaignError> {
         let Some(row) = row else { return Ok(()) };
         let row = believed(row, trusted(&self.journal.rows));
         self.progress.line(&format!(
@@ -247,8 +247,10 @@ impl Night {
     }
 
     /// Writes the outputs and prints the table.
-    pub fn conclude(self, nights: &Nights, annotate: bool) -> Result<Exit, Failure> {
-        let mut summary = Summary::of(&self.journal, &self.matrix, self.not_run, &nights.all());
+    pub fn conclude(self, nights: &Nights, annotate: bool) -> Result<CommandEnd, CampaignError> {
+        let codes = self.steps.exit_codes;
+        let mut summary =
+            Summary::of(&self.journal, &self.matrix, self.not_run, &nights.all(), codes);
         let is_interrupted = summary.over.is_none();
         if is_interrupted {
             // These runs were not reached, which says nothing about the budget.
@@ -263,17 +265,16 @@ impl Night {
             let outcomes = RunOutcome::ALL.map(of);
             let said =
                 interrupt::progress_summary(summary.rows.len() as u64, None, "runs", &outcomes);
-            return Err(Failure::new(
-                Exit::Interrupted,
-                format!("{said}; the same command goes on with this night"),
-            ));
+            return Err(CampaignError::Interrupted(format!(
+                "{said}; the same command goes on with this night"
+            )));
         }
-        Ok(summary.exit())
+        Ok(summary.end(codes))
     }
 }
 
 /// Writes a night's files, and prints its table.
-pub fn publish(summary: &Summary, night: &Path, annotate: bool) -> Result<(), Failure> {
+pub fn publish(summary: &Summary, night: &Path, annotate: bool) -> Result<(), CampaignError> {
     write_whole(&night.join(summary::FILE), &summary.to_json()?)?;
     write_whole(&night.join("summary.md"), markdown::text(summary).as_bytes())?;
     write_whole(&night.join("junit.xml"), junit::xml(summary)?.as_bytes())?;

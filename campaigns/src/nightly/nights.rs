@@ -8,7 +8,7 @@ use super::{
     journal::{NightHeader, NightJournal, cells_that_ended},
     matrix::Tried,
 };
-use failure::Failure;
+use crate::CampaignError;
 use run_directory::plain_file;
 use std::{
     fs::{File, OpenOptions, TryLockError},
@@ -31,13 +31,8 @@ pub struct Nights {
 
 impl Nights {
     /// Opens the folder, or creates it.
-    pub fn open(path: &Path) -> Result<Self, Failure> {
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!(
-                "cannot make {}: {error}; name a writable place with --out",
-                path.display()
-            ))
-        };
+    pub fn open(path: &Path) -> Result<Self, CampaignError> {
+        let cannot = |error: std::io::Error| CampaignError::NightsFolder(path.into(), error);
         std::fs::create_dir_all(path).map_err(cannot)?;
         let path = std::path::absolute(path).map_err(cannot)?;
         let mut options = OpenOptions::new();
@@ -45,7 +40,7 @@ impl Nights {
         let lock = lock.map_err(cannot)?;
         match lock.try_lock() {
             Ok(()) => Ok(Self { path, _lock: lock }),
-            Err(TryLockError::WouldBlock) => Err(Failure::target_or_disk(format!(
+            Err(TryLockError::WouldBlock) => Err(CampaignError::InUse(format!(
                 "another night is under way in {}: wait for its end, or choose another --out",
                 path.display()
             ))),
@@ -82,19 +77,17 @@ impl Nights {
     }
 
     /// Returns the last night, if it was interrupted.
-    pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, Failure> {
+    pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, CampaignError> {
         let Some(last) = self.all().pop() else { return Ok(None) };
         let journal = NightJournal::open(&last.join(JOURNAL))?;
         Ok(journal.over.is_none().then_some((last, journal)))
     }
 
     /// Creates a new night.
-    pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), Failure> {
+    pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), CampaignError> {
         let name = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string();
         let night = self.path.join(&name);
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!("cannot make {}: {error}", night.display()))
-        };
+        let cannot = |error: std::io::Error| CampaignError::File("make", night.clone(), error);
         std::fs::create_dir_all(&night).map_err(cannot)?;
         // Linked under another name first, so that `latest` is a whole link at every moment.
         let fresh = self.path.join(".latest");
@@ -120,7 +113,7 @@ mod tests {
             nights.begin(NightHeader::now(7, NightSettings::default())).expect("begun");
         drop(journal);
         let refused = Nights::open(directory.path()).expect_err("held");
-        assert!(refused.sentence.contains("another night"), "{refused}");
+        assert!(refused.to_string().contains("another night"), "{refused}");
         drop(nights);
 
         let nights = Nights::open(directory.path()).expect("opened");

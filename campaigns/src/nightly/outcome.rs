@@ -3,8 +3,8 @@
 //! A [`NightRow`] is a line of the journal and an entry of `summary.json` ([`super::summary`] has
 //! its description).
 
-use failure::Exit;
-use judge::coverage::Sometimes;
+use crate::{CommandEnd, ExitCodes};
+use judge::{RunVerdict, coverage::Sometimes};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 
@@ -41,13 +41,13 @@ impl RunOutcome {
     }
 
     /// Returns the outcome of an exit code; `None` = the run ended by a signal.
-    pub fn of_code(code: Option<i32>) -> Self {
-        let is = |exit: Exit| code == Some(i32::from(exit.code()));
-        if is(Exit::Valid) {
+    pub fn of_code(code: Option<i32>, codes: ExitCodes) -> Self {
+        let is = |verdict| codes.means(code, CommandEnd::Judged(verdict));
+        if is(RunVerdict::Valid) {
             Self::Valid
-        } else if is(Exit::Invalid) {
+        } else if is(RunVerdict::Invalid) {
             Self::Invalid
-        } else if is(Exit::Unknown) {
+        } else if is(RunVerdict::Unknown) {
             Self::Unknown
         } else {
             Self::Crash
@@ -200,7 +200,7 @@ mod tests {
     #[test]
     fn the_order_is_that_of_weight_and_a_signal_is_a_crash() {
         let codes = [Some(0), Some(2), Some(1), None, Some(74), Some(101)];
-        let outcomes = codes.map(RunOutcome::of_code);
+        let outcomes = codes.map(|code| RunOutcome::of_code(code, ExitCodes::EXAMPLE));
         assert!(outcomes.is_sorted());
         assert_eq!(outcomes[3..], [RunOutcome::Crash; 3]);
     }

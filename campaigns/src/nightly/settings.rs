@@ -6,7 +6,7 @@
 //! [`super::matrix`] does.
 
 use super::known::{KnownIssue, track_record};
-use failure::{Exit, Failure};
+use crate::CampaignError;
 use judge::coverage::Sometimes;
 use plan::times::parse_ms;
 use run_directory::plain_file::SMALL_BYTES_MAX;
@@ -149,14 +149,12 @@ impl Default for NightSettings {
 
 impl NightSettings {
     /// Reads a file.
-    pub fn read(path: &Path) -> Result<Self, Failure> {
-        let text = read_named_to_string(path, SMALL_BYTES_MAX).map_err(|error| {
-            let sentence = format!("cannot read the settings {}: {error}", path.display());
-            Failure::new(Exit::NoInput, sentence)
-        })?;
+    pub fn read(path: &Path) -> Result<Self, CampaignError> {
+        let text = read_named_to_string(path, SMALL_BYTES_MAX)
+            .map_err(|error| CampaignError::UnreadableSettings("settings", path.into(), error))?;
         Self::parse(&text).map_err(|reason| {
             let place = path.display();
-            Failure::usage(format!("{place}{reason}; docs/nightly.md lists the settings"))
+            CampaignError::Settings(format!("{place}{reason}; docs/nightly.md lists the settings"))
         })
     }
 
@@ -171,19 +169,21 @@ impl NightSettings {
     }
 
     /// Refuses settings that leave nothing to do.
-    pub fn check(&self) -> Result<(), Failure> {
+    pub fn check(&self) -> Result<(), CampaignError> {
         if self.budget.ms == 0 || self.time.ms == 0 {
-            return Err(Failure::usage("budget and time of a night must be longer than nothing"));
+            return Err(CampaignError::Settings(
+                "budget and time of a night must be longer than nothing".into(),
+            ));
         }
         if self.must_reach.iter().flatten().any(|it| *it == Sometimes::Other) {
             let names: Vec<&str> = Sometimes::looked_for().map(Sometimes::name).collect();
             let names = names.join(", ");
-            return Err(Failure::usage(format!(
+            return Err(CampaignError::Settings(format!(
                 "must-reach names an unknown situation: choose from {names}"
             )));
         }
         match self.axes().iter().find(|(_, values)| values.is_empty()) {
-            Some((axis, _)) => Err(Failure::usage(format!(
+            Some((axis, _)) => Err(CampaignError::Settings(format!(
                 "the settings leave no {axis}: name one at least, or leave the line out for the default"
             ))),
             None => Ok(()),
@@ -227,7 +227,7 @@ impl NightSettings {
 mod tests {
     use super::*;
 
-    fn read(text: &str) -> Result<NightSettings, Failure> {
+    fn read(text: &str) -> Result<NightSettings, CampaignError> {
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), text).expect("written");
         NightSettings::read(file.path())
@@ -254,11 +254,11 @@ mod tests {
             ("self-test = \"none\"", "line 1"),
         ] {
             let refused = read(text).expect_err("refused");
-            assert_eq!(refused.exit, Exit::Usage);
-            assert!(refused.sentence.contains(named), "{refused}");
+            assert!(matches!(refused, CampaignError::Settings(..)));
+            assert!(refused.to_string().contains(named), "{refused}");
         }
         let nothing = NightSettings { nemeses: Vec::new(), ..NightSettings::default() };
-        assert!(nothing.check().expect_err("refused").sentence.contains("nemesis"));
-        assert_eq!(read("").expect("readable").check().map_err(|it| it.sentence), Ok(()));
+        assert!(nothing.check().expect_err("refused").to_string().contains("nemesis"));
+        assert_eq!(read("").expect("readable").check().map_err(|it| it.to_string()), Ok(()));
     }
 }

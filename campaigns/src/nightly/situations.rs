@@ -63,17 +63,20 @@ fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{
-        NightSettings,
-        journal::NightHeader,
-        matrix::Cell,
-        summary::{Summary, tests::row},
+    use crate::{
+        CommandEnd, ExitCodes,
+        nightly::{
+            NightSettings,
+            journal::NightHeader,
+            matrix::Cell,
+            summary::{Summary, tests::row},
+        },
     };
-    use failure::Exit;
+    use judge::RunVerdict;
     use plan::config::Config;
 
-    /// The exit code of a night whose one cell paused leaders, and reached only this situation.
-    fn exit(settings: &str, shard: &str, reached: Sometimes) -> Exit {
+    /// The end of a night whose one cell paused leaders, and reached only this situation.
+    fn exit(settings: &str, shard: &str, reached: Sometimes) -> CommandEnd {
         let folder = tempfile::tempdir().expect("a folder");
         let mut header = NightHeader::now(7, NightSettings::parse(settings).expect("settings"));
         header.shard = shard.parse().expect("a shard");
@@ -89,22 +92,35 @@ mod tests {
         let mut matrix = Matrix::default();
         matrix.cells =
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
-        Summary::of(&journal, &matrix, Vec::new(), &[]).exit()
+        Summary::of(&journal, &matrix, Vec::new(), &[], ExitCodes::EXAMPLE).end(ExitCodes::EXAMPLE)
     }
 
     #[test]
     fn a_night_counts_only_with_the_situations_that_its_faults_are_for() {
-        assert_eq!(exit("", "1/1", Sometimes::WriteAtPausedLeader), Exit::Valid);
-        assert_eq!(exit("", "1/1", Sometimes::OldRoute), Exit::Unknown);
-        assert_eq!(exit("", "1/2", Sometimes::OldRoute), Exit::Valid, "the merge decides");
+        assert_eq!(
+            exit("", "1/1", Sometimes::WriteAtPausedLeader),
+            CommandEnd::Judged(RunVerdict::Valid)
+        );
+        assert_eq!(exit("", "1/1", Sometimes::OldRoute), CommandEnd::Judged(RunVerdict::Unknown));
+        assert_eq!(
+            exit("", "1/2", Sometimes::OldRoute),
+            CommandEnd::Judged(RunVerdict::Valid),
+            "the merge decides"
+        );
     }
 
     #[test]
     fn the_settings_name_other_situations() {
         let settings = r#"must-reach = ["old-route"]"#;
-        assert_eq!(exit(settings, "1/1", Sometimes::OldRoute), Exit::Valid);
-        assert_eq!(exit(settings, "1/1", Sometimes::WriteAtPausedLeader), Exit::Unknown);
+        assert_eq!(
+            exit(settings, "1/1", Sometimes::OldRoute),
+            CommandEnd::Judged(RunVerdict::Valid)
+        );
+        assert_eq!(
+            exit(settings, "1/1", Sometimes::WriteAtPausedLeader),
+            CommandEnd::Judged(RunVerdict::Unknown)
+        );
         let misspelt = NightSettings::parse(r#"must-reach = ["old-rout"]"#).expect("settings");
-        assert!(misspelt.check().is_err_and(|it| it.sentence.contains("old-route")));
+        assert!(misspelt.check().is_err_and(|it| it.to_string().contains("old-route")));
     }
 }

@@ -26,9 +26,9 @@ use super::{
     settings::NightSettings,
     situations,
 };
-use failure::{Exit, Failure};
+use crate::{CampaignError, CommandEnd, ExitCodes};
 use histories::Shard;
-use judge::coverage::Sometimes;
+use judge::{RunVerdict, coverage::Sometimes};
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -116,10 +116,11 @@ impl Summary {
         matrix: &Matrix,
         not_run: Vec<String>,
         nights: &[PathBuf],
+        codes: ExitCodes,
     ) -> Self {
         let header = &journal.header;
         let rows = [journal.rows.clone(), situations::missed(journal, matrix)].concat();
-        let (outcome, exit) = worst(&rows);
+        let (outcome, end) = worst(&rows, codes);
         let impossible = matrix.impossible.iter();
         let impossible = impossible
             .map(|(label, reason)| Impossible { label: label.clone(), reason: reason.clone() });
@@ -131,7 +132,7 @@ impl Summary {
             began: header.began.clone(),
             over: journal.over.clone(),
             outcome,
-            exit_code: exit.code(),
+            exit_code: codes.of(end),
             trusted: trusted(&journal.rows),
             settings: header.settings.clone(),
             shard: header.shard,
@@ -162,15 +163,15 @@ impl Summary {
     }
 
     /// Returns the file's contents.
-    pub fn to_json(&self) -> Result<Vec<u8>, Failure> {
-        let mut text = serde_json::to_vec_pretty(self).map_err(Failure::software)?;
+    pub fn to_json(&self) -> Result<Vec<u8>, CampaignError> {
+        let mut text = serde_json::to_vec_pretty(self)?;
         text.push(b'\n');
         Ok(text)
     }
 
-    /// Returns the exit code of the program.
-    pub fn exit(&self) -> Exit {
-        worst(&self.rows).1
+    /// Returns the end of the night.
+    pub fn end(&self, codes: ExitCodes) -> CommandEnd {
+        worst(&self.rows, codes).1
     }
 
     /// Returns the number of rows with this outcome.
@@ -233,27 +234,26 @@ pub fn distrust(summary: &Summary) -> Option<&'static str> {
     }
 }
 
-/// Returns the worst outcome of all rows, and the exit code that follows. A self-test that was
+/// Returns the worst outcome of all rows, and the end that follows. A self-test that was
 /// tried again counts once, by its last try. A night without any other run is unknown.
-fn worst(rows: &[NightRow]) -> (RunOutcome, Exit) {
+fn worst(rows: &[NightRow], codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let (tries, runs): (Vec<&NightRow>, Vec<&NightRow>) =
         rows.iter().partition(|row| row.kind == StepReason::SelfTest);
     let nothing = if runs.is_empty() { RunOutcome::Unknown } else { RunOutcome::Valid };
     let counted = tries.last().into_iter().chain(&runs);
     let outcome =
         counted.clone().map(|row| row.outcome).max().map_or(nothing, |it| it.max(nothing));
-    let target_or_disk = Some(i32::from(Exit::TargetOrDisk.code()));
     let of_the_target = counted
         .filter(|row| row.outcome == RunOutcome::Crash)
-        .all(|row| row.exit_code == target_or_disk);
-    let exit = match outcome {
-        RunOutcome::Valid | RunOutcome::Known => Exit::Valid,
-        RunOutcome::Unknown => Exit::Unknown,
-        RunOutcome::Invalid => Exit::Invalid,
-        RunOutcome::Crash if of_the_target => Exit::TargetOrDisk,
-        RunOutcome::Crash => Exit::Software,
+        .all(|row| codes.means(row.exit_code, CommandEnd::TargetFailed));
+    let end = match outcome {
+        RunOutcome::Valid | RunOutcome::Known => CommandEnd::Judged(RunVerdict::Valid),
+        RunOutcome::Unknown => CommandEnd::Judged(RunVerdict::Unknown),
+        RunOutcome::Invalid => CommandEnd::Judged(RunVerdict::Invalid),
+        RunOutcome::Crash if of_the_target => CommandEnd::TargetFailed,
+        RunOutcome::Crash => CommandEnd::TesterFailed,
     };
-    (outcome, exit)
+    (outcome, end)
 }
 
 #[cfg(test)]
@@ -330,7 +330,7 @@ pub mod tests {
             journal.ended(row).expect("noted");
         }
         journal.is_over().expect("noted");
-        Summary::of(&journal, &Matrix::default(), vec!["later".into()], &[])
+        Summary::of(&journal, &Matrix::default(), vec!["later".into()], &[], ExitCodes::EXAMPLE)
     }
 
     #[test]
@@ -344,14 +344,14 @@ pub mod tests {
         let panicked = row(StepReason::Matrix, RunOutcome::Crash, 101);
         let exit = |rows: &[&NightRow]| {
             let rows: Vec<NightRow> = rows.iter().map(|row| (*row).clone()).collect();
-            worst(&rows).1
+            worst(&rows, ExitCodes::EXAMPLE).1
         };
-        assert_eq!(exit(&[&escaped, &passed, &valid]), Exit::Valid);
-        assert_eq!(exit(&[&escaped, &valid]), Exit::Unknown);
-        assert_eq!(exit(&[&passed]), Exit::Unknown, "nothing was run");
-        assert_eq!(exit(&[&passed, &invalid, &valid]), Exit::Invalid);
-        assert_eq!(exit(&[&passed, &invalid, &disk]), Exit::TargetOrDisk);
-        assert_eq!(exit(&[&passed, &disk, &panicked]), Exit::Software);
+        assert_eq!(exit(&[&escaped, &passed, &valid]), CommandEnd::Judged(RunVerdict::Valid));
+        assert_eq!(exit(&[&escaped, &valid]), CommandEnd::Judged(RunVerdict::Unknown));
+        assert_eq!(exit(&[&passed]), CommandEnd::Judged(RunVerdict::Unknown), "nothing was run");
+        assert_eq!(exit(&[&passed, &invalid, &valid]), CommandEnd::Judged(RunVerdict::Invalid));
+        assert_eq!(exit(&[&passed, &invalid, &disk]), CommandEnd::TargetFailed);
+        assert_eq!(exit(&[&passed, &disk, &panicked]), CommandEnd::TesterFailed);
         assert!(!trusted(&[valid]) && trusted(&[escaped, passed]));
     }
 
@@ -389,7 +389,8 @@ pub mod tests {
         let path = nights.path().join("journal.jsonl");
         let journal = NightJournal::create(&path, NightHeader::now(1, NightSettings::default()))
             .expect("begun");
-        let trend = Summary::of(&journal, &Matrix::default(), Vec::new(), &paths).trend;
+        let trend =
+            Summary::of(&journal, &Matrix::default(), Vec::new(), &paths, ExitCodes::EXAMPLE).trend;
         assert_eq!(trend.len(), 2);
         assert_eq!((trend[0].outcome, trend[0].ok_per_second), (RunOutcome::Invalid, Some(50.0)));
         assert_eq!((trend[1].runs, trend[1].ok_per_second), (0, None));

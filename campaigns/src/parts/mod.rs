@@ -16,11 +16,10 @@
 
 mod tally;
 
-use crate::coverage;
+use crate::{CampaignError, coverage};
 use checker::Validity;
 use client::{DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
-use failure::{Exit, Failure};
-use judge::{Judgement, Judging};
+use judge::{Judgement, Judging, RunVerdict};
 use plan::{
     Plan,
     config::{Config, TargetConfig},
@@ -30,7 +29,6 @@ use run::{
     audience::Nobody,
     course::Course,
     interrupt::{Interrupt, Urgency},
-    interrupted,
     pace::{self, Free},
     stage::Stage,
 };
@@ -58,20 +56,22 @@ const PART_MIN_MS: u64 = 5_000;
 const DELETE_WITHIN: Duration = Duration::from_secs(30);
 
 /// Refuses a configuration that cannot run in parts, and sets the common prefix of all parts.
-pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), Failure> {
+pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
     if part_ms < PART_MIN_MS || part_ms > config.time_ms {
-        return Err(Failure::usage(format!(
+        return Err(CampaignError::Settings(format!(
             "--rotate-keys takes from 5 seconds to the whole --time, e.g. 5m: this is {} ms of {} ms",
             part_ms, config.time_ms
         )));
     }
     if config.cluster.regions > 1 {
-        return Err(Failure::usage(
-            "--rotate-keys takes new keys each time, whose regions nobody merges: leave --regions out",
+        return Err(CampaignError::Settings(
+            "--rotate-keys takes new keys each time, whose regions nobody merges: leave --regions out".into(),
         ));
     }
     if config.target == TargetConfig::Simulated {
-        return Err(Failure::usage("--rotate-keys is about real processes: leave it out"));
+        return Err(CampaignError::Settings(
+            "--rotate-keys is about real processes: leave it out".into(),
+        ));
     }
     if config.workload.prefix.is_empty() {
         config.workload.prefix = PREFIX.into();
@@ -80,7 +80,12 @@ pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), Failure> {
 }
 
 /// Runs all parts.
-pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path, free: Free) -> Result<Exit, Failure> {
+pub fn test(
+    plan: &Plan,
+    part_ms: u64,
+    runs_dir: &Path,
+    free: Free,
+) -> Result<RunVerdict, CampaignError> {
     heal::before_a_run()?;
     let run = RunDirectory::create(runs_dir, &plan.config.name)?;
     write_whole(&run.plan(), &plan.to_json()?)?;
@@ -91,17 +96,17 @@ pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path, free: Free) -> Result<Ex
         part_ms / 1000
     ));
     let progress = Progress::new();
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
+    let runtime = tokio::runtime::Runtime::new().map_err(CampaignError::System)?;
     let parts = Parts { plan, part_ms, run: &run, progress: &progress };
     let ended = runtime.block_on(parts.carry_out(free));
     runtime.shutdown_timeout(Duration::from_secs(5));
     progress.finish();
-    let tally = ended.map_err(|failure| run::explained(failure, &run))?;
-    let exit = tally.conclude(&run);
+    let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
+    let verdict = tally.conclude(&run);
     if let Some(judgement) = judge::read_verdict(&run) {
         coverage::count(runs_dir, plan, &judgement.coverage);
     }
-    exit
+    verdict
 }
 
 struct Parts<'a> {
@@ -112,14 +117,14 @@ struct Parts<'a> {
 }
 
 impl Parts<'_> {
-    async fn carry_out(&self, free: Free) -> Result<Tally, Failure> {
-        let interrupt = Interrupt::listen().map_err(Failure::software)?;
+    async fn carry_out(&self, free: Free) -> Result<Tally, CampaignError> {
+        let interrupt = Interrupt::listen().map_err(CampaignError::System)?;
         self.progress.phase(self.plan.config.target.beginning(), None);
         let range = Workload::prefix_range_of_regions(&self.plan.config);
         let started = self.plan.started();
         let target = tokio::select! {
             target = UnderTest::start(&started, self.run, range) => Arc::new(target?),
-            () = interrupt.at_least(Urgency::Early) => return Err(interrupted()),
+            () = interrupt.at_least(Urgency::Early) => return Err(run::RunError::Interrupted.into()),
         };
         let all = async {
             let paced = pace::paced(self.plan, free, &target, self.progress).await?;
@@ -131,7 +136,7 @@ impl Parts<'_> {
         };
         let tally = tokio::select! {
             tally = all => tally,
-            () = interrupt.at_least(Urgency::Now) => Err(interrupted()),
+            () = interrupt.at_least(Urgency::Now) => Err(run::RunError::Interrupted.into()),
         };
         let troubles: Vec<String> = target.newly_ended().iter().map(ToString::to_string).collect();
         self.progress.phase(self.plan.config.target.ending(), None);
@@ -145,7 +150,7 @@ impl Parts<'_> {
         &self,
         target: &Arc<UnderTest>,
         interrupt: &Interrupt,
-    ) -> Result<Tally, Failure> {
+    ) -> Result<Tally, CampaignError> {
         let mut tally = Tally::default();
         self.append(&serde_json::json!({
             "format": "jepsen-tikv parts", "version": 1, "part-ms": self.part_ms
@@ -172,12 +177,12 @@ impl Parts<'_> {
     }
 
     /// Returns the plan of a part.
-    fn part(&self, number: u64) -> Result<Plan, Failure> {
+    fn part(&self, number: u64) -> Result<Plan, CampaignError> {
         let mut config = self.plan.config.clone();
         config.time_ms /= self.count();
         config.seed = config.seed.wrapping_add(number - 1);
         config.workload.prefix = format!("{}{number:06}/", config.workload.prefix);
-        Plan::draw(config)
+        Ok(Plan::draw(config)?)
     }
 
     /// Runs one part, judges it and deletes it. Returns true if it was the last.
@@ -188,9 +193,9 @@ impl Parts<'_> {
         target: &Arc<UnderTest>,
         interrupt: &Interrupt,
         tally: &mut Tally,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, CampaignError> {
         let run = RunDirectory::at(self.run.path().join("parts").join(format!("{number:06}")));
-        std::fs::create_dir_all(run.path()).map_err(Failure::target_or_disk)?;
+        std::fs::create_dir_all(run.path()).map_err(CampaignError::Io)?;
         let plan_json = plan.to_json()?;
         write_whole(&run.plan(), &plan_json)?;
         let began = Instant::now();
@@ -242,19 +247,18 @@ impl Parts<'_> {
             }
         };
         if !is_kept {
-            std::fs::remove_dir_all(run.path()).map_err(Failure::target_or_disk)?;
+            std::fs::remove_dir_all(run.path()).map_err(CampaignError::Io)?;
         }
         delete_keys(&plan.config, target, self.progress).await;
         Ok(false)
     }
 
-    fn append(&self, line: &impl Serialize) -> Result<(), Failure> {
+    fn append(&self, line: &impl Serialize) -> Result<(), CampaignError> {
         let path = self.run.path().join("parts.jsonl");
-        let text = serde_json::to_string(line).map_err(Failure::software)?;
+        let text = serde_json::to_string(line)?;
         let file = plain_file::open_with(&path, OpenOptions::new().create(true).append(true));
-        file.and_then(|mut file| file.write_all(format!("{text}\n").as_bytes())).map_err(|error| {
-            Failure::target_or_disk(format!("cannot write {}: {error}", path.display()))
-        })
+        file.and_then(|mut file| file.write_all(format!("{text}\n").as_bytes()))
+            .map_err(|error| CampaignError::File("write", path.clone(), error))
     }
 }
 
@@ -275,12 +279,12 @@ pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progres
 }
 
 /// Judges on a thread outside the runtime, and returns the judgement and its duration in seconds.
-async fn judged(run: &RunDirectory) -> Result<(Judgement, f64), Failure> {
+async fn judged(run: &RunDirectory) -> Result<(Judgement, f64), CampaignError> {
     let history = run.history();
     let judge = move || {
         let began = Instant::now();
         let judgement = judge::judge(&history, &Judging::default())?;
         Ok((judgement, began.elapsed().as_secs_f64()))
     };
-    tokio::task::spawn_blocking(judge).await.map_err(Failure::software)?
+    tokio::task::spawn_blocking(judge).await?
 }

@@ -1,13 +1,13 @@
 //! The results of a long run's parts: a line for each, and all of them together.
 //!
-//! In: judgements. Out: lines of `parts.jsonl`, lines on stdout, the exit code. Decides nothing but
+//! In: judgements. Out: lines of `parts.jsonl`, lines on stdout, the verdict. Decides nothing but
 //! the worst.
 
+use crate::CampaignError;
 use checker::Validity;
-use failure::{Exit, Failure};
-use judge::{Judgement, Judging, KeysListed, parts::Merged};
+use judge::{Judgement, Judging, KeysListed, RunVerdict, parts::Merged};
 use plan::Plan;
-use report::{Output, RunContext, conclude, html};
+use report::{Output, ReportError, RunContext, conclude, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
 use terminal::complain;
@@ -105,8 +105,8 @@ fn memory_mib(name: &str) -> Option<u64> {
 }
 
 impl Tally {
-    /// Writes and prints the result of all parts, and returns the exit code.
-    pub fn conclude(mut self, run: &RunDirectory) -> Result<Exit, Failure> {
+    /// Writes and prints the result of all parts, and returns the verdict.
+    pub fn conclude(mut self, run: &RunDirectory) -> Result<RunVerdict, CampaignError> {
         let mut merged = std::mem::take(&mut self.merged).judgement();
         let write = |merged: &mut Judgement| {
             complain(merged.write(&run.verdict(), KeysListed::Remarkable));
@@ -114,7 +114,7 @@ impl Tally {
         };
         if let Some((part, troubles)) = self.invalid {
             let repeat = format!("jepsen-tikv replay {}", shown(&part));
-            let exit = conclude(
+            let verdict = conclude(
                 &part,
                 judge::of_run(&part, &Judging::default()),
                 &troubles,
@@ -122,7 +122,7 @@ impl Tally {
                 Output::default(),
             );
             write(&mut merged);
-            return exit;
+            return Ok(verdict?);
         }
         let around = RunContext {
             run: Some(shown(run)),
@@ -132,10 +132,11 @@ impl Tally {
         };
         report::print(&merged, &around, Output::default());
         write(&mut merged);
-        let exit = merged.exit();
-        match (exit, self.troubles.first()) {
-            (Exit::Valid, Some(trouble)) => Err(Failure::target_or_disk(trouble)),
-            (exit, _) => Ok(exit),
+        match (merged.verdict(), self.troubles.first()) {
+            (RunVerdict::Valid, Some(trouble)) => {
+                Err(ReportError::TargetTrouble(trouble.clone()).into())
+            }
+            (verdict, _) => Ok(verdict),
         }
     }
 }

@@ -4,9 +4,11 @@
 //! line of output of a run without one.
 
 use super::trials::TrialPlan;
-use crate::attempts::children::{Children, last_output_line};
+use crate::{
+    CampaignError,
+    attempts::children::{Children, last_output_line},
+};
 use checker::{Validity, Verdict};
-use failure::Failure;
 use histories::jsonl::Text;
 use judge::{FaultJudged, timestamps::TimestampsJudged};
 use run::interrupt::Interrupt;
@@ -142,16 +144,19 @@ pub struct Runner {
 
 impl Runner {
     /// Runs go into folders of `dir`.
-    pub fn new(dir: PathBuf, target: Vec<String>, interrupt: Interrupt) -> Result<Self, Failure> {
+    pub fn new(
+        dir: PathBuf,
+        target: Vec<String>,
+        interrupt: Interrupt,
+    ) -> Result<Self, CampaignError> {
         Ok(Self { children: Children::new(interrupt)?, dir, target })
     }
 
     /// Runs an attempt. `None` if an interrupt asked for an early end.
-    pub fn run(&self, attempt: &TaskRun) -> Result<Option<Judged>, Failure> {
+    pub fn run(&self, attempt: &TaskRun) -> Result<Option<Judged>, CampaignError> {
         let dir = self.dir.join(&attempt.label);
-        std::fs::create_dir_all(&dir).map_err(|error| {
-            Failure::target_or_disk(format!("cannot make {}: {error}", dir.display()))
-        })?;
+        std::fs::create_dir_all(&dir)
+            .map_err(|error| CampaignError::File("make", dir.clone(), error))?;
         // The link of an earlier self-test must not be taken for this one's.
         let _ = std::fs::remove_file(dir.join("latest"));
         let output = dir.join("output.txt");

@@ -14,11 +14,12 @@ mod least;
 mod table;
 pub mod trials;
 
+use crate::{CampaignError, CommandEnd};
 use attempt::{Judged, JudgedTask, Runner, TaskRun};
 use checker::Validity;
 use cluster::defects::Defect;
 use evidence::Accepted;
-use failure::{Exit, Failure};
+use judge::RunVerdict;
 use plan::config::{Lie, value_name};
 use run::interrupt::{self, SignalListener, Urgency};
 use serde::{Deserialize, Serialize};
@@ -85,13 +86,15 @@ impl TaskOutcome {
         Self::Accused,
     ];
 
-    /// Returns the exit code for this outcome.
-    pub fn exit(self) -> Exit {
+    /// Returns the end of a self-test whose worst outcome this is.
+    pub fn end(self) -> CommandEnd {
         match self {
-            Self::Caught | Self::Acquitted => Exit::Valid,
-            Self::Failed => Exit::TargetOrDisk,
-            Self::Undecided => Exit::Unknown,
-            Self::WrongEvidence | Self::Escaped | Self::Accused => Exit::Invalid,
+            Self::Caught | Self::Acquitted => CommandEnd::Judged(RunVerdict::Valid),
+            Self::Failed => CommandEnd::TargetFailed,
+            Self::Undecided => CommandEnd::Judged(RunVerdict::Unknown),
+            Self::WrongEvidence | Self::Escaped | Self::Accused => {
+                CommandEnd::Judged(RunVerdict::Invalid)
+            }
         }
     }
 }
@@ -115,7 +118,7 @@ pub struct SelfTest {
 }
 
 /// Runs the tasks and prints the table.
-pub fn command(options: &SelfTest) -> Result<Exit, Failure> {
+pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     let tasks = if options.target.is_empty() {
         tasks(&options.only, options.quick)
     } else {
@@ -137,11 +140,11 @@ pub fn command(options: &SelfTest) -> Result<Exit, Failure> {
         let outcomes = TaskOutcome::ALL.map(of);
         let of = Some(tasks.len() as u64);
         let said = interrupt::progress_summary(rows.len() as u64, of, "tasks", &outcomes);
-        return Err(Failure::new(Exit::Interrupted, said));
+        return Err(CampaignError::Interrupted(said));
     }
     table::write(&rows, &options.runs_dir)?;
     let worst = rows.iter().map(|row| row.outcome).max().unwrap_or(TaskOutcome::Acquitted);
-    Ok(worst.exit())
+    Ok(worst.end())
 }
 
 /// Returns the canary, the chosen defects, and the correct cluster under the same plans.
@@ -169,8 +172,8 @@ fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
 fn side_by_side(
     tasks: &[Task],
     jobs: usize,
-    carry_out: impl Fn(&Task) -> Result<Option<TaskRow>, Failure> + Sync,
-) -> Result<Vec<TaskRow>, Failure> {
+    carry_out: impl Fn(&Task) -> Result<Option<TaskRow>, CampaignError> + Sync,
+) -> Result<Vec<TaskRow>, CampaignError> {
     let queue: Mutex<VecDeque<usize>> = Mutex::new((0..tasks.len()).collect());
     let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
     let work = || {
@@ -187,10 +190,11 @@ fn side_by_side(
     std::thread::scope(|scope| {
         let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
         for worker in workers {
-            let panicked = |_| Err(Failure::software("a thread of the self-test panicked"));
+            let panicked =
+                |_| Err(CampaignError::Unexpected("a thread of the self-test panicked".into()));
             rows.extend(worker.join().unwrap_or_else(panicked)?);
         }
-        Ok(())
+        Ok::<_, CampaignError>(())
     })?;
     rows.sort_by_key(|(place, _)| *place);
     Ok(rows.into_iter().map(|(_, row)| row).collect())
@@ -198,7 +202,7 @@ fn side_by_side(
 
 impl Task {
     /// Runs the task; `None` if it was interrupted.
-    fn carry_out(&self, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, Failure> {
+    fn carry_out(&self, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
         match self {
             Self::Canary => {
                 let trial = trials::CANARY;
@@ -245,7 +249,7 @@ impl Sought {
 }
 
 /// Tries until it is caught or its time is over.
-fn catch(sought: &Sought, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, Failure> {
+fn catch(sought: &Sought, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
     let begun = Instant::now();
     let mut row = TaskRow::new(&sought.what, sought.plan, seed);
     let mut times = 1;
@@ -291,7 +295,7 @@ fn verdict_on_flaw(judged: &Judged, accepted: &Accepted) -> (TaskOutcome, String
 const CORRECT_TRIES_MAX: u64 = 2;
 
 /// Runs the correct cluster: once, and once more if too little was served to judge it.
-fn acquit(plan: TrialPlan, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, Failure> {
+fn acquit(plan: TrialPlan, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
     let begun = Instant::now();
     let mut row = TaskRow::new("correct cluster", plan, seed);
     let mut times = 1;
@@ -380,12 +384,12 @@ mod tests {
     #[test]
     fn the_worst_outcome_decides_how_the_program_ends() {
         use TaskOutcome::*;
-        let worst = |outcomes: &[TaskOutcome]| outcomes.iter().max().expect("some").exit();
-        assert_eq!(worst(&[Caught, Acquitted]), Exit::Valid);
-        assert_eq!(worst(&[Caught, Undecided, Failed]), Exit::Unknown);
-        assert_eq!(worst(&[Undecided, Escaped]), Exit::Invalid);
-        assert_eq!(worst(&[Accused, Undecided]), Exit::Invalid);
-        assert_eq!(worst(&[Caught, Failed]), Exit::TargetOrDisk);
+        let worst = |outcomes: &[TaskOutcome]| outcomes.iter().max().expect("some").end();
+        assert_eq!(worst(&[Caught, Acquitted]), CommandEnd::Judged(RunVerdict::Valid));
+        assert_eq!(worst(&[Caught, Undecided, Failed]), CommandEnd::Judged(RunVerdict::Unknown));
+        assert_eq!(worst(&[Undecided, Escaped]), CommandEnd::Judged(RunVerdict::Invalid));
+        assert_eq!(worst(&[Accused, Undecided]), CommandEnd::Judged(RunVerdict::Invalid));
+        assert_eq!(worst(&[Caught, Failed]), CommandEnd::TargetFailed);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use super::{
     attempt::{Judged, TaskRun},
     trials::TrialPlan,
 };
-use failure::Failure;
+use crate::CampaignError;
 use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
     write_whole,
@@ -99,8 +99,8 @@ fn file(runs_dir: &Path) -> PathBuf {
 }
 
 /// Writes the rows for programs.
-pub fn write(rows: &[TaskRow], runs_dir: &Path) -> Result<(), Failure> {
-    write_whole(&file(runs_dir), &serde_json::to_vec_pretty(rows).map_err(Failure::software)?)
+pub fn write(rows: &[TaskRow], runs_dir: &Path) -> Result<(), CampaignError> {
+    Ok(write_whole(&file(runs_dir), &serde_json::to_vec_pretty(rows)?)?)
 }
 
 /// Returns the rows of the self-test in a runs directory; none if it did not end.

@@ -10,7 +10,7 @@
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
 //! equal steps. A torn last line is cut off.
 
-use failure::{Exit, Failure};
+use crate::CampaignError;
 use judge::anomalies::Anomalies;
 use run_directory::plain_file::{self, JOURNAL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -115,14 +115,12 @@ impl ShrinkJournal {
         path: &Path,
         plan_hash: &str,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Anomalies, Failure>,
-    ) -> Result<Self, Failure> {
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!("cannot write {}: {error}", path.display()))
-        };
+        begin: impl FnOnce() -> Result<Anomalies, CampaignError>,
+    ) -> Result<Self, CampaignError> {
+        let cannot = |error: std::io::Error| CampaignError::File("write", path.into(), error);
         let (head, steps) = if let Some((head, steps, whole)) = read(path)? {
             head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
-                Failure::usage(format!(
+                CampaignError::OtherCampaign(format!(
                     "the journal {} {reason}: move its folder away to begin anew",
                     path.display()
                 ))
@@ -133,7 +131,7 @@ impl ShrinkJournal {
             (head, steps)
         } else {
             let head = Head::new(plan_hash.to_owned(), attempts_per_step, begin()?);
-            let line = serde_json::to_string(&head).map_err(Failure::software)? + "\n";
+            let line = serde_json::to_string(&head)? + "\n";
             plain_file::write(path, line.as_bytes()).map_err(cannot)?;
             (head, BTreeMap::new())
         };
@@ -174,11 +172,11 @@ impl ShrinkJournal {
     }
 
     /// Appends a step.
-    pub fn note(&mut self, step: ShrinkStep) -> Result<(), Failure> {
-        let line = serde_json::to_string(&step).map_err(Failure::software)? + "\n";
-        self.file.write_all(line.as_bytes()).map_err(|error| {
-            Failure::target_or_disk(format!("cannot write {}: {error}", self.path.display()))
-        })?;
+    pub fn note(&mut self, step: ShrinkStep) -> Result<(), CampaignError> {
+        let line = serde_json::to_string(&step)? + "\n";
+        self.file
+            .write_all(line.as_bytes())
+            .map_err(|error| CampaignError::File("write", self.path.clone(), error))?;
         self.steps.insert((step.plan_hash.clone(), step.purpose), step);
         Ok(())
     }
@@ -188,21 +186,22 @@ type Contents = (Head, Steps, u64);
 
 /// Reads a journal's contents and the number of bytes in whole lines; `None` if there is no file or
 /// no header.
-fn read(path: &Path) -> Result<Option<Contents>, Failure> {
+fn read(path: &Path) -> Result<Option<Contents>, CampaignError> {
     let text = match plain_file::read_to_string(path, JOURNAL_BYTES_MAX) {
         Ok(text) => text,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
         Err(error) => {
-            let sentence = format!("cannot read {}: {error}", path.display());
-            return Err(Failure::new(Exit::NoInput, sentence));
+            return Err(CampaignError::Unreadable(path.into(), error));
         }
     };
     let whole = text.rfind('\n').map_or(0, |end| end + 1);
     let mut lines = text[..whole].lines();
     let Some(head) = lines.next() else { return Ok(None) };
     let malformed = |reason: String| {
-        let sentence = format!("{}: {reason}; move its folder away to begin anew", path.display());
-        Failure::new(Exit::Malformed, sentence)
+        CampaignError::Malformed(format!(
+            "{}: {reason}; move its folder away to begin anew",
+            path.display()
+        ))
     };
     let no_journal = |error| malformed(format!("this is no journal of a shrinking: {error}"));
     let kind: Kind = serde_json::from_str(head).map_err(no_journal)?;
@@ -233,7 +232,7 @@ mod tests {
         ShrinkStep { number, purpose, plan_hash, attempts: 3, failed, seed, in_words }
     }
 
-    fn open(path: &Path) -> Result<ShrinkJournal, Failure> {
+    fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {
         ShrinkJournal::open(path, "aa", 3, || Ok(Anomalies::default()))
     }
 
@@ -266,13 +265,13 @@ mod tests {
         open(&path).expect("begun");
         let other =
             ShrinkJournal::open(&path, "zz", 3, || panic!("it is there")).expect_err("refused");
-        assert!(other.sentence.contains("another plan"), "{other}");
+        assert!(other.to_string().contains("another plan"), "{other}");
         let other =
             ShrinkJournal::open(&path, "aa", 4, || panic!("it is there")).expect_err("refused");
-        assert!(other.sentence.contains("3 attempts a step"), "{other}");
+        assert!(other.to_string().contains("3 attempts a step"), "{other}");
         for text in ["{}\n", "{\"format\":\"jepsen-tikv shrink journal\",\"version\":1}\n", "x\n"] {
             std::fs::write(&path, text).expect("written");
-            assert_eq!(open(&path).expect_err("refused").exit, Exit::Malformed);
+            assert!(matches!(open(&path).expect_err("refused"), CampaignError::Malformed(..)));
             assert_eq!(std::fs::read_to_string(&path).expect("there"), text);
         }
     }

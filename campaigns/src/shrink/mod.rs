@@ -12,11 +12,10 @@ mod journal;
 mod trees;
 mod trial;
 
-use crate::{attempts::Attempts, replay};
+use crate::{CampaignError, attempts::Attempts, replay};
 use checker::Validity;
-use failure::{Exit, Failure};
 use journal::ShrinkJournal;
-use judge::{Judging, anomalies::Anomalies, counterexamples};
+use judge::{Judging, RunVerdict, anomalies::Anomalies, counterexamples};
 use plan::{Plan, config::TargetConfig};
 use report::{Output, conclude};
 use run::interrupt;
@@ -47,11 +46,11 @@ pub struct Shrinking {
 }
 
 /// Shrinks a plan.
-pub fn command(args: &Shrinking) -> Result<Exit, Failure> {
+pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let plan = args.plan.clone().on(|config| surveyed(config.clone()))?;
     if plan.scenario.is_some() {
-        return Err(Failure::usage(
-            "a scenario is a script, there is nothing to take away from it",
+        return Err(CampaignError::Unsuited(
+            "a scenario is a script, there is nothing to take away from it".into(),
         ));
     }
     consent::ask(&plan)?;
@@ -100,20 +99,19 @@ pub fn command(args: &Shrinking) -> Result<Exit, Failure> {
         "repeat: jepsen-tikv replay {}{times}",
         smallest.named_again(&file)
     ));
-    Ok(Exit::Invalid)
+    Ok(RunVerdict::Invalid)
 }
 
 /// Prints why there are no further steps. An error means that the smallest plan is not reported in
 /// full.
-fn print_end(stopped: Option<Stop>, steps: u64, file: &Path) -> Result<(), Failure> {
+fn print_end(stopped: Option<Stop>, steps: u64, file: &Path) -> Result<(), CampaignError> {
     let sentence = match stopped {
         Some(Stop::Failure(failure)) => return Err(failure),
         Some(Stop::Interrupted) => {
-            let sentence = format!(
+            return Err(CampaignError::Interrupted(format!(
                 "interrupted after {steps} steps; the smallest plan so far is {}; the same command goes on",
                 shown_path(file)
-            );
-            return Err(Failure::new(Exit::Interrupted, sentence));
+            )));
         }
         Some(Stop::TimeIsOver) => {
             format!("the time is over after {steps} steps; the same command goes on")
@@ -125,18 +123,15 @@ fn print_end(stopped: Option<Stop>, steps: u64, file: &Path) -> Result<(), Failu
 }
 
 /// Returns the folder beside a run, or beside a plan.
-fn folder(run: &Path) -> Result<PathBuf, Failure> {
-    let no_input = |error: std::io::Error| {
-        Failure::new(Exit::NoInput, format!("cannot read {}: {error}", run.display()))
-    };
+fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
+    let no_input = |error: std::io::Error| CampaignError::Unreadable(run.into(), error);
     // The link `latest` will point to another run later.
     let run = std::fs::canonicalize(run).map_err(no_input)?;
     let name = run.file_stem().filter(|_| run.is_file()).or(run.file_name());
     let name = format!("{}-shrink", name.unwrap_or_default().display());
     let folder = run.with_file_name(name);
-    std::fs::create_dir_all(&folder).map_err(|error| {
-        Failure::target_or_disk(format!("cannot make {}: {error}", folder.display()))
-    })?;
+    std::fs::create_dir_all(&folder)
+        .map_err(|error| CampaignError::File("make", folder.clone(), error))?;
     Ok(folder)
 }
 
@@ -147,7 +142,7 @@ fn wanted(
     attempts: &Attempts,
     runs_dir: &Path,
     times: u32,
-) -> Result<Anomalies, Failure> {
+) -> Result<Anomalies, CampaignError> {
     if let Some(shown) = replay::shown_by(&args.run) {
         return Ok(shown);
     }
@@ -170,12 +165,11 @@ fn wanted(
                 "tries of the plan, none of which failed",
                 &[],
             );
-            return Err(Failure::new(Exit::Interrupted, said));
+            return Err(CampaignError::Interrupted(said));
         }
     }
-    Err(Failure::new(
-        Exit::Unknown,
-        "the plan did not fail, so there is nothing to shrink: give a run that failed, or more --attempts-per-step",
+    Err(CampaignError::NotReproduced(
+        "the plan did not fail, so there is nothing to shrink: give a run that failed, or more --attempts-per-step".into(),
     ))
 }
 
@@ -185,7 +179,7 @@ fn smallest_that_fails_often(
     plan: &Plan,
     file: &Path,
     times: u32,
-) -> Result<(Plan, Option<Stop>, Option<Rated>), Failure> {
+) -> Result<(Plan, Option<Stop>, Option<Rated>), CampaignError> {
     write_whole(file, &plan.to_json()?)?;
     match trial.measure_reference(plan) {
         Ok(()) => {}
@@ -219,7 +213,7 @@ fn smallest(
     trial: &mut Trial<'_>,
     plan: Plan,
     file: &Path,
-) -> Result<(Plan, Option<Stop>), Failure> {
+) -> Result<(Plan, Option<Stop>), CampaignError> {
     let mut best = plan;
     write_whole(file, &best.to_json()?)?;
     loop {
@@ -266,7 +260,7 @@ fn smaller(
 }
 
 /// Runs the smallest plan once more, in virtual time, with a report like any run.
-fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(), Failure> {
+fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(), CampaignError> {
     let attempt = attempts.make(plan, runs_dir)?;
     let repeat = plan.repeated_by(&attempt.run.plan())?;
     conclude(
@@ -277,10 +271,9 @@ fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(),
         Output::default(),
     )?;
     if attempt.validity() != Validity::Invalid {
-        return Err(Failure::new(
-            Exit::Unknown,
+        return Err(CampaignError::NotReproduced(
             "the smallest plan failed before and now does not: another version of this program found it, or the simulation \
-             is not deterministic, which is a bug",
+             is not deterministic, which is a bug".into(),
         ));
     }
     Ok(())

@@ -9,11 +9,11 @@
 
 use super::journal::{ShrinkJournal, ShrinkStep, TrialPurpose};
 use crate::{
+    CampaignError,
     attempts::{Attempts, PlanAttempt},
     replay::{Rate, runs},
 };
 use checker::Validity;
-use failure::Failure;
 use plan::{Plan, config::TargetConfig};
 use std::{
     path::PathBuf,
@@ -56,12 +56,12 @@ pub enum Stop {
     /// The time is over.
     TimeIsOver,
     /// An attempt could not be made.
-    Failure(Failure),
+    Failure(CampaignError),
 }
 
-impl From<Failure> for Stop {
-    fn from(failure: Failure) -> Self {
-        Self::Failure(failure)
+impl<E: Into<CampaignError>> From<E> for Stop {
+    fn from(error: E) -> Self {
+        Self::Failure(error.into())
     }
 }
 
@@ -213,7 +213,7 @@ impl<'a> Trial<'a> {
         if self.not_carried_out >= NOT_CARRIED_OUT_MAX
             && let Err(reason) = &attempt.judged
         {
-            return Err(Stop::Failure(Failure::target_or_disk(format!(
+            return Err(Stop::Failure(CampaignError::NotCarriedOut(format!(
                 "{NOT_CARRIED_OUT_MAX} attempts in a row could not be carried out, the last one at {}: {reason}",
                 attempt.run.path().display()
             ))));

@@ -196,8 +196,8 @@ mod tests {
             all.faults.iter().map(|it| (it.seen.fault, it.seen.begin_ns)).collect();
         assert_eq!(times, [(0, 5), (1, 10_000_000_005)]);
         let broken = merged(&[part(Valid, false), part(Invalid, false)]);
-        assert_eq!(broken.exit(), failure::Exit::Invalid);
-        assert_eq!(merged(&[part(Valid, false)]).exit(), failure::Exit::Valid);
+        assert_eq!(broken.verdict(), crate::RunVerdict::Invalid);
+        assert_eq!(merged(&[part(Valid, false)]).verdict(), crate::RunVerdict::Valid);
     }
 
     #[test]

@@ -5,8 +5,8 @@
 //! Numbers that need no bound (seeds, ports) have a type that fits them. Lower bounds stand where
 //! their reasons are, in the checks of each command.
 
+use crate::PlanError;
 use clap::ArgMatches;
-use failure::Failure;
 
 /// A week in milliseconds: no run lasts longer.
 pub const WEEK_MS: u64 = 7 * 24 * 3_600_000;
@@ -72,20 +72,20 @@ pub fn most(name: &str) -> Option<u64> {
 }
 
 /// Refuses a flag's value that is beyond its bound.
-pub fn flag(name: &str, value: impl Into<u128>) -> Result<(), Failure> {
+pub fn flag(name: &str, value: impl Into<u128>) -> Result<(), PlanError> {
     let value = value.into();
     within(name, "--", value, &value.to_string())
 }
 
 /// Refuses a property's value that is beyond its bound; `written` is the value as the user wrote
 /// it.
-pub fn property(name: &str, value: u128, written: &str) -> Result<(), Failure> {
+pub fn property(name: &str, value: u128, written: &str) -> Result<(), PlanError> {
     within(name, "property ", value, written)
 }
 
-fn within(name: &str, called: &str, value: u128, written: &str) -> Result<(), Failure> {
+fn within(name: &str, called: &str, value: u128, written: &str) -> Result<(), PlanError> {
     match BOUNDS.iter().find(|(known, ..)| *known == name) {
-        Some((_, most, why)) if value > u128::from(*most) => Err(Failure::usage(format!(
+        Some((_, most, why)) if value > u128::from(*most) => Err(PlanError::Config(format!(
             "{called}{name} is {written}: use {most} or less, since {why}"
         ))),
         _ => Ok(()),
@@ -93,7 +93,7 @@ fn within(name: &str, called: &str, value: u128, written: &str) -> Result<(), Fa
 }
 
 /// Refuses values of flags, given or by default, that are beyond their bounds.
-pub fn command_line(matches: &ArgMatches) -> Result<(), Failure> {
+pub fn command_line(matches: &ArgMatches) -> Result<(), PlanError> {
     for id in matches.ids() {
         let name = id.as_str().replace('_', "-");
         if !BOUNDS.iter().any(|(known, ..)| *known == name) {

@@ -6,11 +6,11 @@
 //! PD assigns the ids, which are not known before.
 
 use super::ClusterShape;
+use crate::PlanError;
 use cluster::{
     defects::{Defect, Defects},
     read_mode::ReadMode,
 };
-use failure::Failure;
 use nemesis::did_you_mean;
 
 /// One defect, and the stores that have it.
@@ -22,7 +22,7 @@ struct Spec {
 }
 
 impl Spec {
-    fn parse(text: &str, stores: u32) -> Result<Self, Failure> {
+    fn parse(text: &str, stores: u32) -> Result<Self, PlanError> {
         let (name, numbers) = match text.split_once('@') {
             Some((name, numbers)) => (name, Some(numbers)),
             None => (text, None),
@@ -30,7 +30,7 @@ impl Spec {
         let defect = of_name(name)?;
         let number = |number: &str| match number.trim_start_matches("store-").parse::<u32>() {
             Ok(number) if (1..=stores).contains(&number) => Ok(number),
-            _ => Err(Failure::usage(format!(
+            _ => Err(PlanError::Config(format!(
                 "--defect {text}: {number:?} is no store; write their numbers, 1 to {stores}, as in {name}@1+3"
             ))),
         };
@@ -40,22 +40,22 @@ impl Spec {
 }
 
 impl ClusterShape {
-    fn specs(&self) -> Result<Vec<Spec>, Failure> {
+    fn specs(&self) -> Result<Vec<Spec>, PlanError> {
         self.defects.iter().map(|text| Spec::parse(text, self.stores)).collect()
     }
 
-    pub(super) fn check_defects(&self) -> Result<(), Failure> {
+    pub(super) fn check_defects(&self) -> Result<(), PlanError> {
         let long_lease = |spec: &Spec| spec.defect == Defect::LongLease;
         if self.specs()?.iter().any(long_lease) && self.read != ReadMode::Lease {
-            return Err(Failure::usage(
-                "--defect long-lease does nothing without leases: add --read lease",
+            return Err(PlanError::Config(
+                "--defect long-lease does nothing without leases: add --read lease".into(),
             ));
         }
         Ok(())
     }
 
     /// The defects of the store with this number, by name.
-    pub fn defects_of(&self, number: u32) -> Result<Vec<String>, Failure> {
+    pub fn defects_of(&self, number: u32) -> Result<Vec<String>, PlanError> {
         let has = |spec: &Spec| spec.stores.is_empty() || spec.stores.contains(&number);
         let specs = self.specs()?.into_iter().filter(has);
         Ok(specs.map(|spec| spec.defect.name().to_owned()).collect())
@@ -63,17 +63,17 @@ impl ClusterShape {
 }
 
 /// The defect of this name.
-pub fn of_name(name: &str) -> Result<Defect, Failure> {
+pub fn of_name(name: &str) -> Result<Defect, PlanError> {
     Defect::from_name(name).ok_or_else(|| {
         let near = did_you_mean(name, &Defect::every().map(Defect::name).collect::<Vec<_>>());
-        Failure::usage(format!(
+        PlanError::Config(format!(
             "there is no defect {name:?}{near}; `jepsen-tikv defects` lists them all"
         ))
     })
 }
 
 /// The defects of these names, for one store.
-pub fn named(names: &[String]) -> Result<Defects, Failure> {
+pub fn named(names: &[String]) -> Result<Defects, PlanError> {
     names.iter().map(|name| Spec::parse(name, 0).map(|spec| spec.defect)).collect()
 }
 
@@ -97,8 +97,7 @@ mod tests {
 
     #[test]
     fn what_cannot_be_is_said_in_one_sentence() {
-        let said =
-            |defect, read| shape(&[defect], read).check().expect_err("refused").sentence.clone();
+        let said = |defect, read| shape(&[defect], read).check().expect_err("refused").to_string();
         let unknown = said("stale-reed", ReadMode::ReadIndex);
         assert!(unknown.contains("(did you mean stale-read?); `jepsen-tikv defects`"), "{unknown}");
         for wrong in ["stale-read@", "stale-read@0", "stale-read@7", "stale-read@1-3"] {

@@ -22,9 +22,9 @@ pub use target::{
 };
 pub use transactions::{TransactionConfig, TransactionMode};
 
+use crate::PlanError;
 pub use cluster::api_version::ApiVersion;
 use cluster::{profile::Profile, read_mode::ReadMode};
-use failure::Failure;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -427,8 +427,8 @@ impl ClusterShape {
     }
 
     /// Refuses a cluster that cannot be started, in one sentence that says what to change.
-    pub fn check(&self) -> Result<(), Failure> {
-        let refuse = |sentence: String| Err(Failure::usage(sentence));
+    pub fn check(&self) -> Result<(), PlanError> {
+        let refuse = |sentence: String| Err(PlanError::Config(sentence));
         if self.stores == 0 {
             return refuse("--stores is 0: a cluster needs at least one store".into());
         }
@@ -475,24 +475,24 @@ impl ClusterShape {
 
 impl Config {
     /// Refuses a configuration that cannot be run, in one sentence that says what to change.
-    pub fn check(&self) -> Result<(), Failure> {
+    pub fn check(&self) -> Result<(), PlanError> {
         if self.time_ms == 0 {
-            return Err(Failure::usage(
-                "--time is 0: give the run at least a second, e.g. --time 60",
+            return Err(PlanError::Config(
+                "--time is 0: give the run at least a second, e.g. --time 60".into(),
             ));
         }
         self.check_bounds()?;
         self.cluster.check()?;
         self.target.check()?;
         if !self.cluster.defects.is_empty() && !self.target.offers().defects {
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "--defect makes the embedded cluster wrong; --target {} cannot be made wrong: leave it out",
                 self.target.name()
             )));
         }
         let is_simulated = self.target == TargetConfig::Simulated;
         if self.cluster.pds > 1 && !self.target.is_started_here() && !is_simulated {
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "--pd {} is about processes that the run starts; --target {} has none: leave it out",
                 self.cluster.pds,
                 self.target.name()
@@ -504,10 +504,7 @@ impl Config {
             NetworkMode::Auto | NetworkMode::Direct => None,
         };
         if let Some(network) = needs_own.filter(|_| !self.target.is_started_here()) {
-            return Err(Failure::usage(format!(
-                "--network {network} needs processes that the run starts; --target {} has none: leave it out",
-                self.target.name()
-            )));
+            return Err(PlanError::NoProcesses(format!("--network {network}"), self.target.name()));
         }
         let disks = match self.cluster.disk_faults {
             DiskMode::Fuse => Some("fuse"),
@@ -515,10 +512,10 @@ impl Config {
             DiskMode::Auto | DiskMode::Off => None,
         };
         if let Some(disks) = disks.filter(|_| !self.target.is_started_here()) {
-            return Err(Failure::usage(format!(
-                "--disk-faults {disks} needs processes that the run starts; --target {} has none: leave it out",
-                self.target.name()
-            )));
+            return Err(PlanError::NoProcesses(
+                format!("--disk-faults {disks}"),
+                self.target.name(),
+            ));
         }
         self.check_workload()?;
         self.check_nemesis()?;
@@ -526,12 +523,12 @@ impl Config {
     }
 
     /// Refuses a name that is no plain folder's name: it may come from somebody else's plan.
-    fn check_name(&self) -> Result<(), Failure> {
+    fn check_name(&self) -> Result<(), PlanError> {
         let name = &*self.name;
         let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
         let is_taken = matches!(name, "latest" | "clusters");
         if name.is_empty() || name.starts_with('.') || is_taken || !name.chars().all(plain) {
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "--name {name:?} cannot be a folder's name: use letters, digits, '-', '_' and '.', not 'latest' or 'clusters'"
             )));
         }
@@ -540,7 +537,7 @@ impl Config {
 
     /// Refuses numbers beyond any run's bounds. A plan's times are in milliseconds, unlike the
     /// flags'.
-    fn check_bounds(&self) -> Result<(), Failure> {
+    fn check_bounds(&self) -> Result<(), PlanError> {
         let Self { workload, nemesis, cluster, .. } = self;
         for (name, value) in [
             ("time-ms", self.time_ms),
@@ -562,9 +559,9 @@ impl Config {
         Ok(())
     }
 
-    fn check_workload(&self) -> Result<(), Failure> {
+    fn check_workload(&self) -> Result<(), PlanError> {
         let workload = &self.workload;
-        let refuse = |sentence: String| Err(Failure::usage(sentence));
+        let refuse = |sentence: String| Err(PlanError::Config(sentence));
         if workload.prefix.len() > PREFIX_BYTES_MAX {
             return refuse(format!(
                 "--prefix has {} bytes: keys are for telling apart, so use up to {PREFIX_BYTES_MAX}",
@@ -634,16 +631,16 @@ impl Config {
         Ok(())
     }
 
-    fn check_nemesis(&self) -> Result<(), Failure> {
+    fn check_nemesis(&self) -> Result<(), PlanError> {
         let nemesis = &self.nemesis;
         if nemesis.pause_ms_min > nemesis.pause_ms_max {
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "--pause-ms-min {} is more than --pause-ms-max {}",
                 nemesis.pause_ms_min, nemesis.pause_ms_max
             )));
         }
         if nemesis.pause_ms_max == 0 {
-            return Err(Failure::usage("--pause-ms-max is 0: a pause needs some time"));
+            return Err(PlanError::Config("--pause-ms-max is 0: a pause needs some time".into()));
         }
         Ok(())
     }

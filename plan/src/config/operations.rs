@@ -4,7 +4,7 @@
 //! operation that is not named is not drawn.
 
 use super::{AtomicMode, WorkloadName};
-use failure::Failure;
+use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
@@ -160,42 +160,51 @@ impl OperationWeights {
     }
 
     /// Refuses weights that cannot be drawn in this mode, or that would test nothing.
-    pub(super) fn check(&self, workload: WorkloadName, atomic: AtomicMode) -> Result<(), Failure> {
+    pub(super) fn check(
+        &self,
+        workload: WorkloadName,
+        atomic: AtomicMode,
+    ) -> Result<(), PlanError> {
         self.check_by_itself(workload)?;
         let drawn = self.0.iter().filter(|(_, weight)| **weight > 0).map(|(name, _)| *name);
         match drawn.into_iter().find(|name| !name.is_possible(atomic)) {
-            Some(OperationName::Cas) => Err(Failure::usage(
-                "--atomic off leaves no CAS: leave cas out of --operations, or use --atomic on",
+            Some(OperationName::Cas) => Err(PlanError::Config(
+                "--atomic off leaves no CAS: leave cas out of --operations, or use --atomic on".into(),
             )),
-            Some(_) => Err(Failure::usage(
-                "--operations delete-range needs --atomic off: TiKV has none in atomic mode",
+            Some(_) => Err(PlanError::Config(
+                "--operations delete-range needs --atomic off: TiKV has none in atomic mode".into(),
             )),
-            None if self.has_ttl() && self.has(OperationName::Cas) => Err(Failure::usage(
+            None if self.has_ttl() && self.has(OperationName::Cas) => Err(PlanError::Config(
                 "--operations put-ttl does not go with cas: TiKV compares a value, and may write after that value's \
-                 time is over; leave out one of them",
+                 time is over; leave out one of them".into(),
             )),
             None => Ok(()),
         }
     }
 
-    fn check_by_itself(&self, workload: WorkloadName) -> Result<(), Failure> {
+    fn check_by_itself(&self, workload: WorkloadName) -> Result<(), PlanError> {
         if workload != WorkloadName::Register {
-            return Err(Failure::usage(
-                "--operations is about workload register: the others have operations of their own",
+            return Err(PlanError::Config(
+                "--operations is about workload register: the others have operations of their own"
+                    .into(),
             ));
         }
         if let Some((name, weight)) = self.0.iter().find(|(_, weight)| **weight > WEIGHT_MAX) {
             let name = name.name();
-            return Err(Failure::usage(format!(
+            return Err(PlanError::Config(format!(
                 "--operations {name}={weight} is too much: use weights up to {WEIGHT_MAX}"
             )));
         }
         let any = |names: &[OperationName]| names.iter().any(|name| self.has(*name));
         if !any(&OperationName::READS) {
-            return Err(Failure::usage("--operations reads nothing: add get, scan or batch-get"));
+            return Err(PlanError::Config(
+                "--operations reads nothing: add get, scan or batch-get".into(),
+            ));
         }
         if !any(&OperationName::WRITES) {
-            return Err(Failure::usage("--operations writes nothing: add put, cas or batch-put"));
+            return Err(PlanError::Config(
+                "--operations writes nothing: add put, cas or batch-put".into(),
+            ));
         }
         Ok(())
     }
@@ -240,18 +249,18 @@ mod tests {
         check("batch-put=2,batch-get").expect("usable");
         for (text, named) in [("put=5", "reads nothing"), ("get=1,put=0", "writes nothing")] {
             let refused = check(text).expect_err(text);
-            assert!(refused.sentence.contains(named), "{refused}");
+            assert!(refused.to_string().contains(named), "{refused}");
         }
         for (text, atomic, other, named) in [
             ("get,cas", AtomicMode::Off, AtomicMode::Mixed, "leaves no CAS"),
             ("get,put,delete-range", AtomicMode::Mixed, AtomicMode::Off, "needs --atomic off"),
         ] {
             let refused = check_in(text, atomic).expect_err(text);
-            assert!(refused.sentence.contains(named), "{refused}");
+            assert!(refused.to_string().contains(named), "{refused}");
             check_in(text, other).expect("usable");
         }
         let refused = check("get,put-ttl,cas").expect_err("a value may end in between");
-        assert!(refused.sentence.contains("does not go with cas"), "{refused}");
+        assert!(refused.to_string().contains("does not go with cas"), "{refused}");
         check("get,put-ttl,cas=0").expect("usable");
         assert!(given("pet=1").expect_err("unknown").contains("known are get, put"));
         assert!(given("get=x").expect_err("no number").contains("no weight"));

@@ -4,7 +4,7 @@
 //! [`Offers`], against which a plan is checked before anything starts.
 
 use super::flags::shell_word;
-use failure::Failure;
+use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -131,12 +131,12 @@ pub struct Offers {
 impl AttachConfig {
     /// The words of the commands that kill stores and start them again; `None` = there are none.
     /// Refuses one without the other, and one that names no store.
-    pub fn commands(&self) -> Result<Option<[Vec<String>; 2]>, Failure> {
+    pub fn commands(&self) -> Result<Option<[Vec<String>; 2]>, PlanError> {
         let words = |flag: &str, command: &str| {
             let named = ["{store}", "{addr}", "{host}"].iter().any(|it| command.contains(it));
             let words = shlex::split(command).filter(|words| !words.is_empty() && named);
             words.ok_or_else(|| {
-                Failure::usage(format!(
+                PlanError::Config(format!(
                     "{flag} {command:?} names no store: write the command with {{store}}, {{addr}} or {{host}} in it"
                 ))
             })
@@ -146,8 +146,8 @@ impl AttachConfig {
             (Some(kill), Some(start)) => {
                 Ok(Some([words("--kill-command", kill)?, words("--start-command", start)?]))
             }
-            _ => Err(Failure::usage(
-                "--kill-command and --start-command need each other: a killed store is started again",
+            _ => Err(PlanError::Config(
+                "--kill-command and --start-command need each other: a killed store is started again".into(),
             )),
         }
     }
@@ -280,7 +280,7 @@ impl TargetConfig {
     }
 
     /// Refuses values that would be read as more than a value where they are used.
-    pub fn check(&self) -> Result<(), Failure> {
+    pub fn check(&self) -> Result<(), PlanError> {
         let (size, version) = match self {
             Self::Embedded | Self::Simulated => (None, None),
             Self::Attach(it) => {
@@ -290,7 +290,7 @@ impl TargetConfig {
                         || host.contains(|c: char| c.is_whitespace() || c.is_control())
                 };
                 if let Some(host) = it.ssh.iter().find(strange) {
-                    return Err(Failure::usage(format!(
+                    return Err(PlanError::Config(format!(
                         "--ssh {host:?} is no host: give it as user@host"
                     )));
                 }
@@ -308,7 +308,7 @@ impl TargetConfig {
             [("--region-split-size", size, "1MB"), ("--version", version, "v8.5.4")]
         {
             if let Some(value) = value.filter(|it| !is_plain(it)) {
-                return Err(Failure::usage(format!(
+                return Err(PlanError::Config(format!(
                     "{flag} {value:?} is none: give one such as {example}"
                 )));
             }

@@ -4,7 +4,7 @@
 //! which flag to leave out, where a target or a client has no transactions.
 
 use super::{AtomicMode, ClientName, ReplicaRead, TargetConfig, WorkloadConfig, WorkloadName};
-use failure::Failure;
+use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -82,9 +82,9 @@ impl WorkloadName {
 
 impl WorkloadConfig {
     /// Refuses settings that do not go together with transactions, or without them.
-    pub(super) fn check_transactions(&self, target: &TargetConfig) -> Result<(), Failure> {
+    pub(super) fn check_transactions(&self, target: &TargetConfig) -> Result<(), PlanError> {
         let name = self.name.name();
-        let refuse = |sentence: String| Err(Failure::usage(sentence));
+        let refuse = |sentence: String| Err(PlanError::Config(sentence));
         if !self.name.is_transactional() {
             return if self.transactions.is_default() {
                 Ok(())

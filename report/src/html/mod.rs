@@ -20,9 +20,9 @@ mod transactions;
 mod violations;
 mod whole_key;
 
+use crate::ReportError;
 use facts::{Facts, Selection};
-use failure::Failure;
-use judge::{Judgement, chances::Chances};
+use judge::{JudgeError, Judgement, chances::Chances};
 use pages::{Page, visible_data};
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
@@ -32,18 +32,21 @@ use std::path::{Path, PathBuf};
 const KEYS_LOOKED_UP_MAX: usize = 200;
 
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
-pub fn write(run: &RunDirectory, judged: Result<&Judgement, &Failure>) -> Result<PathBuf, Failure> {
+pub fn write(
+    run: &RunDirectory,
+    judged: Result<&Judgement, &JudgeError>,
+) -> Result<PathBuf, ReportError> {
     write_whole(&run.html(), html(run, judged)?.as_bytes())?;
     Ok(run.html())
 }
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
-pub fn drawn(run: &RunDirectory) -> Result<String, Failure> {
+pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
     html(run, judged(run).as_ref())
 }
 
 /// Returns the panels of a run, as `panels.js` understands them.
-pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, Failure> {
+pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
     let judged = judged(run);
     let nothing = Judgement::of_nothing("");
     let judgement = judged.as_ref().unwrap_or(&nothing);
@@ -53,7 +56,7 @@ pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, Failure> {
 }
 
 /// Returns the run's verdict, or judges the history if there is no verdict yet.
-pub fn judged(run: &RunDirectory) -> Result<Judgement, Failure> {
+pub fn judged(run: &RunDirectory) -> Result<Judgement, JudgeError> {
     match judge::read_verdict(run) {
         Some(mut judgement) => {
             // The pictures of transactions are of events, which a verdict's file leaves out.
@@ -69,8 +72,11 @@ pub fn judged(run: &RunDirectory) -> Result<Judgement, Failure> {
     }
 }
 
-fn html(run: &RunDirectory, judged: Result<&Judgement, &Failure>) -> Result<String, Failure> {
-    let refused = judged.err().map(|failure| failure.sentence.clone());
+fn html(
+    run: &RunDirectory,
+    judged: Result<&Judgement, &JudgeError>,
+) -> Result<String, ReportError> {
+    let refused = judged.err().map(ToString::to_string);
     let nothing = Judgement::of_nothing(refused.as_deref().unwrap_or_default());
     page(run, judged.unwrap_or(&nothing), refused.as_deref())
 }
@@ -79,11 +85,11 @@ fn page(
     run: &RunDirectory,
     judgement: &Judgement,
     refused: Option<&str>,
-) -> Result<String, Failure> {
+) -> Result<String, ReportError> {
     let causes = violations::causes(judgement);
     let mut facts = match Facts::read(&run.history(), selection(judgement, &causes)) {
         Err(error) if refused.is_none() && judgement.parts.is_none() => {
-            return Err(judge::unreadable(&run.history(), &error));
+            return Err(judge::unreadable(&run.history(), &error).into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
         facts => facts.unwrap_or_default(),

@@ -9,14 +9,13 @@ use super::{
     target::{SimulatedTarget, slower_by},
 };
 use crate::{
-    HISTORY_SEGMENT_MIB, cluster_samples,
+    HISTORY_SEGMENT_MIB, RunError, cluster_samples,
     interrupt::{Interrupt, Urgency},
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
     timestamps::{self, Oracle},
     workers::Workers,
 };
-use failure::Failure;
 use futures::future::join_all;
 use histories::{Key, Recorder, RecorderOptions, What};
 use judge::ended_early::{EndedEarly, Why};
@@ -43,7 +42,7 @@ pub struct SimulatedCourse<'a> {
 impl SimulatedCourse<'_> {
     /// Loads, works under faults, heals, recovers, counts. Returns the failures of healing, in
     /// sentences.
-    pub async fn perform(&self, files: &RunDirectory) -> Result<Vec<String>, Failure> {
+    pub async fn perform(&self, files: &RunDirectory) -> Result<Vec<String>, RunError> {
         self.stage.prepare().await?;
         let options = RecorderOptions {
             segment_bytes_max: Some(HISTORY_SEGMENT_MIB << 20),
@@ -61,7 +60,7 @@ impl SimulatedCourse<'_> {
         self.stage.record(&files.history(), options, course).await
     }
 
-    async fn record(&self, workers: &Workers) -> Result<Vec<String>, Failure> {
+    async fn record(&self, workers: &Workers) -> Result<Vec<String>, RunError> {
         let Some(report) = self.work(workers).await? else { return Ok(Vec::new()) };
         // Faults that could not be healed are not checked for recovery.
         if report.unhealed.is_empty() {
@@ -73,7 +72,7 @@ impl SimulatedCourse<'_> {
 
     /// Loads, and then lets clients and nemesis work until the time is over. `None` if an interrupt
     /// ended the load.
-    async fn work(&self, workers: &Workers) -> Result<Option<NemesisReport>, Failure> {
+    async fn work(&self, workers: &Workers) -> Result<Option<NemesisReport>, RunError> {
         let (stop, stopped) = watch::channel(false);
         let time_ms = self.stage.plan.config.time_ms;
         if self.stage.workload.loads() {
@@ -88,7 +87,7 @@ impl SimulatedCourse<'_> {
             };
             if let Some(key) = missing.first() {
                 let key = String::from_utf8_lossy(key);
-                return Err(Failure::target_or_disk(format!("the key {key} could not be loaded")));
+                return Err(RunError::Loading(format!("the key {key} could not be loaded")));
             }
         }
         let observer = Arc::new(SimulationObserver(Arc::clone(&workers.recording)));

@@ -12,12 +12,12 @@ mod target;
 mod wire;
 
 use crate::{
+    RunError,
     interrupt::{Interrupt, Urgency},
     stage::Stage,
 };
 use cluster::simulation::{Simulation, SimulationConfig};
 use course::SimulatedCourse;
-use failure::Failure;
 use plan::{Plan, config::defects_named};
 use run_directory::RunDirectory;
 use std::{sync::Arc, task::Poll};
@@ -33,13 +33,13 @@ pub fn record(
     plan: &Plan,
     files: &RunDirectory,
     interrupt: &Interrupt,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<String>, RunError> {
     let plan_hash = plan::hash(&plan.to_json()?);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
         .start_paused(true)
         .build()
-        .map_err(Failure::software)?;
+        .map_err(RunError::System)?;
     runtime.block_on(async {
         let simulation = Simulation::new(config(plan)?);
         let workload = Workload::of(&plan.config);
@@ -49,19 +49,19 @@ pub fn record(
         tokio::select! {
             // Always in this order: a random choice would make two runs differ.
             biased;
-            () = interrupted_with(interrupt, Urgency::Now) => Err(crate::interrupted()),
+            () = interrupted_with(interrupt, Urgency::Now) => Err(RunError::Interrupted),
             result = course.perform(files) => result,
-            () = simulation.run() => Err(Failure::software("the simulation's time has ended")),
+            () = simulation.run() => Err(RunError::SimulationOver),
         }
     })
 }
 
-fn config(plan: &Plan) -> Result<SimulationConfig, Failure> {
+fn config(plan: &Plan) -> Result<SimulationConfig, RunError> {
     let shape = &plan.config.cluster;
     // A simulated store's id is its number.
     let defects = (1..=shape.stores)
         .map(|number| Ok((u64::from(number), defects_named(&shape.defects_of(number)?)?)))
-        .collect::<Result<_, Failure>>()?;
+        .collect::<Result<_, RunError>>()?;
     Ok(SimulationConfig {
         stores: shape.stores,
         replicas: shape.replicas,

@@ -8,7 +8,6 @@
 use crate::recording::{Client, Recording};
 use client::RawKv;
 use cluster::simulation::{SimulatedRegion, Simulation};
-use failure::Failure;
 use histories::{
     Answer, FaultEvent, FaultStep, Key, Mode, Operation, Outcome, Step, What, fault::field,
 };
@@ -17,6 +16,7 @@ use std::{
     sync::Arc,
     time::Duration,
 };
+use targets::UnderTestError;
 use tokio::time::{Instant, sleep};
 use workload::transactions::Draft;
 
@@ -50,7 +50,7 @@ impl RecoveryObserver<'_> {
     /// the missing part at the given time. Records both.
     pub async fn watch(
         &self,
-        await_whole: impl AsyncFnOnce(Instant) -> Result<Option<String>, Failure>,
+        await_whole: impl AsyncFnOnce(Instant) -> Result<Option<String>, UnderTestError>,
     ) {
         let began = Instant::now();
         let patience = FaultEvent::new(FaultStep::Recovery)
@@ -164,8 +164,8 @@ mod tests {
         read_mode::ReadMode,
         simulation::{NetworkNode, SimulationConfig, pd_address},
     };
-    use failure::Exit;
     use histories::{Header, Recorder, RecorderOptions};
+    use judge::RunVerdict;
     use std::path::Path;
 
     /// Observes the recovery of three stores, of which `dead` are dead, and judges the history.
@@ -233,14 +233,14 @@ mod tests {
     fn a_cluster_without_a_majority_is_stuck_and_one_with_it_is_not() {
         let dir = tempfile::tempdir().expect("a directory");
         let serves = watched(&[2], &dir.path().join("serves.jsonl"));
-        assert_eq!(serves.exit(), Exit::Valid, "{:?}", serves.reasons);
+        assert_eq!(serves.verdict(), RunVerdict::Valid, "{:?}", serves.reasons);
         let recovery = serves.recovery.expect("it was looked at");
         assert_eq!((recovery.stuck, recovery.missing), (Vec::new(), None));
         // Every region was probed, the workload's by its own key.
         assert!(serves.operations["put"].ok >= 5, "{:?}", serves.operations);
 
         let stuck = watched(&[1, 2], &dir.path().join("stuck.jsonl"));
-        assert_eq!(stuck.exit(), Exit::Stuck);
+        assert_eq!(stuck.verdict(), RunVerdict::Stuck);
         assert_eq!(stuck.recovery.expect("it was looked at").stuck.len(), 5);
         assert!(stuck.reasons[0].contains("liveness: 2"), "{:?}", stuck.reasons);
     }

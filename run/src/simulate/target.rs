@@ -15,7 +15,6 @@ use cluster::{
         store_address,
     },
 };
-use failure::Failure;
 use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState, Region,
@@ -29,7 +28,10 @@ use std::{
     },
     time::Duration,
 };
-use targets::observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster};
+use targets::{
+    UnderTestError,
+    observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
+};
 use tokio::time::{sleep, timeout};
 use workload::Workload;
 
@@ -341,7 +343,7 @@ impl ObservedCluster for SimulatedTarget {
         format!("the simulated cluster is not whole after {seconds} s of its time: {missing}")
     }
 
-    async fn bounds(&self) -> Result<Vec<Bounds>, Failure> {
+    async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {
         let bounds = |known: SimulatedRegion| {
             let (start, end) = (known.region.start_key, known.region.end_key);
             Bounds { region: known.region.id, start, end: Some(end).filter(|it| !it.is_empty()) }

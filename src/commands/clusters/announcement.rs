@@ -5,7 +5,7 @@
 //! pipe. When the cluster serves, the supervisor closes the pipe; every later message goes to its
 //! log.
 
-use failure::{Exit, Failure};
+use crate::failure::{Exit, Failure};
 use serde::{Deserialize, Serialize};
 use std::{
     fs::OpenOptions,

@@ -8,7 +8,7 @@ use super::{
     spec::{Life, Spec},
     tag::Tag,
 };
-use failure::{Exit, Failure};
+use crate::failure::{Exit, Failure};
 use std::path::Path;
 use targets::consent;
 

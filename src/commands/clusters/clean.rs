@@ -4,8 +4,10 @@
 //! directory that is not a cluster's, or anything behind a symbolic link.
 
 use super::{choice, directory::ClusterDirectory, spec::Life};
-use crate::cli::CleanArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::CleanArgs,
+    failure::{Exit, Failure},
+};
 use targets::{consent, heal};
 
 /// `jepsen-tikv cluster clean`.

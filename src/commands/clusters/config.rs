@@ -6,9 +6,9 @@
 use crate::{
     cli::{ConfigArgs, ConfigCommand},
     commands::pd_endpoints,
+    failure::{Exit, Failure},
 };
 use client::{PdHttp, pd_http::PdHttpError};
-use failure::{Exit, Failure};
 use serde_json::{Value, json};
 use std::time::Duration;
 

@@ -7,7 +7,7 @@
 //! supervisor's own user are answered.
 
 use super::directory::ClusterDirectory;
-use failure::Failure;
+use crate::failure::Failure;
 use serde::{Deserialize, Serialize};
 use std::{
     fs::{self, File, Permissions},

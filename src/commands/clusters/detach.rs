@@ -10,7 +10,7 @@ use super::{
     options::ClusterOptions,
     supervisor,
 };
-use failure::{Exit, Failure};
+use crate::failure::{Exit, Failure};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,

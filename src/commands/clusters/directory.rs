@@ -6,7 +6,7 @@
 //! link.
 
 use super::tag::Tag;
-use failure::Failure;
+use crate::failure::Failure;
 use nix::fcntl::{Flock, FlockArg};
 use run_directory::plain_file;
 use std::{

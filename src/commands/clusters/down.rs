@@ -9,8 +9,10 @@ use super::{
     directory::ClusterDirectory,
     spec::{Life, Spec},
 };
-use crate::cli::DownArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::DownArgs,
+    failure::{Exit, Failure},
+};
 use nemesis::{ProcessIdentity, ProcessState, Whereabouts};
 use nix::sys::signal::Signal;
 use std::time::Duration;

@@ -27,8 +27,10 @@ mod watch;
 
 pub use choice::running_pd;
 
-use crate::cli::ClusterCommand;
-use failure::{Exit, Failure};
+use crate::{
+    cli::ClusterCommand,
+    failure::{Exit, Failure},
+};
 
 /// `jepsen-tikv cluster …`.
 pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {

@@ -4,9 +4,8 @@
 //! life may decide.
 
 use super::{directory::ClusterDirectory, ports::FirstPorts, tag::Tag};
-use crate::cli::UpArgs;
+use crate::{cli::UpArgs, failure::Failure};
 use cluster::{profile::Profile, read_mode::ReadMode};
-use failure::Failure;
 use plan::config::{ApiVersion, ClusterShape, DiskMode, GroupsNeeded, NetworkMode};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -237,9 +236,9 @@ fn is_version(text: &str) -> bool {
 
 /// Returns the shape, if it can be started; the flag for its stores is called `--kv` here.
 fn checked(shape: ClusterShape) -> Result<ClusterShape, Failure> {
-    shape.check().map_err(|failure| {
-        Failure::new(failure.exit, failure.sentence.replace("--stores", "--kv"))
-    })?;
+    shape
+        .check()
+        .map_err(|failure| Failure::usage(failure.to_string().replace("--stores", "--kv")))?;
     Ok(shape)
 }
 
@@ -279,7 +278,7 @@ mod tests {
             (vec!["--region-max-keys", "1"], "--region-max-keys"),
         ] {
             let failure = options(&flags).expect_err(named);
-            assert_eq!(failure.exit, failure::Exit::Usage);
+            assert_eq!(failure.exit, crate::failure::Exit::Usage);
             assert!(failure.sentence.contains(named), "{named}: {failure}");
         }
     }

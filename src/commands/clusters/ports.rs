@@ -4,7 +4,7 @@
 //! every process. A port is tried by listening on it. Another process may take it before ours
 //! listens; the supervisor notices that and chooses again.
 
-use failure::Failure;
+use crate::failure::Failure;
 use pages::serving;
 use serde::{Deserialize, Serialize};
 use std::{

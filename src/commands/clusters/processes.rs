@@ -10,8 +10,10 @@ use super::{
     choice,
     control::{Act, Request, RequestHandler, SupervisorReply},
 };
-use crate::cli::ChosenArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::ChosenArgs,
+    failure::{Exit, Failure},
+};
 use nemesis::{PausedProcesses, ProcessIdentity, ProcessState, Signalled};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, TryLockError};
 use targets::{

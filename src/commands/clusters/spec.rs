@@ -9,7 +9,7 @@
 //! from somebody else.
 
 use super::directory::ClusterDirectory;
-use failure::Failure;
+use crate::failure::Failure;
 use plan::config::ClusterShape;
 use run_directory::{
     plain_file::{self, CLUSTER_BYTES_MAX},
@@ -105,7 +105,7 @@ impl Spec {
     /// Writes the whole file.
     pub fn write(&self, directory: &ClusterDirectory) -> Result<(), Failure> {
         let text = serde_json::to_vec_pretty(self).map_err(Failure::software)?;
-        write_whole(&directory.spec(), &text)
+        Ok(write_whole(&directory.spec(), &text)?)
     }
 }
 

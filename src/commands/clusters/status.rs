@@ -9,8 +9,8 @@ use super::{
     directory::ClusterDirectory,
     spec::{Life, Spec},
 };
+use crate::failure::Failure;
 use client::pd_http::{MemberHealth, PdHttp, PdHttpError, PdRegion, PdStore};
-use failure::Failure;
 use nemesis::ProcessState;
 use serde::Serialize;
 use std::{

@@ -14,9 +14,11 @@ use super::{
     processes::ClusterSupervision,
     spec::Spec,
 };
-use crate::watch::live::{self, Live, PageSubject};
+use crate::{
+    failure::{Exit, Failure},
+    watch::live::{self, Live, PageSubject},
+};
 use client::pd_http::{PdHttp, PdHttpError};
-use failure::{Exit, Failure};
 use histories::Key;
 use nemesis::PausedProcesses;
 use plan::config::ClusterShape;
@@ -345,7 +347,7 @@ impl ObservedCluster for Starting<'_> {
         )
     }
 
-    async fn bounds(&self) -> Result<Vec<Bounds>, Failure> {
+    async fn bounds(&self) -> Result<Vec<Bounds>, targets::UnderTestError> {
         under_test::bounds(self.pd).await
     }
 

@@ -1,6 +1,6 @@
 //! A cluster's tag: a name that is safe as a folder's name.
 
-use failure::Failure;
+use crate::failure::Failure;
 use std::fmt;
 
 /// Longest tag, bytes.

@@ -5,8 +5,10 @@
 //! directory or of the reader of stdout.
 
 use super::{choice, directory::ClusterDirectory, status::ClusterStatus, table};
-use crate::cli::StatusArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::StatusArgs,
+    failure::{Exit, Failure},
+};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use run::interrupt::{Interrupt, Urgency};
 use std::{cell::RefCell, io::IsTerminal, time::Duration};
@@ -71,7 +73,7 @@ async fn watch(subject: &Subject, json: bool) -> Result<Exit, Failure> {
             };
             let seen = screen.show(text);
             tokio::time::sleep(EVERY).await;
-            Ok(seen)
+            Ok::<_, Failure>(seen)
         };
         tokio::select! {
             seen = round => if !seen? { break },

@@ -7,9 +7,11 @@
 mod page;
 mod tables;
 
-use crate::cli::CoverageArgs;
+use crate::{
+    cli::CoverageArgs,
+    failure::{Exit, Failure},
+};
 use campaigns::coverage::{CoverageMap, TargetCoverage, possible};
-use failure::{Exit, Failure};
 use judge::coverage::{CoverageCell, Sometimes};
 use run_directory::write_whole;
 use std::collections::BTreeSet;

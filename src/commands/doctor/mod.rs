@@ -10,8 +10,11 @@ mod limits;
 mod processes;
 mod programs;
 
-use crate::{cli::DoctorArgs, commands::check_list::CheckResult};
-use failure::{Exit, Failure};
+use crate::{
+    cli::DoctorArgs,
+    commands::check_list::CheckResult,
+    failure::{Exit, Failure},
+};
 
 /// Examines everything and prints the findings.
 pub fn command(args: &DoctorArgs) -> Result<Exit, Failure> {

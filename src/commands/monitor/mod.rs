@@ -12,17 +12,16 @@ mod state;
 
 use crate::{
     cli::MonitorArgs,
+    failure::{Exit, Failure},
     watch::metrics::{self, Endpoint, RunInfo, TesterMetrics},
 };
 use checker::Validity;
-use failure::{Exit, Failure};
 use judge::{Judgement, Judging};
 use plan::{Plan, config::Config};
 use report::{Output, conclude};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
     audience::{Audience, Joining, Running},
-    explained,
     interrupt::{Interrupt, SignalListener, Urgency},
     pace::Free,
 };
@@ -85,7 +84,7 @@ impl Monitor {
     /// Judges the part in which an earlier monitor was killed, as far as it went.
     fn judge_what_was_left(&mut self) -> Result<(), Failure> {
         let Some(left) = self.folder.part() else { return Ok(()) };
-        let judged = judge::of_run(&left, &Judging::default());
+        let judged = judge::of_run(&left, &Judging::default()).map_err(Failure::from);
         self.progress.line(&format!("part {} was cut short", self.folder.state.parts));
         self.conclude(&left, judged, &[]).map(|_| ())
     }
@@ -94,7 +93,9 @@ impl Monitor {
     fn part(&mut self) -> Result<Option<Validity>, Failure> {
         let files = self.folder.begin()?;
         let (judged, troubles) = match self.carry_out(&files) {
-            Ok(troubles) => (judge::of_run(&files, &Judging::default()), troubles),
+            Ok(troubles) => {
+                (judge::of_run(&files, &Judging::default()).map_err(Failure::from), troubles)
+            }
             Err(failure) if failure.exit == Exit::Interrupted => {
                 return self.folder.drop_part().map(|()| None);
             }
@@ -126,7 +127,7 @@ impl Monitor {
         let runtime = Runtime::new().map_err(Failure::software)?;
         let troubles = runtime.block_on(run.carry_out(Purpose::Test));
         runtime.shutdown_timeout(Duration::from_secs(5));
-        troubles.map_err(|failure| explained(failure, files))
+        troubles.map_err(|error| Failure::from(error).explained(files))
     }
 
     /// Counts and says how a part ended, and keeps its files if it broke a promise.
@@ -150,14 +151,14 @@ impl Monitor {
         self.progress.result_line(&format!("part {number}: {word}, {}", said.trim_end()));
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);
-        if validity != Some(Validity::Invalid) {
+        let Ok(judgement @ Judgement { validity: Validity::Invalid, .. }) = judged else {
             self.folder.drop_part()?;
             return Ok(validity);
-        }
+        };
         match self.folder.keep_part()? {
             Some(kept) => {
                 let repeat = format!("jepsen-tikv check {}", shown(&kept));
-                complain(conclude(&kept, judged, troubles, &repeat, Output::default()));
+                complain(conclude(&kept, Ok(judgement), troubles, &repeat, Output::default()));
             }
             None => self.progress.line(&format!(
                 "{} has no room for more findings: this one is counted, and its files are gone",

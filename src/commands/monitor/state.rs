@@ -5,7 +5,7 @@
 //! directory of the part in progress, `findings/NUMBER/` those of the first invalid parts. One
 //! monitor at a time holds `lock`.
 
-use failure::{Exit, Failure};
+use crate::failure::{Exit, Failure};
 use run_directory::{
     RunDirectory,
     plain_file::{self, SMALL_BYTES_MAX},
@@ -144,7 +144,7 @@ impl MonitorFolder {
 
     fn write(&self) -> Result<(), Failure> {
         let text = serde_json::to_vec_pretty(&self.state).map_err(Failure::software)?;
-        write_whole(&self.path.join("monitor.json"), &text)
+        Ok(write_whole(&self.path.join("monitor.json"), &text)?)
     }
 }
 

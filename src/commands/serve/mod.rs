@@ -16,8 +16,10 @@ mod runs;
 mod tail;
 mod verdict_head;
 
-use crate::cli::ServeArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::ServeArgs,
+    failure::{Exit, Failure},
+};
 use pages::serving;
 use run::interrupt::{Interrupt, Urgency};
 use runs::Runs;

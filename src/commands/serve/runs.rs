@@ -8,7 +8,7 @@ use super::{
     inside::{Inside, inside},
     row::{self, RunRow, State},
 };
-use failure::{Exit, Failure};
+use crate::failure::{Exit, Failure};
 use rayon::prelude::*;
 use run_directory::{RunDirectory, run_files::is_plain};
 use std::{

@@ -14,9 +14,12 @@ pub(crate) mod settings;
 mod shipped;
 mod table;
 
-use crate::{cli::YcsbArgs, commands::pd_endpoints};
+use crate::{
+    cli::YcsbArgs,
+    commands::pd_endpoints,
+    failure::{Exit, Failure},
+};
 use drive::Driven;
-use failure::{Exit, Failure};
 use records::Records;
 use run::interrupt::Interrupt;
 use settings::{Requests, YcsbSettings};

@@ -6,8 +6,10 @@
 //! takes the default instead). The properties' meaning is defined in [`super::settings`].
 
 use super::shipped;
-use crate::cli::YcsbArgs;
-use failure::{Exit, Failure};
+use crate::{
+    cli::YcsbArgs,
+    failure::{Exit, Failure},
+};
 use plan::config::bounds;
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_named_to_string;

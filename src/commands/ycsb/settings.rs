@@ -4,7 +4,7 @@
 //! property of go-ycsb that is not implemented here is refused, not ignored.
 
 use super::properties::Properties;
-use failure::Failure;
+use crate::failure::Failure;
 use plan::config::ApiVersion;
 use std::time::Duration;
 

@@ -24,7 +24,7 @@ mod watch;
 
 pub use watch::{End, FaultShown, OperationShown, Past, Tester, TesterSeen, Update};
 
-use failure::Failure;
+use crate::failure::Failure;
 use pages::serving;
 use std::{convert::Infallible, net::SocketAddr, sync::Arc};
 use targets::observe::{Processes, Sampler};

@@ -4,13 +4,13 @@
 //! a warning says so. Out: `/metrics`, under the address and not under foreign names.
 
 use super::TesterMetrics;
+use crate::failure::Failure;
 use axum::{
     Router,
     http::{StatusCode, header},
     response::{IntoResponse, Response},
     routing::get,
 };
-use failure::Failure;
 use pages::serving;
 use std::{convert::Infallible, net::SocketAddr, sync::Arc};
 use tokio::task::JoinHandle;

@@ -9,8 +9,7 @@ mod draw;
 mod screen;
 mod shown;
 
-use crate::watch::live::Past;
-use failure::Failure;
+use crate::{failure::Failure, watch::live::Past};
 use screen::Screen;
 use shown::ScreenContents;
 use std::{

@@ -9,8 +9,8 @@
 //! timed waits would never end. Programs that do without the C library, as PD does, take no notice.
 
 use super::{ProcessClocks, course::Course, orders::Seen};
+use crate::UnderTestError;
 use cluster::process_clock::Bend;
-use failure::Failure;
 use nemesis::{BendableClocks, FaultKind, ProcessIdentity, ProcessState};
 use plan::config::Config;
 use run_directory::write_whole;
@@ -45,7 +45,7 @@ pub fn find_library() -> Option<PathBuf> {
 }
 
 /// Refuses faults that bend the wall clocks of real programs where the library is missing.
-pub fn refuse_without_library(config: &Config) -> Result<(), Failure> {
+pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
     let is_named = |kind: &FaultKind| config.nemesis.faults.iter().any(|it| it == kind.name());
     let named = [FaultKind::ClockSkew, FaultKind::ClockJump].into_iter().find(is_named);
     let by_library = config.target.offers().faults.clocks == BendableClocks::WallClocksOfStores;
@@ -54,7 +54,7 @@ pub fn refuse_without_library(config: &Config) -> Result<(), Failure> {
         return Ok(());
     }
     let name = named.unwrap_or(FaultKind::ClockJump).name();
-    Err(Failure::usage(format!(
+    Err(UnderTestError::NoMeans(format!(
         "{name} cannot be used here, since libfaketime bends the wall clocks of real programs, and is not \
          installed (Debian and Ubuntu: apt-get install faketime); install it, or use another --nemesis"
     )))
@@ -82,9 +82,10 @@ pub struct WallClock {
 
 impl Preloaded {
     /// A program whose wall clock this file will bend. The clock is right at first.
-    pub fn by(file: PathBuf) -> Result<Self, Failure> {
-        let library = find_library()
-            .ok_or_else(|| Failure::usage("libfaketime is not installed any more"))?;
+    pub fn by(file: PathBuf) -> Result<Self, UnderTestError> {
+        let library = find_library().ok_or_else(|| {
+            UnderTestError::NoMeans("libfaketime is not installed any more".into())
+        })?;
         let asked_us = now_us();
         write_whole(&file, Course::right(asked_us).line().as_bytes())?;
         Ok(Self { library, file, asked_us, pid: Cell::new(None) })

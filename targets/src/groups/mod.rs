@@ -15,8 +15,7 @@
 
 pub mod hierarchy;
 
-use crate::{disks::EndedDisturbance, locks::lock};
-use failure::Failure;
+use crate::{UnderTestError, disks::EndedDisturbance, locks::lock};
 use hierarchy::{Control, Place};
 use nemesis::{Disturbance, FaultKind, NetworkPlace, StoreId};
 use plan::config::{Config, DiskMode, GroupsNeeded};
@@ -107,7 +106,7 @@ impl Places {
 
 /// Refuses faults that need control groups where none can be made, or where they cannot slow the
 /// disk below the path `data`.
-pub fn refuse_without_groups(config: &Config, data: Option<&Path>) -> Result<(), Failure> {
+pub fn refuse_without_groups(config: &Config, data: Option<&Path>) -> Result<(), UnderTestError> {
     if !config.target.is_started_here() {
         return Ok(());
     }
@@ -123,7 +122,7 @@ pub fn refuse_without_groups(config: &Config, data: Option<&Path>) -> Result<(),
         Some(data) => places.with_data_in(data),
         None => Ok(places),
     });
-    found.map(drop).map_err(Failure::usage)
+    found.map(drop).map_err(UnderTestError::NoMeans)
 }
 
 impl Group {

@@ -9,12 +9,11 @@
 mod by_hand;
 
 use crate::{
-    groups, small_disks,
+    UnderTestError, groups, small_disks,
     state::{LeftRecord, Started, StateDirectory, TesterRecord, tell_unreadable},
     undo::Undo,
     user_commands::{self, KilledStore},
 };
-use failure::{Exit, Failure};
 use nemesis::{ProcessIdentity, ProcessState, Whereabouts};
 use nix::sys::signal::Signal;
 use std::{
@@ -43,7 +42,7 @@ pub struct Healed {
 }
 
 /// Carries out `jepsen-tikv heal`.
-pub fn command(below: Option<&Path>) -> Result<Exit, Failure> {
+pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
     let state = StateDirectory::find()?;
     let mut healed = match &state {
         Some(state) => heal(state, below)?,
@@ -60,20 +59,17 @@ pub fn command(below: Option<&Path>) -> Result<Exit, Failure> {
         healed.failed[1..]
             .iter()
             .for_each(|sentence| terminal::note(format_args!("jepsen-tikv: {sentence}")));
-        return Err(Failure::target_or_disk(first));
+        return Err(UnderTestError::NotUndone(first.clone()));
     }
-    if !healed.doubtful.is_empty() {
-        return Ok(Exit::Unknown);
-    }
-    if healed.done.is_empty() {
+    if healed.doubtful.is_empty() && healed.done.is_empty() {
         let place = below.map_or_else(String::new, |below| format!(" in {}", below.display()));
         terminal::result(format_args!("nothing to heal{place}"));
     }
-    Ok(Exit::Valid)
+    Ok(healed)
 }
 
 /// Heals before something is started; prints only if there was something to heal.
-pub fn before_a_run() -> Result<(), Failure> {
+pub fn before_a_run() -> Result<(), UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(()) };
     tell_unreadable(&state);
     let healed = heal(&state, None)?;
@@ -84,7 +80,7 @@ pub fn before_a_run() -> Result<(), Failure> {
 }
 
 /// Heals leftovers in a directory and below it. Prints the actions and returns the result.
-pub fn left_in(directory: &Path) -> Result<Healed, Failure> {
+pub fn left_in(directory: &Path) -> Result<Healed, UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(Healed::default()) };
     let healed = heal(&state, Some(directory))?;
     healed.done.iter().for_each(terminal::note);
@@ -92,7 +88,7 @@ pub fn left_in(directory: &Path) -> Result<Healed, Failure> {
 }
 
 /// Heals the leftovers of every dead tester, or only those below a directory.
-pub fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, Failure> {
+pub fn heal(state: &StateDirectory, below: Option<&Path>) -> Result<Healed, UnderTestError> {
     let below = below.map(|below| std::fs::canonicalize(below).unwrap_or(below.to_owned()));
     let mut healed = Healed::default();
     state.tidy();
@@ -124,7 +120,7 @@ impl Healed {
                 self.in_use.push(in_use(&seen.record));
                 return;
             }
-            Err(failure) => return self.failed.push(failure.sentence),
+            Err(failure) => return self.failed.push(failure.to_string()),
         };
         // The tester may have settled the record since it was read.
         let Some(left) = &seen.again() else { return };
@@ -162,7 +158,7 @@ impl Healed {
             false if changed == *record => Ok(()),
             false => changed.write(&left.folder),
         };
-        self.failed.extend(noted.err().map(|failure| failure.sentence));
+        self.failed.extend(noted.err().map(|failure| failure.to_string()));
     }
 
     /// Removes the control groups of ended processes. Returns those that are left.
@@ -257,7 +253,7 @@ impl Healed {
     fn put_back(&mut self, undo: &Undo, left: &LeftRecord) -> bool {
         let place = left.record.directory.display();
         let carried_out = tokio::runtime::Runtime::new()
-            .map_err(Failure::software)
+            .map_err(UnderTestError::System)
             .and_then(|runtime| runtime.block_on(undo.carry_out(PD_ANSWERS_WITHIN)));
         match carried_out {
             Ok(done) => {

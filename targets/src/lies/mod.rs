@@ -9,13 +9,12 @@
 mod lie;
 mod pd;
 
-use crate::locks::lock;
+use crate::{UnderTestError, locks::lock};
 use cluster::store::{
     StoreRequest, StoreResponse,
     calls::forward,
     front::{self, Front},
 };
-use failure::Failure;
 use lie::{HeldRead, Liar, Treatment};
 use plan::config::Lie;
 use serde_json::json;
@@ -57,15 +56,21 @@ struct Fronts {
 
 impl Lies {
     /// Starts a proxy for the cluster of this PD. Its lies are noted in `told`.
-    pub async fn begin(pd: &[String], lie: Lie, seed: u64, told: &Path) -> Result<Self, Failure> {
-        let told = File::create(told).map_err(Failure::target_or_disk)?;
+    pub async fn begin(
+        pd: &[String],
+        lie: Lie,
+        seed: u64,
+        told: &Path,
+    ) -> Result<Self, UnderTestError> {
+        let told = File::create(told).map_err(UnderTestError::Io)?;
         let fronts = Fronts {
             liar: Arc::new(Mutex::new(Liar::new(lie, seed))),
             told: Arc::new(Mutex::new(told)),
             open: tokio::sync::Mutex::default(),
         };
         let mut tasks = JoinSet::new();
-        let pd = pd::serve(pd.to_vec(), fronts, &mut tasks).await.map_err(Failure::software)?;
+        let pd =
+            pd::serve(pd.to_vec(), fronts, &mut tasks).await.map_err(UnderTestError::System)?;
         Ok(Self { pd, _tasks: tasks })
     }
 

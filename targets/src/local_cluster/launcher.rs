@@ -5,7 +5,7 @@
 
 use super::{cluster_file::ProcessEntry, loopback};
 use crate::{
-    binaries,
+    UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
     groups::{Group, Places},
     held_port::HeldPort,
@@ -16,7 +16,6 @@ use crate::{
 };
 use cluster::{pd::MemberPlace, process::Ready};
 use disk::Disk;
-use failure::Failure;
 use plan::config::{BinariesConfig, ClusterShape};
 use std::{
     net::SocketAddr,
@@ -50,27 +49,27 @@ impl Launcher {
         &self,
         (number, door): (ProcessNumber, Door),
         at: SocketAddr,
-    ) -> Result<(Option<SocketAddr>, SocketAddr), Failure> {
+    ) -> Result<(Option<SocketAddr>, SocketAddr), UnderTestError> {
         let Some(network) = &self.network else { return Ok((None, at)) };
-        let own = network.connect((number, door), at.port()).map_err(Failure::target_or_disk)?;
+        let own = network.connect((number, door), at.port()).map_err(UnderTestError::Io)?;
         if own.is_some() || door == Door::Status {
             return Ok((None, own.unwrap_or(at)));
         }
         let (gate, own) =
             if self.foreign.is_some() { (at, loopback(0)) } else { (loopback(0), at) };
-        let gate = network.admit(number, door, gate).map_err(Failure::target_or_disk)?;
+        let gate = network.admit(number, door, gate).map_err(UnderTestError::Io)?;
         Ok((Some(gate), own))
     }
 
     /// Opens a process's gates before the process starts.
-    fn open(&self, slot: &Slot) -> Result<(), Failure> {
+    fn open(&self, slot: &Slot) -> Result<(), UnderTestError> {
         let Some(network) = self.network.as_ref().filter(|_| slot.gate.is_some()) else {
             return Ok(());
         };
         let peers = slot.peer_addr.map(|addr| (Door::Peers, addr));
         let doors = [(Door::Service, slot.addr)].into_iter().chain(peers);
         let open = |(door, addr)| network.open(slot.number, door, addr);
-        doors.into_iter().try_for_each(open).map_err(Failure::target_or_disk)
+        doors.into_iter().try_for_each(open).map_err(UnderTestError::Io)
     }
 
     /// Closes the gate of a process that ended, and forgets its clock.
@@ -173,7 +172,10 @@ impl Slot {
     }
 
     /// Takes the started process, or notes its end during the start.
-    fn take(&mut self, started: Result<ServingProcess, StartError>) -> Result<&Ready, Failure> {
+    fn take(
+        &mut self,
+        started: Result<ServingProcess, StartError>,
+    ) -> Result<&Ready, UnderTestError> {
         match started {
             Ok(process) => {
                 self.ended = None;
@@ -183,7 +185,7 @@ impl Slot {
                 if let StartError::Ended { status, .. } = &error {
                     self.died(*status);
                 }
-                Err(Failure::target_or_disk(error))
+                Err(UnderTestError::Process(error.to_string()))
             }
         }
     }
@@ -216,12 +218,12 @@ pub fn store_id(slot: &Slot) -> Option<u64> {
 pub fn start_pds<'a>(
     launcher: &Launcher,
     slots: impl Iterator<Item = &'a mut Slot>,
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     side_by_side(slots, &|slot| start_pd(launcher, slot))
 }
 
 /// Starts PD in its place.
-fn start_pd(launcher: &Launcher, slot: &mut Slot) -> Result<(), Failure> {
+fn start_pd(launcher: &Launcher, slot: &mut Slot) -> Result<(), UnderTestError> {
     let Launcher { shape, spawner, foreign, .. } = launcher;
     launcher.open(slot)?;
     if let Some(foreign) = foreign {
@@ -256,7 +258,7 @@ pub fn start_side_by_side<'a>(
     pds: &[SocketAddr],
     slots: impl Iterator<Item = &'a mut Slot>,
     serves: &(dyn Fn(&ProcessEntry) + Sync),
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     side_by_side(slots, &|slot| {
         start_store(launcher, pds, slot)?;
         serves(&slot.entry(store_id(slot)));
@@ -266,12 +268,12 @@ pub fn start_side_by_side<'a>(
 
 fn side_by_side<'a>(
     slots: impl Iterator<Item = &'a mut Slot>,
-    start: &(dyn Fn(&mut Slot) -> Result<(), Failure> + Sync),
-) -> Result<(), Failure> {
+    start: &(dyn Fn(&mut Slot) -> Result<(), UnderTestError> + Sync),
+) -> Result<(), UnderTestError> {
     std::thread::scope(|scope| {
         let start = |slot: &'a mut Slot| scope.spawn(move || start(slot));
         let starts: Vec<_> = slots.map(start).collect();
-        let panicked = |_| Err(Failure::software("a start-up thread panicked"));
+        let panicked = |_| Err(UnderTestError::Unexpected("a start-up thread panicked".into()));
         starts.into_iter().try_for_each(|start| start.join().unwrap_or_else(panicked))
     })
 }
@@ -281,7 +283,7 @@ pub fn start_store(
     launcher: &Launcher,
     pds: &[SocketAddr],
     slot: &mut Slot,
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     let Launcher { shape, spawner, foreign, .. } = launcher;
     launcher.open(slot)?;
     if let Some(foreign) = foreign {
@@ -318,7 +320,7 @@ fn start_foreign_pd(
     launcher: &Launcher,
     foreign: &Foreign,
     slot: &mut Slot,
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     let client = binaries::settled(slot.addr)?;
     let peer = binaries::settled(slot.peer_addr.unwrap_or_else(|| loopback(0)))?;
     let alone = [MemberPlace { name: slot.name.clone(), peer }];
@@ -346,7 +348,7 @@ fn start_foreign_store(
     foreign: &Foreign,
     pds: &[SocketAddr],
     slot: &mut Slot,
-) -> Result<(), Failure> {
+) -> Result<(), UnderTestError> {
     let status_addr = slot.status_addr.unwrap_or_else(|| loopback(0));
     let at = (binaries::settled(slot.addr)?, binaries::settled(status_addr)?);
     let files = (&*slot.data_dir, &*slot.log, &*foreign.tikv_config);

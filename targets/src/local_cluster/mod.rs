@@ -17,6 +17,7 @@ use super::{
     processes::{END_WITHIN, FOREIGN_END_WITHIN, ServingProcess, Spawner},
 };
 use crate::{
+    UnderTestError,
     clocks::Clocks,
     disks,
     groups::{Group, Places},
@@ -28,7 +29,6 @@ use crate::{
 use cluster::pd::MemberPlace;
 pub use cluster_file::{ClusterFile, ProcessEntry};
 use disk::{Disk, Lost};
-use failure::Failure;
 use launcher::{
     ENDED_ON_ITS_DISK, Foreign, Launcher, Slot, start_pds, start_side_by_side, start_store,
     store_id,
@@ -98,7 +98,7 @@ impl LocalCluster {
         shape: &ClusterShape,
         run_path: &Path,
         record: Arc<OwnRecord>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         Self::start_at(shape, (run_path, record), &Addresses::of(shape), &|_| {})
     }
 
@@ -108,7 +108,7 @@ impl LocalCluster {
         shape: &ClusterShape,
         run_path: &Path,
         record: Arc<OwnRecord>,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         let addresses = Addresses::of(shape);
         Self::start_programs(Some(programs), shape, (run_path, record), &addresses, &|_| {})
     }
@@ -120,7 +120,7 @@ impl LocalCluster {
         place: (&Path, Arc<OwnRecord>),
         addresses: &Addresses,
         serves: &(dyn Fn(&ProcessEntry) + Sync),
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         Self::start_programs(None, shape, place, addresses, serves)
     }
 
@@ -130,13 +130,17 @@ impl LocalCluster {
         (run_path, record): (&Path, Arc<OwnRecord>),
         addresses: &Addresses,
         serves: &(dyn Fn(&ProcessEntry) + Sync),
-    ) -> Result<Self, Failure> {
-        let spawner = Spawner::new().map_err(Failure::software)?;
+    ) -> Result<Self, UnderTestError> {
+        let spawner = Spawner::new().map_err(UnderTestError::System)?;
         let foreign = programs
             .map(|programs| {
                 let (pd_config, tikv_config) =
                     binaries::write_configuration(programs, shape, run_path)?;
-                Ok(Foreign { programs: programs.clone(), pd_config, tikv_config })
+                Ok::<_, UnderTestError>(Foreign {
+                    programs: programs.clone(),
+                    pd_config,
+                    tikv_config,
+                })
             })
             .transpose()?;
         let network = match shape.network {
@@ -144,10 +148,10 @@ impl LocalCluster {
             NetworkMode::Namespaces => Some(Network::start_with_namespaces()),
             NetworkMode::Auto | NetworkMode::Direct => None,
         };
-        let network = network.transpose().map_err(Failure::software)?;
+        let network = network.transpose().map_err(UnderTestError::System)?;
         let clocks = Arc::default();
         let groups = Places::find(shape.groups).and_then(|places| places.with_data_in(run_path));
-        let groups = groups.map_err(Failure::target_or_disk)?;
+        let groups = groups.map_err(UnderTestError::Equipment)?;
         let members = Vec::new();
         let mut launcher =
             Launcher { shape: shape.clone(), spawner, foreign, network, clocks, members, groups };
@@ -173,7 +177,7 @@ impl LocalCluster {
         &mut self,
         addresses: &[(SocketAddr, SocketAddr)],
         serves: &(dyn Fn(&ProcessEntry) + Sync),
-    ) -> Result<(), Failure> {
+    ) -> Result<(), UnderTestError> {
         let mut slots: Vec<Slot> = addresses
             .iter()
             .enumerate()
@@ -206,19 +210,19 @@ impl LocalCluster {
     }
 
     /// Makes the control groups of stores, once the record says so.
-    fn make_groups(&mut self, slots: &[Slot]) -> Result<(), Failure> {
+    fn make_groups(&mut self, slots: &[Slot]) -> Result<(), UnderTestError> {
         self.groups = slots.iter().filter_map(|slot| slot.group.clone()).collect();
         let directories = self.groups.iter().flat_map(|group| group.directories());
         self.record.note_groups(directories.collect())?;
-        self.groups.iter().try_for_each(|group| group.make()).map_err(Failure::target_or_disk)
+        self.groups.iter().try_for_each(|group| group.make()).map_err(UnderTestError::Io)
     }
 
     /// Mounts the small disks of stores, once the record says so.
-    fn mount_small_disks(&mut self, slots: &[Slot]) -> Result<(), Failure> {
+    fn mount_small_disks(&mut self, slots: &[Slot]) -> Result<(), UnderTestError> {
         self.small_disks = slots.iter().filter_map(|slot| slot.small_disk.clone()).collect();
         let directories = self.small_disks.iter().map(|disk| disk.directory().to_owned());
         self.record.note_mounts(directories.collect())?;
-        self.small_disks.iter().try_for_each(|disk| disk.mount()).map_err(Failure::target_or_disk)
+        self.small_disks.iter().try_for_each(|disk| disk.mount()).map_err(UnderTestError::Io)
     }
 
     /// Unmounts the small disks of stores, which have ended.
@@ -249,7 +253,7 @@ impl LocalCluster {
         &self,
         index: usize,
         (addr, status_addr): (SocketAddr, SocketAddr),
-    ) -> Result<Slot, Failure> {
+    ) -> Result<Slot, UnderTestError> {
         // The id and name of a real store are known only once it runs.
         let kind = if self.launcher.foreign.is_some() { "tikv" } else { "store" };
         let name = format!("{kind}-{}", index + 1);
@@ -292,14 +296,14 @@ impl LocalCluster {
 
     /// Kills stores, and members of PD counted from 1, in the same instant (SIGKILL), and reaps
     /// them.
-    pub fn kill(&mut self, ids: &[u64], pds: &[u32]) -> Result<(), Failure> {
+    pub fn kill(&mut self, ids: &[u64], pds: &[u32]) -> Result<(), UnderTestError> {
         // A process that ended before was not killed here.
         self.notice_ended();
         self.kill_noticed(ids, pds)
     }
 
     /// Kills them without asking whether they had ended before.
-    fn kill_noticed(&mut self, ids: &[u64], pds: &[u32]) -> Result<(), Failure> {
+    fn kill_noticed(&mut self, ids: &[u64], pds: &[u32]) -> Result<(), UnderTestError> {
         let chosen = self.stores.iter_mut().filter(|(id, _)| ids.contains(id));
         let mut slots: Vec<&mut Slot> = chosen.map(|(_, slot)| slot).collect();
         let members = (1..).zip(&mut self.pds).filter(|(member, _)| pds.contains(member));
@@ -322,7 +326,7 @@ impl LocalCluster {
 
     /// Kills stores in the same instant, and takes from their disks what was not synced. PD is at
     /// the same site as all of them, and has its power back first: no store starts without it.
-    fn cut_power(&mut self, ids: &[u64]) -> Result<Lost, Failure> {
+    fn cut_power(&mut self, ids: &[u64]) -> Result<Lost, UnderTestError> {
         self.notice_ended();
         let is_whole_site = self.stores.keys().all(|id| ids.contains(id));
         let pds = if is_whole_site { self.pds.len() } else { 0 };
@@ -338,7 +342,7 @@ impl LocalCluster {
         let mut lost = Lost::default();
         for slot in self.chosen_with_pds(ids, pds) {
             if let Some(disk) = &slot.disk {
-                let taken = disk.lose_unsynced(&mut rand::rng()).map_err(Failure::software)?;
+                let taken = disk.lose_unsynced(&mut rand::rng()).map_err(UnderTestError::System)?;
                 lost = lost.and(taken);
             }
         }
@@ -349,11 +353,11 @@ impl LocalCluster {
     }
 
     /// Starts a store anew. On a disk that gives errors it may end at once, which is right.
-    fn restart(&mut self, id: u64) -> Result<(), Failure> {
+    fn restart(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.kill(&[id], &[])?;
         for disk in self.chosen(&[id]).filter_map(|slot| slot.disk.clone()) {
             // The data were never damaged.
-            disk.remove(disks::PANIC_MARK).map_err(Failure::target_or_disk)?;
+            disk.remove(disks::PANIC_MARK).map_err(UnderTestError::Io)?;
         }
         let started = self.start_killed_stores(&[id]);
         if self.ended_on_its_disk(id) { Ok(()) } else { started }
@@ -366,7 +370,7 @@ impl LocalCluster {
 
     /// Lets the disks of stores give errors, and waits until that has ended the stores, but not for
     /// long. Returns the number of operations that failed.
-    fn fail_disks(&mut self, ids: &[u64], errors: DiskErrors) -> Result<u64, Failure> {
+    fn fail_disks(&mut self, ids: &[u64], errors: DiskErrors) -> Result<u64, UnderTestError> {
         self.notice_ended();
         let disks: Vec<_> = self.chosen(ids).filter_map(|slot| slot.disk.clone()).collect();
         let failed = || disks.iter().map(|disk| disk.counts().failed).sum::<u64>();
@@ -396,7 +400,7 @@ impl LocalCluster {
 
     /// Starts stores anew on disks whose reads fail, which ends them: what a store has in memory it
     /// reads again only when it starts.
-    fn start_unreadable(&mut self, ids: &[u64], fail: &dyn Fn()) -> Result<(), Failure> {
+    fn start_unreadable(&mut self, ids: &[u64], fail: &dyn Fn()) -> Result<(), UnderTestError> {
         let runs = |id: &u64| self.stores.get(id).is_some_and(|slot| slot.process.is_some());
         let running: Vec<u64> = ids.iter().copied().filter(runs).collect();
         self.kill(&running, &[])?;
@@ -406,7 +410,7 @@ impl LocalCluster {
     }
 
     /// Starts a store again if an error of its disk has ended it, or ends it now.
-    fn revive(&mut self, id: u64) -> Result<(), Failure> {
+    fn revive(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.await_ended(&[id], disks::ENDS_WITHIN);
         if self.ended_on_its_disk(id) { self.restart(id) } else { Ok(()) }
     }
@@ -434,7 +438,7 @@ impl LocalCluster {
     }
 
     /// Starts the members of PD again that do not run, each at its address.
-    pub fn start_killed_pds(&mut self) -> Result<(), Failure> {
+    pub fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
         let killed = self.pds.iter_mut().filter(|slot| slot.process.is_none());
         let started = start_pds(&self.launcher, killed);
         self.write_cluster_file()?;
@@ -443,11 +447,11 @@ impl LocalCluster {
 
     /// Starts killed stores again, side by side: same port, same data. Stores that run are left as
     /// they are. Without PD no store can start, so each would be waited for in vain.
-    pub fn start_killed_stores(&mut self, ids: &[u64]) -> Result<(), Failure> {
+    pub fn start_killed_stores(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {
         self.notice_ended();
         if self.pds.iter().all(|pd| pd.process.is_none()) {
             let pd = &self.pds[0].name;
-            return Err(Failure::target_or_disk(format!("{pd} does not run, and stores need it")));
+            return Err(UnderTestError::Process(format!("{pd} does not run, and stores need it")));
         }
         // A started store gets a disk that works.
         for slot in self.chosen(ids) {
@@ -455,14 +459,14 @@ impl LocalCluster {
             disk.change(|it| it.failing = None);
             if slot.ended.as_deref() == Some(ENDED_ON_ITS_DISK) {
                 // The data were never damaged.
-                disk.remove(disks::PANIC_MARK).map_err(Failure::target_or_disk)?;
+                disk.remove(disks::PANIC_MARK).map_err(UnderTestError::Io)?;
             }
         }
         self.start_side_by_side(ids)
     }
 
     /// Starts those stores that do not run, on their disks as they are.
-    fn start_side_by_side(&mut self, ids: &[u64]) -> Result<(), Failure> {
+    fn start_side_by_side(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {
         let (launcher, pds) = (&self.launcher, &*self.pds_inside());
         let killed = self
             .stores
@@ -536,11 +540,11 @@ impl LocalCluster {
     }
 
     /// Notes the running processes: for `heal`, and for people.
-    fn write_cluster_file(&self) -> Result<(), Failure> {
+    fn write_cluster_file(&self) -> Result<(), UnderTestError> {
         let file = self.describe();
         self.record.note_started(file.started())?;
-        let text = serde_json::to_vec_pretty(&file).map_err(Failure::software)?;
-        write_whole(&self.run_path.join("cluster.json"), &text)
+        let text = serde_json::to_vec_pretty(&file)?;
+        Ok(write_whole(&self.run_path.join("cluster.json"), &text)?)
     }
 }
 
@@ -549,7 +553,7 @@ fn new_disk(
     launcher: &Launcher,
     run_path: &Path,
     name: &str,
-) -> Result<Option<Arc<Disk>>, Failure> {
+) -> Result<Option<Arc<Disk>>, UnderTestError> {
     let has_disk = launcher.shape.disk_faults == DiskMode::Fuse;
     has_disk.then(|| disks::new(run_path, name)).transpose()
 }
@@ -559,8 +563,8 @@ fn new_small_disk(
     launcher: &Launcher,
     run_path: &Path,
     name: &str,
-) -> Result<Option<Arc<SmallDisk>>, Failure> {
-    let whole = || std::fs::canonicalize(run_path).map_err(Failure::target_or_disk);
+) -> Result<Option<Arc<SmallDisk>>, UnderTestError> {
+    let whole = || std::fs::canonicalize(run_path).map_err(UnderTestError::Io);
     let disk = || Ok(Arc::new(SmallDisk::new(whole()?.join("data").join(name))));
     launcher.shape.small_disks.then(disk).transpose()
 }
@@ -571,7 +575,7 @@ fn new_pd(
     (member, count): (u32, usize),
     at: SocketAddr,
     run_path: &Path,
-) -> Result<Slot, Failure> {
+) -> Result<Slot, UnderTestError> {
     let (name, number) = (format!("pd{member}"), network::of_pd(member));
     let (gate, at) = launcher.admit((number, Door::Service), at)?;
     let (addr, port) = held(at);
@@ -624,11 +628,11 @@ impl ClusterProcesses for LocalCluster {
         slots.filter_map(named).collect()
     }
 
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         self.kill(stores, &[])
     }
 
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), Failure> {
+    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
         Self::start_killed_stores(self, stores)
     }
 
@@ -660,19 +664,23 @@ impl ClusterProcesses for LocalCluster {
         self.stores.iter().filter_map(disk).collect()
     }
 
-    fn cut_power(&mut self, stores: &[StoreId]) -> Result<Lost, Failure> {
+    fn cut_power(&mut self, stores: &[StoreId]) -> Result<Lost, UnderTestError> {
         Self::cut_power(self, stores)
     }
 
-    fn fail_disks(&mut self, stores: &[StoreId], errors: DiskErrors) -> Result<u64, Failure> {
+    fn fail_disks(
+        &mut self,
+        stores: &[StoreId],
+        errors: DiskErrors,
+    ) -> Result<u64, UnderTestError> {
         Self::fail_disks(self, stores, errors)
     }
 
-    fn revive(&mut self, store: StoreId) -> Result<(), Failure> {
+    fn revive(&mut self, store: StoreId) -> Result<(), UnderTestError> {
         Self::revive(self, store)
     }
 
-    fn restart(&mut self, store: StoreId) -> Result<(), Failure> {
+    fn restart(&mut self, store: StoreId) -> Result<(), UnderTestError> {
         Self::restart(self, store)
     }
 
@@ -681,11 +689,11 @@ impl ClusterProcesses for LocalCluster {
         self.pds.iter().map(process).collect()
     }
 
-    fn kill_pd(&mut self, member: u32) -> Result<(), Failure> {
+    fn kill_pd(&mut self, member: u32) -> Result<(), UnderTestError> {
         self.kill(&[], &[member])
     }
 
-    fn start_killed_pds(&mut self) -> Result<(), Failure> {
+    fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
         Self::start_killed_pds(self)
     }
 

@@ -20,8 +20,7 @@ use super::{
     ProcessNumber, is_pd, member_of,
     way::{Condition, Counts},
 };
-use crate::locks::lock;
-use failure::Failure;
+use crate::{UnderTestError, locks::lock};
 use nix::sched::{CloneFlags, setns, unshare};
 use plan::config::{Config, NetworkMode};
 use std::{
@@ -236,12 +235,12 @@ fn parse_counters(listed: &str) -> BTreeMap<Pair, Counts> {
 }
 
 /// Refuses a configuration with namespaces where they cannot be made, connected or disturbed.
-pub fn refuse_without_namespaces(config: &Config) -> Result<(), Failure> {
+pub fn refuse_without_namespaces(config: &Config) -> Result<(), UnderTestError> {
     if config.cluster.network != NetworkMode::Namespaces {
         return Ok(());
     }
     why_no_namespaces().map_or(Ok(()), |why| {
-        Err(Failure::usage(format!(
+        Err(UnderTestError::NoMeans(format!(
             "--network namespaces cannot be used here: {why}; --network proxy needs no privileges"
         )))
     })

@@ -5,7 +5,7 @@
 //! an error of one sentence.
 
 use super::record::LeftRecord;
-use failure::Failure;
+use crate::UnderTestError;
 use std::{
     fs::{self, DirBuilder, File, TryLockError},
     io::{self, ErrorKind},
@@ -28,19 +28,19 @@ pub struct StateDirectory {
 
 impl StateDirectory {
     /// The directory, created if missing.
-    pub fn make() -> Result<Self, Failure> {
+    pub fn make() -> Result<Self, UnderTestError> {
         Self::make_at(wanted()?)
     }
 
     /// The directory, if it exists.
-    pub fn find() -> Result<Option<Self>, Failure> {
+    pub fn find() -> Result<Option<Self>, UnderTestError> {
         Self::find_at(wanted()?)
     }
 
     /// Creates the directory at a path, if it is missing.
-    pub(super) fn make_at(path: PathBuf) -> Result<Self, Failure> {
+    pub(super) fn make_at(path: PathBuf) -> Result<Self, UnderTestError> {
         let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!(
+            UnderTestError::StateDirectory(format!(
                 "cannot make the state directory {}: {error}; set XDG_STATE_HOME to a directory of yours",
                 path.display()
             ))
@@ -54,7 +54,7 @@ impl StateDirectory {
         Ok(Self { path })
     }
 
-    pub(super) fn find_at(path: PathBuf) -> Result<Option<Self>, Failure> {
+    pub(super) fn find_at(path: PathBuf) -> Result<Option<Self>, UnderTestError> {
         match fs::symlink_metadata(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             _ => check(&path).map(|()| Some(Self { path })),
@@ -95,10 +95,8 @@ impl StateDirectory {
     }
 
     /// The records of all testers, living or dead, the oldest first.
-    pub fn records(&self) -> Result<Vec<LeftRecord>, Failure> {
-        let cannot = |error| {
-            Failure::target_or_disk(format!("cannot read {}: {error}", self.path.display()))
-        };
+    pub fn records(&self) -> Result<Vec<LeftRecord>, UnderTestError> {
+        let cannot = |error| UnderTestError::State("read", self.path.clone(), error);
         let entries = fs::read_dir(&self.path).map_err(cannot)?.flatten();
         // A record whose name begins with a dot is unfinished, and nothing was started yet.
         let is_record = |entry: &fs::DirEntry| {
@@ -151,22 +149,17 @@ fn is_unfinished(name: &str) -> bool {
     is_stamp && matches!(numbers.len(), 1 | 2) && numbers.iter().all(|it| is_number(it))
 }
 
-fn wanted() -> Result<PathBuf, Failure> {
+fn wanted() -> Result<PathBuf, UnderTestError> {
     let home = || std::env::home_dir().map(|home| home.join(".local").join("state"));
     let given = std::env::var_os("XDG_STATE_HOME").filter(|it| !it.is_empty());
     let state = given.map(PathBuf::from).or_else(home).filter(|path| path.is_absolute());
-    state.map(|state| state.join("jepsen-tikv")).ok_or_else(|| {
-        Failure::usage(
-            "there is no place to note what must be undone if the tester is killed: set HOME, or XDG_STATE_HOME, to the \
-             absolute path of a directory of yours",
-        )
-    })
+    state.map(|state| state.join("jepsen-tikv")).ok_or_else(|| UnderTestError::NoStateDirectory)
 }
 
 /// Refuses a directory that others could write.
-fn check(path: &Path) -> Result<(), Failure> {
+fn check(path: &Path) -> Result<(), UnderTestError> {
     let refuse = |why: String| {
-        Err(Failure::target_or_disk(format!(
+        Err(UnderTestError::StateDirectory(format!(
             "the state directory {} {why}, so that nothing in it can be trusted: mend that, or set XDG_STATE_HOME to \
              another directory",
             path.display()
@@ -209,16 +202,16 @@ mod tests {
 
         fs::set_permissions(&path, fs::Permissions::from_mode(0o750)).expect("set");
         let refused = StateDirectory::find_at(path.clone()).expect_err("refused");
-        assert!(refused.sentence.contains("mode 750"), "{refused}");
+        assert!(refused.to_string().contains("mode 750"), "{refused}");
 
         let link = place.path().join("link");
         symlink(&path, &link).expect("linked");
         let refused = StateDirectory::make_at(link).expect_err("refused");
-        assert!(refused.sentence.contains("symbolic link"), "{refused}");
+        assert!(refused.to_string().contains("symbolic link"), "{refused}");
 
         let file = place.path().join("file");
         fs::write(&file, "").expect("written");
         let refused = StateDirectory::find_at(file).expect_err("refused");
-        assert!(refused.sentence.contains("no directory"), "{refused}");
+        assert!(refused.to_string().contains("no directory"), "{refused}");
     }
 }

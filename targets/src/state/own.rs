@@ -8,8 +8,7 @@ use super::{
     directory::{self, StateDirectory},
     record::{LOCK, Started, TesterRecord, remove},
 };
-use crate::{undo::Undo, user_commands::KilledStore};
-use failure::Failure;
+use crate::{UnderTestError, undo::Undo, user_commands::KilledStore};
 use nemesis::StoreId;
 use std::{
     fs::{DirBuilder, File, OpenOptions},
@@ -33,12 +32,12 @@ pub struct OwnRecord {
 
 impl OwnRecord {
     /// Begins the record of a run in this directory.
-    pub fn of_run(directory: &Path) -> Result<Arc<Self>, Failure> {
+    pub fn of_run(directory: &Path) -> Result<Arc<Self>, UnderTestError> {
         Self::begin(&StateDirectory::make()?, TesterRecord::begin(directory, false)?)
     }
 
     /// Begins the record of a cluster in this directory, which stays as long as the directory does.
-    pub fn of_cluster(directory: &Path) -> Result<Arc<Self>, Failure> {
+    pub fn of_cluster(directory: &Path) -> Result<Arc<Self>, UnderTestError> {
         super::forget(directory);
         Self::begin(&StateDirectory::make()?, TesterRecord::begin(directory, true)?)
     }
@@ -46,13 +45,8 @@ impl OwnRecord {
     pub(super) fn begin(
         state: &StateDirectory,
         record: TesterRecord,
-    ) -> Result<Arc<Self>, Failure> {
-        let cannot = |error: std::io::Error| {
-            Failure::target_or_disk(format!(
-                "cannot note in {} what must be undone: {error}; make room, or set XDG_STATE_HOME to another directory",
-                state.path().display()
-            ))
-        };
+    ) -> Result<Arc<Self>, UnderTestError> {
+        let cannot = |error: std::io::Error| UnderTestError::NotNoted(state.path().into(), error);
         state.tidy();
         let _changing = directory::changing(state.path()).map_err(cannot)?;
         let stamp = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string();
@@ -102,36 +96,36 @@ impl OwnRecord {
     }
 
     /// Notes our running processes.
-    pub fn note_started(&self, started: Vec<Started>) -> Result<(), Failure> {
+    pub fn note_started(&self, started: Vec<Started>) -> Result<(), UnderTestError> {
         self.change(|record| record.started = started)
     }
 
     /// Notes the directories of control groups that are about to be made, or are left.
-    pub fn note_groups(&self, groups: Vec<PathBuf>) -> Result<(), Failure> {
+    pub fn note_groups(&self, groups: Vec<PathBuf>) -> Result<(), UnderTestError> {
         self.change(|record| record.groups = groups)
     }
 
     /// Notes the directories over which small disks are about to be mounted, or are left.
-    pub fn note_mounts(&self, mounts: Vec<PathBuf>) -> Result<(), Failure> {
+    pub fn note_mounts(&self, mounts: Vec<PathBuf>) -> Result<(), UnderTestError> {
         self.change(|record| record.mounts = mounts)
     }
 
     /// Notes the changes to undo; `None` = they are undone.
-    pub fn note_undo(&self, undo: Option<Undo>) -> Result<(), Failure> {
+    pub fn note_undo(&self, undo: Option<Undo>) -> Result<(), UnderTestError> {
         self.change(|record| record.attached = undo)
     }
 
     /// Notes stores that are about to be killed by the user's command.
-    pub fn note_killing(&self, stores: Vec<KilledStore>) -> Result<(), Failure> {
+    pub fn note_killing(&self, stores: Vec<KilledStore>) -> Result<(), UnderTestError> {
         self.change(|record| record.killed.extend(stores))
     }
 
     /// Notes a killed store that runs again.
-    pub fn note_runs_again(&self, store: StoreId) -> Result<(), Failure> {
+    pub fn note_runs_again(&self, store: StoreId) -> Result<(), UnderTestError> {
         self.change(|record| record.killed.retain(|it| it.store != store))
     }
 
-    fn change(&self, change: impl FnOnce(&mut TesterRecord)) -> Result<(), Failure> {
+    fn change(&self, change: impl FnOnce(&mut TesterRecord)) -> Result<(), UnderTestError> {
         let mut record = self.record();
         let mut changed = record.clone();
         change(&mut changed);

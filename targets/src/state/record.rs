@@ -4,8 +4,7 @@
 //! because it lies in the state directory.
 
 use super::directory::{self, StateDirectory};
-use crate::{undo::Undo, user_commands::KilledStore};
-use failure::Failure;
+use crate::{UnderTestError, undo::Undo, user_commands::KilledStore};
 use nemesis::{Machine, ProcessIdentity, ProcessState, Whereabouts};
 use run_directory::plain_file::{self, CLUSTER_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -82,15 +81,15 @@ pub struct LeftRecord {
 }
 
 impl TesterRecord {
-    pub(super) fn begin(directory: &Path, keeps: bool) -> Result<Self, Failure> {
-        let no_proc = || Failure::software("/proc says nothing about this process");
+    pub(super) fn begin(directory: &Path, keeps: bool) -> Result<Self, UnderTestError> {
+        let no_proc = || UnderTestError::Unexpected("/proc says nothing about this process".into());
         Ok(Self {
             format: FORMAT.into(),
             version: VERSION,
             uid: nix::unistd::geteuid().as_raw(),
             machine: Machine::this(),
             tester: ProcessIdentity::own().ok_or_else(no_proc)?,
-            directory: fs::canonicalize(directory).map_err(Failure::target_or_disk)?,
+            directory: fs::canonicalize(directory).map_err(UnderTestError::Io)?,
             keeps,
             started: Vec::new(),
             attached: None,
@@ -114,8 +113,8 @@ impl TesterRecord {
     }
 
     /// Writes the record into its folder atomically.
-    pub fn write(&self, folder: &Path) -> Result<(), Failure> {
-        let text = serde_json::to_vec_pretty(self).map_err(Failure::software)?;
+    pub fn write(&self, folder: &Path) -> Result<(), UnderTestError> {
+        let text = serde_json::to_vec_pretty(self)?;
         let write = || {
             // Temporary files are readable by their owner alone.
             let mut file = NamedTempFile::with_prefix_in(".", folder)?;
@@ -124,12 +123,7 @@ impl TesterRecord {
             file.persist(folder.join(FILE)).map_err(|error| error.error)?;
             File::open(folder)?.sync_all()
         };
-        write().map_err(|error: io::Error| {
-            Failure::target_or_disk(format!(
-                "cannot note in {} what must be undone: {error}; make room, or set XDG_STATE_HOME to another directory",
-                folder.display()
-            ))
-        })
+        write().map_err(|error: io::Error| UnderTestError::NotNoted(folder.into(), error))
     }
 }
 
@@ -193,10 +187,8 @@ impl LeftRecord {
     }
 
     /// Takes the record's lock; `None` if its tester lives, or somebody else heals or removed it.
-    pub fn take(&self) -> Result<Option<File>, Failure> {
-        let cannot = |error: io::Error| {
-            Failure::target_or_disk(format!("cannot lock {}: {error}", self.folder.display()))
-        };
+    pub fn take(&self) -> Result<Option<File>, UnderTestError> {
+        let cannot = |error: io::Error| UnderTestError::State("lock", self.folder.clone(), error);
         let path = self.folder.join(LOCK);
         let opened = plain_file::open_with(&path, OpenOptions::new().append(true));
         let lock = match opened {
@@ -221,13 +213,13 @@ impl LeftRecord {
     }
 
     /// Removes the record.
-    pub fn remove(&self, _held: &File) -> Result<(), Failure> {
+    pub fn remove(&self, _held: &File) -> Result<(), UnderTestError> {
         remove(&self.folder)
     }
 }
 
 /// Removes a record's folder after renaming it, so that half a record is not taken for one.
-pub(super) fn remove(folder: &Path) -> Result<(), Failure> {
+pub(super) fn remove(folder: &Path) -> Result<(), UnderTestError> {
     let name = folder.file_name().unwrap_or_default().to_string_lossy();
     let hidden = folder.with_file_name(format!(".{name}.gone"));
     let state = folder.parent().unwrap_or(folder);
@@ -236,9 +228,7 @@ pub(super) fn remove(folder: &Path) -> Result<(), Failure> {
         fs::rename(folder, &hidden)?;
         fs::remove_dir_all(&hidden)
     };
-    remove().map_err(|error: io::Error| {
-        Failure::target_or_disk(format!("cannot remove {}: {error}", folder.display()))
-    })
+    remove().map_err(|error: io::Error| UnderTestError::State("remove", folder.into(), error))
 }
 
 impl StateDirectory {

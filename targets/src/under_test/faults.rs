@@ -5,10 +5,9 @@
 //! runtime.
 
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
-use crate::{cluster_processes::ClusterProcesses, disks, locks::lock};
+use crate::{UnderTestError, cluster_processes::ClusterProcesses, disks, locks::lock};
 use client::pd_http::PdHttpError;
 use disk::Lost;
-use failure::Failure;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, PausedProcesses, Pds, Pending, ProcessIdentity,
     ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId, Target, TargetError,
@@ -80,7 +79,7 @@ impl UnderTest {
     /// Starts or ends processes, off the runtime, and notes the new ones.
     pub(super) async fn change(
         &self,
-        act: impl FnOnce(&mut dyn ClusterProcesses) -> Result<(), Failure> + Send + 'static,
+        act: impl FnOnce(&mut dyn ClusterProcesses) -> Result<(), UnderTestError> + Send + 'static,
     ) -> Result<(), TargetError> {
         let cluster = Arc::clone(&self.cluster);
         let (changed, stores, pds) = spawn_blocking(move || {

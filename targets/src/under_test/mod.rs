@@ -17,7 +17,7 @@ use super::{
     wholeness,
 };
 use crate::{
-    client_programs,
+    UnderTestError, client_programs,
     clocks::{Clocks, refuse_without_library},
     disks::Disks,
     groups::{Groups, refuse_without_groups},
@@ -37,7 +37,6 @@ use client::{
     pd_http::{PdHttp, PdHttpError},
 };
 use disturbances::Disturbances;
-use failure::Failure;
 use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
 use nemesis::{PausedProcesses, ProcessIdentity, ProcessState, StoreId};
@@ -115,7 +114,7 @@ impl UnderTest {
         config: &'a Config,
         run: &'a RunDirectory,
         range: (Key, Key),
-    ) -> BoxFuture<'a, Result<Self, Failure>> {
+    ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
         let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
         let offers = config.target.offers();
@@ -125,8 +124,8 @@ impl UnderTest {
         refuse_without_groups(config, Some(run.path()))?;
         match &config.target {
             TargetConfig::Embedded => Self::start_embedded(&shape, run, range).await,
-            TargetConfig::Simulated => Err(Failure::usage(
-                "this plan is of a simulated cluster, which has no processes: use jepsen-tikv simulate",
+            TargetConfig::Simulated => Err(UnderTestError::Unsuited(
+                "this plan is of a simulated cluster, which has no processes: use jepsen-tikv simulate".into(),
             )),
             TargetConfig::Binaries(programs) => {
                 let (programs, record) = (programs.clone(), OwnRecord::of_run(&run_path)?);
@@ -153,15 +152,14 @@ impl UnderTest {
         config: &Config,
         run: &RunDirectory,
         range: (Key, Key),
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, UnderTestError> {
         let target = TargetConfig::Attach(attach.clone());
         let security = super::security(&target)?;
         let mut cluster = AttachedCluster::find(attach, security.as_ref()).await?;
         let record = OwnRecord::of_run(run.path())?;
         cluster.keep_record(Arc::clone(&record));
         let mut found = Self::of(target.offers(), record, range, || Ok(cluster)).await?;
-        found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())
-            .map_err(Failure::target_or_disk)?;
+        found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
         let keys = (&*config.workload.prefix, config.cluster.api_version);
@@ -183,7 +181,7 @@ impl UnderTest {
     }
 
     /// Notes that the run changes nothing but its own keys, so that nothing else is put back.
-    pub fn change_keys_only(&mut self) -> Result<(), Failure> {
+    pub fn change_keys_only(&mut self) -> Result<(), UnderTestError> {
         let Some((run, undo)) = self.undo.take() else { return Ok(()) };
         let undo = undo.of_keys_only();
         self.record.note_undo(Some(undo.clone()))?;
@@ -193,10 +191,12 @@ impl UnderTest {
     }
 
     /// Puts a lying proxy between the clients and the cluster.
-    pub fn begin_lies(&self, lie: Lie, seed: u64) -> BoxFuture<'_, Result<(), Failure>> {
+    pub fn begin_lies(&self, lie: Lie, seed: u64) -> BoxFuture<'_, Result<(), UnderTestError>> {
         async move {
             if self.security.is_some() {
-                return Err(Failure::usage("--lie: the proxy speaks no TLS: leave it out here"));
+                return Err(UnderTestError::Unsuited(
+                    "--lie: the proxy speaks no TLS: leave it out here".into(),
+                ));
             }
             let told = self.record.directory().join("lies.jsonl");
             let lies = Lies::begin(&self.pd_endpoints, lie, seed, &told).await?;
@@ -248,7 +248,7 @@ impl UnderTest {
         shape: &'a ClusterShape,
         run: &'a RunDirectory,
         range: (Key, Key),
-    ) -> BoxFuture<'a, Result<Self, Failure>> {
+    ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
             let (shape, run_path) = (shape.clone(), run.path().to_owned());
             let offers = TargetConfig::Embedded.offers();
@@ -265,17 +265,17 @@ impl UnderTest {
         offers: Offers,
         record: Arc<OwnRecord>,
         range: (Key, Key),
-        start: impl FnOnce() -> Result<C, Failure> + Send + 'static,
-    ) -> Result<Self, Failure> {
-        let paused = PausedProcesses::create(&record.journal()).map_err(Failure::target_or_disk)?;
-        let cluster = spawn_blocking(start).await.map_err(Failure::software)??;
+        start: impl FnOnce() -> Result<C, UnderTestError> + Send + 'static,
+    ) -> Result<Self, UnderTestError> {
+        let paused = PausedProcesses::create(&record.journal())
+            .map_err(|error| UnderTestError::StateDirectory(error.to_string()))?;
+        let cluster = spawn_blocking(start).await??;
         let pd_endpoints = cluster.pd_endpoints();
-        let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None);
-        let pd = pd.map_err(Failure::target_or_disk)?;
+        let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None)?;
         let places = cluster.stores();
         let pd_processes = Mutex::new(cluster.pds());
         let network = cluster.network().map_or_else(Network::start, Ok);
-        let network = network.map_err(Failure::software)?;
+        let network = network.map_err(UnderTestError::System)?;
         for (store, place) in &places {
             network.note_called(*store, &place.address);
         }
@@ -388,7 +388,7 @@ impl UnderTest {
                     let done = undo.carry_out(UNDO_PATIENCE).await?;
                     self.record.note_undo(None)?;
                     undo.describe(run, &self.record.id(), true)?;
-                    Ok::<_, Failure>(done)
+                    Ok::<_, UnderTestError>(done)
                 };
                 match carried_out.await {
                     Ok(done) => done.iter().for_each(terminal::note),
@@ -430,7 +430,7 @@ impl ObservedCluster for UnderTest {
         format!("the cluster is not whole after {} s: {missing}", waited.as_secs())
     }
 
-    async fn bounds(&self) -> Result<Vec<Bounds>, Failure> {
+    async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {
         bounds(&self.pd).await
     }
 
@@ -444,8 +444,8 @@ impl ObservedCluster for UnderTest {
 }
 
 /// The regions that PD knows.
-pub async fn bounds(pd: &PdHttp) -> Result<Vec<Bounds>, Failure> {
-    let regions = pd.regions().await.map_err(Failure::target_or_disk)?.into_iter();
+pub async fn bounds(pd: &PdHttp) -> Result<Vec<Bounds>, UnderTestError> {
+    let regions = pd.regions().await?.into_iter();
     let bounds = regions.map(|it| Bounds { region: it.id, start: it.start_key, end: it.end_key });
     Ok(bounds.collect())
 }

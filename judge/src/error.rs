@@ -1,0 +1,37 @@
+//! The errors of this crate. The program gives each its exit code.
+
+use std::{io, path::PathBuf};
+
+/// The reason why there is no judgement, or no file of it.
+#[derive(Debug, thiserror::Error)]
+pub enum JudgeError {
+    /// A history cannot be read.
+    #[error("{0}")]
+    UnreadableHistory(String),
+    /// A history breaks the format, or does not fit the model.
+    #[error("{0}")]
+    MalformedHistory(String),
+    /// A run's history has disappeared.
+    #[error(
+        "the history is lost: {0} is not there any more, somebody removed it while the run went; nothing can be judged"
+    )]
+    HistoryLost(PathBuf),
+    /// A shard's judgement cannot be read.
+    #[error("cannot read {0}: {1}")]
+    UnreadableShard(PathBuf, #[source] io::Error),
+    /// A file holds no judgement of a shard.
+    #[error("cannot read {0}: {1}; name what `check --shard I/N --json` printed")]
+    MalformedShard(PathBuf, #[source] serde_json::Error),
+    /// The shards do not make one history.
+    #[error("{0}")]
+    Shards(String),
+    /// Counterexamples cannot be written.
+    #[error("cannot write counterexamples to {0}: {1}")]
+    Counterexamples(PathBuf, #[source] io::Error),
+    /// A file of a run cannot be written.
+    #[error(transparent)]
+    RunDirectory(#[from] run_directory::RunDirectoryError),
+    /// A value of our own does not convert to or from JSON.
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+}

@@ -1,0 +1,23 @@
+//! The errors of this crate. The program gives each its exit code.
+
+use std::{io, path::PathBuf};
+
+/// The reason why a file or folder of a run was not written.
+#[derive(Debug, thiserror::Error)]
+pub enum RunDirectoryError {
+    /// No run directory can be made in this folder.
+    #[error("cannot make a run directory in {0}: {1}; name a writable place with --runs-dir")]
+    Create(PathBuf, #[source] io::Error),
+    /// The link `latest` in this folder cannot be set.
+    #[error("cannot point {0}/latest at the run: {1}; name a writable place with --runs-dir")]
+    Latest(PathBuf, #[source] io::Error),
+    /// A file cannot be written.
+    #[error("cannot write {0}: {1}; make room, or name another place")]
+    Write(PathBuf, #[source] io::Error),
+    /// An archive cannot be written.
+    #[error("cannot write {0}: {1}")]
+    Archive(PathBuf, #[source] io::Error),
+    /// A value of our own does not convert to or from JSON.
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+}
