@@ -17,7 +17,7 @@ pub mod internal;
 mod lies;
 pub mod listening;
 pub mod local_cluster;
-mod locks;
+pub mod locks;
 pub mod means;
 mod network;
 pub mod observe;
@@ -33,6 +33,8 @@ pub mod under_test;
 pub mod undo;
 mod user_commands;
 pub mod wholeness;
+
+pub use cluster_processes::ClusterProcesses;
 
 use client::Security;
 use failure::{Exit, Failure};

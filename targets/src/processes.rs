@@ -300,7 +300,7 @@ fn explain(name: &str, mut child: Child, log: &Path) -> StartError {
 }
 
 /// Opens a log for appending. A cluster's directory may hold something else under its name.
-pub(crate) fn log_file(log: &Path) -> std::io::Result<File> {
+pub fn log_file(log: &Path) -> std::io::Result<File> {
     plain_file::open_with(log, OpenOptions::new().create(true).append(true))
 }
 

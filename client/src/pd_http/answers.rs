@@ -268,7 +268,8 @@ fn from_hex(text: &str) -> Result<Vec<u8>, String> {
     bytes.filter(|_| rest.is_empty()).ok_or_else(|| format!("{text:?} is not hexadecimal"))
 }
 
-pub(super) fn to_hex(bytes: &[u8]) -> String {
+/// Returns a key as PD writes it: in hexadecimal, upper case.
+pub fn to_hex(bytes: &[u8]) -> String {
     use std::fmt::Write;
     let mut text = String::with_capacity(bytes.len() * 2);
     for byte in bytes {

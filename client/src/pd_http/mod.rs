@@ -8,7 +8,7 @@ mod answers;
 pub mod fuzz_entry_points;
 
 pub use answers::{
-    Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule,
+    Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, to_hex,
 };
 
 use crate::{Security, http_client};

@@ -82,16 +82,7 @@ impl UnderTest {
         &self,
         act: impl FnOnce(&mut dyn ClusterProcesses) -> Result<(), Failure> + Send + 'static,
     ) -> Result<(), TargetError> {
-        let cluster = Arc::clone(&self.cluster);
-        let (changed, stores, pds) = spawn_blocking(move || {
-            let mut cluster = lock(&cluster);
-            let changed = act(cluster.as_mut());
-            (changed, cluster.stores(), cluster.pds())
-        })
-        .await
-        .map_err(failed)?;
-        (*lock(&self.places), *lock(&self.pd_processes)) = (stores, pds);
-        changed.map_err(failed)
+        self.with_processes(|cluster, _| act(cluster)).await.map_err(failed)?.map_err(failed)
     }
 }
 

@@ -49,7 +49,7 @@ use std::{
     sync::{Arc, Mutex, OnceLock},
     time::Duration,
 };
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinError, spawn_blocking};
 
 /// The deadline of an answer of PD.
 const PD_PATIENCE: Duration = Duration::from_secs(5);
@@ -261,7 +261,7 @@ impl UnderTest {
     }
 
     /// Builds the target from the cluster that `start` makes or finds, which may block.
-    async fn of<C: ClusterProcesses + 'static>(
+    pub async fn of<C: ClusterProcesses + 'static>(
         offers: Offers,
         record: Arc<OwnRecord>,
         range: (Key, Key),
@@ -307,6 +307,21 @@ impl UnderTest {
             undo: None,
             record,
         })
+    }
+
+    /// Acts on the processes and the journal of pauses, off the runtime, and notes new processes.
+    pub async fn with_processes<T: Send + 'static>(
+        &self,
+        act: impl FnOnce(&mut dyn ClusterProcesses, &PausedProcesses) -> T + Send + 'static,
+    ) -> Result<T, JoinError> {
+        let (cluster, paused) = (Arc::clone(&self.cluster), Arc::clone(&self.paused));
+        let (result, stores, pds) = spawn_blocking(move || {
+            let mut cluster = lock(&cluster);
+            (act(cluster.as_mut(), &paused), cluster.stores(), cluster.pds())
+        })
+        .await?;
+        (*lock(&self.places), *lock(&self.pd_processes)) = (stores, pds);
+        Ok(result)
     }
 
     /// The addresses of PD's members, `host:port`.
@@ -444,14 +459,14 @@ impl ObservedCluster for UnderTest {
 }
 
 /// The regions that PD knows.
-pub async fn bounds(pd: &PdHttp) -> Result<Vec<Bounds>, Failure> {
+async fn bounds(pd: &PdHttp) -> Result<Vec<Bounds>, Failure> {
     let regions = pd.regions().await.map_err(Failure::target_or_disk)?.into_iter();
     let bounds = regions.map(|it| Bounds { region: it.id, start: it.start_key, end: it.end_key });
     Ok(bounds.collect())
 }
 
 /// Asks PD to split a region.
-pub async fn split_region(pd: &PdHttp, region: u64, keys: &[Key]) {
+async fn split_region(pd: &PdHttp, region: u64, keys: &[Key]) {
     if let Err(error) = pd.split_region(region, keys).await {
         tracing::debug!(region, %error, "not split yet");
     }
