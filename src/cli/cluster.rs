@@ -7,6 +7,7 @@ use clap::{Args, Subcommand};
 use cluster::{profile::Profile, read_mode::ReadMode};
 use failure::Exit;
 use plan::config::ApiVersion;
+use serde::{Deserialize, Serialize};
 use std::{net::IpAddr, path::PathBuf};
 
 /// The flags of `cluster`.
@@ -56,7 +57,7 @@ pub struct PlaceArgs {
 }
 
 /// The flags of `cluster up`.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args, Serialize, Deserialize)]
 #[command(after_long_help = Exit::table())]
 pub struct UpArgs {
     /// A version of TiKV; accepted and ignored, because the embedded cluster has none
@@ -137,7 +138,7 @@ pub struct UpArgs {
 }
 
 /// The components that `tiup playground` starts besides PD and TiKV. Only the number 0 is accepted.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Clone, Args, Serialize, Deserialize)]
 pub struct ComponentArgs {
     /// Number of `TiDB` servers
     #[arg(long, hide = true, value_name = "N")]

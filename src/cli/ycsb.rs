@@ -4,7 +4,6 @@ use super::{PdFlags, parse_ms};
 use clap::Args;
 use failure::Exit;
 use plan::config::ClientName;
-use std::time::Duration;
 
 /// The flags of `load` and `ycsb`.
 #[derive(Debug, Args)]
@@ -47,11 +46,4 @@ pub struct YcsbArgs {
     /// Time limit of one call (seconds, or with a unit: 500ms)
     #[arg(long, default_value = "5", value_parser = parse_ms)]
     pub op_timeout: u64,
-}
-
-impl YcsbArgs {
-    /// Returns the deadline of one call.
-    pub fn op_timeout(&self) -> Duration {
-        Duration::from_millis(self.op_timeout)
-    }
 }

@@ -22,19 +22,16 @@ const TRIES_MAX: u32 = 4;
 /// Counts the keys and prints the result.
 pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
     let endpoints = pd_endpoints::choose(&args.pd, None)?;
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let list = |key: &[u8]| {
         if args.list {
             terminal::result(key.escape_ascii());
         }
     };
-    let counted = runtime.block_on(async {
-        pd_endpoints::check(&endpoints).await?;
+    let counted = super::block_on(async {
+        pd_endpoints::connect(&endpoints).await?;
         let library = pd_endpoints::direct(&endpoints, args.api_version);
         count(&library, args.prefix.as_bytes(), list).await
-    });
-    runtime.shutdown_timeout(Duration::from_secs(1));
-    let counted = counted?;
+    })?;
     if args.list {
         terminal::note(format_args!("{counted} keys"));
     } else {
@@ -43,7 +40,7 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
     Ok(Exit::Valid)
 }
 
-/// Returns the number of keys that begin with a prefix; `observe` is called with each key once, in
+/// Returns the number of keys that begin with a prefix; `visit` is called with each key once, in
 /// order.
 async fn count(
     library: &dyn RawKv,
@@ -64,10 +61,7 @@ async fn count(
         }
         counted += keys.len() as u64;
         match keys.last().filter(|_| keys.len() >= PAGE_KEYS as usize) {
-            Some(last) => {
-                start.clone_from(last);
-                start.push(0);
-            }
+            Some(last) => start = [last.as_slice(), &[0]].concat(),
             None => return Ok(counted),
         }
     }
@@ -109,14 +103,8 @@ async fn page(
 
 /// Returns the first key after all keys with a prefix; `None` = there is none.
 fn end_of(prefix: &[u8]) -> Option<Vec<u8>> {
-    let mut end = prefix.to_vec();
-    while let Some(last) = end.pop() {
-        if let Some(next) = last.checked_add(1) {
-            end.push(next);
-            return Some(end);
-        }
-    }
-    None
+    let last = prefix.iter().rposition(|byte| *byte < u8::MAX)?;
+    Some([&prefix[..last], &[prefix[last] + 1]].concat())
 }
 
 #[cfg(test)]

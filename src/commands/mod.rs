@@ -25,3 +25,13 @@ pub mod test;
 pub mod transactions_check;
 pub mod verify;
 pub mod ycsb;
+
+use failure::Failure;
+
+/// Runs a command's work on a runtime of its own, and waits for no task that outlives the work.
+fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
+    let result = runtime.block_on(work);
+    runtime.shutdown_background();
+    result
+}

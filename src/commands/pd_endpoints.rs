@@ -6,7 +6,7 @@ use crate::{cli::PdFlags, commands::clusters};
 use client::{DirectClient, DirectOptions, PdHttp, RawKv, TikvClient, TikvClientOptions};
 use failure::Failure;
 use plan::config::{ApiVersion, ClientName};
-use std::{sync::Arc, time::Duration};
+use std::{num::NonZeroU16, sync::Arc, time::Duration};
 
 /// The default address of go-ycsb and tiup.
 const DEFAULT: &str = "127.0.0.1:2379";
@@ -16,48 +16,33 @@ const PATIENCE: Duration = Duration::from_secs(5);
 /// Returns the first that is present of: the flags, the property, the cluster that runs here, the
 /// default.
 pub fn choose(args: &PdFlags, property: Option<&str>) -> Result<Vec<String>, Failure> {
-    let said = |text: &str| text.split(',').map(|one| one.trim().to_owned()).collect::<Vec<_>>();
-    let endpoints = match (args.pd.as_slice(), property) {
-        ([], Some(property)) if args.tag.is_none() => said(property),
-        ([], _) => {
-            let running = clusters::running_pd(&args.runs_dir, args.tag.as_deref())?;
-            said(&running.unwrap_or_else(|| DEFAULT.into()))
-        }
-        (flag, _) => flag.to_vec(),
+    let list = match (args.pd.as_slice(), property) {
+        ([], Some(property)) if args.tag.is_none() => Some(property.to_owned()),
+        ([], _) => clusters::running_pd(&args.runs_dir, args.tag.as_deref())?,
+        (flag, _) => Some(flag.join(",")),
     };
-    let endpoints: Vec<String> = endpoints
-        .iter()
-        .map(|endpoint| {
-            endpoint.trim().trim_start_matches("http://").trim_end_matches('/').to_owned()
-        })
-        .collect();
-    match endpoints.iter().find(|endpoint| !is_address(endpoint)) {
-        Some(bad) => {
-            Err(Failure::usage(format!("--pd {bad:?}: give PD's host:port, for example {DEFAULT}")))
-        }
-        None => Ok(endpoints),
-    }
+    list.as_deref().unwrap_or(DEFAULT).split(',').map(address).collect()
 }
 
-fn is_address(endpoint: &str) -> bool {
-    endpoint.rsplit_once(':').is_some_and(|(host, port)| {
-        !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0)
-    })
+/// Returns `host:port` of an address that may be written as a URL.
+fn address(text: &str) -> Result<String, Failure> {
+    let bare = text.trim().trim_start_matches("http://").trim_end_matches('/');
+    let (host, port) = bare.rsplit_once(':').unwrap_or_default();
+    if !host.is_empty() && port.parse::<NonZeroU16>().is_ok() {
+        return Ok(bare.to_owned());
+    }
+    Err(Failure::usage(format!("--pd {bare:?}: give PD's host:port, for example {DEFAULT}")))
 }
 
-/// Fails if none of the addresses answers.
-pub async fn check(endpoints: &[String]) -> Result<(), Failure> {
-    let mut last = String::new();
-    for endpoint in endpoints {
-        let pd = PdHttp::new(endpoint, PATIENCE).map_err(Failure::target_or_disk)?;
-        match pd.members().await {
-            Ok(_) => return Ok(()),
-            Err(error) => last = error.to_string(),
-        }
+/// Returns PD's admin API; fails if no member answers.
+pub async fn connect(endpoints: &[String]) -> Result<PdHttp, Failure> {
+    let pd = PdHttp::of_members(endpoints, PATIENCE, None).map_err(Failure::target_or_disk)?;
+    match pd.members().await {
+        Ok(_) => Ok(pd),
+        Err(error) => Err(Failure::target_or_disk(format!(
+            "{error}; start a cluster (jepsen-tikv cluster up --kv 6) or name its PD with --pd HOST:PORT"
+        ))),
     }
-    Err(Failure::target_or_disk(format!(
-        "{last}; start a cluster (jepsen-tikv cluster up --kv 6) or name its PD with --pd HOST:PORT"
-    )))
 }
 
 /// Returns a client library with connections of its own.

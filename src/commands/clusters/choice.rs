@@ -6,7 +6,6 @@
 use super::{
     directory::ClusterDirectory,
     spec::{Life, Spec},
-    tag::Tag,
 };
 use failure::{Exit, Failure};
 use std::path::Path;
@@ -16,14 +15,13 @@ use targets::consent;
 /// killed.
 pub fn of(runs_dir: &Path, tag: Option<&str>) -> Result<ClusterDirectory, Failure> {
     let Some(tag) = tag else { return only_one(runs_dir) };
-    let directory = ClusterDirectory::of(runs_dir, Tag::checked(tag)?)?;
+    let directory = ClusterDirectory::of(runs_dir, tag)?;
     directory.check_no_link()?;
     if directory.exists() && directory.spec().exists() {
         return Ok(directory);
     }
     let known = ClusterDirectory::all(runs_dir)?;
-    let known: Vec<&str> = known.iter().map(|it| it.tag().name()).collect();
-    let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
+    let known = if known.is_empty() { "none".to_owned() } else { tags(&known) };
     Err(Failure::usage(format!(
         "there is no cluster tagged {tag} in {}; there: {known}",
         runs_dir.display()
@@ -48,12 +46,7 @@ pub fn of_running(runs_dir: &Path, tag: Option<&str>) -> Result<ClusterDirectory
 /// Returns PD's address in the cluster of a tag, or in the only one that runs; `None` = without a
 /// tag, none runs.
 pub fn running_pd(runs_dir: &Path, tag: Option<&str>) -> Result<Option<String>, Failure> {
-    let all = ClusterDirectory::all(runs_dir)?;
-    let mut runs = false;
-    for directory in &all {
-        runs |= Life::of(directory).0 == Life::Up;
-    }
-    if tag.is_none() && !runs {
+    if tag.is_none() && with_life(runs_dir, |life| life == Life::Up)?.is_empty() {
         return Ok(None);
     }
     let directory = of_running(runs_dir, tag)?;
@@ -79,14 +72,10 @@ pub fn foreign(directory: &ClusterDirectory) -> Failure {
 /// agrees at the terminal. Data and logs are written there, and its file names may lead anywhere.
 pub fn refuse_foreign(directory: &ClusterDirectory) -> Result<(), Failure> {
     directory.check_no_link()?;
-    if Life::of(directory).0 != Life::Foreign {
+    if Life::of(directory).0 != Life::Foreign || agrees(directory, "to start it all the same")? {
         return Ok(());
     }
     let path = directory.path().display();
-    let question = format!("{path} is not known as a cluster that you started");
-    if consent::is_given(&question, "to start it all the same")? {
-        return Ok(());
-    }
     Err(Failure::new(
         Exit::Unknown,
         format!(
@@ -96,24 +85,34 @@ pub fn refuse_foreign(directory: &ClusterDirectory) -> Result<(), Failure> {
     ))
 }
 
+/// Asks at the terminal; returns true if the user agrees to an action on a foreign directory.
+pub fn agrees(directory: &ClusterDirectory, action: &str) -> Result<bool, Failure> {
+    let path = directory.path().display();
+    consent::is_given(&format!("{path} is not known as a cluster that you started"), action)
+}
+
+/// Returns the clusters whose life is wanted, by tag.
+pub fn with_life(
+    runs_dir: &Path,
+    is_wanted: impl Fn(Life) -> bool,
+) -> Result<Vec<ClusterDirectory>, Failure> {
+    let all = ClusterDirectory::all(runs_dir)?.into_iter();
+    Ok(all.filter(|directory| is_wanted(Life::of(directory).0)).collect())
+}
+
+fn tags(directories: &[ClusterDirectory]) -> String {
+    directories.iter().map(ClusterDirectory::tag).collect::<Vec<_>>().join(", ")
+}
+
 fn only_one(runs_dir: &Path) -> Result<ClusterDirectory, Failure> {
-    let mut with_life = Vec::new();
-    for directory in ClusterDirectory::all(runs_dir)? {
-        with_life.push((Life::of(&directory).0, directory));
-    }
     for wanted in [Life::Up, Life::SupervisorGone] {
-        let mut these: Vec<&ClusterDirectory> =
-            with_life.iter().filter(|(life, _)| *life == wanted).map(|(_, it)| it).collect();
-        match (these.pop(), these.is_empty()) {
-            (None, _) => {}
-            (Some(only), true) => return Ok(only.clone()),
-            (Some(last), false) => {
-                these.push(last);
-                let tags: Vec<&str> = these.iter().map(|it| it.tag().name()).collect();
-                return Err(Failure::usage(format!(
-                    "several clusters are there ({}): say which with --tag",
-                    tags.join(", ")
-                )));
+        match with_life(runs_dir, |life| life == wanted)?.as_slice() {
+            [] => {}
+            [only] => return Ok(only.clone()),
+            several => {
+                let tags = tags(several);
+                let sentence = format!("several clusters are there ({tags}): say which with --tag");
+                return Err(Failure::usage(sentence));
             }
         }
     }

@@ -6,17 +6,15 @@
 use super::{choice, directory::ClusterDirectory, spec::Life};
 use crate::cli::CleanArgs;
 use failure::{Exit, Failure};
-use targets::{consent, heal};
+use targets::heal;
 
 /// `jepsen-tikv cluster clean`.
 pub fn command(args: &CleanArgs) -> Result<Exit, Failure> {
     if let Some(tag) = &args.tag {
         return clean(&choice::of(&args.runs_dir, Some(tag))?).map(|()| Exit::Valid);
     }
-    let clusters: Vec<ClusterDirectory> = ClusterDirectory::all(&args.runs_dir)?
-        .into_iter()
-        .filter(|directory| directory.spec().exists())
-        .collect();
+    let mut clusters = ClusterDirectory::all(&args.runs_dir)?;
+    clusters.retain(|directory| directory.spec().exists());
     if clusters.is_empty() {
         terminal::result(format_args!("no cluster's data is in {}", args.runs_dir.display()));
     }
@@ -57,9 +55,7 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
             }
         }
         Life::Foreign => {
-            let path = directory.path().display();
-            let question = format!("{path} is not known as a cluster that you started");
-            if !consent::is_given(&question, "to remove it all the same")? {
+            if !choice::agrees(directory, "to remove it all the same")? {
                 return Err(choice::foreign(directory));
             }
         }

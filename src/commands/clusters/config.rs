@@ -7,41 +7,32 @@ use crate::{
     cli::{ConfigArgs, ConfigCommand},
     commands::pd_endpoints,
 };
-use client::{PdHttp, pd_http::PdHttpError};
+use client::pd_http::PdHttpError;
 use failure::{Exit, Failure};
 use serde_json::{Value, json};
-use std::time::Duration;
-
-/// The time that PD may take to answer.
-const PATIENCE: Duration = Duration::from_secs(5);
 
 /// `jepsen-tikv cluster config …`.
-pub fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
+pub async fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
     let (ConfigCommand::Show { pd, .. } | ConfigCommand::Set { pd, .. }) = &args.command;
-    let endpoints = pd_endpoints::choose(pd, None)?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.map_err(Failure::software)?.block_on(async {
-        pd_endpoints::check(&endpoints).await?;
-        let pd = PdHttp::of_members(&endpoints, PATIENCE, None).map_err(Failure::target_or_disk)?;
-        match &args.command {
-            ConfigCommand::Show { section, .. } => {
-                let all = pd.settings().await.map_err(Failure::target_or_disk)?;
-                let shown = section_of(&all, section.as_deref());
-                terminal::data(serde_json::to_string_pretty(&shown).map_err(Failure::software)?);
-            }
-            ConfigCommand::Set { name, value, .. } => {
-                pd.set_setting(name, &value_of(value)).await.map_err(|error| {
-                    let exit = match error {
-                        PdHttpError::Refused { status: 400, .. } => Exit::Usage,
-                        _ => Exit::TargetOrDisk,
-                    };
-                    Failure::new(exit, format!("{name} stays as it is: {error}"))
-                })?;
-                terminal::result("Success!");
-            }
+    let pd = pd_endpoints::connect(&pd_endpoints::choose(pd, None)?).await?;
+    match &args.command {
+        ConfigCommand::Show { section, .. } => {
+            let all = pd.settings().await.map_err(Failure::target_or_disk)?;
+            let shown = section_of(&all, section.as_deref());
+            terminal::data(serde_json::to_string_pretty(&shown).map_err(Failure::software)?);
         }
-        Ok(Exit::Valid)
-    })
+        ConfigCommand::Set { name, value, .. } => {
+            pd.set_setting(name, &value_of(value)).await.map_err(|error| {
+                let exit = match error {
+                    PdHttpError::Refused { status: 400, .. } => Exit::Usage,
+                    _ => Exit::TargetOrDisk,
+                };
+                Failure::new(exit, format!("{name} stays as it is: {error}"))
+            })?;
+            terminal::result("Success!");
+        }
+    }
+    Ok(Exit::Valid)
 }
 
 /// Returns the settings that pd-ctl shows: `config show` has those of replication and scheduling.

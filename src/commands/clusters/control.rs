@@ -6,24 +6,25 @@
 //! `{"done":["killed …"]}` or `{"refused":{"exit":64,"sentence":"…"}}`. Only processes of the
 //! supervisor's own user are answered.
 
-use super::directory::ClusterDirectory;
-use failure::Failure;
-use serde::{Deserialize, Serialize};
+use super::{
+    choice,
+    directory::ClusterDirectory,
+    processes::{Act, Request},
+};
+use crate::cli::ChosenArgs;
+use failure::{Exit, Failure};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{
+    convert::Infallible,
     fs::{self, File, Permissions},
     io,
-    os::{
-        fd::AsRawFd,
-        unix::fs::{MetadataExt, PermissionsExt},
-    },
-    path::PathBuf,
-    sync::Arc,
+    os::{fd::AsRawFd, unix::fs::PermissionsExt},
     time::Duration,
 };
+use targets::under_test::UnderTest;
 use tokio::{
     io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader},
     net::{UnixListener, UnixStream},
-    sync::Semaphore,
 };
 
 /// The time that a peer may take to send its request.
@@ -32,159 +33,108 @@ const ASK_WITHIN: Duration = Duration::from_secs(5);
 const ANSWER_WITHIN: Duration = Duration::from_mins(2);
 /// Longest line, bytes.
 const LINE_MAX: u64 = 64 << 10;
-/// The number of requests that are answered at the same time.
-const REQUESTS_MAX: usize = 16;
-
-/// The action on processes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Act {
-    /// SIGKILL.
-    Kill,
-    /// Start again.
-    Start,
-    /// SIGSTOP.
-    Pause,
-    /// SIGCONT.
-    Resume,
-}
-
-/// A request to the supervisor.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Request {
-    /// The action.
-    pub act: Act,
-    /// The stores it applies to, by id, name or address.
-    pub stores: Vec<String>,
-    /// True if it applies to PD too.
-    pub pd: bool,
-}
 
 /// The supervisor's answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum SupervisorReply {
+enum SupervisorReply {
     /// The actions done, in sentences.
     Done(Vec<String>),
-    /// The request was refused.
-    Refused {
-        /// The exit code.
-        exit: u8,
-        /// The whole sentence of the refusal.
-        sentence: String,
-    },
+    /// The exit code and the sentence of a refusal.
+    Refused { exit: i32, sentence: String },
 }
 
-/// A handler of requests.
-pub trait RequestHandler: Send + Sync + 'static {
-    /// Answers one request.
-    fn answer(&self, request: Request) -> impl Future<Output = SupervisorReply> + Send;
-}
-
-/// Returns the path of the socket. A socket's path has 107 bytes at most and a directory's may be
-/// longer, so the path goes through the open directory.
-fn socket(directory: &ClusterDirectory) -> io::Result<(File, PathBuf)> {
-    let folder = File::open(directory.path())?;
-    let path = PathBuf::from(format!("/proc/self/fd/{}/control.sock", folder.as_raw_fd()));
-    Ok((folder, path))
+/// Sends a request to a cluster's supervisor, and prints the answer.
+pub async fn ask(act: Act, args: &ChosenArgs) -> Result<Exit, Failure> {
+    let directory = choice::of_running(&args.place.runs_dir, args.place.tag.as_deref())?;
+    let reply = async {
+        let (_folder, path) = socket(&directory)?;
+        let mut stream = UnixStream::connect(path).await?;
+        send(&mut stream, &Request { act, stores: args.stores.clone(), pd: args.pd }).await?;
+        receive(&mut stream, ANSWER_WITHIN).await
+    };
+    let tag = directory.tag();
+    match reply.await {
+        Ok(SupervisorReply::Done(sentences)) => {
+            sentences.iter().for_each(terminal::result);
+            Ok(Exit::Valid)
+        }
+        Ok(SupervisorReply::Refused { exit, sentence }) => {
+            Err(Failure::new(exit_of(exit).unwrap_or(Exit::Software), sentence))
+        }
+        Err(error) => Err(Failure::target_or_disk(format!(
+            "the supervisor of the cluster {tag} does not answer ({error}); see jepsen-tikv cluster status --tag {tag}"
+        ))),
+    }
 }
 
 /// Starts to listen, and replaces a socket that a killed supervisor left.
 pub fn listen(directory: &ClusterDirectory) -> Result<UnixListener, Failure> {
-    let listen = || {
-        let (_folder, path) = socket(directory)?;
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            removed => removed?,
-        }
+    let listener = socket(directory).and_then(|(_folder, path)| {
+        // Binding fails if something stays there.
+        let _ = fs::remove_file(&path);
         let listener = UnixListener::bind(&path)?;
         fs::set_permissions(&path, Permissions::from_mode(0o600))?;
         Ok(listener)
-    };
-    listen().map_err(|error: io::Error| {
+    });
+    listener.map_err(|error| {
         let path = directory.path().display();
         Failure::target_or_disk(format!("cannot make the control socket in {path}: {error}"))
     })
 }
 
-/// Answers all connections, forever.
-pub async fn serve(listener: UnixListener, answer: Arc<impl RequestHandler>) {
-    let permits = Arc::new(Semaphore::new(REQUESTS_MAX));
+/// Answers requests forever, one after the other: each has the processes for itself.
+pub async fn serve(listener: UnixListener, cluster: &UnderTest) -> Infallible {
     loop {
-        let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
-        let Ok((stream, _)) = listener.accept().await else {
+        if let Err(error) = answer(&listener, cluster).await {
+            tracing::debug!(%error, "a control connection ended early");
             tokio::time::sleep(Duration::from_millis(100)).await;
-            continue;
-        };
-        let answer = Arc::clone(&answer);
-        tokio::spawn(async move {
-            if let Err(error) = converse(stream, &*answer).await {
-                tracing::debug!(%error, "a control connection ended early");
-            }
-            drop(permit);
-        });
+        }
     }
 }
 
-async fn converse(stream: UnixStream, answer: &impl RequestHandler) -> io::Result<()> {
-    let own = fs::metadata("/proc/self")?.uid();
+/// Returns the ending of a supervisor's exit code.
+pub fn exit_of(code: i32) -> Option<Exit> {
+    Exit::ALL.into_iter().find(|exit| i32::from(exit.code()) == code)
+}
+
+/// Sends a line of JSON.
+pub async fn send(stream: &mut UnixStream, value: &impl Serialize) -> io::Result<()> {
+    stream.write_all((serde_json::to_string(value)? + "\n").as_bytes()).await
+}
+
+async fn receive<T: DeserializeOwned>(stream: &mut UnixStream, within: Duration) -> io::Result<T> {
+    let mut lines = BufReader::new(stream.take(LINE_MAX)).lines();
+    let line = tokio::time::timeout(within, lines.next_line()).await??;
+    Ok(serde_json::from_str(&line.ok_or(io::ErrorKind::UnexpectedEof)?)?)
+}
+
+async fn answer(listener: &UnixListener, cluster: &UnderTest) -> io::Result<()> {
+    let (mut stream, _) = listener.accept().await?;
     let uid = stream.peer_cred()?.uid();
-    if uid != own && uid != 0 {
+    if uid != nix::unistd::geteuid().as_raw() && uid != 0 {
         return Err(io::Error::other(format!("user {uid} has no business here")));
     }
-    let (read, mut write) = stream.into_split();
-    let mut line = String::new();
-    let mut read = BufReader::new(read.take(LINE_MAX));
-    tokio::time::timeout(ASK_WITHIN, read_whole(read.read_line(&mut line))).await??;
-    let reply = match serde_json::from_str(&line) {
-        Ok(request) => answer.answer(request).await,
-        Err(error) => {
-            let failure = Failure::usage(format!("the supervisor does not understand: {error}"));
-            SupervisorReply::refused(&failure)
+    let done = match receive::<Request>(&mut stream, ASK_WITHIN).await {
+        Ok(request) => {
+            cluster.with_processes(move |all, paused| request.carry_out(all, paused)).await?
+        }
+        Err(error) => Err(Failure::usage(format!("the supervisor does not understand: {error}"))),
+    };
+    done.iter().flatten().for_each(terminal::result);
+    let reply = match done {
+        Ok(sentences) => SupervisorReply::Done(sentences),
+        Err(Failure { exit, sentence, .. }) => {
+            SupervisorReply::Refused { exit: exit.code().into(), sentence }
         }
     };
-    write.write_all(&json_line(&reply)?).await
+    send(&mut stream, &reply).await
 }
 
-async fn read_whole(read: impl Future<Output = io::Result<usize>>) -> io::Result<()> {
-    match read.await? {
-        0 => Err(io::ErrorKind::UnexpectedEof.into()),
-        _ => Ok(()),
-    }
-}
-
-fn json_line(value: &impl Serialize) -> io::Result<Vec<u8>> {
-    let mut line = serde_json::to_vec(value)?;
-    line.push(b'\n');
-    Ok(line)
-}
-
-impl SupervisorReply {
-    /// The refusal that reports a failure.
-    pub fn refused(failure: &Failure) -> Self {
-        Self::Refused { exit: failure.exit.code(), sentence: failure.sentence.clone() }
-    }
-}
-
-/// Sends a request to the supervisor of a cluster.
-pub async fn ask(
-    directory: &ClusterDirectory,
-    request: &Request,
-) -> Result<SupervisorReply, Failure> {
-    let ask = async {
-        let (_folder, path) = socket(directory)?;
-        let (read, mut write) = UnixStream::connect(path).await?.into_split();
-        write.write_all(&json_line(request)?).await?;
-        let mut line = String::new();
-        read_whole(BufReader::new(read.take(LINE_MAX)).read_line(&mut line)).await?;
-        Ok(serde_json::from_str(&line)?)
-    };
-    let answered = tokio::time::timeout(ANSWER_WITHIN, ask).await;
-    let answered = answered.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
-    answered.map_err(|error: io::Error| {
-        let tag = directory.tag();
-        Failure::target_or_disk(format!(
-            "the supervisor of the cluster {tag} does not answer ({error}); see jepsen-tikv cluster status --tag {tag}"
-        ))
-    })
+/// Returns the path of the socket. A socket's path has 107 bytes at most and a directory's may be
+/// longer, so the path goes through the open directory.
+fn socket(directory: &ClusterDirectory) -> io::Result<(File, String)> {
+    let folder = File::open(directory.path())?;
+    let path = format!("/proc/self/fd/{}/control.sock", folder.as_raw_fd());
+    Ok((folder, path))
 }

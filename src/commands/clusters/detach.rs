@@ -1,121 +1,82 @@
 //! `cluster up --detach`: runs a supervisor in a session of its own, which survives the terminal.
 //!
 //! In: the checked options. Out: a supervisor process that stays, once its cluster serves. It is
-//! this binary again, with the options on its standard input; it reports progress through a pipe
-//! (`announcement`). If the cluster does not come up, or the starting command goes away first,
+//! this binary again, and its standard input is a socket that carries the options. It prints to the
+//! command's own output until its cluster serves. Then it turns to its log, and sends one byte
+//! back: the command's exit code. If the cluster does not come up, or the command goes away first,
 //! nothing of it stays.
 
-use super::{
-    announcement::{Announcement, Announcer},
-    options::ClusterOptions,
-    supervisor,
-};
+use super::{control, options::ClusterOptions, supervisor};
 use failure::{Exit, Failure};
 use nix::{
     sys::signal::{Signal, kill},
-    unistd::Pid,
+    unistd::{self, Pid},
 };
 use run::interrupt::{Interrupt, Urgency};
-use run_directory::plain_file;
-use std::{
-    fs::OpenOptions,
-    io::Read,
-    path::Path,
-    process::Stdio,
-    sync::{Arc, atomic::AtomicBool},
-};
+use std::{fmt::Display, io, os::fd::OwnedFd};
+use targets::processes::log_file;
 use tokio::{
-    io::{AsyncBufReadExt, AsyncWriteExt, BufReader},
+    io::AsyncReadExt,
+    net::UnixStream,
     process::{Child, Command},
 };
 
 /// Starts a detached supervisor, and returns once its cluster serves.
-pub fn up(options: &ClusterOptions) -> Result<Exit, Failure> {
-    targets::heal::before_a_run()?;
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.map_err(Failure::software)?.block_on(async {
-        let interrupt = Interrupt::listen().map_err(Failure::software)?;
-        let mut supervisor = spawn(options).await?;
-        tokio::select! {
-            heard = observe(&mut supervisor) => heard,
-            () = interrupt.at_least(Urgency::Early) => end(supervisor).await,
+pub async fn up(options: &ClusterOptions) -> Result<Exit, Failure> {
+    let interrupt = Interrupt::listen().map_err(Failure::software)?;
+    let (mut supervisor, mut socket) = spawn(options).await.map_err(not_started)?;
+    let code = tokio::select! {
+        Ok(code) = socket.read_u8() => Some(code.into()),
+        // A supervisor that fails has printed its sentence.
+        ended = supervisor.wait() => ended.ok().and_then(|it| it.code()).filter(|it| *it != 0),
+        () = interrupt.at_least(Urgency::Early) => {
+            if let Some(pid) = supervisor.id() {
+                let _ = kill(Pid::from_raw(pid.cast_signed()), Signal::SIGTERM);
+            }
+            let _ = supervisor.wait().await;
+            return Err(Failure::new(Exit::Interrupted, "interrupted: the cluster is ended again"));
         }
-    })
+    };
+    code.and_then(control::exit_of)
+        .ok_or_else(|| Failure::software("the supervisor ended without a word; see its logs"))
 }
 
-async fn spawn(options: &ClusterOptions) -> Result<Child, Failure> {
-    let directory = options.directory()?;
-    directory.make()?;
-    let log = directory.logs().join("supervisor.log");
-    let cannot = |error: std::io::Error| {
-        Failure::target_or_disk(format!("cannot start the supervisor: {error}"))
-    };
-    let log = plain_file::open_with(&log, OpenOptions::new().create(true).append(true));
-    let log = log.map_err(cannot)?;
-    let mut supervisor = Command::new(std::env::current_exe().map_err(cannot)?)
+async fn spawn(options: &ClusterOptions) -> io::Result<(Child, UnixStream)> {
+    let (mut ours, theirs) = UnixStream::pair()?;
+    let theirs = theirs.into_std()?;
+    theirs.set_nonblocking(false)?;
+    let supervisor = Command::new(std::env::current_exe()?)
         // This name is not found by a search for "tikv".
         .arg0("jepsen-cluster")
         .arg("internal-supervisor")
-        .arg(directory.path())
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(log)
-        .spawn()
-        .map_err(cannot)?;
-    let text = serde_json::to_vec(options).map_err(Failure::software)?;
-    if let Some(mut stdin) = supervisor.stdin.take() {
-        stdin.write_all(&text).await.map_err(cannot)?;
-    }
-    Ok(supervisor)
+        .arg(options.directory.path())
+        .stdin(OwnedFd::from(theirs))
+        .spawn()?;
+    control::send(&mut ours, options).await?;
+    Ok((supervisor, ours))
 }
 
-/// Prints the supervisor's messages until its cluster serves.
-async fn observe(supervisor: &mut Child) -> Result<Exit, Failure> {
-    let silent = || Failure::software("the supervisor ended without a word; see its logs");
-    let stdout = supervisor.stdout.take().ok_or_else(silent)?;
-    let mut lines = BufReader::new(stdout).lines();
-    while let Ok(Some(line)) = lines.next_line().await {
-        match serde_json::from_str(&line) {
-            Ok(Announcement::Line(line)) => terminal::result(line),
-            Ok(Announcement::Serving) => return Ok(Exit::Valid),
-            Ok(Announcement::Failed { exit, sentence }) => {
-                let _ = supervisor.wait().await;
-                return Err(Announcement::failure(exit, sentence));
-            }
-            Err(_) => {}
-        }
-    }
-    Err(silent())
-}
-
-/// Terminates a supervisor whose cluster has not come up yet, and waits for it.
-async fn end(mut supervisor: Child) -> Result<Exit, Failure> {
-    if let Some(pid) = supervisor.id() {
-        let _ = kill(Pid::from_raw(pid.cast_signed()), Signal::SIGTERM);
-    }
-    let _ = supervisor.wait().await;
-    Err(Failure::new(Exit::Interrupted, "interrupted: the cluster is ended again"))
-}
-
-/// Runs the detached supervisor.
+/// Runs the detached supervisor: the hidden command `internal-supervisor`.
 pub fn supervise() -> Result<Exit, Failure> {
-    let announcer = Arc::new(Announcer::Pipe(AtomicBool::new(false)));
-    let lived = read_options().and_then(|options| supervisor::run(&options, &announcer));
-    if let Err(failure) = &lived {
-        announcer.failed(failure);
-        // The failure was already reported, through the pipe and in the log.
-        return Ok(failure.exit);
-    }
-    lived
+    unistd::setsid().map_err(Failure::software)?;
+    // The folder that the command was started in may be removed or unmounted later.
+    std::env::set_current_dir("/").map_err(Failure::software)?;
+    let mut line = String::new();
+    io::stdin().read_line(&mut line).map_err(Failure::software)?;
+    let options: ClusterOptions = serde_json::from_str(&line).map_err(|error| {
+        Failure::usage(format!("this is started by `cluster up --detach`, not by hand: {error}"))
+    })?;
+    options.directory.make()?;
+    let log = log_file(&options.directory.logs().join("supervisor.log")).map_err(not_started)?;
+    supervisor::run(&options, &|| {
+        unistd::dup2_stdout(&log).and(unistd::dup2_stderr(&log)).map_err(not_started)?;
+        let exit = if terminal::output_is_lost() { Exit::TargetOrDisk } else { Exit::Valid };
+        unistd::write(io::stdin(), &[exit.code()]).map(drop).map_err(|error| {
+            Failure::target_or_disk(format!("whoever asked for the cluster is gone ({error})"))
+        })
+    })
 }
 
-fn read_options() -> Result<ClusterOptions, Failure> {
-    nix::unistd::setsid().map_err(Failure::software)?;
-    // The folder that the command was started in may be removed or unmounted later.
-    std::env::set_current_dir(Path::new("/")).map_err(Failure::software)?;
-    let mut text = String::new();
-    std::io::stdin().read_to_string(&mut text).map_err(Failure::software)?;
-    serde_json::from_str(&text).map_err(|error| {
-        Failure::usage(format!("this is started by `cluster up --detach`, not by hand: {error}"))
-    })
+fn not_started(error: impl Display) -> Failure {
+    Failure::target_or_disk(format!("cannot start the supervisor: {error}"))
 }

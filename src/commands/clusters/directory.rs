@@ -5,12 +5,11 @@
 //! lives; the kernel releases it, however the supervisor ends). Nothing here follows a symbolic
 //! link.
 
-use super::tag::Tag;
 use failure::Failure;
-use nix::fcntl::{Flock, FlockArg};
 use run_directory::plain_file;
+use serde::{Deserialize, Serialize};
 use std::{
-    fs::{self, DirBuilder, File, OpenOptions},
+    fs::{self, DirBuilder, File, TryLockError},
     io,
     os::unix::fs::{DirBuilderExt, MetadataExt},
     path::{Path, PathBuf},
@@ -19,30 +18,45 @@ use std::{
 use targets::state;
 
 /// The folder of the clusters in the runs directory; no test may have this name.
-pub const FOLDER: &str = "clusters";
+const FOLDER: &str = "clusters";
+/// Longest tag, bytes.
+const TAG_MAX: usize = 64;
 
 /// The time to wait for a lock whose holder only reads or removes the directory.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(1);
 const LOCK_POLL: Duration = Duration::from_millis(20);
 
 /// A cluster's directory.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ClusterDirectory {
     path: PathBuf,
-    tag: Tag,
+    tag: String,
 }
 
 /// The lock of a directory; its holder may start processes there or remove it.
 #[derive(Debug)]
 pub struct Lock {
-    _file: Flock<File>,
+    _file: File,
+}
+
+/// Returns a random tag for a cluster without one.
+pub fn drawn_tag() -> String {
+    format!("unnamed-{:08x}", rand::random::<u32>())
 }
 
 impl ClusterDirectory {
-    /// Returns the directory of a tag, existing or not.
-    pub fn of(runs_dir: &Path, tag: Tag) -> Result<Self, Failure> {
+    /// Returns the directory of a tag, existing or not; refuses a tag that is unsafe as its name.
+    pub fn of(runs_dir: &Path, tag: &str) -> Result<Self, Failure> {
+        let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+        let begins_well = tag.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_');
+        if !begins_well || tag.len() > TAG_MAX || !tag.chars().all(plain) {
+            return Err(Failure::usage(format!(
+                "--tag {tag:?} cannot be a folder's name: use up to {TAG_MAX} letters, digits, '-', '_' and '.', \
+                 beginning with a letter, a digit or '_'"
+            )));
+        }
         let runs_dir = std::path::absolute(runs_dir).map_err(Failure::usage)?;
-        Ok(Self { path: runs_dir.join(FOLDER).join(tag.name()), tag })
+        Ok(Self { path: runs_dir.join(FOLDER).join(tag), tag: tag.to_owned() })
     }
 
     /// Returns every cluster's directory in the runs directory, by tag.
@@ -54,35 +68,23 @@ impl ClusterDirectory {
         let entries = fs::read_dir(&clusters).map_err(|error| {
             Failure::target_or_disk(format!("cannot read {}: {error}", clusters.display()))
         })?;
-        let mut tags: Vec<Tag> = entries
-            .flatten()
-            .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()))
-            .filter_map(|entry| Tag::checked(&entry.file_name().to_string_lossy()).ok())
-            .collect();
-        tags.sort();
-        tags.into_iter().map(|tag| Self::of(runs_dir, tag)).collect()
+        let named = |entry: fs::DirEntry| Self::of(runs_dir, entry.file_name().to_str()?).ok();
+        let mut all: Vec<Self> = entries.flatten().filter_map(named).filter(Self::exists).collect();
+        all.sort_by(|a, b| a.tag.cmp(&b.tag));
+        Ok(all)
     }
 
     /// Creates the directory, readable for its owner only, if it does not exist.
     pub fn make(&self) -> Result<(), Failure> {
-        let make = || {
-            let folders = self.path.parent().unwrap_or(&self.path);
-            fs::create_dir_all(folders)?;
-            for folder in [&self.path, &self.logs()] {
-                match DirBuilder::new().mode(0o700).create(folder) {
-                    Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-                    made => made?,
-                }
-            }
-            Ok(())
-        };
-        make().map_err(|error: io::Error| {
+        self.check_no_link()?;
+        let made = fs::create_dir_all(self.path.parent().unwrap_or(&self.path))
+            .and_then(|()| DirBuilder::new().mode(0o700).recursive(true).create(self.logs()));
+        made.map_err(|error| {
             Failure::target_or_disk(format!(
                 "cannot make the cluster's directory {}: {error}; name a writable place with --runs-dir",
                 self.path.display()
             ))
-        })?;
-        self.check_no_link()
+        })
     }
 
     /// Refuses a directory that is a link or lies behind one: its contents are not ours.
@@ -105,22 +107,19 @@ impl ClusterDirectory {
         };
         let deadline = Instant::now() + LOCK_TIMEOUT;
         loop {
-            let mut options = OpenOptions::new();
-            let file = plain_file::open_with(&path, options.create(true).append(true));
+            let file = plain_file::open_with(&path, File::options().create(true).append(true));
             let file = file.map_err(failed)?;
             let inode = file.metadata().map_err(failed)?.ino();
-            match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
+            match file.try_lock() {
                 // The process that removed the directory has removed this very file: the next try
                 // creates another.
-                Ok(file) if fs::metadata(&path).is_ok_and(|there| there.ino() == inode) => {
+                Ok(()) if fs::metadata(&path).is_ok_and(|there| there.ino() == inode) => {
                     return Ok(Some(Lock { _file: file }));
                 }
-                Ok(_) => {}
-                Err((_, nix::errno::Errno::EWOULDBLOCK)) if Instant::now() >= deadline => {
-                    return Ok(None);
-                }
-                Err((_, nix::errno::Errno::EWOULDBLOCK)) => std::thread::sleep(LOCK_POLL),
-                Err((_, error)) => return Err(failed(error.into())),
+                Ok(()) => {}
+                Err(TryLockError::WouldBlock) if Instant::now() >= deadline => return Ok(None),
+                Err(TryLockError::WouldBlock) => std::thread::sleep(LOCK_POLL),
+                Err(TryLockError::Error(error)) => return Err(failed(error)),
             }
         }
     }
@@ -134,20 +133,10 @@ impl ClusterDirectory {
     /// removal are still recognised as a cluster's. Links are removed, never followed.
     pub fn remove(&self, _held: &Lock) -> Result<(), Failure> {
         let remove = || {
-            let last = [self.spec(), self.path.join("lock")];
-            for entry in fs::read_dir(&self.path)? {
-                let entry = entry?;
-                if entry.file_type()?.is_dir() {
-                    fs::remove_dir_all(entry.path())?;
-                } else if !last.contains(&entry.path()) {
-                    fs::remove_file(entry.path())?;
-                }
-            }
-            for file in last {
-                match fs::remove_file(file) {
-                    Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                    removed => removed?,
-                }
+            let mut entries = fs::read_dir(&self.path)?.collect::<io::Result<Vec<_>>>()?;
+            entries.sort_by_key(|it| (it.file_name() == "lock", it.path() == self.spec()));
+            for path in entries.iter().map(fs::DirEntry::path) {
+                if is_folder(&path) { fs::remove_dir_all(path) } else { fs::remove_file(path) }?;
             }
             fs::remove_dir(&self.path)
         };
@@ -160,13 +149,18 @@ impl ClusterDirectory {
     }
 
     /// The cluster's tag.
-    pub fn tag(&self) -> &Tag {
+    pub fn tag(&self) -> &str {
         &self.tag
     }
 
     /// The directory itself.
     pub fn path(&self) -> &Path {
         &self.path
+    }
+
+    /// The runs directory, as an absolute path.
+    pub fn runs_dir(&self) -> Option<&Path> {
+        self.path.parent()?.parent()
     }
 
     /// The file of the options.
@@ -199,7 +193,20 @@ mod tests {
     use super::*;
 
     fn directory(runs: &Path) -> ClusterDirectory {
-        ClusterDirectory::of(runs, Tag::checked("a").expect("a tag")).expect("a directory")
+        ClusterDirectory::of(runs, "a").expect("a directory")
+    }
+
+    #[test]
+    fn a_tag_never_leaves_its_folder() {
+        let of = |tag: &str| ClusterDirectory::of(Path::new("runs"), tag);
+        for bad in
+            ["", ".", "..", "../x", "a/b", "/etc", ".hidden", "-f", "a b", "ä", &"a".repeat(65)]
+        {
+            assert!(of(bad).is_err(), "{bad:?}");
+        }
+        for good in ["walk", "v8.5.4", "_1", "A-b_c.d", &drawn_tag()] {
+            assert_eq!(of(good).expect(good).tag(), good);
+        }
     }
 
     #[test]

@@ -27,21 +27,17 @@ const GONE_WITHIN: Duration = Duration::from_secs(10);
 /// `jepsen-tikv cluster down`.
 pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
     let runs_dir = &args.place.runs_dir;
-    if !args.all {
-        return end(&choice::of(runs_dir, args.place.tag.as_deref())?).map(|()| Exit::Valid);
-    }
-    let mut first = Ok(Exit::Valid);
-    let mut any = false;
-    for directory in ClusterDirectory::all(runs_dir)? {
-        if Life::of(&directory).0 != Life::Down {
-            any = true;
-            first = first.and(end(&directory).map(|()| Exit::Valid));
-        }
-    }
-    if !any {
+    let chosen = if args.all {
+        choice::with_life(runs_dir, |life| life != Life::Down)?
+    } else {
+        vec![choice::of(runs_dir, args.place.tag.as_deref())?]
+    };
+    if chosen.is_empty() {
         terminal::result(format_args!("no cluster runs in {}", runs_dir.display()));
     }
-    first
+    // Every cluster is ended, also after a failure; the first failure is reported.
+    chosen.iter().map(end).reduce(Result::and).transpose()?;
+    Ok(Exit::Valid)
 }
 
 fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
@@ -50,14 +46,15 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
         return Err(choice::foreign(directory));
     };
     let supervisor = &left.record.tester;
-    let running = running(&left.record.started);
+    let mut running = left.record.started.clone();
+    running.retain(|it| it.process.state() != ProcessState::Gone);
     match life {
         Life::Up if left.record.machine.whereabouts() != Whereabouts::Here => {
             let sentence =
                 format!("the supervisor of {tag} runs in another container: end it there");
             return Err(Failure::target_or_disk(sentence));
         }
-        Life::Up => end_supervisor(tag.name(), supervisor)?,
+        Life::Up => end_supervisor(tag, supervisor)?,
         Life::SupervisorGone => terminal::result(format_args!(
             "the supervisor of {tag} (PID {}) was killed before, and its processes ended with it",
             supervisor.pid
@@ -71,10 +68,6 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
     let healed = state::of_directory(directory.path()).map(|left| heal::heal_record(&left));
     report(&running, &healed.unwrap_or_default())?;
     finish_ended(directory)
-}
-
-fn running(started: &[Started]) -> Vec<Started> {
-    started.iter().filter(|it| it.process.state() != ProcessState::Gone).cloned().collect()
 }
 
 /// Asks the supervisor to end, and kills it if it does not.
@@ -124,19 +117,15 @@ fn report(running: &[Started], left: &Healed) -> Result<(), Failure> {
 /// kept.
 fn finish_ended(directory: &ClusterDirectory) -> Result<(), Failure> {
     let tag = directory.tag();
-    let Some(spec) = Spec::read(directory)? else {
-        terminal::result(format_args!(
-            "the data of {tag} is removed; a cluster with a --tag keeps it"
-        ));
-        return Ok(());
-    };
-    let Some(lock) = directory.lock()? else { return Ok(()) };
-    if spec.keep_data {
-        let path = directory.path().display();
-        terminal::result(format_args!("the data of {tag} is kept in {path}"));
-        return Ok(());
+    if let Some(spec) = Spec::read(directory)? {
+        let Some(lock) = directory.lock()? else { return Ok(()) };
+        if spec.keep_data {
+            let path = directory.path().display();
+            terminal::result(format_args!("the data of {tag} is kept in {path}"));
+            return Ok(());
+        }
+        directory.remove(&lock)?;
     }
-    directory.remove(&lock)?;
     terminal::result(format_args!("the data of {tag} is removed; a cluster with a --tag keeps it"));
     Ok(())
 }

@@ -1,13 +1,12 @@
 //! `cluster`: embedded clusters that live on their own, for other clients and for learning.
 //!
 //! In: the flags of `cluster up`, `status`, `kill`, `start`, `pause`, `resume`, `down` and `clean`.
-//! Out: a cluster that serves, and its status. Each cluster has a [`tag`](tag::Tag), a
+//! Out: a cluster that serves, and its status. Each cluster has a tag, a
 //! [`directory`], and one [`supervisor`], the parent of all its processes: in the terminal, or
 //! detached from it ([`detach`]). The other commands read the directory. They change the cluster
 //! through the supervisor's [`control`] socket, and end it by a signal to the supervisor. Knows
 //! nothing of tests, histories or verdicts.
 
-mod announcement;
 mod choice;
 mod clean;
 mod config;
@@ -22,28 +21,35 @@ mod spec;
 mod status;
 mod supervisor;
 mod table;
-mod tag;
 mod watch;
 
 pub use choice::running_pd;
+pub use detach::supervise as detached_supervisor;
 
+use super::block_on;
 use crate::cli::ClusterCommand;
 use failure::{Exit, Failure};
+use processes::Act;
 
 /// `jepsen-tikv cluster …`.
 pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
     match command {
         ClusterCommand::Up(args) => {
             let options = options::ClusterOptions::checked(args)?;
-            choice::refuse_foreign(&options.directory()?)?;
-            if args.detach { detach::up(&options) } else { supervisor::in_the_terminal(&options) }
+            choice::refuse_foreign(&options.directory)?;
+            targets::heal::before_a_run()?;
+            if args.detach {
+                block_on(detach::up(&options))
+            } else {
+                supervisor::run(&options, &|| Ok(()))
+            }
         }
-        ClusterCommand::Status(args) => watch::command(args),
-        ClusterCommand::Kill(args) => processes::ask(control::Act::Kill, args),
-        ClusterCommand::Start(args) => processes::ask(control::Act::Start, args),
-        ClusterCommand::Pause(args) => processes::ask(control::Act::Pause, args),
-        ClusterCommand::Resume(args) => processes::ask(control::Act::Resume, args),
-        ClusterCommand::Config(args) => config::command(args),
+        ClusterCommand::Status(args) => block_on(watch::command(args)),
+        ClusterCommand::Kill(args) => block_on(control::ask(Act::Kill, args)),
+        ClusterCommand::Start(args) => block_on(control::ask(Act::Start, args)),
+        ClusterCommand::Pause(args) => block_on(control::ask(Act::Pause, args)),
+        ClusterCommand::Resume(args) => block_on(control::ask(Act::Resume, args)),
+        ClusterCommand::Config(args) => block_on(config::command(args)),
         ClusterCommand::Down(args) => down::command(args),
         ClusterCommand::Clean(args) => clean::command(args),
         ClusterCommand::Stop(_) => Err(Failure::usage(
@@ -51,9 +57,4 @@ pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
              `cluster down` ends the cluster",
         )),
     }
-}
-
-/// The hidden command that runs a detached cluster's supervisor.
-pub fn detached_supervisor() -> Result<Exit, Failure> {
-    detach::supervise()
 }

@@ -3,62 +3,37 @@
 //! In: the flags. Out: a [`ClusterOptions`], and the cluster's shape, which the data of an earlier
 //! life may decide.
 
-use super::{directory::ClusterDirectory, ports::FirstPorts, tag::Tag};
-use crate::cli::UpArgs;
-use cluster::{profile::Profile, read_mode::ReadMode};
-use failure::Failure;
-use plan::config::{ApiVersion, ClusterShape, DiskMode, GroupsNeeded, NetworkMode};
-use serde::{Deserialize, Serialize};
-use std::{
-    net::IpAddr,
-    path::{Path, PathBuf},
+use super::{
+    directory::{ClusterDirectory, drawn_tag},
+    ports::FirstPorts,
 };
+use crate::cli::UpArgs;
+use failure::Failure;
+use plan::config::ClusterShape;
+use serde::{Deserialize, Serialize};
 
 /// The default ports of PD, a store and its status, as TiKV's; the dashboard's is the playground's
 /// for Grafana.
 const DEFAULT_PORTS: (u16, u16, u16, u16) = (2379, 20160, 20180, 3000);
-const DEFAULT_STORES: u32 = 6;
-const DEFAULT_REPLICAS: u32 = 3;
 
 /// The checked options of `cluster up`.
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag that was given or not")]
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 pub struct ClusterOptions {
-    runs_dir: PathBuf,
-    /// True if the runs directory is not the default one.
-    runs_dir_asked: bool,
-    tag: String,
-    /// True if the data outlives the cluster.
-    pub keep_data: bool,
-    /// The address that every process listens on.
-    pub host: IpAddr,
+    /// The flags as they were given.
+    pub flags: UpArgs,
+    /// The cluster's directory.
+    pub directory: ClusterDirectory,
     /// The ports to begin with.
     pub ports: FirstPorts,
-    /// The version that was asked for, which is ignored.
-    pub version: Option<String>,
-    /// True if a dashboard is served.
-    pub monitor: bool,
-    pd: Option<u32>,
-    kv: Option<u32>,
-    replicas: Option<u32>,
-    regions: Option<u32>,
-    region_max_keys: Option<u64>,
-    enable_ttl: bool,
-    api_version: Option<ApiVersion>,
-    profile: Option<Profile>,
-    read: Option<ReadMode>,
-    defects: Vec<String>,
 }
 
 impl ClusterOptions {
     /// Checks the flags; an error is one sentence that names the flag to change.
     pub fn checked(args: &UpArgs) -> Result<Self, Failure> {
-        for (flag, count) in args.components.requested() {
-            if count != 0 {
-                return Err(Failure::usage(format!(
-                    "{flag} {count}: the embedded cluster is PD and TiKV only; leave {flag} out, or give 0"
-                )));
-            }
+        if let Some((flag, count)) = args.components.requested().find(|(_, count)| *count != 0) {
+            return Err(Failure::usage(format!(
+                "{flag} {count}: the embedded cluster is PD and TiKV only; leave {flag} out, or give 0"
+            )));
         }
         if let Some(mode) = args.mode.as_deref().filter(|mode| *mode != "tikv-slim") {
             return Err(Failure::usage(format!(
@@ -95,133 +70,62 @@ impl ClusterOptions {
             dashboard: shifted(None, dashboard)?,
             requested: args.pd_port.is_some() || args.kv_port.is_some() || args.port_offset != 0,
         };
-        let tag = args.tag.as_deref().map_or_else(|| Ok(Tag::drawn()), Tag::checked)?;
-        let options = Self {
-            runs_dir: std::path::absolute(&args.runs_dir).map_err(Failure::usage)?,
-            runs_dir_asked: args.runs_dir != Path::new("runs"),
-            tag: tag.name().to_owned(),
-            keep_data: args.tag.is_some(),
-            host: args.host,
-            ports,
-            version: args.version.clone(),
-            monitor: !args.without_monitor,
-            pd: args.pd,
-            kv: args.kv,
-            replicas: args.replicas,
-            regions: args.regions,
-            region_max_keys: args.region_max_keys,
-            enable_ttl: args.enable_ttl,
-            api_version: args.api_version,
-            profile: args.profile,
-            read: args.read,
-            defects: args.defect.clone(),
-        };
-        options.new_shape()?;
+        let tag = args.tag.clone().unwrap_or_else(drawn_tag);
+        let directory = ClusterDirectory::of(&args.runs_dir, &tag)?;
+        let options = Self { flags: args.clone(), directory, ports };
+        options.shape(None)?;
         Ok(options)
     }
 
-    /// The cluster's directory.
-    pub fn directory(&self) -> Result<ClusterDirectory, Failure> {
-        ClusterDirectory::of(&self.runs_dir, Tag::checked(&self.tag)?)
+    /// Returns true if the data outlives the cluster.
+    pub fn keeps_data(&self) -> bool {
+        self.flags.tag.is_some()
     }
 
-    /// Returns the runs directory if commands need a flag for it, or `None` for the default one.
-    pub fn runs_dir_flag(&self) -> Option<&Path> {
-        self.runs_dir_asked.then_some(&*self.runs_dir)
-    }
-
-    /// Returns the cluster's shape: a new one's, or that of the existing data, which can grow but
-    /// not shrink.
+    /// Returns the cluster's shape: the flags over the shape of the existing data, or over the
+    /// defaults.
     pub fn shape(&self, earlier: Option<&ClusterShape>) -> Result<ClusterShape, Failure> {
-        let Some(earlier) = earlier else { return self.new_shape() };
-        let refuse = |flag: &str, requested: u32, there: u32, what: &str| {
-            Err(Failure::usage(format!(
-                "{flag} {requested}: the data of the tag {} is that of a cluster with {there}, and {what}; leave {flag} \
-                 out, use another --tag, or remove the data: jepsen-tikv cluster clean --tag {}",
-                self.tag, self.tag
-            )))
-        };
-        let stores = self.kv.unwrap_or(earlier.stores);
-        if stores < earlier.stores {
-            return refuse(
-                "--kv",
-                stores,
-                earlier.stores,
-                "a store that is left out takes its data along",
-            );
-        }
-        match self.pd {
-            Some(requested) if requested != earlier.pds => {
-                return refuse("--pd", requested, earlier.pds, "its PDs know each other");
-            }
-            _ => {}
-        }
-        match self.replicas {
-            Some(requested) if requested != earlier.replicas => {
-                return refuse(
-                    "--replicas",
-                    requested,
-                    earlier.replicas,
-                    "PD keeps its own setting",
-                );
-            }
-            _ => {}
-        }
-        match self.regions {
-            Some(requested) if requested != earlier.regions => {
-                return refuse(
-                    "--regions",
-                    requested,
-                    earlier.regions,
-                    "its regions are split already",
-                );
-            }
-            _ => {}
-        }
-        match self.api_version {
-            Some(requested) if requested != earlier.api_version => {
-                return refuse(
-                    "--api-version",
-                    requested.number(),
-                    earlier.api_version.number(),
-                    "its keys are stored in that version's way",
-                );
-            }
-            _ => {}
-        }
+        let (flags, base) = (&self.flags, earlier.cloned().unwrap_or_default());
+        let stores = flags.kv.unwrap_or(base.stores);
         let shape = ClusterShape {
             stores,
-            region_max_keys: self.region_max_keys.or(earlier.region_max_keys),
-            enable_ttl: self.enable_ttl || earlier.enable_ttl,
-            profile: self.profile.unwrap_or(earlier.profile),
-            read: self.read.unwrap_or(earlier.read),
-            defects: self.defects.clone(),
-            ..earlier.clone()
+            pds: flags.pd.unwrap_or(base.pds),
+            replicas: flags.replicas.unwrap_or(base.replicas.min(stores)),
+            regions: flags.regions.unwrap_or(base.regions),
+            region_max_keys: flags.region_max_keys.or(base.region_max_keys),
+            enable_ttl: flags.enable_ttl || base.enable_ttl,
+            api_version: flags.api_version.unwrap_or(base.api_version),
+            profile: flags.profile.unwrap_or(base.profile),
+            read: flags.read.unwrap_or(base.read),
+            defects: flags.defect.clone(),
+            ..base
         };
-        checked(shape)
+        if let Some(earlier) = earlier {
+            refuse_changes(self.directory.tag(), earlier, &shape)?;
+        }
+        // The flag for the stores is called `--kv` here.
+        shape.check().map_err(|why| Failure::usage(why.to_string().replace("--stores", "--kv")))?;
+        Ok(shape)
     }
+}
 
-    fn new_shape(&self) -> Result<ClusterShape, Failure> {
-        let stores = self.kv.unwrap_or(DEFAULT_STORES);
-        checked(ClusterShape {
-            stores,
-            pds: self.pd.unwrap_or(1),
-            replicas: self.replicas.unwrap_or_else(|| DEFAULT_REPLICAS.min(stores)),
-            regions: self.regions.unwrap_or(1),
-            region_max_keys: self.region_max_keys,
-            enable_ttl: self.enable_ttl,
-            api_version: self.api_version.unwrap_or_default(),
-            profile: self.profile.unwrap_or_default(),
-            pd_port: 0,
-            store_port: 0,
-            network: NetworkMode::Auto,
-            disk_faults: DiskMode::Auto,
-            small_disks: false,
-            groups: GroupsNeeded::default(),
-            wall_clocks: false,
-            read: self.read.unwrap_or_default(),
-            defects: self.defects.clone(),
-        })
+/// Refuses a shape that existing data cannot take: it can only get more stores.
+fn refuse_changes(tag: &str, old: &ClusterShape, new: &ClusterShape) -> Result<(), Failure> {
+    let (old_api, new_api) = (old.api_version.number(), new.api_version.number());
+    let kept_stores = new.stores.min(old.stores);
+    let fixed = [
+        ("--kv", kept_stores, old.stores, "a store that is left out takes its data along"),
+        ("--pd", new.pds, old.pds, "its PDs know each other"),
+        ("--replicas", new.replicas, old.replicas, "PD keeps its own setting"),
+        ("--regions", new.regions, old.regions, "its regions are split already"),
+        ("--api-version", new_api, old_api, "its keys are stored in that version's way"),
+    ];
+    match fixed.into_iter().find(|(_, requested, there, _)| requested != there) {
+        None => Ok(()),
+        Some((flag, requested, there, why)) => Err(Failure::usage(format!(
+            "{flag} {requested}: the data of the tag {tag} is that of a cluster with {there}, and {why}; leave {flag} \
+             out, use another --tag, or remove the data: jepsen-tikv cluster clean --tag {tag}"
+        ))),
     }
 }
 
@@ -233,14 +137,6 @@ fn is_version(text: &str) -> bool {
         || text == "latest"
         || number.starts_with(|first: char| first.is_ascii_digit())
             && number.chars().all(|it| it.is_ascii_alphanumeric() || ".-+".contains(it))
-}
-
-/// Returns the shape, if it can be started; the flag for its stores is called `--kv` here.
-fn checked(shape: ClusterShape) -> Result<ClusterShape, Failure> {
-    shape.check().map_err(|failure| {
-        Failure::new(failure.exit, failure.sentence.replace("--stores", "--kv"))
-    })?;
-    Ok(shape)
 }
 
 #[cfg(test)]
@@ -291,7 +187,7 @@ mod tests {
         let requested = options(&typed.split(' ').collect::<Vec<_>>()).expect("usable");
         assert_eq!(requested.shape(None).expect("usable").stores, 6);
         assert_eq!(
-            (requested.tag.as_str(), requested.version.as_deref()),
+            (requested.directory.tag(), requested.flags.version.as_deref()),
             ("walk", Some("v8.5.4"))
         );
         for version in ["nightly", "8.5", "v9.0.0-beta.2", "v8.5.0-alpha-nightly"] {

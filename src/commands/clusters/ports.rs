@@ -55,63 +55,41 @@ pub fn choose(
     earlier: Option<&ClusterFile>,
 ) -> Result<Chosen, Failure> {
     let mut chooser = Chooser::at(host);
-    let before = |pick: &dyn Fn(&ClusterFile) -> Option<SocketAddr>| {
-        let addr = earlier.filter(|_| !wanted.requested).and_then(pick)?;
-        (addr.ip() == host && addr.port() != 0).then(|| addr.port())
+    let before: Vec<_> = earlier.iter().flat_map(|file| file.processes()).collect();
+    // Each process of a kind wants its earlier port, or else the one after its predecessor's.
+    let mut series = |kind: &str, count: u32, mut next: u16, is_status: bool| {
+        let choose_one = |number| {
+            let name = format!("{kind}{number}");
+            let own = before.iter().find(|entry| entry.name == name && !wanted.requested);
+            let own = own.and_then(|it| if is_status { it.status_addr } else { Some(it.addr) });
+            let own = own.filter(|addr| addr.ip() == host && addr.port() != 0);
+            // PD refuses a store at an address that another store had.
+            let others = before.iter().filter(|it| it.store_id.is_some() && it.name != name);
+            let forbidden = others.filter(|_| kind != "pd" && !is_status).map(|it| it.addr.port());
+            let who = if is_status { format!("{name}'s status") } else { name.clone() };
+            let addr =
+                chooser.next(&who, own.map_or(next, |it| it.port()), &forbidden.collect())?;
+            next = addr.port().saturating_add(1);
+            Ok(addr)
+        };
+        (1..=count).map(choose_one).collect::<Result<Vec<_>, Failure>>()
     };
-    let (mut next, mut pd_addrs) = (wanted.pd, Vec::new());
-    for index in 0..pds as usize {
-        let port = before(&|file| Some(file.pds().nth(index)?.addr)).unwrap_or(next);
-        let addr = chooser.next(&format!("pd{}", index + 1), port, &BTreeSet::new())?;
-        next = addr.port().saturating_add(1);
-        pd_addrs.push(addr);
-    }
-    // PD refuses a store at an address that another store had.
-    let others = |index: usize| -> BTreeSet<u16> {
-        let stores = earlier.into_iter().flat_map(|file| file.stores.iter());
-        let name = store_name(index);
-        stores.filter(|entry| entry.name != name).map(|entry| entry.addr.port()).collect()
-    };
-    let entry = |index: usize| {
-        move |file: &ClusterFile| {
-            file.stores.iter().find(|entry| entry.name == store_name(index)).cloned()
-        }
-    };
-    let mut next = (wanted.kv, wanted.status);
-    let mut addrs = Vec::new();
-    for index in 0..stores as usize {
-        let port = before(&|file| Some(entry(index)(file)?.addr)).unwrap_or(next.0);
-        let addr = chooser.next(&store_name(index), port, &others(index))?;
-        next.0 = addr.port().saturating_add(1);
-        addrs.push(addr);
-    }
-    let mut pairs = Vec::new();
-    for (index, addr) in addrs.into_iter().enumerate() {
-        let port = before(&|file| entry(index)(file)?.status_addr).unwrap_or(next.1);
-        let name = format!("{}'s status", store_name(index));
-        let status_addr = chooser.next(&name, port, &BTreeSet::new())?;
-        next.1 = status_addr.port().saturating_add(1);
-        pairs.push((addr, status_addr));
-    }
-    Ok(Chosen { addresses: Addresses { pds: pd_addrs, stores: pairs }, taken: chooser.taken })
-}
-
-fn store_name(index: usize) -> String {
-    format!("store-{}", index + 1)
+    let pds = series("pd", pds, wanted.pd, false)?;
+    let served = series("store-", stores, wanted.kv, false)?;
+    let stores = served.into_iter().zip(series("store-", stores, wanted.status, true)?).collect();
+    Ok(Chosen { addresses: Addresses { pds, stores }, taken: chooser.taken })
 }
 
 struct Chooser {
     host: IpAddr,
-    used: BTreeSet<u16>,
-    /// Listeners on the chosen ports, kept until all are chosen, so that nobody else gets them
-    /// meanwhile.
+    /// Listeners on the chosen ports, kept until all are chosen, so that none is given twice.
     held: Vec<TcpListener>,
     taken: Vec<String>,
 }
 
 impl Chooser {
     fn at(host: IpAddr) -> Self {
-        Self { host, used: BTreeSet::new(), held: Vec::new(), taken: Vec::new() }
+        Self { host, held: Vec::new(), taken: Vec::new() }
     }
 
     /// Returns the first port from `wanted` on that is free and not forbidden.
@@ -121,15 +99,12 @@ impl Chooser {
         wanted: u16,
         forbidden: &BTreeSet<u16>,
     ) -> Result<SocketAddr, Failure> {
-        for port in wanted..=wanted.saturating_add(TRIES_MAX) {
-            if self.used.contains(&port) || forbidden.contains(&port) {
-                continue;
-            }
+        let ports = wanted..=wanted.saturating_add(TRIES_MAX);
+        for port in ports.filter(|port| !forbidden.contains(port)) {
             let addr = SocketAddr::new(self.host, port);
             match TcpListener::bind(addr) {
                 Ok(listener) => {
                     self.held.push(listener);
-                    self.used.insert(port);
                     if port != wanted {
                         self.taken.push(format!("port {wanted} is taken: {who} uses {port}"));
                     }

@@ -8,7 +8,7 @@
 //! recorded only in the user's state directory ([`targets::state`]), because a directory may come
 //! from somebody else.
 
-use super::directory::ClusterDirectory;
+use super::{directory::ClusterDirectory, options::ClusterOptions};
 use failure::Failure;
 use plan::config::ClusterShape;
 use run_directory::{
@@ -47,7 +47,7 @@ pub struct Spec {
 }
 
 /// The life of a cluster: running or not.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Life {
     /// The supervisor runs.
@@ -57,19 +57,20 @@ pub enum Life {
     /// The supervisor was killed, and its processes with it.
     SupervisorGone,
     /// Somebody else started the cluster.
+    #[default]
     Foreign,
 }
 
 impl Spec {
     /// The options of a cluster that starts now.
-    pub fn new(tag: String, keep_data: bool, shape: ClusterShape, host: IpAddr) -> Self {
+    pub fn new(options: &ClusterOptions, shape: ClusterShape) -> Self {
         Self {
             format: FORMAT.into(),
             version: VERSION,
-            tag,
-            keep_data,
+            tag: options.directory.tag().to_owned(),
+            keep_data: options.keeps_data(),
             shape,
-            host,
+            host: options.flags.host,
             started_at: jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
             pd: None,
             dashboard: None,

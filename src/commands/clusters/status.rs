@@ -9,12 +9,11 @@ use super::{
     directory::ClusterDirectory,
     spec::{Life, Spec},
 };
-use client::pd_http::{MemberHealth, PdHttp, PdHttpError, PdRegion, PdStore};
+use client::pd_http::{PdHttp, PdHttpError, PdRegion, to_hex};
 use failure::Failure;
 use nemesis::ProcessState;
 use serde::Serialize;
 use std::{
-    fmt::Write,
     net::{SocketAddr, TcpListener},
     time::Duration,
 };
@@ -28,7 +27,7 @@ use targets::{
 const PD_PATIENCE: Duration = Duration::from_secs(2);
 
 /// The status of a cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct ClusterStatus {
     /// Always `jepsen-tikv cluster status`.
     pub format: &'static str,
@@ -72,7 +71,7 @@ pub struct RegionStatus {
 }
 
 /// PD or a store.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Instance {
     /// The instance's name.
     pub name: String,
@@ -99,7 +98,7 @@ pub struct Instance {
 }
 
 /// The state of a process.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum InstanceState {
     /// The process runs.
@@ -113,6 +112,7 @@ pub enum InstanceState {
     /// The cluster was ended in order.
     Down,
     /// The process cannot be seen from here.
+    #[default]
     Unknown,
 }
 
@@ -145,25 +145,14 @@ impl InstanceState {
 
 impl ClusterStatus {
     fn new(tag: Option<String>, life: Life) -> Self {
-        Self {
-            format: "jepsen-tikv cluster status",
-            version: 1,
-            tag,
-            life,
-            supervisor_pid: None,
-            pd: None,
-            dashboard: None,
-            pd_error: None,
-            instances: Vec::new(),
-            regions: Vec::new(),
-        }
+        Self { format: "jepsen-tikv cluster status", version: 1, tag, life, ..Self::default() }
     }
 
     /// Reads the status of a cluster that `cluster up` started.
     pub async fn of_cluster(directory: &ClusterDirectory) -> Result<Self, Failure> {
         let spec = Spec::read(directory)?;
         let (life, record) = Life::of(directory);
-        let mut status = Self::new(Some(directory.tag().name().to_owned()), life);
+        let mut status = Self::new(Some(directory.tag().to_owned()), life);
         let started = record.as_ref().map_or(&[][..], |left| &left.record.started);
         let file = ClusterFile::read(&directory.cluster()).map(|file| file.with_processes(started));
         status.instances.extend(file.iter().flat_map(ClusterFile::processes).map(Instance::of));
@@ -173,7 +162,8 @@ impl ClusterStatus {
         // Sorted by name: names are numbered in the order in which the stores were asked for,
         // while PD gives arbitrary ids.
         status.instances.sort_by_key(|it| (it.component == "tikv", it.name.len(), it.name.clone()));
-        status.pd = file.map(|file| file.pd_endpoints().join(","));
+        let endpoints = file.map(|file| file.pd_endpoints());
+        status.pd = endpoints.as_ref().map(|all| all.join(","));
         if life != Life::Up {
             return Ok(status);
         }
@@ -181,13 +171,10 @@ impl ClusterStatus {
             status.supervisor_pid = record.map(|left| left.record.tester.pid);
             status.dashboard = spec.dashboard;
         }
-        match &status.pd {
-            None => status.pd_error = Some("the cluster is being started".into()),
-            Some(endpoint) => match PdView::ask(endpoint).await {
-                Ok(view) => status.add(view),
-                Err(error) => status.pd_error = Some(error.to_string()),
-            },
-        }
+        status.pd_error = match endpoints {
+            None => Some("the cluster is being started".into()),
+            Some(endpoints) => status.ask(&endpoints).await.err().map(|error| error.to_string()),
+        };
         Ok(status)
     }
 
@@ -196,11 +183,9 @@ impl ClusterStatus {
     pub async fn of_pd(endpoints: &[String]) -> Result<Self, Failure> {
         let mut last = String::from("no address was given");
         for endpoint in endpoints {
-            match PdView::ask(endpoint).await {
-                Ok(view) => {
-                    let mut status = Self::new(None, Life::Foreign);
-                    status.pd = Some(endpoint.clone());
-                    status.add(view);
+            let mut status = Self { pd: Some(endpoint.clone()), ..Self::new(None, Life::Foreign) };
+            match status.ask(std::slice::from_ref(endpoint)).await {
+                Ok(()) => {
                     status.instances.iter_mut().for_each(Instance::find_process);
                     return Ok(status);
                 }
@@ -214,32 +199,42 @@ impl ClusterStatus {
     }
 
     /// Adds PD's view, with stores and members that were not known before.
-    fn add(&mut self, view: PdView) {
-        for member in view.members {
+    async fn ask(&mut self, endpoints: &[String]) -> Result<(), PdHttpError> {
+        let pd = PdHttp::of_members(endpoints, PD_PATIENCE, None)?;
+        let (members, stores, regions) = tokio::join!(pd.health(), pd.stores(), pd.regions());
+        let (members, stores, regions) = (members?, stores?, regions?);
+        for member in members {
             let health = if member.health { "healthy" } else { "unhealthy" };
-            let known = self.instances.iter().position(|instance| instance.name == member.name);
-            let index = known.unwrap_or_else(|| {
-                self.instances.push(Instance::foreign(member.name.clone(), "pd", self.pd.clone()));
-                self.instances.len() - 1
-            });
-            self.instances[index].pd_state = Some(health.into());
+            self.instance(member.name, "pd", endpoints.join(",")).pd_state = Some(health.into());
         }
-        for store in view.stores {
-            let known = self.instances.iter().position(|it| it.store_id == Some(store.id));
-            let index = known.unwrap_or_else(|| {
-                let name = format!("store-{}", store.id);
-                let mut instance = Instance::foreign(name, "tikv", Some(store.address.clone()));
-                instance.store_id = Some(store.id);
-                instance.status_address = Some(store.status_address.clone());
-                self.instances.push(instance);
-                self.instances.len() - 1
-            });
-            let instance = &mut self.instances[index];
+        for store in stores {
+            let instance = self.instance(format!("store-{}", store.id), "tikv", store.address);
+            instance.store_id = Some(store.id);
+            instance.status_address.get_or_insert(store.status_address);
             instance.leaders = Some(store.leaders);
             instance.regions = Some(store.regions);
             instance.pd_state = Some(store.state);
         }
-        self.regions = view.regions.iter().map(RegionStatus::of).collect();
+        self.regions = regions.iter().map(RegionStatus::of).collect();
+        Ok(())
+    }
+
+    /// Returns the instance of that name, which is added if it is new.
+    fn instance(
+        &mut self,
+        name: String,
+        component: &'static str,
+        address: String,
+    ) -> &mut Instance {
+        match self.instances.iter().position(|it| it.name == name && it.component == component) {
+            Some(known) => &mut self.instances[known],
+            None => self.instances.push_mut(Instance {
+                name,
+                component,
+                address,
+                ..Instance::default()
+            }),
+        }
     }
 }
 
@@ -250,21 +245,13 @@ impl RegionStatus {
         Self {
             id: region.id,
             range: observe::range(&region.start_key, end),
-            start_key: hexadecimal(&region.start_key),
-            end_key: hexadecimal(end.unwrap_or_default()),
+            start_key: to_hex(&region.start_key),
+            end_key: to_hex(end.unwrap_or_default()),
             leader: region.leader_store().map(name),
             replicas: region.peers.iter().map(|peer| name(peer.store_id)).collect(),
             keys: region.keys,
         }
     }
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        // Writing to a string cannot fail.
-        let _ = write!(text, "{byte:02X}");
-        text
-    })
 }
 
 impl Instance {
@@ -280,30 +267,10 @@ impl Instance {
             pid: entry.process.as_ref().filter(|_| lives).map(|process| process.pid),
             process,
             ended: entry.ended.clone(),
-            leaders: None,
-            regions: None,
-            pd_state: None,
+            ..Self::default()
         }
     }
 
-    fn foreign(name: String, component: &'static str, address: Option<String>) -> Self {
-        Self {
-            name,
-            component,
-            store_id: None,
-            address: address.unwrap_or_default(),
-            status_address: None,
-            pid: None,
-            process: InstanceState::Unknown,
-            ended: None,
-            leaders: None,
-            regions: None,
-            pd_state: None,
-        }
-    }
-}
-
-impl Instance {
     /// Finds the process of an instance that we did not start, if it is visible on this machine.
     fn find_process(&mut self) {
         let Ok(addr) = self.address.parse::<SocketAddr>() else { return };
@@ -319,22 +286,5 @@ impl Instance {
             ProcessState::Gone => return,
         };
         self.pid = Some(process.pid);
-    }
-}
-
-/// PD's view of the cluster.
-struct PdView {
-    members: Vec<MemberHealth>,
-    stores: Vec<PdStore>,
-    regions: Vec<PdRegion>,
-}
-
-impl PdView {
-    /// Asks the first of these PDs that answers; addresses are separated by commas.
-    async fn ask(endpoints: &str) -> Result<Self, PdHttpError> {
-        let endpoints: Vec<String> = endpoints.split(',').map(str::to_owned).collect();
-        let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, None)?;
-        let (members, stores, regions) = tokio::join!(pd.health(), pd.stores(), pd.regions());
-        Ok(Self { members: members?, stores: stores?, regions: regions? })
     }
 }

@@ -5,45 +5,24 @@
 //! once on a second one. However it ends, the kernel ends its processes with it. Data is kept if
 //! the cluster has a tag, otherwise removed at the end, as `tiup playground` does.
 
-use super::{
-    announcement::Announcer,
-    control,
-    directory::{ClusterDirectory, Lock},
-    options::ClusterOptions,
-    ports,
-    processes::ClusterSupervision,
-    spec::Spec,
+use super::{control, options::ClusterOptions, ports, spec::Spec};
+use crate::{
+    commands::block_on,
+    watch::live::{self, Live, PageSubject},
 };
-use crate::watch::live::{self, Live, PageSubject};
-use client::pd_http::{PdHttp, PdHttpError};
 use failure::{Exit, Failure};
-use histories::Key;
-use nemesis::PausedProcesses;
-use plan::config::ClusterShape;
+use plan::config::{ClusterShape, TargetConfig};
 use run::interrupt::{Interrupt, Urgency};
-use std::{
-    fs,
-    path::PathBuf,
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
-    time::Duration,
-};
+use std::{fs, path::Path, sync::Arc, time::Duration};
 use targets::{
-    local_cluster::{ClusterFile, LocalCluster, ProcessEntry},
-    observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
+    local_cluster::{Addresses, ClusterFile, LocalCluster, ProcessEntry},
+    observed_cluster::ObservedCluster,
     state::OwnRecord,
-    under_test, wholeness,
+    under_test::UnderTest,
 };
-use tokio::task::spawn_blocking;
 
 /// The time that the cluster may take until it is whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);
-/// The time that PD may take to answer.
-const PD_PATIENCE: Duration = Duration::from_secs(5);
-/// The interval at which a cluster that is becoming whole is checked.
-const POLL: Duration = Duration::from_millis(50);
 /// The interval at which the supervisor checks for processes that ended by themselves.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 /// The number of times that other ports are chosen because some were taken meanwhile.
@@ -52,17 +31,14 @@ const PORT_TRIES_MAX: u32 = 20;
 /// took the ports may be another starting cluster.
 const PORT_PAUSE_MS_MAX: u64 = 1_000;
 
-/// Starts a cluster, and keeps it until it is asked to end.
-pub fn in_the_terminal(options: &ClusterOptions) -> Result<Exit, Failure> {
-    targets::heal::before_a_run()?;
-    run(options, &Arc::new(Announcer::Terminal))
-}
+/// The call that is made once the cluster serves; its failure ends the cluster.
+type OnServing<'a> = &'a dyn Fn() -> Result<(), Failure>;
 
 /// Starts a cluster in its directory, and keeps it until it is asked to end.
-pub fn run(options: &ClusterOptions, announcer: &Arc<Announcer>) -> Result<Exit, Failure> {
+pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, Failure> {
     // A search for `tikv` among the processes finds stores only.
     cluster::process::take_name(c"jepsen-cluster").map_err(Failure::software)?;
-    let directory = options.directory()?;
+    let directory = &options.directory;
     directory.make()?;
     let tag = directory.tag();
     let Some(lock) = directory.lock()? else {
@@ -71,7 +47,7 @@ pub fn run(options: &ClusterOptions, announcer: &Arc<Announcer>) -> Result<Exit,
              another --tag"
         )));
     };
-    let earlier = Spec::read(&directory)?;
+    let earlier = Spec::read(directory)?;
     if earlier.is_none() && directory.data().exists() {
         return Err(Failure::usage(format!(
             "{} holds something that is no cluster's: use another --tag",
@@ -79,130 +55,95 @@ pub fn run(options: &ClusterOptions, announcer: &Arc<Announcer>) -> Result<Exit,
         )));
     }
     let ended = options.shape(earlier.as_ref().map(|spec| &spec.shape)).and_then(|shape| {
-        let supervisor = Supervisor {
-            options,
-            directory: &directory,
-            is_new: earlier.is_none(),
-            shape,
-            announcer,
-        };
-        supervisor.run()
+        block_on(Supervisor { options, is_new: earlier.is_none(), shape, on_serving }.live())
     });
-    settle(options, &directory, &lock, announcer, ended)
-}
-
-/// Leaves the directory in the state that the cluster's end requires.
-fn settle(
-    options: &ClusterOptions,
-    directory: &ClusterDirectory,
-    lock: &Lock,
-    announcer: &Announcer,
-    ended: Result<(), Failure>,
-) -> Result<Exit, Failure> {
     let _ = fs::remove_file(directory.path().join("control.sock"));
     // The message of a failed start names its logs; a start that did not even begin left none.
-    let nothing_there = !directory.data().exists();
-    let removed = if nothing_there || (ended.is_ok() && !options.keep_data) {
-        directory.remove(lock)
-    } else {
-        Ok(())
-    };
+    let keeps = directory.data().exists() && (ended.is_err() || options.keeps_data());
+    let removed = if keeps { Ok(()) } else { directory.remove(&lock) };
     // The reason of the end comes first, failures to tidy up after it.
     ended.and(removed)?;
-    if options.keep_data {
-        let tag = directory.tag();
-        announcer.line(format_args!(
+    if options.keeps_data() {
+        terminal::result(format_args!(
             "The data of {tag} is kept: jepsen-tikv cluster up --tag {tag} starts it again, cluster clean --tag \
              {tag} removes it."
         ));
     } else {
-        announcer.line("Its data is removed; a cluster with a --tag keeps it.");
+        terminal::result("Its data is removed; a cluster with a --tag keeps it.");
     }
     Ok(Exit::Valid)
 }
 
 struct Supervisor<'a> {
     options: &'a ClusterOptions,
-    directory: &'a ClusterDirectory,
     is_new: bool,
     shape: ClusterShape,
-    announcer: &'a Arc<Announcer>,
+    on_serving: OnServing<'a>,
 }
 
 impl Supervisor<'_> {
-    fn run(&self) -> Result<(), Failure> {
-        let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
-        let ended = runtime.block_on(self.live());
-        // After a second signal nothing is waited for; the processes end with this one.
-        runtime.shutdown_background();
-        ended
-    }
-
     async fn live(&self) -> Result<(), Failure> {
         let interrupt = Interrupt::listen().map_err(Failure::software)?;
-        let cluster = tokio::select! {
-            cluster = self.start() => cluster?,
-            () = interrupt.at_least(Urgency::Now) => return Err(interrupted()),
-        };
-        let processes = Arc::new(cluster);
-        let listener = control::listen(self.directory)?;
-        let answering = tokio::spawn(control::serve(listener, Arc::clone(&processes)));
+        tokio::select! {
+            lived = self.live_in_order(&interrupt) => lived,
+            () = interrupt.at_least(Urgency::Now) => {
+                Err(Failure::new(Exit::Interrupted, "interrupted twice: every process is killed"))
+            }
+        }
+    }
+
+    async fn live_in_order(&self, interrupt: &Interrupt) -> Result<(), Failure> {
+        let directory = &self.options.directory;
+        let cluster = Arc::new(self.start().await?);
         let lived = tokio::select! {
-            lived = self.serve(&processes) => lived,
+            never = control::serve(control::listen(directory)?, &cluster) => match never {},
+            lived = self.serve(&cluster) => lived,
             () = interrupt.at_least(Urgency::Early) => Ok(()),
         };
-        answering.abort();
-        let count = processes.running().len();
-        self.announcer
-            .line(format_args!("Ending {count} processes of {} ...", self.directory.tag()));
-        let stopped = spawn_blocking(move || processes.terminate());
-        tokio::select! {
-            stopped = stopped => stopped.map_err(Failure::software)?,
-            () = interrupt.at_least(Urgency::Now) => return Err(interrupted()),
-        }
-        self.announcer.line("All of them have ended.");
+        let count = cluster.with_processes(|all, _| all.running().len()).await.unwrap_or_default();
+        terminal::result(format_args!("Ending {count} processes of {} ...", directory.tag()));
+        cluster.terminate().await;
+        terminal::result("All of them have ended.");
         lived
     }
 
     /// Starts every process; if a port is taken meanwhile, starts again with other ports.
-    async fn start(&self) -> Result<ClusterSupervision, Failure> {
-        let shape = &self.shape;
+    async fn start(&self) -> Result<UnderTest, Failure> {
+        let (ClusterOptions { flags, directory, ports }, shape) = (self.options, &self.shape);
         let wrong = match shape.defects.as_slice() {
             [] => String::new(),
             defects => format!(", wrong on purpose: {}", defects.join(", ")),
         };
-        self.announcer.line(format_args!(
+        terminal::result(format_args!(
             "Starting the embedded cluster {}: {}{} stores, {} replicas, profile {}{wrong}",
-            self.directory.tag(),
+            directory.tag(),
             if shape.pds > 1 { format!("{} PDs, ", shape.pds) } else { String::new() },
             shape.stores,
             shape.replicas,
             shape.profile.name()
         ));
-        if let Some(version) = &self.options.version {
-            self.announcer.line(format_args!(
+        if let Some(version) = &flags.version {
+            terminal::result(format_args!(
                 "Not TiKV {version}: the embedded cluster is this program's own, whatever the version; \
                  --target binaries and --target playground test real TiKV"
             ));
         }
-        let earlier = self.earlier();
+        let earlier = ClusterFile::read(&directory.cluster());
         let mut tries = 0;
         loop {
             tries += 1;
-            let (options, counts) = (self.options, (shape.pds, shape.stores));
-            let chosen = ports::choose(options.host, options.ports, counts, earlier.as_ref())?;
-            self.announcer.lines(&chosen.taken);
-            let (keep, tag) = (options.keep_data, self.directory.tag().name().to_owned());
-            Spec::new(tag, keep, shape.clone(), options.host).write(self.directory)?;
-            let started = self.start_at(chosen).await;
-            match started {
+            let counts = (shape.pds, shape.stores);
+            let chosen = ports::choose(flags.host, *ports, counts, earlier.as_ref())?;
+            chosen.taken.iter().for_each(terminal::result);
+            Spec::new(self.options, shape.clone()).write(directory)?;
+            match self.start_at(chosen.addresses).await {
                 Err(failure) if tries < PORT_TRIES_MAX && lost_a_port(&failure) => {
-                    self.announcer.line(format_args!("{failure}; trying again"));
+                    terminal::result(format_args!("{failure}; trying again"));
                     let pause_ms = rand::random_range(0..PORT_PAUSE_MS_MAX);
                     tokio::time::sleep(Duration::from_millis(pause_ms)).await;
                     if self.is_new {
                         // The remains of the first try only contain the addresses that are taken.
-                        let _ = fs::remove_dir_all(self.directory.data());
+                        let _ = fs::remove_dir_all(directory.data());
                     }
                 }
                 started => return started,
@@ -210,92 +151,66 @@ impl Supervisor<'_> {
         }
     }
 
-    async fn start_at(&self, chosen: ports::Chosen) -> Result<ClusterSupervision, Failure> {
-        let record = OwnRecord::of_cluster(self.directory.path())?;
-        let paused = PausedProcesses::create(&record.journal()).map_err(Failure::target_or_disk)?;
-        let (shape, path) = (self.shape.clone(), self.directory.path().to_owned());
-        let announcer = Arc::clone(self.announcer);
-        let cluster = spawn_blocking(move || {
-            let serves = |entry: &ProcessEntry| announcer.line(started(entry));
-            LocalCluster::start_at(&shape, (&path, record), &chosen.addresses, &serves)
-        })
-        .await
-        .map_err(Failure::software)??;
-        Ok(ClusterSupervision::new(cluster, paused, Arc::clone(self.announcer)))
-    }
-
-    /// Returns the processes and addresses of an earlier life.
-    fn earlier(&self) -> Option<ClusterFile> {
-        ClusterFile::read(&self.directory.cluster())
+    async fn start_at(&self, addresses: Addresses) -> Result<UnderTest, Failure> {
+        let (shape, path) = (self.shape.clone(), self.options.directory.path().to_owned());
+        let record = OwnRecord::of_cluster(&path)?;
+        let own = Arc::clone(&record);
+        let start = move || LocalCluster::start_at(&shape, (&path, own), &addresses, &print_start);
+        let no_keys = (Vec::new(), Vec::new());
+        UnderTest::of(TargetConfig::Embedded.offers(), record, no_keys, start).await
     }
 
     /// Waits until the cluster is whole, says so, and watches its processes forever.
-    async fn serve(&self, processes: &ClusterSupervision) -> Result<(), Failure> {
-        let pd_endpoints = processes.describe().pd_endpoints();
-        let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None);
-        let pd = pd.map_err(Failure::target_or_disk)?;
-        let starting = Starting {
-            pd: &pd,
-            processes,
-            stores: self.shape.stores as usize,
-            splits: AtomicUsize::new(0),
-            logs: self.directory.logs(),
-        };
-        starting.await_whole(WHOLE_WITHIN).await?;
+    async fn serve(&self, cluster: &Arc<UnderTest>) -> Result<(), Failure> {
+        let directory = &self.options.directory;
+        let logs = directory.logs();
+        let with_logs =
+            |why| Failure::target_or_disk(format!("{why}; its logs are in {}", logs.display()));
+        cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
         if self.is_new && self.shape.regions > 1 {
             let keys = workload::split_keys_of_table(self.shape.regions, self.shape.api_version);
-            self.announcer
-                .line(format_args!("Splitting the table's keys into {} regions", keys.len() + 1));
-            starting.split_at(&keys, WHOLE_WITHIN).await?;
-            starting.await_whole(WHOLE_WITHIN).await?;
+            terminal::result(format!("Splitting the table's keys into {} regions", keys.len() + 1));
+            cluster.split_at(&keys, WHOLE_WITHIN).await?;
+            cluster.await_whole(WHOLE_WITHIN).await.map_err(with_logs)?;
         }
         // The dashboard is served as long as this value lives.
-        let live = self.dashboard(processes, &pd_endpoints).await?;
-        let dashboard = live.as_ref().map(Live::url);
-        if let Some(mut spec) = Spec::read(self.directory)? {
-            spec.pd = Some(pd_endpoints.join(","));
-            spec.dashboard.clone_from(&dashboard);
-            spec.write(self.directory)?;
+        let live = self.dashboard(cluster).await?;
+        let (pd, dashboard) = (cluster.pd_endpoints().join(","), live.as_ref().map(Live::url));
+        if let Some(mut spec) = Spec::read(directory)? {
+            (spec.pd, spec.dashboard) = (Some(pd.clone()), dashboard.clone());
+            spec.write(directory)?;
         }
-        self.print_addresses(&pd_endpoints.join(","), dashboard.as_deref());
-        self.announcer.serving()?;
+        self.print_addresses(&pd, dashboard.as_deref().unwrap_or("none (--without-monitor)"));
+        (self.on_serving)()?;
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            processes.look_for_ended();
+            cluster.newly_ended().iter().for_each(terminal::result);
         }
     }
 
-    async fn dashboard(
-        &self,
-        processes: &ClusterSupervision,
-        pd_endpoints: &[String],
-    ) -> Result<Option<Live>, Failure> {
-        if !self.options.monitor {
+    async fn dashboard(&self, cluster: &Arc<UnderTest>) -> Result<Option<Live>, Failure> {
+        let ClusterOptions { flags, directory, ports } = self.options;
+        if flags.without_monitor {
             return Ok(None);
         }
         let source = PageSubject {
-            title: format!("cluster {}, {} stores", self.directory.tag(), self.shape.stores),
-            pd_endpoints: pd_endpoints.to_owned(),
+            title: format!("cluster {}, {} stores", directory.tag(), self.shape.stores),
+            pd_endpoints: cluster.pd_endpoints().to_vec(),
             security: None,
-            processes: Some(Arc::new(processes.clone())),
+            processes: Some(cluster.clone()),
             tester: None,
         };
-        live::serve(source, ports::choose_dashboard(self.options.ports.dashboard)?).await.map(Some)
+        live::serve(source, ports::choose_dashboard(ports.dashboard)?).await.map(Some)
     }
 
     /// Prints how to connect to the cluster, and how to end it.
-    fn print_addresses(&self, pd_endpoints: &str, dashboard: Option<&str>) {
-        let tag = self.directory.tag();
-        let runs_dir = match self.options.runs_dir_flag() {
-            Some(path) => format!(" --runs-dir {}", path.display()),
-            None => String::new(),
-        };
-        let end = match **self.announcer {
-            Announcer::Terminal => "Ctrl-C, or ",
-            Announcer::Pipe(_) => "",
-        };
-        let dashboard = dashboard.unwrap_or("none (--without-monitor)");
-        self.announcer.lines(&[
+    fn print_addresses(&self, pd_endpoints: &str, dashboard: &str) {
+        let ClusterOptions { flags, directory, .. } = self.options;
+        let tag = directory.tag();
+        let runs_dir = directory.runs_dir().filter(|_| flags.runs_dir != Path::new("runs"));
+        let runs_dir = runs_dir.map_or(String::new(), |it| format!(" --runs-dir {}", it.display()));
+        let end = if flags.detach { "" } else { "Ctrl-C, or " };
+        let lines = [
             String::new(),
             format!("The cluster {tag} is started, enjoy."),
             String::new(),
@@ -303,74 +218,22 @@ impl Supervisor<'_> {
             format!("Dashboard:           {dashboard}"),
             format!("Look at it:          jepsen-tikv cluster status --tag {tag}{runs_dir}"),
             format!("End it:              {end}jepsen-tikv cluster down --tag {tag}{runs_dir}"),
-            format!("Everything else:     {}", self.directory.path().display()),
-        ]);
+            format!("Everything else:     {}", directory.path().display()),
+        ];
+        lines.iter().for_each(terminal::result);
     }
 }
 
-/// A cluster that is being started.
-struct Starting<'a> {
-    pd: &'a PdHttp,
-    processes: &'a ClusterSupervision,
-    stores: usize,
-    splits: AtomicUsize,
-    /// The folder of its logs.
-    logs: PathBuf,
-}
-
-impl ObservedCluster for Starting<'_> {
-    const LOOK_EVERY: Duration = POLL;
-    const LOOK_AT_SPLITS_EVERY: Duration = POLL;
-
-    async fn missing(&self) -> Option<String> {
-        let missing = async {
-            let (stores, regions) = (self.pd.stores().await?, self.pd.regions().await?);
-            let replicas = self.pd.max_replicas().await?;
-            let regions_min = NEW_CLUSTER_REGIONS + self.splits.load(Ordering::Relaxed);
-            Ok(wholeness::missing(&stores, &regions, self.stores, regions_min, replicas))
-        };
-        let seen: Result<_, PdHttpError> = missing.await;
-        seen.unwrap_or_else(|error| Some(error.to_string()))
-    }
-
-    fn lost(&self) -> Option<String> {
-        self.processes.look_for_ended().first().map(ToString::to_string)
-    }
-
-    fn not_whole(&self, waited: Duration, missing: &str) -> String {
-        format!(
-            "the cluster is not whole after {} s: {missing}; its logs are in {}",
-            waited.as_secs(),
-            self.logs.display()
-        )
-    }
-
-    async fn bounds(&self) -> Result<Vec<Bounds>, Failure> {
-        under_test::bounds(self.pd).await
-    }
-
-    async fn split_region(&self, region: u64, keys: Vec<Key>) {
-        under_test::split_region(self.pd, region, &keys).await;
-    }
-
-    fn note_splits(&self, splits: usize) {
-        self.splits.store(splits, Ordering::Relaxed);
-    }
-}
-
-fn started(entry: &ProcessEntry) -> String {
+fn print_start(entry: &ProcessEntry) {
+    let ProcessEntry { name, addr, .. } = entry;
     let pid = entry.process.as_ref().map_or(0, |process| process.pid);
     let kind = if entry.store_id.is_some() { "tikv" } else { "pd" };
     let status = entry.status_addr.map_or_else(String::new, |addr| format!(" (status {addr})"));
-    format!("Start {kind} instance: {} at {}{status}, PID {pid}", entry.name, entry.addr)
+    terminal::result(format_args!("Start {kind} instance: {name} at {addr}{status}, PID {pid}"));
 }
 
 /// Returns true if a start failed because another process took the port between our choice and our
 /// listening.
 fn lost_a_port(failure: &Failure) -> bool {
     failure.sentence.contains(nix::errno::Errno::EADDRINUSE.desc())
-}
-
-fn interrupted() -> Failure {
-    Failure::new(Exit::Interrupted, "interrupted twice: every process is killed")
 }

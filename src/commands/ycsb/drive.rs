@@ -1,193 +1,122 @@
 //! Threads that work on a table until their share is done, the time is over, or an interrupt asks
 //! for the end.
 //!
-//! In: a [`Table`]. Out: go-ycsb's lines every interval, and the number of operations done. A
+//! In: a [`Table`]. Out: go-ycsb's lines every interval, and the counts in its tally. A
 //! record that cannot be loaded ends the load for all threads; a failed operation of a run is
 //! counted as an error.
 
-use super::{settings::YcsbSettings, table::Table};
-use rand::RngExt;
-use rand_chacha::{ChaCha8Rng, rand_core::SeedableRng};
+use super::table::Table;
 use run::interrupt::{Interrupt, Urgency};
 use std::{
     sync::{
-        Arc, Mutex, PoisonError,
-        atomic::{AtomicBool, AtomicU64, Ordering},
+        Arc,
+        atomic::{AtomicU64, Ordering},
     },
     time::Duration,
 };
-use tokio::{task::JoinSet, time::Instant};
+use tokio::{
+    sync::SetOnce,
+    task::JoinSet,
+    time::{Instant, interval_at, sleep_until, timeout_at},
+};
 
 /// The attempts for one record in a load if no property sets them: TiKV's clients for Go try for 20
 /// s by themselves.
 const INSERT_TRIES: u32 = 15;
 /// The pause before the next attempt, times the number of attempts.
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(100);
-/// The longest uninterrupted sleep of a thread, so that it notices an early end.
-const NAP: Duration = Duration::from_millis(100);
-
-/// The result of a load or a run.
-#[derive(Debug)]
-pub struct Driven {
-    /// Operations that succeeded.
-    pub succeeded: u64,
-    /// The duration of the load or run.
-    pub took: Duration,
-    /// True if an interrupt asked for an early end.
-    pub interrupted: bool,
-    /// True if a further interrupt asked for the end at once.
-    pub abandoned: bool,
-    /// The last error.
-    pub last_error: Option<String>,
-}
 
 /// The state that all threads share.
 struct Shared {
     table: Arc<Table>,
-    loads: bool,
+    /// The next record of a load.
     next: AtomicU64,
-    succeeded: AtomicU64,
-    stop: AtomicBool,
-    last_error: Mutex<Option<String>>,
+    /// Set when no further operation may begin.
+    end: SetOnce<()>,
 }
 
-/// Loads the table, or runs the workload on it.
-pub async fn drive(table: &Arc<Table>, loads: bool, interrupt: &Interrupt) -> Driven {
-    let shared = Arc::new(Shared {
-        table: Arc::clone(table),
-        loads,
-        next: AtomicU64::new(table.settings.insert_start),
-        succeeded: AtomicU64::new(0),
-        stop: AtomicBool::new(false),
-        last_error: Mutex::default(),
-    });
-    let begun = Instant::now();
-    let mut threads = JoinSet::new();
-    for thread in 0..table.settings.threads {
-        let shared = Arc::clone(&shared);
-        threads.spawn(async move { shared.work(thread, begun).await });
-    }
-    let settings = &table.settings;
-    let mut next_report = begun + settings.interval;
-    let end = settings.max_execution_time.map(|longest| begun + longest);
-    let (mut interrupted, mut abandoned) = (false, false);
+/// Loads the table, or runs the workload on it. Returns the time that it took.
+pub async fn drive(table: &Arc<Table>, interrupt: &Interrupt) -> Duration {
+    let (settings, begun) = (&table.settings, Instant::now());
+    let next = AtomicU64::new(settings.insert_start);
+    let shared = Arc::new(Shared { table: Arc::clone(table), next, end: SetOnce::new() });
+    let work = |thread| Arc::clone(&shared).work(thread, begun);
+    let mut threads: JoinSet<()> = (0..settings.threads).map(work).collect();
+    let mut reports = interval_at(begun + settings.interval, settings.interval);
     loop {
+        let goes_on = !shared.end.initialized();
+        let limit = settings.max_execution_time.filter(|_| goes_on);
         tokio::select! {
             ended = threads.join_next() => if ended.is_none() { break },
-            () = tokio::time::sleep_until(next_report) => {
-                next_report += settings.interval;
-                report(table, begun.elapsed());
-            }
-            () = tokio::time::sleep_until(end.unwrap_or(begun)), if end.is_some() && !shared.stopped() => {
-                shared.end();
-            }
-            () = interrupt.at_least(Urgency::Early), if !interrupted => {
-                interrupted = true;
-                shared.end();
-            }
-            () = interrupt.at_least(Urgency::Now) => {
-                abandoned = true;
-                threads.abort_all();
-                break;
-            }
+            _ = reports.tick() => report(table, begun.elapsed()),
+            () = sleep_until(begun + limit.unwrap_or_default()), if limit.is_some() => shared.end(),
+            () = interrupt.at_least(Urgency::Early), if goes_on => shared.end(),
+            () = interrupt.at_least(Urgency::Now) => break,
         }
     }
-    let last_error = shared.last_error.lock().unwrap_or_else(PoisonError::into_inner).take();
-    Driven {
-        succeeded: shared.succeeded.load(Ordering::Relaxed),
-        took: begun.elapsed(),
-        interrupted,
-        abandoned,
-        last_error,
-    }
+    begun.elapsed()
 }
 
 /// Prints go-ycsb's lines.
 pub fn report(table: &Table, elapsed: Duration) {
-    let measurement = table.measurement.lock().unwrap_or_else(PoisonError::into_inner);
-    for line in measurement.lines(elapsed) {
-        terminal::result(line);
-    }
+    table.tally().measurement.lines(elapsed).iter().for_each(terminal::result);
 }
 
 impl Shared {
-    fn stopped(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
     fn end(&self) {
-        self.stop.store(true, Ordering::Relaxed);
+        let _ = self.end.set(());
     }
 
-    async fn work(&self, thread: u64, begun: Instant) {
-        let mut random = ChaCha8Rng::seed_from_u64(rand::random());
+    async fn work(self: Arc<Self>, thread: u64, begun: Instant) {
         let settings = &self.table.settings;
         let (operations, threads) = (settings.operation_count, settings.threads);
         let share = operations / threads + u64::from(thread < operations % threads);
-        let mut done = 0;
-        while !self.stopped() && (operations == 0 || done < share) {
-            self.await_turn(done, begun).await;
-            let result = if self.loads {
-                let record = self.next.fetch_add(1, Ordering::Relaxed);
-                self.load(record, &mut random).await
+        let every_s = settings.target.map_or(0.0, |target| threads as f64 / target as f64);
+        for done in 0..if operations == 0 { u64::MAX } else { share } {
+            if self.ends_before(begun + Duration::from_secs_f64(every_s * done as f64)).await {
+                break;
+            }
+            if settings.loads {
+                self.load(self.next.fetch_add(1, Ordering::Relaxed)).await;
             } else {
-                self.table.transact(&mut random).await.map_err(|error| self.note(error))
-            };
-            done += 1;
-            if result.is_ok() {
-                self.succeeded.fetch_add(1, Ordering::Relaxed);
+                self.count(self.table.transact().await);
             }
         }
     }
 
-    /// Inserts a record, with retries. An error means that it could not be inserted, and ends the
-    /// load.
-    async fn load(&self, record: u64, random: &mut ChaCha8Rng) -> Result<(), ()> {
+    /// Inserts a record, with retries. A record that cannot be inserted ends the load.
+    async fn load(&self, record: u64) {
         let settings = &self.table.settings;
         let tries_max = settings.insert_retries.map_or(INSERT_TRIES, |retries| retries + 1);
         for tries in 1..=tries_max {
-            match self.table.insert(record, random).await {
-                Ok(()) => return Ok(()),
-                Err(error) => self.note(format!("{}: {error}", self.table.shown(record))),
+            let Err(error) = self.table.insert(record).await else { return self.count(Ok(())) };
+            self.count(Err(format!("{}: {error}", self.table.shown(record))));
+            let pause = match settings.insert_retries {
+                // Varied as in go-ycsb: up to a fifth shorter or longer.
+                Some(_) => settings.insert_retry_interval.mul_f64(rand::random_range(0.8..1.2)),
+                None => TRY_AGAIN_AFTER * tries,
+            };
+            if tries == tries_max || self.ends_before(Instant::now() + pause).await {
+                return self.end();
             }
-            if self.stopped() || tries == tries_max {
-                break;
+        }
+    }
+
+    fn count(&self, result: Result<(), String>) {
+        match result {
+            Ok(()) => self.table.tally().succeeded += 1,
+            Err(error) => {
+                if !self.table.settings.silence {
+                    terminal::result(format_args!("operation err: {error}"));
+                }
+                self.table.tally().last_error = Some(error);
             }
-            self.nap(pause(settings, tries, random)).await;
-        }
-        self.end();
-        Err(())
-    }
-
-    fn note(&self, error: String) {
-        if !self.table.settings.silence {
-            terminal::result(format_args!("operation err: {error}"));
-        }
-        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
-    }
-
-    /// Waits for the next operation's time, to keep the configured rate.
-    async fn await_turn(&self, done: u64, begun: Instant) {
-        let YcsbSettings { target: Some(target), threads, .. } = &self.table.settings else {
-            return;
-        };
-        let every = Duration::from_secs_f64(*threads as f64 / *target as f64);
-        let turn = begun + every.mul_f64(done as f64);
-        self.nap(turn.saturating_duration_since(Instant::now())).await;
-    }
-
-    async fn nap(&self, length: Duration) {
-        let until = Instant::now() + length;
-        while !self.stopped() && Instant::now() < until {
-            tokio::time::sleep_until(until.min(Instant::now() + NAP)).await;
         }
     }
-}
 
-fn pause(settings: &YcsbSettings, tries: u32, random: &mut ChaCha8Rng) -> Duration {
-    match settings.insert_retries {
-        // Varied as in go-ycsb: up to a fifth shorter or longer.
-        Some(_) => settings.insert_retry_interval.mul_f64(random.random_range(0.8..1.2)),
-        None => TRY_AGAIN_AFTER * tries,
+    /// Waits until a moment, unless it has passed. Returns true as soon as the work is ended.
+    async fn ends_before(&self, moment: Instant) -> bool {
+        self.end.initialized()
+            || Instant::now() < moment && timeout_at(moment, self.end.wait()).await.is_ok()
     }
 }

@@ -9,10 +9,8 @@ use super::shipped;
 use crate::cli::YcsbArgs;
 use failure::{Exit, Failure};
 use plan::config::bounds;
-use run_directory::plain_file::SMALL_BYTES_MAX;
-use run_directory::plain_file::read_named_to_string;
-use std::path::Path;
-use std::{collections::BTreeMap, io::ErrorKind, str::FromStr};
+use run_directory::plain_file::{SMALL_BYTES_MAX, read_named_to_string};
+use std::{collections::BTreeMap, io::ErrorKind, path::Path, str::FromStr};
 
 /// Names and values, sorted by name.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -147,15 +145,13 @@ fn ends_in_open_escape(line: &str) -> bool {
 }
 
 fn pair(line: &str) -> Result<(String, String), String> {
-    let mut end = line.len();
     let mut escaped = false;
-    for (index, c) in line.char_indices() {
-        if !escaped && (c == '=' || c == ':' || c.is_whitespace()) {
-            end = index;
-            break;
-        }
+    let is_end = |c: char| {
+        let is_end = !escaped && (c == '=' || c == ':' || c.is_whitespace());
         escaped = c == '\\' && !escaped;
-    }
+        is_end
+    };
+    let end = line.find(is_end).unwrap_or(line.len());
     let rest = line[end..].trim_start();
     let value = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start();
     Ok((unescaped(&line[..end])?, unescaped(value)?))

@@ -5,6 +5,7 @@
 //! each `08 <id> 02 <length> <bytes>`, id and length as zigzag varints; a row without columns is
 //! one zero byte. Columns are `field0`, `field1`, … with their number as id. Pure.
 
+use prost::encoding::{decode_varint, encode_varint};
 use std::collections::BTreeMap;
 use workload::ycsb::fnv64;
 
@@ -36,10 +37,11 @@ pub fn encode(row: &Columns) -> Vec<u8> {
     }
     let mut bytes = Vec::with_capacity(row.values().map(|value| value.len() + 8).sum());
     for (column, value) in row {
-        bytes.push(VARINT);
-        put_varint(&mut bytes, u64::from(*column));
-        bytes.push(COMPACT_BYTES);
-        put_varint(&mut bytes, value.len() as u64);
+        for (mark, number) in [(VARINT, u64::from(*column)), (COMPACT_BYTES, value.len() as u64)] {
+            bytes.push(mark);
+            // Zigzag of a number that is not negative.
+            encode_varint(number << 1, &mut bytes);
+        }
         bytes.extend_from_slice(value);
     }
     bytes
@@ -55,45 +57,19 @@ pub fn decode(mut bytes: &[u8]) -> Result<Columns, String> {
         let column = marked(&mut bytes, VARINT)?;
         let length = marked(&mut bytes, COMPACT_BYTES)?;
         let column = u32::try_from(column).map_err(|_| format!("no column is number {column}"))?;
-        let length = usize::try_from(length).ok().filter(|length| *length <= bytes.len());
-        let Some(length) = length else { return Err("a value is cut off".into()) };
-        let (value, rest) = bytes.split_at(length);
-        row.insert(column, value.to_vec());
-        bytes = rest;
+        let value = usize::try_from(length).ok().and_then(|length| bytes.split_off(..length));
+        row.insert(column, value.ok_or("a value is cut off")?.to_vec());
     }
     Ok(row)
 }
 
-fn put_varint(bytes: &mut Vec<u8>, value: u64) {
-    // Zigzag of a non-negative number.
-    let mut rest = value << 1;
-    while rest >= 0x80 {
-        bytes.push(rest as u8 | 0x80);
-        rest >>= 7;
-    }
-    bytes.push(rest as u8);
-}
-
 fn marked(bytes: &mut &[u8], mark: u8) -> Result<u64, String> {
-    let Some((&first, mut rest)) = bytes.split_first() else { return Err("it ends early".into()) };
+    let first = *bytes.split_off_first().ok_or("it ends early")?;
     if first != mark {
         return Err(format!("{first} stands where {mark} must: this is no row of go-ycsb"));
     }
-    let mut value = 0_u64;
-    for shift in (0..64).step_by(7) {
-        let Some((&byte, after)) = rest.split_first() else { return Err("it ends early".into()) };
-        rest = after;
-        value |= u64::from(byte & 0x7f) << shift;
-        if byte < 0x80 {
-            *bytes = rest;
-            return if value & 1 == 0 {
-                Ok(value >> 1)
-            } else {
-                Err("a number is negative".into())
-            };
-        }
-    }
-    Err("a number is too long".into())
+    let zigzag = decode_varint(bytes).map_err(|_| "a number is cut off or too long")?;
+    if zigzag & 1 == 0 { Ok(zigzag >> 1) } else { Err("a number is negative".into()) }
 }
 
 #[cfg(test)]

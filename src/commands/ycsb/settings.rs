@@ -69,25 +69,30 @@ pub enum Requests {
     },
 }
 
-/// The weight of each operation, relative to the sum of all.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Proportions {
-    /// Reads.
-    pub read: f64,
-    /// Updates.
-    pub update: f64,
-    /// Inserts.
-    pub insert: f64,
-    /// Scans.
-    pub scan: f64,
-    /// Reads followed by an update.
-    pub read_modify_write: f64,
+/// The operation on a record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RecordOperation {
+    /// Reads a record.
+    Read,
+    /// Reads a record and writes it changed.
+    Update,
+    /// Writes a new record.
+    Insert,
+    /// Reads a record and those after it.
+    Scan,
+    /// Reads a record, then updates it.
+    ReadModifyWrite,
 }
+
+/// Each operation with its weight, relative to the sum of all.
+pub type Proportions = [(RecordOperation, f64); 5];
 
 /// All settings of a load or a run.
 #[expect(clippy::struct_excessive_bools, reason = "each is a property of go-ycsb")]
 #[derive(Debug, Clone, PartialEq)]
 pub struct YcsbSettings {
+    /// True for a load, false for a run.
+    pub loads: bool,
     /// The version of TiKV's API that the cluster speaks.
     pub api_version: ApiVersion,
     /// The beginning of every key, before a colon.
@@ -154,13 +159,13 @@ impl YcsbSettings {
         let seconds = |name, default| properties.number(name, default).map(Duration::from_secs);
         let max_execution_time = Some(seconds("maxexecutiontime", 0)?).filter(|it| !it.is_zero());
         let retries: i64 = properties.number("core_workload_insertion_retry_limit", -1)?;
+        let is_v2 = properties.text("tikv.apiversion", "V1").eq_ignore_ascii_case("V2");
+        let operation_count =
+            if loads { insert_count } else { properties.number("operationcount", 0)? };
         let settings = Self {
+            loads,
             table: properties.text("table", "usertable"),
-            api_version: if properties.text("tikv.apiversion", "V1").eq_ignore_ascii_case("V2") {
-                ApiVersion::V2
-            } else {
-                ApiVersion::V1
-            },
+            api_version: if is_v2 { ApiVersion::V2 } else { ApiVersion::V1 },
             key_prefix: properties.text("keyprefix", "user"),
             zero_padding: properties.number::<u8>("zeropadding", 1)?.into(),
             ordered: properties.text("insertorder", "hashed") != "hashed",
@@ -177,11 +182,7 @@ impl YcsbSettings {
             scan_length_min: properties.number("minscanlength", 1)?,
             scan_length_max: properties.number("maxscanlength", 1000)?,
             scan_lengths: lengths(properties, "scanlengthdistribution", "uniform")?,
-            operation_count: if loads {
-                insert_count
-            } else {
-                properties.number("operationcount", 0)?
-            },
+            operation_count,
             threads,
             target: Some(properties.number("target", 0)?).filter(|target| *target > 0),
             max_execution_time,
@@ -190,11 +191,11 @@ impl YcsbSettings {
             insert_retry_interval: seconds("core_workload_insertion_retry_interval", 3)?,
             silence: properties.switch("silence", true)?,
         };
-        settings.check(loads)?;
+        settings.check()?;
         Ok(settings)
     }
 
-    fn check(&self, loads: bool) -> Result<(), Failure> {
+    fn check(&self) -> Result<(), Failure> {
         let refuse = |sentence: String| Err(Failure::usage(sentence));
         if self.record_count == 0 {
             return refuse("recordcount is 0: say how many records there are, for example -p recordcount=10000".into());
@@ -209,7 +210,7 @@ impl YcsbSettings {
             return refuse("threadcount is 0: use 1 or more".into());
         }
         let until_time_is_over =
-            !loads && self.operation_count == 0 && self.max_execution_time.is_some();
+            !self.loads && self.operation_count == 0 && self.max_execution_time.is_some();
         if self.operation_count < self.threads && !until_time_is_over {
             return refuse(format!(
                 "totalOpCount(operationcount/insertcount/recordcount): {} should be bigger than threadCount: {}",
@@ -243,13 +244,11 @@ impl YcsbSettings {
     /// Returns the last record that requests are drawn from at first, for go-ycsb's line about it.
     pub fn last_record(&self) -> u64 {
         let last = self.insert_start + self.insert_count - 1;
-        match self.requests {
-            // Inserts are expected, and new records are drawn once they exist.
-            Requests::Zipfian => {
-                last + 1 + (self.operation_count as f64 * self.proportions.insert * 2.0) as u64
-            }
-            _ => last,
-        }
+        let inserts = self.proportions.iter().find(|(kind, _)| *kind == RecordOperation::Insert);
+        let inserts = inserts.map_or(0.0, |(_, share)| *share);
+        // Zipfian requests expect inserts, and new records are drawn once they exist.
+        let expected = (self.operation_count as f64 * inserts * 2.0) as u64;
+        if self.requests == Requests::Zipfian { last + 1 + expected } else { last }
     }
 }
 
@@ -326,20 +325,19 @@ fn requests(properties: &Properties) -> Result<Requests, Failure> {
 fn proportions(properties: &Properties) -> Result<Proportions, Failure> {
     let share = |name, default| {
         let share: f64 = properties.number(name, default)?;
-        if share >= 0.0 && share.is_finite() {
+        if share >= 0.0 {
             return Ok(share);
         }
         Err(Failure::usage(format!("property {name}={share}: a proportion is 0 or more")))
     };
-    let proportions = Proportions {
-        read: share("readproportion", 0.95)?,
-        update: share("updateproportion", 0.05)?,
-        insert: share("insertproportion", 0.0)?,
-        scan: share("scanproportion", 0.0)?,
-        read_modify_write: share("readmodifywriteproportion", 0.0)?,
-    };
-    let Proportions { read, update, insert, scan, read_modify_write } = proportions;
-    if read + update + insert + scan + read_modify_write <= 0.0 {
+    let proportions = [
+        (RecordOperation::Read, share("readproportion", 0.95)?),
+        (RecordOperation::Update, share("updateproportion", 0.05)?),
+        (RecordOperation::Insert, share("insertproportion", 0.0)?),
+        (RecordOperation::Scan, share("scanproportion", 0.0)?),
+        (RecordOperation::ReadModifyWrite, share("readmodifywriteproportion", 0.0)?),
+    ];
+    if proportions.iter().all(|(_, share)| *share == 0.0) {
         return Err(Failure::usage("all proportions are 0: nothing would be done"));
     }
     Ok(proportions)
@@ -363,7 +361,10 @@ mod tests {
         assert_eq!(load.interval, Duration::from_secs(10));
         assert!(!load.ordered && load.silence && !load.write_all_fields && !load.data_integrity);
         let run = settings(&["recordcount=5", "operationcount=9"], false).expect("usable");
-        assert_eq!((run.proportions.read, run.proportions.update), (0.95, 0.05));
+        assert_eq!(
+            run.proportions[..2],
+            [(RecordOperation::Read, 0.95), (RecordOperation::Update, 0.05)]
+        );
         assert_eq!((run.requests, run.operation_count), (Requests::Uniform, 9));
     }
 

@@ -6,116 +6,113 @@
 //! the table. Every call has a deadline.
 
 use super::{
-    records::{RecordOperation, Records, length, step},
+    records::{Records, length, step},
     row::{self, Columns},
-    settings::YcsbSettings,
+    settings::{RecordOperation, YcsbSettings},
 };
 use client::{Answer, Operation, RawKv, RequestOutcome};
-use rand::RngExt;
-use rand_chacha::ChaCha8Rng;
+use rand::{RngExt, distr::Alphabetic, rng};
 use run::measurement::Measurement;
 use std::{
-    sync::{
-        Arc, Mutex, PoisonError,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
+use targets::locks::lock;
 use tokio::time::Instant;
 use workload::ycsb::hash;
-
-const LETTERS: &[u8; 52] = b"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /// A table of records, and the measurements on it.
 pub struct Table {
     /// The settings of the load or run.
     pub settings: YcsbSettings,
-    /// The existing records.
-    pub records: Records,
-    /// The client library that calls TiKV.
-    pub library: Arc<dyn RawKv>,
-    /// The deadline of one call.
-    pub op_timeout: Duration,
-    /// The measurements.
-    pub measurement: Mutex<Measurement>,
+    library: Arc<dyn RawKv>,
+    op_timeout: Duration,
+    records: Mutex<Records>,
+    tally: Mutex<Tally>,
+}
+
+/// The counts of a load or a run.
+#[derive(Default)]
+pub struct Tally {
+    /// The latencies of each kind of operation.
+    pub measurement: Measurement,
+    /// The number of operations that succeeded.
+    pub succeeded: u64,
     /// The number of values that differ from the computed ones (dataintegrity).
-    pub corrupt: AtomicU64,
+    pub corrupt: u64,
     /// The number of records that were missing.
-    pub absent: AtomicU64,
+    pub absent: u64,
+    /// The last error.
+    pub last_error: Option<String>,
 }
 
 impl Table {
+    /// A table behind a client library, with the deadline of one call.
+    pub fn new(settings: YcsbSettings, library: Arc<dyn RawKv>, op_timeout: Duration) -> Self {
+        let records = Mutex::new(Records::of(&settings));
+        Self { settings, library, op_timeout, records, tally: Mutex::default() }
+    }
+
+    /// Locks the counts.
+    pub fn tally(&self) -> MutexGuard<'_, Tally> {
+        lock(&self.tally)
+    }
+
     /// Does one operation of a run, drawn by its share. The error says why it failed.
-    pub async fn transact(&self, random: &mut ChaCha8Rng) -> Result<(), String> {
-        match step(&self.settings.proportions, random) {
-            RecordOperation::Read => {
-                let record = self.records.draw(random);
-                self.measured("READ", self.read(record)).await
-            }
-            RecordOperation::Update => self.update(random).await,
+    pub async fn transact(&self) -> Result<(), String> {
+        let draw = || lock(&self.records).draw(&mut rng());
+        let read = |record| self.measured("READ", self.read(record));
+        let update = |record| self.measured("UPDATE", self.update(record, self.change(record)));
+        let operation = step(&self.settings.proportions, &mut rng());
+        match operation {
+            RecordOperation::Read => read(draw()).await,
+            RecordOperation::Update => update(draw()).await,
+            RecordOperation::Scan => self.measured("SCAN", self.scan(draw())).await,
             RecordOperation::Insert => {
-                let record = self.records.new_record();
-                let inserted = self.insert(record, random).await;
-                self.records.inserted(record);
+                let record = lock(&self.records).new_record();
+                let inserted = self.insert(record).await;
+                lock(&self.records).inserted(record);
                 inserted
             }
-            RecordOperation::Scan => {
-                let record = self.records.draw(random);
-                let YcsbSettings { scan_lengths, scan_length_min, scan_length_max, .. } =
-                    self.settings;
-                let records = length(scan_lengths, scan_length_min, scan_length_max, random);
-                self.measured("SCAN", self.scan(record, records)).await
-            }
             RecordOperation::ReadModifyWrite => {
-                let record = self.records.draw(random);
-                let change = self.change(record, random);
-                self.measured("READ_MODIFY_WRITE", async {
-                    self.measured("READ", self.read(record)).await?;
-                    self.measured("UPDATE", self.rewrite(record, change)).await
-                })
-                .await
+                let record = draw();
+                let both = async {
+                    read(record).await?;
+                    update(record).await
+                };
+                self.measured("READ_MODIFY_WRITE", both).await
             }
         }
     }
 
     /// Inserts a record. The error says why it failed.
-    pub async fn insert(&self, record: u64, random: &mut ChaCha8Rng) -> Result<(), String> {
-        let row = self.row(record, random);
+    pub async fn insert(&self, record: u64) -> Result<(), String> {
+        let row = self.columns(record, 0..self.settings.field_count);
         self.measured("INSERT", self.put(record, &row)).await
     }
 
-    /// Returns a record's whole row.
-    fn row(&self, record: u64, random: &mut ChaCha8Rng) -> Columns {
-        let name = self.key_name(record);
-        (0..self.settings.field_count).map(|id| (id, self.value(&name, id, random))).collect()
-    }
-
     /// Returns the columns that an update writes.
-    fn change(&self, record: u64, random: &mut ChaCha8Rng) -> Columns {
-        if self.settings.write_all_fields {
-            return self.row(record, random);
-        }
-        let column = random.random_range(0..self.settings.field_count);
-        Columns::from([(column, self.value(&self.key_name(record), column, random))])
+    fn change(&self, record: u64) -> Columns {
+        let all = 0..self.settings.field_count;
+        let one = rand::random_range(all.clone());
+        self.columns(record, all.filter(|id| self.settings.write_all_fields || *id == one))
     }
 
-    fn value(&self, key_name: &str, column: u32, random: &mut ChaCha8Rng) -> Vec<u8> {
-        let most = self.settings.field_length as u64;
-        let length = length(self.settings.field_lengths, 1, most, random) as usize;
-        if self.settings.data_integrity {
-            return row::deterministic_value(key_name, column, length);
-        }
-        (0..length).map(|_| LETTERS[random.random_range(0..LETTERS.len())]).collect()
-    }
-
-    async fn update(&self, random: &mut ChaCha8Rng) -> Result<(), String> {
-        let record = self.records.draw(random);
-        let change = self.change(record, random);
-        self.measured("UPDATE", self.rewrite(record, change)).await
+    /// Returns new values for columns of a record.
+    fn columns(&self, record: u64, ids: impl Iterator<Item = u32>) -> Columns {
+        let YcsbSettings { field_lengths, field_length, data_integrity, .. } = self.settings;
+        let value = |id| {
+            let length = length(field_lengths, 1, field_length as u64, &mut rng()) as usize;
+            if data_integrity {
+                return row::deterministic_value(&self.key_name(record), id, length);
+            }
+            rng().sample_iter(Alphabetic).take(length).collect()
+        };
+        ids.map(|id| (id, value(id))).collect()
     }
 
     /// Reads a row and writes it back with some columns changed.
-    async fn rewrite(&self, record: u64, change: Columns) -> Result<(), String> {
+    async fn update(&self, record: u64, change: Columns) -> Result<(), String> {
         let mut row = self.get(record).await?;
         row.extend(change);
         self.put(record, &row).await
@@ -129,7 +126,7 @@ impl Table {
                 .iter()
                 .find(|(id, value)| row::deterministic_value(&name, **id, value.len()) != **value);
             if let Some((id, _)) = wrong {
-                self.corrupt.fetch_add(1, Ordering::Relaxed);
+                self.tally().corrupt += 1;
                 return Err(format!("field{id} of {name} is not the value that was written"));
             }
         }
@@ -139,7 +136,7 @@ impl Table {
     async fn get(&self, record: u64) -> Result<Columns, String> {
         let key = self.key(record);
         let Answer::Got(Some(bytes)) = self.ask(Operation::Get { key }).await? else {
-            self.absent.fetch_add(1, Ordering::Relaxed);
+            self.tally().absent += 1;
             return Err(format!("{} is not there", self.shown(record)));
         };
         row::decode(&bytes).map_err(|reason| format!("{}: not a row: {reason}", self.shown(record)))
@@ -150,7 +147,9 @@ impl Table {
         self.ask(put).await.map(|_| ())
     }
 
-    async fn scan(&self, record: u64, records: u64) -> Result<(), String> {
+    async fn scan(&self, record: u64) -> Result<(), String> {
+        let YcsbSettings { scan_lengths, scan_length_min, scan_length_max, .. } = self.settings;
+        let records = length(scan_lengths, scan_length_min, scan_length_max, &mut rng());
         let scan = Operation::Scan {
             start: self.key(record),
             // The byte after the colon.
@@ -183,11 +182,8 @@ impl Table {
         let begun = Instant::now();
         let done = operation.await;
         let latency = begun.elapsed();
-        let mut measurement = self.measurement.lock().unwrap_or_else(PoisonError::into_inner);
-        match &done {
-            Ok(_) => measurement.record(kind, latency),
-            Err(_) => measurement.record(&format!("{kind}_ERROR"), latency),
-        }
+        let kind = if done.is_ok() { kind } else { &format!("{kind}_ERROR") };
+        self.tally().measurement.record(kind, latency);
         done
     }
 
@@ -214,7 +210,6 @@ mod tests {
     use crate::commands::ycsb::properties::Properties;
     use client::{Cause, ClientError, Reply};
     use futures::future::BoxFuture;
-    use rand_chacha::rand_core::SeedableRng;
     use std::collections::BTreeMap;
 
     /// A store that fails the kinds of request it is told to.
@@ -247,23 +242,11 @@ mod tests {
         let pairs: Vec<String> = pairs.iter().map(|pair| (*pair).to_owned()).collect();
         let properties = Properties::gather(&[], &pairs).expect("pairs");
         let settings = YcsbSettings::of(&properties, false).expect("usable");
-        Table {
-            records: Records::of(&settings),
-            settings,
-            library,
-            op_timeout: Duration::from_secs(1),
-            measurement: Mutex::default(),
-            corrupt: AtomicU64::new(0),
-            absent: AtomicU64::new(0),
-        }
-    }
-
-    fn random() -> ChaCha8Rng {
-        ChaCha8Rng::seed_from_u64(5)
+        Table::new(settings, library, Duration::from_secs(1))
     }
 
     fn kinds(table: &Table) -> Vec<String> {
-        let lines = table.measurement.lock().expect("no panic").lines(Duration::from_secs(1));
+        let lines = table.tally().measurement.lines(Duration::from_secs(1));
         lines.iter().filter_map(|line| Some(line.split_whitespace().next()?.to_owned())).collect()
     }
 
@@ -280,9 +263,9 @@ mod tests {
         let library = Arc::<FakeKv>::default();
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
-        table.insert(0, &mut random()).await.expect("inserted");
+        table.insert(0).await.expect("inserted");
         let before = row::decode(&library.pairs.lock().expect("ok")[&table.key(0)]).expect("a row");
-        table.transact(&mut ChaCha8Rng::seed_from_u64(6)).await.expect("updated");
+        table.transact().await.expect("updated");
         let after = row::decode(&library.pairs.lock().expect("ok")[&table.key(0)]).expect("a row");
         assert_eq!(before.len(), 10);
         assert_eq!(before.iter().filter(|(id, value)| after[id] != **value).count(), 1);
@@ -294,7 +277,7 @@ mod tests {
         let library = Arc::new(FakeKv { fails_gets: true, ..FakeKv::default() });
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
-        assert_eq!(table.transact(&mut random()).await, Err("no answer".into()));
+        assert_eq!(table.transact().await, Err("no answer".into()));
         assert_eq!(kinds(&table), ["UPDATE_ERROR"]);
         assert!(library.pairs.lock().expect("ok").is_empty(), "nothing was written");
     }
@@ -304,9 +287,9 @@ mod tests {
         let library = Arc::<FakeKv>::default();
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
-        assert!(table.transact(&mut random()).await.expect_err("lost").contains("is not there"));
+        assert!(table.transact().await.expect_err("lost").contains("is not there"));
         assert!(library.pairs.lock().expect("ok").is_empty());
-        assert_eq!(table.absent.load(Ordering::Relaxed), 1);
+        assert_eq!(table.tally().absent, 1);
     }
 
     #[tokio::test]
@@ -320,10 +303,10 @@ mod tests {
             "dataintegrity=true",
         ];
         let table = table(Arc::clone(&library), &pairs);
-        table.insert(0, &mut random()).await.expect("inserted");
-        table.transact(&mut random()).await.expect("as it was written");
+        table.insert(0).await.expect("inserted");
+        table.transact().await.expect("as it was written");
         library.pairs.lock().expect("ok").values_mut().for_each(|row| row[20] ^= 1);
-        assert!(table.transact(&mut random()).await.is_err());
-        assert_eq!(table.corrupt.load(Ordering::Relaxed), 1);
+        assert!(table.transact().await.is_err());
+        assert_eq!(table.tally().corrupt, 1);
     }
 }
