@@ -15,7 +15,7 @@ mod logging;
 mod stand_ins;
 mod watch;
 
-use failure::{Exit, Failure, ending};
+use crate::failure::{Exit, Failure, ending};
 use std::process::ExitCode;
 use targets::survey::surveyed;
 

@@ -18,7 +18,7 @@ pub mod internal;
 mod lies;
 pub mod listening;
 pub mod local_cluster;
-mod locks;
+pub mod locks;
 pub mod means;
 mod network;
 pub mod observe;
@@ -35,6 +35,7 @@ pub mod undo;
 mod user_commands;
 pub mod wholeness;
 
+pub use cluster_processes::ClusterProcesses;
 pub use error::UnderTestError;
 
 use client::Security;
