@@ -11,7 +11,6 @@ mod commands;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
 mod logging;
-mod stand_ins;
 mod watch;
 
 use failure::{Exit, Failure};
@@ -20,9 +19,6 @@ use targets::survey::surveyed;
 
 /// All of the program: reads the command line, does what it says, and tells how it ended.
 pub fn main() -> ExitCode {
-    if let Some(code) = stand_ins::run() {
-        return code;
-    }
     run::open_files::allow_all();
     let ended = cli::parse().and_then(|cli| {
         if !cli.command.logs_by_itself() {

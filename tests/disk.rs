@@ -2,7 +2,7 @@
 //! a normal end, Ctrl-C and kill -9; a correct cluster is valid under all of them. Where no file
 //! system can be mounted, the tests say so and pass, and the tester refuses these faults.
 
-use crate::place::{BINARY, Place, assert_confirmed};
+use crate::place::{STAND_IN, BINARY, Place, assert_confirmed};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
@@ -160,7 +160,7 @@ fn real_programs_have_such_disks_too() {
     let programs = tempfile::tempdir().expect("a directory");
     let program = |name: &str| {
         let path = programs.path().join(name);
-        symlink(BINARY, &path).expect("a link");
+        symlink(STAND_IN, &path).expect("a link");
         path.display().to_string()
     };
     let (tikv, pd) = (program("tikv-server"), program("pd-server"));

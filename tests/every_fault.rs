@@ -3,7 +3,7 @@
 //! tester. The programs of `binaries` are stand-ins. Where this machine lacks what a fault needs,
 //! the test says so and leaves it out.
 
-use crate::place::{BINARY, Place};
+use crate::place::{STAND_IN, BINARY, Place};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
@@ -109,7 +109,7 @@ impl Trial {
         let turn = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
         let programs = tempfile::tempdir().expect("a directory");
         for name in ["tikv-server", "pd-server"] {
-            symlink(BINARY, programs.path().join(name)).expect("a link");
+            symlink(STAND_IN, programs.path().join(name)).expect("a link");
         }
         Self { place: Place::new(), programs, _turn: turn }
     }

@@ -7,6 +7,7 @@
 //! `max-replicas` back and deletes the keys; that it reports this once; and that no process is
 //! left.
 
+use crate::place::STAND_IN;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -354,7 +355,7 @@ impl Home {
     fn new() -> Self {
         let home = Self(tempfile::tempdir().expect("a directory"));
         for name in ["tikv-server", "pd-server"] {
-            symlink(BINARY, home.at(name)).expect("a link");
+            symlink(STAND_IN, home.at(name)).expect("a link");
         }
         home
     }
@@ -538,7 +539,7 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
 fn what_a_killed_playground_left_running_is_ended() {
     let folder = tempfile::tempdir().expect("a directory");
     for name in ["tikv-server", "pd-server"] {
-        symlink(BINARY, folder.path().join(name)).expect("a link");
+        symlink(STAND_IN, folder.path().join(name)).expect("a link");
     }
     let tiup = folder.path().join("tiup");
     fs::write(&tiup, include_str!("stand_ins/tiup")).expect("written");

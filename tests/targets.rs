@@ -1,6 +1,7 @@
 //! Every kind of target, on the built binary: embedded, stand-ins for real binaries and for tiup,
 //! and a cluster that somebody else started, here and behind ssh.
 
+use crate::place::STAND_IN;
 use std::{
     fs,
     os::unix::fs::{PermissionsExt, symlink},
@@ -52,11 +53,11 @@ impl Drop for Cluster {
     }
 }
 
-/// Returns a folder in which this binary has the names of the real ones.
+/// Returns a folder in which the stand-in has the names of the real programs.
 fn stand_ins() -> TempDir {
     let folder = tempfile::tempdir().expect("a directory");
     for name in ["tikv-server", "pd-server"] {
-        symlink(BINARY, folder.path().join(name)).expect("a link");
+        symlink(STAND_IN, folder.path().join(name)).expect("a link");
     }
     folder
 }
@@ -98,6 +99,25 @@ fn stand_ins_that_take_the_real_flags_and_files_are_a_target() {
         "{}",
         said(&refused)
     );
+}
+
+#[test]
+fn what_the_real_ones_would_refuse_is_refused() {
+    let programs = stand_ins();
+    let misspelt = "[raftstore]\nraft-base-tick-intervall = \"1s\"\n";
+    fs::write(programs.path().join("c.toml"), misspelt).expect("written");
+    let pd = "--name=pd1 --client-urls=http://127.0.0.1:1";
+    let tikv = "--pd=127.0.0.1:1 --addr=127.0.0.1:2 --status-addr=127.0.0.1:3";
+    for (name, flags, slip, named) in [
+        ("pd-server", pd, "--no-such", "--no-such"),
+        ("pd-server", pd, "--config=c.toml", "unknown configuration options"),
+        ("tikv-server", tikv, "--config=c.toml", "raftstore.raft-base-tick-intervall"),
+    ] {
+        let mut command = Command::new(path(&programs, name));
+        command.args(flags.split(' ')).args(["--data-dir=d", slip]).current_dir(programs.path());
+        let output = command.output().expect("it starts");
+        assert!(code(&output) == 1 && said(&output).contains(named), "{}", said(&output));
+    }
 }
 
 #[test]

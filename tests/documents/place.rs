@@ -3,6 +3,7 @@
 //! In: a shell's command line. Out: its exit code, and what it said. A cluster of three stores runs
 //! in it; it ends with this.
 
+use crate::place::STAND_IN;
 use std::{
     fs,
     io::Read,
@@ -51,8 +52,9 @@ impl Place {
         for folder in ["bin", "home/.local/share/bash-completion/completions", "home/.zfunc"] {
             fs::create_dir_all(at(folder)).expect("made");
         }
-        for name in ["bin/jepsen-tikv", "tikv-server", "pd-server"] {
-            symlink(BINARY, at(name)).expect("a link");
+        symlink(BINARY, at("bin/jepsen-tikv")).expect("a link");
+        for name in ["tikv-server", "pd-server"] {
+            symlink(STAND_IN, at(name)).expect("a link");
         }
         let tiup = include_str!("../stand_ins/tiup");
         for (name, text) in [("tiup", tiup), ("xdg-open", "#!/bin/sh\n")] {

@@ -1,6 +1,7 @@
 //! A process of the cluster ends though no fault killed it, or the run ends before its time. The
 //! history, the judge and the report say so.
 
+use crate::place::STAND_IN;
 use super::tester::{PROGRAM, Tester, judged, words};
 use nix::sys::signal::Signal;
 use serde_json::Value;
@@ -26,7 +27,7 @@ fn verdict(dir: &Path) -> Value {
 fn struck(flags: &str, word: &str, signal: Signal, name: &str) -> String {
     let dir = tempfile::tempdir().expect("a directory");
     for program in ["tikv-server", "pd-server"] {
-        symlink(PROGRAM, dir.path().join(program)).expect("a link");
+        symlink(STAND_IN, dir.path().join(program)).expect("a link");
     }
     let line = format!("test --time 8 --keys 50 --stores 3 --concurrency 4 --seed 3 {flags}");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(&line)));

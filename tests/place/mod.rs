@@ -12,6 +12,8 @@ use tempfile::TempDir;
 
 /// The built binary.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
+/// The binary that serves as PD or TiKV if it is called `pd-server` or `tikv-server`.
+pub const STAND_IN: &str = env!("CARGO_BIN_EXE_stand-in");
 /// The longest wait for anything here before it counts as hanging.
 const PATIENCE: Duration = Duration::from_mins(4);
 
@@ -51,7 +53,7 @@ impl Place {
     pub fn programs(&self) -> String {
         let program = |name: &str| {
             let path = self.0.path().join(name);
-            symlink(BINARY, &path).expect("a link");
+            symlink(STAND_IN, &path).expect("a link");
             path.display().to_string()
         };
         let (tikv, pd) = (program("tikv-server"), program("pd-server"));

@@ -89,26 +89,20 @@ struct TikvFlags {
     log_file: Option<PathBuf>,
 }
 
-/// Serves, if this binary was called by one of those names; `None` = it was not. A process of the
-/// embedded cluster has such a name too, but a hidden command gives its role.
-pub fn run() -> Option<ExitCode> {
-    let mut arguments = std::env::args_os();
-    let program = arguments.next()?;
-    if arguments.next().is_some_and(|first| first == "internal-pd" || first == "internal-store") {
-        return None;
-    }
-    let ended = match Path::new(&program).file_name().and_then(OsStr::to_str)? {
+fn main() -> ExitCode {
+    let program = std::env::args_os().next().unwrap_or_default();
+    let ended = match Path::new(&program).file_name().and_then(OsStr::to_str).unwrap_or_default() {
         "pd-server" => PdFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_pd),
         "tikv-server" => TikvFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_store),
-        _ => return None,
+        _ => Err("call this program by a link named pd-server or tikv-server".into()),
     };
-    Some(match ended {
+    match ended {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
             terminal::note(format_args!("{reason}"));
             ExitCode::FAILURE
         }
-    })
+    }
 }
 
 fn serve_pd(flags: PdFlags) -> Result<(), String> {
@@ -213,21 +207,4 @@ fn log_to(path: Option<&Path>) -> Result<(), String> {
         .with_writer(std::sync::Mutex::new(file))
         .init();
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_the_real_ones_would_refuse_is_refused() {
-        let flags = ["pd-server", "--name=pd1", "--data-dir=d", "--client-urls=http://127.0.0.1:1"];
-        assert!(PdFlags::try_parse_from(flags).is_ok());
-        assert!(PdFlags::try_parse_from(flags.iter().chain(&["--no-such"])).is_err());
-        let file = tempfile::NamedTempFile::new().expect("a file");
-        std::fs::write(file.path(), "[raftstore]\nraft-base-tick-intervall = \"1s\"\n")
-            .expect("written");
-        let error = settings(Some(file.path()), &TIKV_KEYS).expect_err("refused");
-        assert!(error.contains("raftstore.raft-base-tick-intervall"), "{error}");
-    }
 }
