@@ -44,6 +44,7 @@ pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
 pub use remote::RemoteHost;
 pub use run::{NemesisReport, Observer, run};
 pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule};
+pub use shared_state::SharedState;
 pub use target::{
     BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,
     Target, TargetError,

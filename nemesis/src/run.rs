@@ -114,7 +114,7 @@ pub fn run(
                 FaultRecord::not_injected(fault, planned.kind.name(), refused.clone())
             });
         }
-        let unhealed = shared.heal().await;
+        let unhealed = shared.heal("healed").await;
         guard.disarm();
         NemesisReport { records: records.into_values().collect(), unhealed }
     }

@@ -64,10 +64,10 @@ impl Down {
     }
 }
 
-/// The state shared by all faults of a run.
-pub(crate) struct SharedState {
-    pub target: Arc<dyn Target>,
-    pub observer: Arc<dyn Observer>,
+/// The state shared by all faults of a run, those of a schedule or those of a scenario.
+pub struct SharedState {
+    pub(crate) target: Arc<dyn Target>,
+    pub(crate) observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
     records: Mutex<Records>,
 }
@@ -111,7 +111,8 @@ struct Replicas {
 }
 
 impl SharedState {
-    pub(crate) fn new(
+    /// The state before the first fault. `stop` turns true when the run is to end.
+    pub fn new(
         target: Arc<dyn Target>,
         observer: Arc<dyn Observer>,
         stop: watch::Receiver<bool>,
@@ -170,13 +171,18 @@ impl SharedState {
         Some((choice, stores))
     }
 
+    /// Notes that these stores are about to be paused.
+    pub fn note_paused(&self, stores: &[StoreId]) {
+        self.records().down.extend(stores.iter().map(|store| (*store, Down::Paused)));
+    }
+
     /// The stores that are down now, or frozen.
-    pub(crate) fn down(&self) -> BTreeSet<StoreId> {
+    pub fn down(&self) -> BTreeSet<StoreId> {
         self.records().out_of_reach()
     }
 
     /// Gives stores back; they run again.
-    pub(crate) fn give_back(&self, stores: &[StoreId]) {
+    pub fn give_back(&self, stores: &[StoreId]) {
         self.records().down.retain(|store, _| !stores.contains(store));
     }
 
@@ -239,9 +245,7 @@ impl SharedState {
     /// Notes the number of replicas to restore at the end of the run.
     pub(crate) async fn note_initial_replicas(&self) {
         match self.target.max_replicas().await {
-            Ok(initial) => {
-                self.records().replicas = Some(Replicas { initial, wanted: initial });
-            }
+            Ok(initial) => self.note_replicas(initial, initial),
             Err(error) => tracing::warn!(%error, "the number of replicas is not known"),
         }
     }
@@ -254,14 +258,25 @@ impl SharedState {
         Some(std::mem::replace(&mut noted.wanted, replicas))
     }
 
+    /// Notes a change of the number of replicas. The first `from` is restored at the end.
+    pub fn note_replicas(&self, from: u32, to: u32) {
+        self.records().replicas.get_or_insert(Replicas { initial: from, wanted: to }).wanted = to;
+    }
+
+    /// The number of replicas to restore and the one wanted now, if they differ.
+    pub fn changed_replicas(&self) -> Option<(u32, u32)> {
+        let Replicas { initial, wanted } = self.records().replicas?;
+        (initial != wanted).then_some((initial, wanted))
+    }
+
     /// The number of replicas wanted now.
     pub(crate) fn wanted_replicas(&self) -> Option<u32> {
         self.records().replicas.map(|replicas| replicas.wanted)
     }
 
     /// Heals everything that the faults left, which is nothing if each ended in order. Returns the
-    /// failures in sentences.
-    pub(crate) async fn heal(&self) -> Vec<String> {
+    /// failures in sentences; `verb` says in them what a store could not be.
+    pub async fn heal(&self, verb: &str) -> Vec<String> {
         let of = |wanted| {
             let records = self.records();
             let down = records.down.iter().filter(|(_, down)| **down == wanted);
@@ -285,15 +300,12 @@ impl SharedState {
                 match healed {
                     Ok(()) => self.give_back(&[store]),
                     Err(error) => {
-                        unhealed.push(format!("store-{store} could not be healed: {error}"));
+                        unhealed.push(format!("store-{store} could not be {verb}: {error}"));
                     }
                 }
             }
         }
-        let replicas = self.records().replicas;
-        if let Some(Replicas { initial, wanted }) = replicas
-            && initial != wanted
-        {
+        if let Some((initial, wanted)) = self.changed_replicas() {
             let step = FaultEvent::new(FaultStep::MaxReplicas)
                 .with(field::FROM, u64::from(wanted))
                 .with(field::TO, u64::from(initial));

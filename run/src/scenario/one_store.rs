@@ -1,27 +1,23 @@
 //! Experiment 1: the leader's store is paused. Another store takes over, service returns, no data
 //! is lost.
 
-use super::script::{Script, ScriptEnd};
+use super::script::{Script, ScriptEnd, described, pid};
 use nemesis::{Region, Store};
 use std::collections::BTreeMap;
 
 /// Plays the script.
 pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
-    let (stores, _) = script.look().await?;
-    script.step(format_args!(
-        "load: measured for {:.0} s while nothing is wrong",
-        script.config.window_ms as f64 / 1000.0
-    ));
-    let before = script.measure("before").await?;
-    script.print(format_args!("{before:.0} operations succeed in a second"));
+    let before = script.measure_before().await?;
 
-    let (leader, led) = leader(script, &stores).await?;
-    script.step(format_args!("find the leader: {}", described(&leader, &led)));
+    let (leader, led) = leader(script).await?;
+    let regions: Vec<String> = led.iter().map(|region| region.id.to_string()).collect();
+    script.step(format_args!(
+        "find the leader: {}, leads region {} with the workload's keys",
+        described(&leader),
+        regions.join(", ")
+    ));
     script.step(format_args!("stop its process: kill -STOP {}", pid(&leader)));
-    let Some(first) = led.first() else {
-        return Err(ScriptEnd::Failed("no region has a leader".into()));
-    };
-    let probe = script.pause(0, first, std::slice::from_ref(&leader)).await?;
+    let probe = script.pause(0, &led[0], std::slice::from_ref(&leader)).await?;
 
     script.step("wait for another leader");
     if script.await_new_leaders(0, leader.id, &led).await?.is_none() {
@@ -40,8 +36,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     ));
 
     script.step(format_args!("resume it: kill -CONT {}", pid(&leader)));
-    script.resume(0, &probe).await?;
-    drop(probe);
+    script.resume(0, probe).await?;
     let took = script.await_whole().await?;
     script.print(format_args!(
         "every store is up, every region has its replicas, caught up, after {:.1} s",
@@ -50,9 +45,9 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     Ok(())
 }
 
-/// The store that leads most of the workload's regions, and those regions.
-async fn leader(script: &Script, stores: &[Store]) -> Result<(Store, Vec<Region>), ScriptEnd> {
-    let (_, regions) = script.look().await?;
+/// The store that leads most of the workload's regions, and those regions: one at least.
+async fn leader(script: &Script) -> Result<(Store, Vec<Region>), ScriptEnd> {
+    let (stores, regions) = script.look().await?;
     let mut led: BTreeMap<u64, Vec<Region>> = BTreeMap::new();
     for region in regions {
         if let Some(leader) = region.leader {
@@ -67,19 +62,4 @@ async fn leader(script: &Script, stores: &[Store]) -> Result<(Store, Vec<Region>
     let store =
         store.ok_or_else(|| ScriptEnd::Failed(format!("nobody knows where store-{id} is")))?;
     Ok((store.clone(), regions))
-}
-
-fn described(store: &Store, led: &[Region]) -> String {
-    let regions: Vec<String> = led.iter().map(|region| region.id.to_string()).collect();
-    format!(
-        "store-{} at {}, process {}, leads region {} with the workload's keys",
-        store.id,
-        store.address,
-        pid(store),
-        regions.join(", ")
-    )
-}
-
-fn pid(store: &Store) -> String {
-    store.pid.map_or_else(|| "(not known)".into(), |pid| pid.to_string())
 }

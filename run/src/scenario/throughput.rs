@@ -6,10 +6,7 @@
 
 use crate::recording::Recording;
 use std::{
-    sync::{
-        Arc, Mutex, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
 use tokio::time::Instant;
@@ -30,18 +27,17 @@ pub struct Beat {
 #[derive(Debug)]
 pub struct ThroughputProbe {
     seen: Arc<Mutex<Beat>>,
-    over: Arc<AtomicBool>,
 }
 
 impl ThroughputProbe {
-    /// Begins to watch.
+    /// Watches until the probe is dropped.
     pub fn measure(recording: Arc<Recording>) -> Self {
-        let probe = Self { seen: Arc::default(), over: Arc::default() };
-        let (seen, over) = (Arc::clone(&probe.seen), Arc::clone(&probe.over));
+        let probe = Self { seen: Arc::default() };
+        let seen = Arc::downgrade(&probe.seen);
         tokio::spawn(async move {
             let (mut last, mut since, mut looked) =
                 (recording.succeeded(), Instant::now(), Instant::now());
-            while !over.load(Ordering::Relaxed) {
+            while let Some(seen) = seen.upgrade() {
                 tokio::time::sleep(LOOK_EVERY).await;
                 let (now, succeeded) = (Instant::now(), recording.succeeded());
                 let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
@@ -60,11 +56,5 @@ impl ThroughputProbe {
     /// The measurements so far.
     pub fn beat(&self) -> Beat {
         *self.seen.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Drop for ThroughputProbe {
-    fn drop(&mut self) {
-        self.over.store(true, Ordering::Relaxed);
     }
 }

@@ -2,7 +2,7 @@
 //! regions are paused in one instant. Clients notice nothing: there is no gap, all keys are there,
 //! a new one can be put.
 
-use super::script::{Script, ScriptEnd};
+use super::script::{Script, ScriptEnd, described, pid};
 use nemesis::{Region, Store, Target};
 use plan::scenario::ScenarioConfig;
 use tokio::time::Instant;
@@ -12,7 +12,7 @@ const REPLICAS: u32 = 5;
 
 /// Plays the script.
 pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
-    let ScenarioConfig { wait, window_ms, gap_max_ms, .. } = script.config;
+    let ScenarioConfig { wait, gap_max_ms, .. } = script.config;
     let initial = script.parts.target.max_replicas().await?;
     script.step(format_args!("max-replicas {REPLICAS} instead of {initial}"));
     let took = script.set_replicas(0, REPLICAS, wait).await?;
@@ -21,15 +21,9 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
         script.print(format_args!(
             "every region has {REPLICAS} voters, caught up, after {took:.1} s"
         ));
+        script.measure_before().await?;
     } else {
         script.print("not waited for (--no-wait): the stop races with the new replicas on purpose");
-    }
-
-    if wait {
-        let seconds = window_ms as f64 / 1000.0;
-        script.step(format_args!("load: measured for {seconds:.0} s while nothing is wrong"));
-        let before = script.measure("before").await?;
-        script.print(format_args!("{before:.0} operations succeed in a second"));
     }
 
     let (stores, regions) = script.look().await?;
@@ -63,8 +57,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
 
     script.step(format_args!("resume both: kill -CONT {}", pids.join(" ")));
     let stopped = stopped.elapsed();
-    script.resume(1, &probe).await?;
-    drop(probe);
+    script.resume(1, probe).await?;
     let took = script.await_whole().await?.as_secs_f64();
     script
         .print(format_args!("every region has {REPLICAS} voters, back in sync, after {took:.1} s"));
@@ -102,14 +95,6 @@ fn choose(stores: &[Store], regions: &[Region]) -> Result<(Region, Vec<Store>), 
                     .into(),
             )
         })
-}
-
-fn described(store: &Store) -> String {
-    format!("store-{} at {}, process {}", store.id, store.address, pid(store))
-}
-
-fn pid(store: &Store) -> String {
-    store.pid.map_or_else(|| "(not known)".into(), |pid| pid.to_string())
 }
 
 #[cfg(test)]

@@ -30,7 +30,7 @@ impl Script {
             role: Some(role(store.id)),
             ..StoreSaid::id(store.id)
         });
-        self.changes().down.clone_from(&ids);
+        self.faults.note_paused(&ids);
         let step = FaultEvent::new(FaultStep::Pause)
             .with(field::REGION, region.id)
             .with(field::VOTER_COUNT, region.voters.len() as u64)
@@ -53,8 +53,8 @@ impl Script {
     }
 
     /// Resumes the paused stores. Records the measurements of the clients since the pause.
-    pub async fn resume(&self, fault: u32, probe: &ThroughputProbe) -> Result<(), ScriptEnd> {
-        let down = self.changes().down.clone();
+    pub async fn resume(&self, fault: u32, probe: ThroughputProbe) -> Result<(), ScriptEnd> {
+        let down = Vec::from_iter(self.faults.down());
         let measured = ThroughputMeasured {
             windows_ns: self.changes().windows.clone(),
             tester_late_ns: probe.beat().late.as_nanos() as u64,
@@ -63,12 +63,12 @@ impl Script {
             .with(field::STORES, down.iter().copied().map(StoreSaid::id).collect::<Vec<_>>())
             .with(field::MEASURED, measured);
         let asked = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
-        let seen = self.parts.target.resume(down).await;
+        let seen = self.parts.target.resume(down.clone()).await;
         self.complete(fault, asked.seen(FaultStep::Resume, &seen));
         for seen in seen? {
             self.print(format_args!("store-{} seen {}", seen.store, seen.state.name()));
         }
-        self.changes().down.clear();
+        self.faults.give_back(&down);
         self.parts.observer.in_force(&[]);
         Ok(())
     }
@@ -126,8 +126,7 @@ impl Script {
     ) -> Result<Duration, ScriptEnd> {
         let target = &self.parts.target;
         let (from, before) = (target.max_replicas().await?, target.regions().await?);
-        let initial = self.changes().replicas.map_or(from, |(initial, _)| initial);
-        self.changes().replicas = Some((initial, to));
+        self.faults.note_replicas(from, to);
         let step = || FaultEvent::new(FaultStep::MaxReplicas);
         let wanted = u64::from(to);
         self.begin(fault, step().with(field::FROM, u64::from(from)).with(field::TO, wanted));

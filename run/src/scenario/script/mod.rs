@@ -17,7 +17,7 @@ use histories::{
     fault::field::{self, WindowNs},
 };
 use judge::key_count::KeyCounts;
-use nemesis::{Observer, Region, Store, StoreId, Target, TargetError};
+use nemesis::{Observer, Region, SharedState, Store, Target, TargetError};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
 use std::{
     collections::BTreeMap,
@@ -30,8 +30,6 @@ use tokio::{sync::watch, time::Instant};
 
 /// The time between two questions to PD.
 const POLL: Duration = Duration::from_millis(100);
-/// The number of tries of a healing step.
-const HEAL_TRIES: u32 = 3;
 
 /// The parts of a script.
 pub struct ScriptParts {
@@ -59,15 +57,14 @@ pub struct Script {
     pub config: ScenarioConfig,
     /// The parts of the script.
     pub parts: ScriptParts,
+    /// The nemesis's record of all that is to be healed.
+    faults: SharedState,
     changes: Mutex<Records>,
 }
 
 #[derive(Default)]
 struct Records {
     steps: u32,
-    down: Vec<StoreId>,
-    /// The number of replicas to set back, and the one set now.
-    replicas: Option<(u32, u32)>,
     /// True once the extra key was put and counted.
     counted: bool,
     /// Begin and end of each window of measured load, in nanoseconds since the run's start.
@@ -92,7 +89,9 @@ impl From<TargetError> for ScriptEnd {
 impl Script {
     /// A script before its first step.
     pub fn new(config: ScenarioConfig, parts: ScriptParts) -> Self {
-        Self { config, parts, changes: Mutex::default() }
+        let faults =
+            SharedState::new(parts.target.clone(), parts.observer.clone(), parts.stopped.clone());
+        Self { config, parts, faults, changes: Mutex::default() }
     }
 
     /// Prints the next step.
@@ -138,6 +137,15 @@ impl Script {
         let measured = WindowNs(begin_ns, self.parts.recording.now_ns());
         self.changes().windows.insert(window.to_owned(), measured);
         Ok(succeeded as f64 / begun.elapsed().as_secs_f64())
+    }
+
+    /// Measures the load before any fault, as a step of its own.
+    pub async fn measure_before(&self) -> Result<f64, ScriptEnd> {
+        let seconds = self.config.window_ms as f64 / 1000.0;
+        self.step(format_args!("load: measured for {seconds:.0} s while nothing is wrong"));
+        let before = self.measure("before").await?;
+        self.print(format_args!("{before:.0} operations succeed in a second"));
+        Ok(before)
     }
 
     /// Watches the clients for `length` without a fault. Returns the longest time without a
@@ -207,4 +215,14 @@ impl Script {
     fn changes(&self) -> MutexGuard<'_, Records> {
         self.changes.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Returns a store's name, address and process, for the line of a step.
+pub fn described(store: &Store) -> String {
+    format!("store-{} at {}, process {}", store.id, store.address, pid(store))
+}
+
+/// Returns a store's PID, for the line of a step.
+pub fn pid(store: &Store) -> String {
+    store.pid.map_or_else(|| "(not known)".into(), |pid| pid.to_string())
 }
