@@ -24,7 +24,6 @@ use judge::{Judgement, coverage::Sometimes};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::{
-    collections::BTreeSet,
     path::{Path, PathBuf},
     time::{Duration, Instant},
 };
@@ -63,14 +62,10 @@ pub struct Steps {
 struct Step<'a> {
     label: String,
     kind: StepReason,
-    command: String,
-    seed: Option<u64>,
-    arguments: Vec<String>,
-    /// The plan, if it may run on the cluster of the step before.
-    plan: Option<&'a Plan>,
-    time_max: Duration,
-    /// The name under which the step's plan is kept if it fails.
-    plan_name: &'a str,
+    arguments: &'a [String],
+    plan: &'a Plan,
+    /// The earlier failure that the step tries again, on a cluster of its own.
+    earlier: Option<&'a FailingPlan>,
 }
 
 impl Steps {
@@ -98,34 +93,18 @@ impl Steps {
             let _ = std::fs::remove_dir_all(folder.join("self-test"));
         }
         Ok(Some(NightRow {
-            label: label.to_owned(),
-            kind: StepReason::SelfTest,
-            command,
             seed: Some(seed),
             outcome,
             exit_code: ended.code,
-            reasons,
             seconds: ended.took.as_secs_f64(),
-            measured: None,
-            reached: BTreeSet::new(),
-            new: 0,
-            run: None,
-            archive: None,
+            ..NightRow::new(label.to_owned(), StepReason::SelfTest, command, reasons)
         }))
     }
 
     /// Runs a cell of the matrix, or a plan that shows a known issue.
     pub fn cell(&mut self, cell: &Cell, kind: StepReason) -> Result<Option<NightRow>, Failure> {
-        self.step(&Step {
-            label: cell.label.clone(),
-            kind,
-            command: format!("jepsen-tikv {}", cell.arguments.join(" ")),
-            seed: Some(cell.seed),
-            arguments: cell.arguments.clone(),
-            plan: Some(&cell.plan).filter(|plan| plan.config.target.is_ours()),
-            time_max: Duration::from_millis(cell.time_ms) + RUN_BEYOND_MAX,
-            plan_name: &format!("{}-{}", cell.label, cell.seed),
-        })
+        let Cell { label, arguments, plan, .. } = cell;
+        self.step(&Step { label: label.clone(), kind, arguments, plan, earlier: None })
     }
 
     /// Runs a plan that failed in some night. `named` are the flags that name its programs and
@@ -138,16 +117,8 @@ impl Steps {
     ) -> Result<Option<NightRow>, Failure> {
         let path = failing.path.display().to_string();
         let arguments: Vec<String> = ["replay".into(), path].into_iter().chain(named).collect();
-        self.step(&Step {
-            label: again_label(failing),
-            kind: StepReason::EarlierFailure,
-            command: format!("jepsen-tikv {}", arguments.join(" ")),
-            seed: Some(plan.config.seed),
-            arguments,
-            plan: None,
-            time_max: Duration::from_millis(plan.config.time_ms) + RUN_BEYOND_MAX,
-            plan_name: &failing.name,
-        })
+        let (label, kind) = (again_label(failing), StepReason::EarlierFailure);
+        self.step(&Step { label, kind, arguments: &arguments, plan, earlier: Some(failing) })
     }
 
     /// Creates an empty folder for a step of the night, after healing what an earlier try left.
@@ -170,12 +141,14 @@ impl Steps {
         let began = Instant::now();
         let folder = self.folder(&step.label)?;
         let output = folder.join("output.txt");
-        let ended = if let Some(plan) = step.plan {
-            self.on_held(plan, step, &folder, &output)?
+        let time_max = Duration::from_millis(step.plan.config.time_ms) + RUN_BEYOND_MAX;
+        let is_held = step.earlier.is_none() && step.plan.config.target.is_ours();
+        let ended = if is_held {
+            self.on_held(step, time_max, &folder, &output)?
         } else {
-            let mut arguments = step.arguments.clone();
+            let mut arguments = step.arguments.to_vec();
             arguments.extend(["--runs-dir".to_owned(), folder.display().to_string()]);
-            self.children.run(&arguments, &output, step.time_max)?
+            self.children.run(&arguments, &output, time_max)?
         };
         let Some(ended) = ended else { return Ok(None) };
         let run = std::fs::canonicalize(folder.join("latest")).ok().map(RunDirectory::at);
@@ -203,15 +176,15 @@ impl Steps {
         }
         let mut covered = coverage::take(&folder);
         // A run on a held cluster is counted by nobody else.
-        if let (Some(plan), Some(judgement)) = (step.plan, &judgement) {
-            covered.count(plan, &judgement.coverage);
+        if is_held && let Some(judgement) = &judgement {
+            covered.count(step.plan, &judgement.coverage);
         }
         let new = covered.save_in_both(&self.night, &self.runs_dir);
         let mut row = NightRow {
             label: step.label.clone(),
             kind: step.kind,
-            command: step.command.clone(),
-            seed: step.seed,
+            command: format!("jepsen-tikv {}", step.arguments.join(" ")),
+            seed: Some(step.plan.config.seed),
             outcome,
             exit_code: ended.code,
             reasons,
@@ -224,7 +197,8 @@ impl Steps {
             archive: None,
         };
         if let Some(run) = &run {
-            self.keep(run, &mut row, step.plan_name)?;
+            let plan_name = step.earlier.map_or_else(|| row.plan_name(), |it| it.name.clone());
+            self.keep(run, &mut row, &plan_name)?;
         }
         Ok(Some(row))
     }
@@ -270,12 +244,12 @@ impl Steps {
     /// Carries a plan out as its command would, on the cluster of the last one if it will do.
     fn on_held(
         &mut self,
-        plan: &Plan,
         step: &Step<'_>,
+        time_max: Duration,
         folder: &Path,
         output: &Path,
     ) -> Result<Option<ChildEnd>, Failure> {
-        let plan = self.held.with_own_keys(plan);
+        let plan = self.held.with_own_keys(step.plan);
         let run = RunDirectory::create(folder, &plan.config.name)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
         let is_free = |flag: &str| !step.arguments.iter().any(|word| word.starts_with(flag));
@@ -285,7 +259,7 @@ impl Steps {
             free_pause_max: is_free("--pause-ms-max"),
             ..Order::of(&run, output.to_owned())
         };
-        self.held.run(&self.children, &order, step.time_max)
+        self.held.run(&self.children, &order, time_max)
     }
 
     /// Keeps the files of a run that was not valid, as an archive too, and its plan for the next

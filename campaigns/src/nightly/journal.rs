@@ -215,25 +215,14 @@ fn cannot_write(path: &Path, error: &std::io::Error) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::outcome::RunOutcome, *};
-    use std::collections::BTreeSet;
+    use super::{
+        super::{outcome::RunOutcome, summary},
+        *,
+    };
 
     fn row(label: &str) -> NightRow {
-        NightRow {
-            label: label.into(),
-            kind: StepReason::Matrix,
-            command: "jepsen-tikv test".into(),
-            seed: Some(1),
-            outcome: RunOutcome::Valid,
-            exit_code: Some(0),
-            reasons: Vec::new(),
-            seconds: 1.5,
-            measured: None,
-            run: None,
-            reached: BTreeSet::new(),
-            new: 0,
-            archive: None,
-        }
+        let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));
+        NightRow { seconds: 1.5, ..row }
     }
 
     #[test]

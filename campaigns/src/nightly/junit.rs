@@ -57,15 +57,10 @@ fn case(row: &NightRow) -> TestCase {
             status
         }
     };
-    let mut case = named(&row.label, row.kind, status);
+    let mut case = TestCase::new(escaped(&row.label), status);
+    case.set_classname(format!("jepsen-tikv.{}", row.kind.to_string().replace(' ', "-")));
     case.set_time(Duration::from_secs_f64(row.seconds.max(0.0)));
     case.set_system_out(escaped(&row.command));
-    case
-}
-
-fn named(label: &str, kind: StepReason, status: TestCaseStatus) -> TestCase {
-    let mut case = TestCase::new(escaped(label), status);
-    case.set_classname(format!("jepsen-tikv.{}", kind.to_string().replace(' ', "-")));
     case
 }
 

@@ -96,16 +96,9 @@ fn known_issues(issues: &[TimesShown], text: &mut String) {
     }
     text.push_str("## Known issues, over all nights\n\n| issue | shown | last | command |\n");
     text.push_str("|---|---|---|---|\n");
-    for issue in issues {
-        let _ = writeln!(
-            text,
-            "| {} | {} of {} | {} | {} |",
-            inline(&issue.name),
-            issue.shown,
-            issue.runs,
-            inline(issue.last.as_deref().unwrap_or("never")),
-            code(&issue.command)
-        );
+    for TimesShown { name, command, runs, shown, last } in issues {
+        let (name, last) = (inline(name), inline(last.as_deref().unwrap_or("never")));
+        let _ = writeln!(text, "| {name} | {shown} of {runs} | {last} | {} |", code(command));
     }
     text.push('\n');
 }
@@ -115,49 +108,37 @@ fn runs(summary: &Summary, text: &mut String) {
         "## Runs\n\n| verdict | run | kind | s | ok/s | longest gap, ms | check, ms | seed | |\n",
     );
     text.push_str("|---|---|---|---:|---:|---:|---:|---:|---|\n");
-    for row in &summary.rows {
-        let measured = |part: fn(&super::outcome::Measurements) -> f64| {
-            row.measured.as_ref().map_or_else(String::new, |it| format!("{:.0}", part(it)))
-        };
+    for row @ NightRow { outcome, kind, seconds, measured, .. } in &summary.rows {
+        let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
+        let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
+        let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
+        let (label, reason) = (inline(&row.label), inline(row.reason()));
         let _ = writeln!(
             text,
-            "| {} | {} | {} | {:.0} | {} | {} | {} | {} | {} |",
-            row.outcome,
-            inline(&row.label),
-            row.kind,
-            row.seconds,
-            measured(|it| it.ok_per_second),
-            measured(|it| it.longest_gap_ms),
-            measured(|it| it.check_ms),
-            row.seed.map_or_else(String::new, |seed| seed.to_string()),
-            inline(row.reason()),
+            "| {outcome} | {label} | {kind} | {seconds:.0} | {measured} | {seed} | {reason} |"
         );
     }
     text.push('\n');
 }
 
+/// Returns the cells of throughput, longest gap and time to check.
+fn figures(values: [Option<f64>; 3]) -> String {
+    values.map(|value| value.map_or_else(String::new, |it| format!("{it:.0}"))).join(" | ")
+}
+
 fn gaps(summary: &Summary, text: &mut String) {
     let mut gaps = Vec::new();
-    if !summary.not_run.is_empty() {
-        let title = format!("{} runs {}", summary.not_run.len(), summary.why_not_run());
-        let labels = summary.not_run.iter().map(|it| inline(it));
-        gaps.push(listed(&title, &labels.collect::<Vec<_>>(), ", "));
-    }
-    if !summary.impossible.is_empty() {
-        let title = format!("{} combinations cannot be run", summary.impossible.len());
-        let reasons = summary.impossible.iter();
-        let reasons = reasons.map(|it| format!("{}: {}", inline(&it.label), inline(&it.reason)));
-        gaps.push(listed(&title, &reasons.collect::<Vec<_>>(), "; "));
-    }
-    if !summary.never_reached.is_empty() {
-        let title = format!("In no run of it {} situations came up", summary.never_reached.len());
-        let meanings = summary.never_reached.iter().map(|it| it.meaning().to_owned());
-        gaps.push(listed(&title, &meanings.collect::<Vec<_>>(), "; "));
-    }
-    if !summary.interrupted.is_empty() {
-        let labels = summary.interrupted.iter().map(|it| inline(it));
-        gaps.push(listed("Cut short by an interruption", &labels.collect::<Vec<_>>(), ", "));
-    }
+    let mut list = |title: String, entries: Vec<String>, between: &str| {
+        gaps.extend((!entries.is_empty()).then(|| listed(&title, &entries, between)));
+    };
+    let Summary { not_run, impossible, never_reached, interrupted, .. } = summary;
+    let labels = |all: &[String]| all.iter().map(|it| inline(it)).collect();
+    list(format!("{} runs {}", not_run.len(), summary.why_not_run()), labels(not_run), ", ");
+    let why = impossible.iter().map(|it| inline(&format!("{}: {}", it.label, it.reason)));
+    list(format!("{} combinations cannot be run", impossible.len()), why.collect(), "; ");
+    let missed = never_reached.iter().map(|it| it.meaning().to_owned()).collect();
+    list(format!("In no run of it {} situations came up", never_reached.len()), missed, "; ");
+    list("Cut short by an interruption".into(), labels(interrupted), ", ");
     let tries = summary.rows.iter().filter(|row| row.kind == StepReason::SelfTest).count();
     if tries > 1 {
         gaps.push(format!(
@@ -190,18 +171,9 @@ fn trend(nights: &[Trend], text: &mut String) {
     }
     text.push_str("## The last nights\n\n| night | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) |\n");
     text.push_str("|---|---|---:|---:|---:|---:|\n");
-    for night in nights {
-        let number = |value: Option<f64>| value.map_or_else(String::new, |it| format!("{it:.0}"));
-        let _ = writeln!(
-            text,
-            "| {} | {} | {} | {} | {} | {} |",
-            inline(&night.began),
-            night.outcome,
-            night.runs,
-            number(night.ok_per_second),
-            number(night.longest_gap_ms),
-            number(night.check_ms)
-        );
+    for Trend { began, outcome, runs, ok_per_second, longest_gap_ms, check_ms } in nights {
+        let measured = figures([*ok_per_second, *longest_gap_ms, *check_ms]);
+        let _ = writeln!(text, "| {} | {outcome} | {runs} | {measured} |", inline(began));
     }
     text.push_str("\nMedians, and of the gaps the longest, over other runs each night: a trend, not a benchmark.\n");
 }

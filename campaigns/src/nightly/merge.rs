@@ -142,8 +142,7 @@ fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: &FailingPlans) 
         && row.kind == StepReason::Matrix
         && row.outcome >= RunOutcome::Invalid
     {
-        let name = format!("{}-{}", row.label, row.seed.unwrap_or_default());
-        complain(failing.keep(&plan, &name, row.outcome));
+        complain(failing.keep(&plan, &row.plan_name(), row.outcome));
     }
     let archive = row.archive.take().and_then(|archive| below(from, &archive));
     let Some((archive, name)) = archive.as_ref().and_then(|it| Some((it, it.file_name()?))) else {
@@ -210,7 +209,7 @@ fn lacking(shards: &[&NightJournal]) -> Vec<NightRow> {
         };
         let label = format!("shard-{}-of-{}", shard.number, shard.of);
         let command = format!("jepsen-tikv nightly --seed {} --shard {shard} …", header.seed);
-        Some(NightRow::lacking(label, StepReason::Shard, command, reason))
+        Some(NightRow::new(label, StepReason::Shard, command, vec![reason]))
     };
     header.shard.all().filter_map(row).collect()
 }

@@ -29,11 +29,6 @@ const SELF_TEST_TRIES: usize = 2;
 const CELLS_AHEAD: usize = 8;
 /// The assumed time of a run beyond its own, until one was measured tonight.
 const BEYOND_TIME_MS: u64 = 15_000;
-/// The divisor of the budget for earlier failures: they get this part at most, and the matrix gets
-/// the rest.
-const EARLIER_FAILURES_PART: u64 = 2;
-/// The divisor of the budget for known issues.
-const KNOWN_ISSUES_PART: u64 = 4;
 
 /// A night in progress.
 pub struct Night {
@@ -107,10 +102,8 @@ impl Night {
                 continue;
             }
             // A plan that failed first in this very night is not an earlier failure.
-            let of_tonight =
-                |row: &NightRow| format!("{}-{}", row.label, row.seed.unwrap_or_default());
             let tonight =
-                self.journal.rows.iter().any(|row| of_tonight(row) == failing.first_run());
+                self.journal.rows.iter().any(|row| row.plan_name() == failing.first_run());
             if tonight || self.is_done(&label) {
                 continue;
             }
@@ -131,10 +124,7 @@ impl Night {
                 self.not_run.push(label);
                 continue;
             };
-            let part = settings.budget.ms / EARLIER_FAILURES_PART;
-            let spent: f64 = self.of_kind(StepReason::EarlierFailure).map(|row| row.seconds).sum();
-            let needs = plan.config.time_ms + self.beyond_time_ms();
-            if (spent * 1e3) as u64 + needs > part || !self.has_room(needs) {
+            if !self.has_room(StepReason::EarlierFailure, plan.config.time_ms) {
                 self.not_run.push(label);
                 continue;
             }
@@ -150,10 +140,7 @@ impl Night {
             if self.is_done(&cell.label) {
                 continue;
             }
-            let part = self.journal.header.settings.budget.ms / KNOWN_ISSUES_PART;
-            let spent: f64 = self.of_kind(StepReason::KnownIssue).map(|row| row.seconds).sum();
-            let needs = cell.time_ms + self.beyond_time_ms();
-            if (spent * 1e3) as u64 + needs > part || !self.has_room(needs) {
+            if !self.has_room(StepReason::KnownIssue, cell.time_ms) {
                 self.not_run.push(cell.label);
                 continue;
             }
@@ -176,7 +163,7 @@ impl Night {
             choice.take_next(CELLS_AHEAD, |cell| Some(cell.plan.cluster_needed()) == last)
         {
             last = Some(cell.plan.cluster_needed());
-            if !self.has_room(cell.time_ms + self.beyond_time_ms()) {
+            if !self.has_room(StepReason::Matrix, cell.time_ms) {
                 self.not_run.push(cell.label);
                 continue;
             }
@@ -206,10 +193,19 @@ impl Night {
         self.journal.rows.iter().any(|row| row.label == label)
     }
 
-    fn has_room(&self, needs_ms: u64) -> bool {
-        let is_interrupted = self.steps.children.are_interrupted();
-        !is_interrupted
-            && self.journal.used_ms() + needs_ms <= self.journal.header.settings.budget.ms
+    /// Returns true if a run of this length fits into the budget, and into its kind's part of it.
+    fn has_room(&self, kind: StepReason, time_ms: u64) -> bool {
+        let budget = self.journal.header.settings.budget.ms;
+        let part = match kind {
+            StepReason::EarlierFailure => budget / 2,
+            StepReason::KnownIssue => budget / 4,
+            _ => budget,
+        };
+        let spent: f64 = self.of_kind(kind).map(|row| row.seconds).sum();
+        let needs = time_ms + self.beyond_time_ms();
+        !self.steps.children.are_interrupted()
+            && (spent * 1e3) as u64 + needs <= part
+            && self.journal.used_ms() + needs <= budget
     }
 
     /// Returns the longest time that a run needed tonight beyond its own.
@@ -256,11 +252,7 @@ impl Night {
         }
         publish(&summary, &self.steps.night, annotate)?;
         if is_interrupted {
-            let of = |outcome: RunOutcome| {
-                let rows = summary.rows.iter().filter(|row| row.outcome == outcome);
-                (rows.count() as u64, outcome.word())
-            };
-            let outcomes = RunOutcome::ALL.map(of);
+            let outcomes = RunOutcome::ALL.map(|it| (summary.count(it) as u64, it.word()));
             let said =
                 interrupt::progress_summary(summary.rows.len() as u64, None, "runs", &outcomes);
             return Err(Failure::new(

@@ -161,8 +161,8 @@ pub struct NightRow {
 }
 
 impl NightRow {
-    /// Returns the row of something that a night lacks, which makes the night unknown.
-    pub fn lacking(label: String, kind: StepReason, command: String, reason: String) -> Self {
+    /// Returns a row without a run. It is unknown, as all is that a night lacks.
+    pub fn new(label: String, kind: StepReason, command: String, reasons: Vec<String>) -> Self {
         Self {
             label,
             kind,
@@ -170,7 +170,7 @@ impl NightRow {
             seed: None,
             outcome: RunOutcome::Unknown,
             exit_code: None,
-            reasons: vec![reason],
+            reasons,
             seconds: 0.0,
             measured: None,
             reached: BTreeSet::new(),
@@ -178,6 +178,11 @@ impl NightRow {
             run: None,
             archive: None,
         }
+    }
+
+    /// Returns the name under which the run's plan is kept if it fails.
+    pub fn plan_name(&self) -> String {
+        format!("{}-{}", self.label, self.seed.unwrap_or_default())
     }
 
     /// Returns the first reason, for a line.

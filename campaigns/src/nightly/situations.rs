@@ -32,7 +32,7 @@ pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
     let row = |situation: Sometimes| {
         let command = format!("jepsen-tikv nightly --seed {} …", header.seed);
         let reason = format!("in no run {}: test more, or set must-reach", situation.meaning());
-        NightRow::lacking(situation.name().into(), StepReason::Situation, command, reason)
+        NightRow::new(situation.name().into(), StepReason::Situation, command, vec![reason])
     };
     due.into_iter().map(row).collect()
 }
