@@ -75,6 +75,7 @@ pub use serve::ServeArgs;
 pub use shell::{CompletionsArgs, ManArgs};
 pub use shrink::ShrinkArgs;
 pub use simulate::SimulateArgs;
+pub use target::on_path;
 pub use target_check::TargetCheckArgs;
 pub use test::TestArgs;
 pub use verify::VerifyArgs;

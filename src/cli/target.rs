@@ -238,7 +238,7 @@ pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<Pa
 }
 
 /// Returns the program of that name on PATH.
-pub(super) fn on_path(name: &str) -> Option<PathBuf> {
+pub fn on_path(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path).map(|folder| folder.join(name)).find(|program| program.is_file())
 }

@@ -4,59 +4,43 @@
 
 use serde::Serialize;
 
-/// The grade of a result.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Grade {
+/// The result of one check, with the observation.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case", tag = "health", content = "said")]
+pub enum CheckResult {
     /// Nothing is wrong.
-    Good,
+    Good(String),
     /// Some runs suffer, or are impossible.
-    Limits,
+    Limits(String),
     /// The check failed.
-    Bad,
+    Bad(String),
 }
 
-/// The result of one check.
-#[derive(Debug, Clone, Serialize)]
-pub struct CheckResult {
+/// A check that was made.
+#[derive(Debug, Serialize)]
+pub struct Check {
     /// The name of the thing checked.
     pub what: String,
-    /// The grade.
-    #[serde(rename = "health")]
-    pub grade: Grade,
-    /// The observation, and the runs that it limits.
-    pub said: String,
+    /// The result.
+    #[serde(flatten)]
+    pub result: CheckResult,
 }
 
-impl CheckResult {
-    /// A result without trouble.
-    pub fn good(what: impl Into<String>, said: impl Into<String>) -> Self {
-        Self { what: what.into(), grade: Grade::Good, said: said.into() }
+impl Check {
+    /// Returns the name and the reason if the check failed.
+    pub fn failed(&self) -> Option<(&str, &str)> {
+        let CheckResult::Bad(why) = &self.result else { return None };
+        Some((&self.what, why))
     }
 
-    /// A result that makes some runs suffer.
-    pub fn limits(what: impl Into<String>, said: impl Into<String>) -> Self {
-        Self { what: what.into(), grade: Grade::Limits, said: said.into() }
-    }
-
-    /// A failure.
-    pub fn bad(what: impl Into<String>, said: impl Into<String>) -> Self {
-        Self { what: what.into(), grade: Grade::Bad, said: said.into() }
-    }
-
-    /// Returns true for a failure.
-    pub fn is_bad(&self) -> bool {
-        self.grade == Grade::Bad
-    }
-
-    /// Formats the result as a line. The words stand for the grades, from good to bad.
-    pub fn line(&self, width: usize, [good, limits, bad]: [&str; 3]) -> String {
-        let word = match self.grade {
-            Grade::Good => good,
-            Grade::Limits => limits,
-            Grade::Bad => bad,
+    /// Prints the check as a line. The words stand for the results, from good to bad.
+    pub fn print(&self, width: usize, [good, limits, bad]: [&str; 3]) {
+        let (word, text) = match &self.result {
+            CheckResult::Good(text) => (good, text),
+            CheckResult::Limits(text) => (limits, text),
+            CheckResult::Bad(text) => (bad, text),
         };
-        let words = good.len().max(limits.len()).max(bad.len());
-        format!("{:width$}  {word:words$}  {}", self.what, self.said)
+        let longest = good.len().max(limits.len()).max(bad.len());
+        terminal::result(format_args!("{:width$}  {word:longest$}  {text}", self.what));
     }
 }

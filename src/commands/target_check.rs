@@ -8,27 +8,27 @@
 use crate::{
     cli::TargetCheckArgs,
     commands::{
-        check_list::{CheckResult, Grade},
+        check_list::{
+            Check,
+            CheckResult::{self, Bad, Good, Limits},
+        },
         transactions_check::transactions,
     },
 };
-use client::{
-    Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome, TikvClient,
-    TikvClientOptions,
-};
+use client::{Answer, Operation, RawKv, RequestOutcome, TikvClientOptions};
 use cluster::api_version::ApiVersion;
 use failure::{Exit, Failure};
 use nemesis::{ProcessState, Region, StoreId, Target};
 use plan::{
     Plan,
-    config::{ClientName, Config, TargetConfig, WorkloadName},
+    config::{AtomicMode, ClientName, Config, TargetConfig, WorkloadName},
 };
 use run::{
     interrupt::{Interrupt, Urgency},
     stage::ClusterUnderTest,
 };
 use run_directory::RunDirectory;
-use std::time::Duration;
+use std::{error::Error, time::Duration};
 use targets::{consent, heal, observed_cluster::ObservedCluster, survey, under_test::UnderTest};
 use tokio::time::Instant;
 use workload::Workload;
@@ -46,31 +46,20 @@ const TRIES_WITHOUT_LEADER: u32 = 100;
 const PD_TIMEOUT: Duration = Duration::from_mins(2);
 const POLL: Duration = Duration::from_millis(200);
 
-/// The grade of a capability, and what was observed or why it is not offered; an error says why it
-/// failed.
-type Tried = Result<(Grade, String), String>;
-
-#[expect(clippy::unnecessary_wraps, reason = "the result of a check, which may fail")]
-fn works(seen: impl Into<String>) -> Tried {
-    Ok((Grade::Good, seen.into()))
-}
-
-#[expect(clippy::unnecessary_wraps, reason = "the result of a check, which may fail")]
-fn not_offered(why: impl Into<String>) -> Tried {
-    Ok((Grade::Limits, why.into()))
-}
+/// The result of trying a capability: it works, or is not offered. An error says why it failed.
+type Tried<T = CheckResult> = Result<T, Box<dyn Error>>;
 
 /// The results so far.
 #[derive(Default)]
 struct Table {
-    rows: Vec<CheckResult>,
+    rows: Vec<Check>,
 }
 
 impl Table {
     fn add(&mut self, what: impl Into<String>, tried: Tried) {
-        let (grade, said) = tried.unwrap_or_else(|why| (Grade::Bad, why));
-        let row = CheckResult { what: what.into(), grade, said };
-        terminal::result(row.line(32, ["works", "not offered", "FAILED"]));
+        let result = tried.unwrap_or_else(|why| Bad(why.to_string()));
+        let row = Check { what: what.into(), result };
+        row.print(32, ["works", "not offered", "FAILED"]);
         self.rows.push(row);
     }
 }
@@ -98,8 +87,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
         target.terminate().await;
         checked.map(|()| table)
     })?;
-    let failed = table.rows.iter().filter(|row| row.is_bad());
-    let failed: Vec<&str> = failed.map(|row| row.what.as_str()).collect();
+    let failed: Vec<&str> = table.rows.iter().filter_map(|row| Some(row.failed()?.0)).collect();
     if failed.is_empty() {
         terminal::result("everything that this target offers works");
         return Ok(Exit::Valid);
@@ -117,12 +105,13 @@ async fn check(config: &Config, target: &UnderTest, table: &mut Table) -> Result
     target.await_whole(WHOLE_WITHIN).await?;
     let stores = target.stores().await.map_err(Failure::target_or_disk)?;
     let processes = stores.iter().filter(|store| store.pid.is_some()).count();
-    table.add("stores", works(format!("{} up, {processes} processes known", stores.len())));
-    for direct in [true, false] {
-        clients(config, target, direct, table).await;
-        let name = if direct { "direct" } else { "tikv-client" };
-        let tried = transact(config, target, direct, name).await;
-        table.add(format!("{name}: transactions"), tried);
+    table.add("stores", Ok(Good(format!("{} up, {processes} processes known", stores.len()))));
+    for (name, client) in [("direct", ClientName::Direct), ("tikv-client", ClientName::TikvClient)]
+    {
+        let mut config = config.clone();
+        config.workload.client = client;
+        clients(config.clone(), target, name, table).await;
+        table.add(format!("{name}: transactions"), transact(config, target, name).await);
     }
     table.add("regions and leaders", regions(target).await);
     table.add("split", split(config, target).await);
@@ -135,49 +124,37 @@ async fn check(config: &Config, target: &UnderTest, table: &mut Table) -> Result
 }
 
 /// Tries every operation through one client.
-async fn clients(config: &Config, target: &UnderTest, direct: bool, table: &mut Table) {
-    let name = if direct { "direct" } else { "tikv-client" };
-    let endpoints = target.pd_endpoints().to_vec();
-    let api_version = config.cluster.api_version.into();
-    let library = |atomic: bool| -> Box<dyn RawKv> {
-        if direct {
-            let options = DirectOptions { atomic, api_version, ..DirectOptions::default() };
-            let options = options.with_security(target.security());
-            Box::new(DirectClient::new(endpoints.clone(), options))
-        } else {
-            let security = target.security().cloned();
-            let options =
-                TikvClientOptions { atomic, security, api_version, ..TikvClientOptions::default() };
-            Box::new(TikvClient::new(endpoints.clone(), options))
-        }
-    };
+async fn clients(mut config: Config, target: &UnderTest, name: &str, table: &mut Table) {
+    let [plain, atomic] = [AtomicMode::Off, AtomicMode::On].map(|mode| {
+        config.workload.atomic = mode;
+        target.library(&config, TikvClientOptions::default().rpc_timeout)
+    });
     let key = |end: &str| format!("{}{name}/{end}", config.workload.prefix).into_bytes();
-    let (plain, atomic) = (library(false), library(true));
     for (what, is_atomic, request, wanted) in operations(&key) {
         let client = if is_atomic { &atomic } else { &plain };
         let tried = match ask(client.as_ref(), &request).await {
-            Ok(got) if got == wanted => works(String::new()),
-            Ok(got) => Err(format!("answered {got:?} instead of {wanted:?}")),
+            Ok(got) if got == wanted => Ok(Good(String::new())),
+            Ok(got) => Ok(Bad(format!("answered {got:?} instead of {wanted:?}"))),
             Err(why) if what == "put with TTL" && why.to_lowercase().contains("ttl") => {
-                not_offered(why)
+                Ok(Limits(why))
             }
-            Err(why) => Err(why),
+            Err(why) => Ok(Bad(why)),
         };
         table.add(format!("{name}: {what}"), tried);
     }
 }
 
 /// Tries transactions through one client.
-async fn transact(config: &Config, target: &UnderTest, direct: bool, name: &str) -> Tried {
+async fn transact(mut config: Config, target: &UnderTest, name: &str) -> Tried {
     if config.cluster.enable_ttl && config.cluster.api_version == ApiVersion::V1 {
-        return not_offered("where values may expire, TiKV takes them with --api-version 2 only");
+        return Ok(Limits(
+            "where values may expire, TiKV takes them with --api-version 2 only".into(),
+        ));
     }
-    let mut config = config.clone();
     config.workload.name = WorkloadName::TxnRegister;
-    config.workload.client = if direct { ClientName::Direct } else { ClientName::TikvClient };
     let library = target.library(&config, OP_TIMEOUT);
     let prefix = format!("{}{name}/transactions", config.workload.prefix);
-    works(transactions(library.as_ref(), &prefix).await?)
+    Ok(Good(transactions(library.as_ref(), &prefix).await?))
 }
 
 type Step = (&'static str, bool, Operation, Answer);
@@ -273,109 +250,111 @@ async fn ask(client: &dyn RawKv, request: &Operation) -> Result<Answer, String> 
     }
 }
 
-async fn led(target: &UnderTest) -> Result<(Region, StoreId), String> {
-    let regions = Target::regions(target).await.map_err(|error| error.to_string())?;
+async fn led(target: &UnderTest) -> Tried<(Region, StoreId)> {
+    let regions = Target::regions(target).await?;
     let region = regions.into_iter().next().ok_or("PD knows no region of the keys")?;
     let leader = region.leader.ok_or_else(|| format!("region {} has no leader", region.id))?;
     Ok((region, leader))
 }
 
+/// Returns a follower of the first region, or its leader if it has none.
+async fn follower(target: &UnderTest) -> Tried<StoreId> {
+    let (region, leader) = led(target).await?;
+    Ok(region.voters.into_iter().find(|it| *it != leader).unwrap_or(leader))
+}
+
 async fn regions(target: &UnderTest) -> Tried {
     let (region, leader) = led(target).await?;
     let voters = region.voters.len();
-    works(format!("region {} has {voters} voters, led by store-{leader}", region.id))
+    Ok(Good(format!("region {} has {voters} voters, led by store-{leader}", region.id)))
 }
 
 async fn split(config: &Config, target: &UnderTest) -> Tried {
     if matches!(config.target, TargetConfig::Attach(_)) {
-        return not_offered("the new region would stay: --regions of a test does it");
+        return Ok(Limits("the new region would stay: --regions of a test does it".into()));
     }
     let key = format!("{}m", config.workload.prefix).into_bytes();
-    target.split_at(&[key], PD_TIMEOUT).await.map_err(|failure| failure.to_string())?;
-    target.await_whole(WHOLE_WITHIN).await.map_err(|failure| failure.to_string())?;
-    works("one region became two")
+    target.split_at(&[key], PD_TIMEOUT).await?;
+    target.await_whole(WHOLE_WITHIN).await?;
+    Ok(Good("one region became two".into()))
 }
 
 async fn transfer(target: &UnderTest) -> Tried {
     if !target.offers().faults.schedule {
-        return not_offered("PD is not asked on this target");
+        return Ok(Limits("PD is not asked on this target".into()));
     }
     let (region, leader) = led(target).await?;
     let Some(to) = region.voters.iter().copied().find(|store| *store != leader) else {
-        return not_offered("the region has only one replica");
+        return Ok(Limits("the region has only one replica".into()));
     };
-    target.transfer_leader(region.id, to).await.map_err(|error| error.to_string())?;
+    target.transfer_leader(region.id, to).await?;
     until(|| async { led(target).await.is_ok_and(|(now, by)| now.id != region.id || by == to) })
         .await
         .ok_or_else(|| format!("PD agreed, but store-{to} does not lead region {}", region.id))?;
-    works(format!("region {}: from store-{leader} to store-{to}", region.id))
+    Ok(Good(format!("region {}: from store-{leader} to store-{to}", region.id)))
 }
 
 async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
     if !target.offers().faults.max_replicas {
-        return not_offered("PD's placement rules are customised");
+        return Ok(Limits("PD's placement rules are customised".into()));
     }
     let (from, to) = (config.cluster.replicas, config.cluster.replicas + 2);
     if (stores as u32) < to {
-        return not_offered(format!("{to} replicas need {to} stores, there are {stores}"));
+        return Ok(Limits(format!("{to} replicas need {to} stores, there are {stores}")));
     }
     let begun = Instant::now();
     for wanted in [to, from] {
-        target.set_max_replicas(wanted).await.map_err(|error| error.to_string())?;
+        target.set_max_replicas(wanted).await?;
         let there = || async {
             led(target).await.is_ok_and(|(now, _)| now.voters.len() == wanted as usize)
         };
-        let late = || format!("the region does not get to {wanted} voters");
         if until(there).await.is_none() {
             // The number of replicas is put back even if a step failed.
-            target.set_max_replicas(from).await.map_err(|error| error.to_string())?;
-            return Err(late());
+            target.set_max_replicas(from).await?;
+            return Ok(Bad(format!("the region does not get to {wanted} voters")));
         }
     }
     let took = begun.elapsed().as_secs_f64();
-    works(format!("{from}, {to}, {from} voters in {took:.1} s"))
+    Ok(Good(format!("{from}, {to}, {from} voters in {took:.1} s")))
 }
 
 async fn pause(config: &Config, target: &UnderTest) -> Tried {
     if !target.offers().faults.pause {
         let TargetConfig::Attach(attach) = &config.target else {
-            return not_offered(String::new());
+            return Ok(Limits(String::new()));
         };
         let why_not = attach.found.as_ref().and_then(|found| found.why_not.clone());
-        return not_offered(why_not.unwrap_or_default());
+        return Ok(Limits(why_not.unwrap_or_default()));
     }
-    let (region, leader) = led(target).await?;
-    let store = region.voters.into_iter().find(|it| *it != leader).unwrap_or(leader);
+    let store = follower(target).await?;
     let paused = target.pause(vec![store]).await;
-    let resumed = target.resume(vec![store]).await.map_err(|error| error.to_string())?;
-    let paused = paused.map_err(|error| error.to_string())?;
-    match (paused.as_slice(), resumed.as_slice()) {
+    let resumed = target.resume(vec![store]).await?;
+    match (paused?.as_slice(), resumed.as_slice()) {
         ([stopped], [runs])
             if stopped.state == ProcessState::Paused && runs.state == ProcessState::Running =>
         {
             let pid = runs.pid.unwrap_or_default();
-            works(format!("store-{store}: process {pid} seen stopped, then running"))
+            Ok(Good(format!("store-{store}: process {pid} seen stopped, then running")))
         }
-        seen => Err(format!("store-{store}: seen {seen:?}")),
+        seen => Ok(Bad(format!("store-{store}: seen {seen:?}"))),
     }
 }
 
 async fn kill(target: &UnderTest) -> Tried {
     if !target.offers().faults.kill {
-        return not_offered("whoever started the stores would have to start them again");
+        return Ok(Limits("whoever started the stores would have to start them again".into()));
     }
-    let (region, leader) = led(target).await?;
-    let store = region.voters.into_iter().find(|it| *it != leader).unwrap_or(leader);
-    let killed = target.kill(vec![store]).await.map_err(|error| error.to_string())?;
-    let started = target.start(vec![store]).await.map_err(|error| error.to_string())?;
-    target.await_whole(WHOLE_WITHIN).await.map_err(|failure| failure.to_string())?;
+    let store = follower(target).await?;
+    let killed = target.kill(vec![store]).await?;
+    let started = target.start(vec![store]).await?;
+    target.await_whole(WHOLE_WITHIN).await?;
     match (killed.as_slice(), started.as_slice()) {
         ([gone], [runs])
             if gone.state == ProcessState::Gone && runs.state == ProcessState::Running =>
         {
-            works(format!("store-{store}: killed, started on its old data, whole again"))
+            Ok(Good(format!("store-{store}: killed, started on its old data, whole again")))
         }
-        seen => Err(format!("store-{store}: seen {seen:?}")),
+        seen => Ok(Bad(format!("store-{store}: seen {seen:?}"))),
     }
 }
 
@@ -383,7 +362,7 @@ async fn kill(target: &UnderTest) -> Tried {
 async fn pages(target: &UnderTest, table: &mut Table) {
     if target.security().is_some() {
         let why = "with TLS these pages are not asked for";
-        table.add("a store's /status, /metrics", not_offered(why));
+        table.add("a store's /status, /metrics", Ok(Limits(why.into())));
         return;
     }
     let http = client::http_client(None).timeout(OP_TIMEOUT).build();
@@ -396,13 +375,12 @@ async fn pages(target: &UnderTest, table: &mut Table) {
             let url = format!("http://{}/{page}", store.status_address);
             let answer = http.get(&url).send().await.map_err(|error| format!("{url}: {error}"))?;
             if answer.status().is_success() {
-                works(url)
+                Ok(Good(url))
             } else {
-                Err(format!("{url}: HTTP {}", answer.status()))
+                Ok(Bad(format!("{url}: HTTP {}", answer.status())))
             }
         };
-        let tried = tried.await;
-        table.add(format!("a store's /{page}"), tried);
+        table.add(format!("a store's /{page}"), tried.await);
     }
 }
 

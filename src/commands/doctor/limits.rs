@@ -3,7 +3,7 @@
 //! In: `/proc` and `/sys`. Out: findings. A value that cannot be read is reported as such, not
 //! guessed.
 
-use crate::commands::check_list::CheckResult;
+use crate::commands::check_list::CheckResult::{self, Bad, Good, Limits};
 use std::{
     fs,
     hint::black_box,
@@ -24,78 +24,63 @@ const TIKV_PORTS: [(&str, u16); 3] = [("PD", 2379), ("TiKV", 20_160), ("TiKV's s
 const CLOCK_READ_NS_MAX: f64 = 200.0;
 
 /// Examines all of these limits.
-pub fn look() -> Vec<CheckResult> {
-    vec![cores(), memory(), open_files(), processes(), clock(), loopback(), ports()]
+pub fn look() -> Vec<(&'static str, CheckResult)> {
+    vec![
+        ("cores", cores()),
+        ("memory", memory()),
+        ("open files", open_files()),
+        ("processes", processes()),
+        ("clock", clock()),
+        ("loopback", loopback()),
+        ("TiKV's ports", ports()),
+    ]
 }
 
 fn cores() -> CheckResult {
-    const WHAT: &str = "cores";
     match std::thread::available_parallelism() {
-        Ok(cores) if cores.get() >= 2 => CheckResult::good(WHAT, format!("{cores}")),
-        Ok(_) => CheckResult::limits(
-            WHAT,
-            "only one: stores, clients and faults take turns, so throughput is low and pauses blur; leave --concurrency small",
+        Ok(cores) if cores.get() >= 2 => Good(format!("{cores}")),
+        Ok(_) => Limits("only one: stores, clients and faults take turns, so throughput is low and pauses blur; leave --concurrency small".into(),
         ),
-        Err(error) => CheckResult::limits(WHAT, format!("unknown: {error}")),
+        Err(error) => Limits(format!("unknown: {error}")),
     }
 }
 
 fn memory() -> CheckResult {
-    const WHAT: &str = "memory";
     match proc_number("/proc/meminfo", "MemAvailable:") {
-        Some(kib) if kib / 1024 >= MEMORY_MIN_MIB => {
-            CheckResult::good(WHAT, format!("{} MiB available", kib / 1024))
-        }
-        Some(kib) => CheckResult::limits(
-            WHAT,
-            format!(
-                "{} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys",
-                kib / 1024
-            ),
-        ),
-        None => CheckResult::limits(WHAT, "unknown: /proc/meminfo does not say"),
+        Some(kib) if kib / 1024 >= MEMORY_MIN_MIB => Good(format!("{} MiB available", kib / 1024)),
+        Some(kib) => Limits(format!(
+            "{} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys",
+            kib / 1024
+        )),
+        None => Limits("unknown: /proc/meminfo does not say".into()),
     }
 }
 
 fn open_files() -> CheckResult {
-    const WHAT: &str = "open files";
-    match limit("Max open files") {
-        None => CheckResult::limits(WHAT, "unknown: /proc/self/limits does not say"),
-        Some(files) if files < OPEN_FILES_MIN => CheckResult::limits(
-            WHAT,
-            format!(
-                "{files} a process: many clients or regions will not fit; raise it with ulimit -n {OPEN_FILES_MIN}"
-            ),
-        ),
-        Some(files) if files < TIKV_OPEN_FILES => CheckResult::good(
-            WHAT,
-            format!(
-                "{} a process; real tikv-server asks for {TIKV_OPEN_FILES} by itself, --target binaries asks it for less",
-                shown(files)
-            ),
-        ),
-        Some(files) => CheckResult::good(WHAT, format!("{} a process", shown(files))),
+    match proc_number("/proc/self/limits", "Max open files") {
+        None => Limits("unknown: /proc/self/limits does not say".into()),
+        Some(files) if files < OPEN_FILES_MIN => Limits(format!(
+            "{files} a process: many clients or regions will not fit; raise it with ulimit -n {OPEN_FILES_MIN}"
+        )),
+        Some(files) if files < TIKV_OPEN_FILES => Good(format!(
+            "{} a process; real tikv-server asks for {TIKV_OPEN_FILES} by itself, --target binaries asks it for less",
+            shown(files)
+        )),
+        Some(files) => Good(format!("{} a process", shown(files))),
     }
 }
 
 fn processes() -> CheckResult {
-    const WHAT: &str = "processes";
-    match limit("Max processes") {
-        None => CheckResult::limits(WHAT, "unknown: /proc/self/limits does not say"),
-        Some(threads) if threads < 512 => CheckResult::limits(
-            WHAT,
-            format!(
-                "{threads} threads of this user in all: raise it with ulimit -u, or use fewer --stores"
-            ),
-        ),
-        Some(threads) => {
-            CheckResult::good(WHAT, format!("{} threads of this user in all", shown(threads)))
-        }
+    match proc_number("/proc/self/limits", "Max processes") {
+        None => Limits("unknown: /proc/self/limits does not say".into()),
+        Some(threads) if threads < 512 => Limits(format!(
+            "{threads} threads of this user in all: raise it with ulimit -u, or use fewer --stores"
+        )),
+        Some(threads) => Good(format!("{} threads of this user in all", shown(threads))),
     }
 }
 
 fn clock() -> CheckResult {
-    const WHAT: &str = "clock";
     const READS: u32 = 2_000;
     const TIMES: usize = 50;
     let source =
@@ -112,25 +97,22 @@ fn clock() -> CheckResult {
     let read_ns = (0..TIMES).map(|_| measure()).fold(f64::INFINITY, f64::min);
     let said = format!("{source}, {read_ns:.0} ns a reading");
     if read_ns <= CLOCK_READ_NS_MAX {
-        CheckResult::good(WHAT, said)
+        Good(said)
     } else {
-        CheckResult::limits(
-            WHAT,
-            format!("{said}: two readings an operation cost throughput; verdicts are not affected"),
-        )
+        Limits(format!(
+            "{said}: two readings an operation cost throughput; verdicts are not affected"
+        ))
     }
 }
 
 fn loopback() -> CheckResult {
-    const WHAT: &str = "loopback";
     match TcpListener::bind((Ipv4Addr::LOCALHOST, 0)) {
-        Ok(_) => CheckResult::good(WHAT, "ports can be listened on at 127.0.0.1"),
-        Err(error) => CheckResult::bad(WHAT, format!("127.0.0.1 cannot be listened on: {error}")),
+        Ok(_) => Good("ports can be listened on at 127.0.0.1".into()),
+        Err(error) => Bad(format!("127.0.0.1 cannot be listened on: {error}")),
     }
 }
 
 fn ports() -> CheckResult {
-    const WHAT: &str = "TiKV's ports";
     let taken = TIKV_PORTS.iter().filter_map(|(who, port)| {
         TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).err()?;
         let holder = listening::process(&[Ipv4Addr::LOCALHOST.into()], *port).map_or_else(
@@ -141,33 +123,22 @@ fn ports() -> CheckResult {
     });
     let taken: Vec<String> = taken.collect();
     if taken.is_empty() {
-        return CheckResult::good(WHAT, "2379, 20160 and 20180 are free");
+        return Good("2379, 20160 and 20180 are free".into());
     }
-    CheckResult::limits(
-        WHAT,
-        format!(
-            "{}: cluster up takes the next free ones; test draws ports of its own",
-            taken.join(", ")
-        ),
-    )
-}
-
-/// Returns a limit of this process; `u64::MAX` = none.
-fn limit(name: &str) -> Option<u64> {
-    let limits = fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits.lines().find_map(|line| line.strip_prefix(name))?;
-    match line.split_whitespace().next()? {
-        "unlimited" => Some(u64::MAX),
-        number => number.parse().ok(),
-    }
+    Limits(format!(
+        "{}: cluster up takes the next free ones; test draws ports of its own",
+        taken.join(", ")
+    ))
 }
 
 fn shown(limit: u64) -> String {
     if limit == u64::MAX { "any number".into() } else { limit.to_string() }
 }
 
+/// Returns the number after a name in a file of `/proc`; `u64::MAX` = unlimited.
 fn proc_number(path: &str, name: &str) -> Option<u64> {
     let text = fs::read_to_string(path).ok()?;
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
-    line.split_whitespace().next()?.parse().ok()
+    let word = line.split_whitespace().next()?;
+    if word == "unlimited" { Some(u64::MAX) } else { word.parse().ok() }
 }

@@ -10,33 +10,36 @@ mod limits;
 mod processes;
 mod programs;
 
-use crate::{cli::DoctorArgs, commands::check_list::CheckResult};
+use crate::{cli::DoctorArgs, commands::check_list::Check};
 use failure::{Exit, Failure};
 
 /// Examines everything and prints the findings.
 pub fn command(args: &DoctorArgs) -> Result<Exit, Failure> {
-    let looks: [fn(&DoctorArgs) -> Vec<CheckResult>; 5] = [
-        |_| limits::look(),
-        |args| disk::look(&args.runs_dir),
-        |_| processes::look(),
-        |_| faults::look(),
-        |_| programs::look(),
+    let groups = [
+        limits::look(),
+        disk::look(&args.runs_dir),
+        processes::look(),
+        faults::look(),
+        programs::look(),
     ];
-    let findings: Vec<CheckResult> = looks.iter().flat_map(|look| look(args)).collect();
+    let findings: Vec<Check> = groups
+        .into_iter()
+        .flatten()
+        .map(|(what, result)| Check { what: what.into(), result })
+        .collect();
     if args.json {
         let json = serde_json::to_string_pretty(&findings).map_err(Failure::software)?;
         terminal::data(json);
     } else {
         let width = findings.iter().map(|finding| finding.what.len()).max().unwrap_or_default();
         for finding in &findings {
-            terminal::result(finding.line(width, ["good", "LIMITS", "BAD"]));
+            finding.print(width, ["good", "LIMITS", "BAD"]);
         }
     }
-    match findings.iter().find(|finding| finding.is_bad()) {
-        Some(bad) => Err(Failure::target_or_disk(format!(
-            "no run can be made here: {}: {}",
-            bad.what, bad.said
-        ))),
+    match findings.iter().find_map(Check::failed) {
+        Some((what, why)) => {
+            Err(Failure::target_or_disk(format!("no run can be made here: {what}: {why}")))
+        }
         None => Ok(Exit::Valid),
     }
 }

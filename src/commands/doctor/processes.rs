@@ -4,11 +4,10 @@
 //! In: an idle process of our own (`cat`, waiting for input). Out: findings. The process ends with
 //! the examination.
 
-use crate::commands::check_list::CheckResult;
+use crate::commands::check_list::CheckResult::{self, Bad, Good, Limits};
 use nemesis::{ProcessIdentity, ProcessState};
 use nix::sys::signal::Signal;
 use std::{
-    os::unix::fs::MetadataExt as _,
     process::{Child, Command, Stdio},
     time::Duration,
 };
@@ -17,27 +16,23 @@ use std::{
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Examines pausing and resuming.
-pub fn look() -> Vec<CheckResult> {
-    const WHAT: &str = "signals";
-    let finding = match Command::new("cat").stdin(Stdio::piped()).stdout(Stdio::null()).spawn() {
-        Ok(child) => {
-            let mut child = Ends(child);
-            match pause_and_resume(&child.0) {
-                Ok(()) => CheckResult::good(
-                    WHAT,
-                    "a process of ours was paused and resumed, and /proc showed it",
-                ),
-                Err(reason) => {
-                    let _ = child.0.kill();
-                    CheckResult::bad(WHAT, reason)
-                }
-            }
-        }
-        Err(error) => {
-            CheckResult::limits(WHAT, format!("not tried: cat cannot be started: {error}"))
-        }
+pub fn look() -> Vec<(&'static str, CheckResult)> {
+    vec![("signals", signals()), ("others' processes", others())]
+}
+
+fn signals() -> CheckResult {
+    let mut child = match Command::new("cat").stdin(Stdio::piped()).stdout(Stdio::null()).spawn() {
+        Ok(child) => child,
+        Err(error) => return Limits(format!("not tried: cat cannot be started: {error}")),
     };
-    vec![finding, others()]
+    let tried = pause_and_resume(&child);
+    // Without input `cat` ends by itself; the kill also ends a paused one.
+    let _ = child.kill();
+    let _ = child.wait();
+    match tried {
+        Ok(()) => Good("a process of ours was paused and resumed, and /proc showed it".into()),
+        Err(reason) => Bad(reason),
+    }
 }
 
 fn pause_and_resume(child: &Child) -> Result<(), String> {
@@ -62,28 +57,10 @@ fn pause_and_resume(child: &Child) -> Result<(), String> {
 
 /// Examines processes of other users, which matter only for clusters that already run.
 fn others() -> CheckResult {
-    const WHAT: &str = "others' processes";
-    if is_root() {
-        CheckResult::good(WHAT, "root: --target attach can stop stores of any user on this machine")
+    if nix::unistd::geteuid().is_root() {
+        Good("root: --target attach can stop stores of any user on this machine".into())
     } else {
-        CheckResult::limits(
-            WHAT,
-            "not root: --target attach can stop only stores that run as this user, or behind --ssh as theirs",
+        Limits("not root: --target attach can stop only stores that run as this user, or behind --ssh as theirs".into(),
         )
-    }
-}
-
-fn is_root() -> bool {
-    std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() == 0)
-}
-
-/// A process that ends when this value is dropped, paused or not.
-struct Ends(Child);
-
-impl Drop for Ends {
-    fn drop(&mut self) {
-        // Without input `cat` ends by itself; the kill also ends a paused one.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
     }
 }
