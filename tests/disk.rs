@@ -2,7 +2,7 @@
 //! a normal end, Ctrl-C and kill -9; a correct cluster is valid under all of them. Where no file
 //! system can be mounted, the tests say so and pass, and the tester refuses these faults.
 
-use crate::place::{STAND_IN, BINARY, Place, assert_confirmed};
+use crate::place::{BINARY, Place, STAND_IN, assert_confirmed};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},

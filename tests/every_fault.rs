@@ -3,7 +3,7 @@
 //! tester. The programs of `binaries` are stand-ins. Where this machine lacks what a fault needs,
 //! the test says so and leaves it out.
 
-use crate::place::{STAND_IN, BINARY, Place};
+use crate::place::{BINARY, Place, STAND_IN};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},

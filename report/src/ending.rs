@@ -47,7 +47,7 @@ pub fn ending(judgement: &Judgement, around: &RunContext, form: Form) -> Vec<Str
 }
 
 /// Returns the ending as HTML: the reason behind the verdict's word, and the rows below it.
-pub fn html(judgement: &Judgement, around: &RunContext) -> (String, String) {
+pub fn html(judgement: &Judgement, around: &RunContext) -> (String, maud::Markup) {
     // A page has no columns of letters to align a table with.
     let mut rows = rows(judgement, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 });
     let first = rows.remove(0);

@@ -5,6 +5,7 @@
 //! control characters are escaped, and colours are used only if they are wanted. It knows nothing
 //! of verdicts.
 
+use maud::{Markup, html};
 use std::io::IsTerminal;
 use terminal::escaped;
 
@@ -164,26 +165,29 @@ impl EndingRow {
 }
 
 /// Returns rows as a list in HTML: a term for each label, and its rows beside it.
-pub fn html(rows: &[EndingRow]) -> String {
-    let mut html = String::from("<dl class=\"ending\">");
-    for labelled in rows.chunk_by(|_, next| next.label.is_empty()) {
-        let blocks = labelled.chunk_by(|a, b| a.kind == Kind::Drawn && b.kind == Kind::Drawn);
-        let blocks: String = blocks.map(block).collect();
-        html += &["<div><dt>", labelled[0].label, "</dt><dd>", &blocks, "</dd></div>"].concat();
+pub fn html(rows: &[EndingRow]) -> Markup {
+    let are_drawn = |a: &EndingRow, b: &EndingRow| a.kind == Kind::Drawn && b.kind == Kind::Drawn;
+    html! {
+        dl.ending { @for labelled in rows.chunk_by(|_, next| next.label.is_empty()) {
+            div {
+                dt { (labelled[0].label) }
+                dd { @for rows in labelled.chunk_by(are_drawn) { (block(rows)) } }
+            }
+        } }
     }
-    html + "</dl>"
 }
 
 /// Returns a row, or the lines of one drawing, as HTML.
-fn block(rows: &[EndingRow]) -> String {
-    let text = |row: &EndingRow| pages::escaped(&row.text.replace(JOINT, " "));
-    let lines = rows.iter().map(text).collect::<Vec<_>>().join("\n");
+fn block(rows: &[EndingRow]) -> Markup {
+    let lines = rows.iter().map(|row| row.text.replace(JOINT, " ")).collect::<Vec<_>>().join("\n");
     match rows[0].kind {
-        Kind::Words => format!("<p>{lines}</p>"),
-        Kind::Command => format!("<p><code>{lines}</code></p>"),
-        Kind::Drawn => {
-            format!("<pre tabindex=\"0\">{}</pre>", lines.replace(MARK, &format!("<b>{MARK}</b>")))
-        }
+        Kind::Words => html! { p { (lines) } },
+        Kind::Command => html! { p { code { (lines) } } },
+        Kind::Drawn => html! {
+            pre tabindex="0" {
+                @for (at, part) in lines.split(MARK).enumerate() { @if at > 0 { b { (MARK) } } (part) }
+            }
+        },
     }
 }
 

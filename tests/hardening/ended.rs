@@ -1,8 +1,8 @@
 //! A process of the cluster ends though no fault killed it, or the run ends before its time. The
 //! history, the judge and the report say so.
 
-use crate::place::STAND_IN;
 use super::tester::{PROGRAM, Tester, judged, words};
+use crate::place::STAND_IN;
 use nix::sys::signal::Signal;
 use serde_json::Value;
 use std::{

@@ -6,8 +6,11 @@
 use super::{errors::ErrorKind, facts::Facts, transactions, violations};
 use crate::{RunContext, faults::effects, figures::count};
 use judge::{FaultJudged, Judgement};
-use pages::escaped;
-use std::fmt::Write;
+use maud::{Markup, html};
+use pages::parts::{
+    self,
+    TableColumn::{Numbers, Words},
+};
 
 /// The maximal number of rows shown of a table.
 const ROWS_MAX: usize = 200;
@@ -35,80 +38,71 @@ pub struct PageContent<'a> {
 }
 
 /// Returns the page's body.
-pub fn body(page: &PageContent<'_>) -> String {
-    let mut html =
-        String::from("<a class=\"skip\" href=\"#over-time\">To the charts</a>\n<main>\n");
-    // Writing into a string cannot fail, here and below.
-    let _ = writeln!(
-        html,
-        "<header class=\"bar\"><div><h1>{}</h1><div class=\"dim\">jepsen-tikv report</div></div>\
-         <button type=\"button\" id=\"theme\">Dark</button></header>",
-        escaped(page.title)
-    );
-    html += &verdict(page);
-    html += &violations::html(page);
-    html += &transactions::html(page.judgement, page.facts);
-    html += &tried(page);
-    html += "<h2 id=\"over-time\">Over time</h2>\n<p class=\"dim\">Pink stretches: faults in force. Red lines: what went wrong, if anything did.</p>\n<div class=\"cursor bar\"><output id=\"cursor\" class=\"dim\">Point at a \
-             panel to read its values; drag to zoom, double-click for all.</output><span id=\"zoom\"></span></div>\n\
-             <div id=\"panels\"></div>\n<noscript><p>The panels need JavaScript; everything else is here.</p></noscript>\n";
-    if !page.left_out.is_empty() {
-        let _ = writeln!(
-            html,
-            "<p class=\"dim\" id=\"left-out\">Not drawn, since nothing changed in them: {}.</p>",
-            escaped(&page.left_out.join("; "))
-        );
+pub fn body(page: &PageContent<'_>) -> Markup {
+    let experiment = &page.judgement.experiment;
+    html! {
+        a.skip href="#over-time" { "To the charts" }
+        main {
+            (parts::header(page.title, &html! { "jepsen-tikv report" }))
+            (verdict(page))
+            (violations::html(page))
+            (transactions::html(page.judgement, page.facts))
+            (tried(page))
+            h2 id="over-time" { "Over time" }
+            p.dim { "Pink stretches: faults in force. Red lines: what went wrong, if anything did." }
+            (parts::cursor("Point at a panel to read its values; drag to zoom, double-click for all."))
+            div id="panels" {}
+            noscript { p { "The panels need JavaScript; everything else is here." } }
+            @if !page.left_out.is_empty() {
+                p.dim id="left-out" {
+                    "Not drawn, since nothing changed in them: " (page.left_out.join("; ")) "."
+                }
+            }
+            @if !experiment.is_empty() {
+                h2 { "What the experiment showed" }
+                ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
+            }
+            (faults(&page.judgement.faults))
+            (errors(page.errors))
+            h2 { "Files beside this page" }
+            ul { @for file in page.files { li { a href=(file) { (file) } } } }
+            p.dim {
+                "Judge the same history again: " code { "jepsen-tikv check" } " with this directory."
+            }
+        }
     }
-    html += &experiment(page.judgement);
-    html += &faults(&page.judgement.faults);
-    html += &errors(page.errors);
-    html += &files(page);
-    html += "</main>\n";
-    html
 }
 
-fn verdict(page: &PageContent<'_>) -> String {
+fn verdict(page: &PageContent<'_>) -> Markup {
     let judgement = page.judgement;
     let class = judgement.validity.to_string();
-    let mut html = format!("<section class=\"verdict {class}\" aria-label=\"Verdict\">");
-    if let Some(why) = page.refused {
-        let _ = write!(
-            html,
-            "<strong>REFUSED</strong> this history cannot be judged. {}",
-            escaped(why)
-        );
-    } else {
-        let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
-        let (reason, ending) = crate::ending_html(judgement, &around);
-        let word = class.to_uppercase();
-        let _ = write!(html, "<strong>{word}</strong> {}{ending}", escaped(&reason));
-        // The first line is the verdict, which stands above.
-        let mut reasons = String::new();
-        for line in crate::verdict(judgement).iter().skip(1) {
-            let _ = write!(reasons, "<li>{}</li>", escaped(line.trim_start_matches([' ', '-'])));
+    let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
+    html! {
+        section class={ "verdict " (class) } aria-label="Verdict" {
+            @if let Some(why) = page.refused {
+                strong { "REFUSED" } " this history cannot be judged. " (why)
+            } @else {
+                @let (reason, ending) = crate::ending_html(judgement, &around);
+                strong { (class.to_uppercase()) } " " (reason) (ending)
+                // The first line is the verdict, which stands above.
+                @let lines = crate::verdict(judgement);
+                @if lines.len() > 1 {
+                    details {
+                        summary { "The checker's reasons" }
+                        ul { @for line in &lines[1..] { li { (line.trim_start_matches([' ', '-'])) } } }
+                    }
+                }
+            }
+            // The ending has the other notes already.
+            @if let Some(early) = &judgement.ended_early { p { (early) } }
+            @if let Some(torn) = &page.facts.torn {
+                p { "The file ends early: " (torn) ". What stands before is drawn." }
+            }
         }
-        if !reasons.is_empty() {
-            let _ = write!(
-                html,
-                "<details><summary>The checker's reasons</summary><ul>{reasons}</ul></details>"
-            );
-        }
     }
-    // The ending has the other notes already.
-    if let Some(early) = &judgement.ended_early {
-        let _ = write!(html, "<p>{}</p>", escaped(&early.to_string()));
-    }
-    if let Some(torn) = &page.facts.torn {
-        let _ = write!(
-            html,
-            "<p>The file ends early: {}. What stands before is drawn.</p>",
-            escaped(torn)
-        );
-    }
-    html + "</section>\n"
 }
 
-fn tried(page: &PageContent<'_>) -> String {
+fn tried(page: &PageContent<'_>) -> Markup {
     let header = &page.facts.header.fields;
     let text = |name: &str| match header.get(name) {
         Some(serde_json::Value::String(text)) => text.clone(),
@@ -140,8 +134,7 @@ fn tried(page: &PageContent<'_>) -> String {
     let kinds = page.judgement.operations.iter();
     let kinds: Vec<String> =
         kinds.map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
-    let mut html = String::from("<h2>What was tried</h2>\n<dl class=\"facts\">");
-    for (name, value) in [
+    let facts = [
         ("Target", page.judgement.target.clone()),
         ("Workload", text("workload")),
         ("Client library", text("client")),
@@ -155,57 +148,39 @@ fn tried(page: &PageContent<'_>) -> String {
         ("By kind", kinds.join(", ")),
         ("Keys", keys),
         ("Version", text("tool-version")),
-    ] {
-        if !value.is_empty() {
-            let class = if name == "Target" { " class=\"wide\"" } else { "" };
-            let _ = write!(html, "<div{class}><dt>{name}</dt><dd>{}</dd></div>", escaped(&value));
-        }
+    ];
+    html! {
+        h2 { "What was tried" }
+        dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
+            div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
+        } }
+        @if let Some(repeat) = page.repeat { p { "Run it again: " code { (repeat) } } }
     }
-    html += "</dl>\n";
-    if let Some(repeat) = page.repeat {
-        let _ = writeln!(html, "<p>Run it again: <code>{}</code></p>", escaped(repeat));
-    }
-    html
 }
 
-fn experiment(judgement: &Judgement) -> String {
-    if judgement.experiment.is_empty() {
-        return String::new();
-    }
-    let mut html = String::from("<h2>What the experiment showed</h2>\n<ul>");
-    for finding in &judgement.experiment {
-        let _ = write!(html, "<li>{}</li>", escaped(&crate::experiment(finding)));
-    }
-    html + "</ul>\n"
-}
-
-/// The columns of the table of faults; true for those of numbers.
-const FAULT_COLUMNS: [(&str, bool); 9] = [
-    ("#", true),
-    ("Fault", false),
-    ("Stores", false),
-    ("From s", true),
-    ("For s", true),
-    ("Effect", false),
-    ("First success after ms", true),
-    ("Longest gap ms", true),
-    ("Successes during", true),
-];
-/// The last column of the table of errors.
-const ERROR_COLUMN: &str = "Error (numbers as #)";
 /// The maximal number of kinds of errors shown.
 const ERRORS_MAX: usize = 40;
 
-fn faults(faults: &[FaultJudged]) -> String {
+fn faults(faults: &[FaultJudged]) -> Markup {
     if faults.is_empty() {
-        return "<h2>Faults</h2><p>None.</p>\n".to_owned();
+        return html! { h2 { "Faults" } p { "None." } };
     }
-    let rows = faults.iter().take(ROWS_MAX).map(fault_row);
-    let mut html = format!("<h2>Faults</h2>\n{}", cards("Faults", &FAULT_COLUMNS, rows));
-    if faults.len() > ROWS_MAX {
-        let _ = writeln!(html, "<p>{} more are in verdict.json.</p>", faults.len() - ROWS_MAX);
+    let columns = [
+        Numbers("#"),
+        Words("Fault"),
+        Words("Stores"),
+        Numbers("From s"),
+        Numbers("For s"),
+        Words("Effect"),
+        Numbers("First success after ms"),
+        Numbers("Longest gap ms"),
+        Numbers("Successes during"),
+    ];
+    html! {
+        h2 { "Faults" }
+        (parts::cards("Faults", &columns, faults.iter().take(ROWS_MAX).map(fault_row)))
+        @if faults.len() > ROWS_MAX { p { (faults.len() - ROWS_MAX) " more are in verdict.json." } }
     }
-    html
 }
 
 fn fault_row(fault: &FaultJudged) -> Vec<String> {
@@ -220,20 +195,20 @@ fn fault_row(fault: &FaultJudged) -> Vec<String> {
         .map_or_else(|| "–".to_owned(), |ns| format!("{:.0}", ns as f64 / 1e6));
     vec![
         seen.fault.to_string(),
-        escaped(&seen.name),
+        seen.name.clone(),
         stores,
         format!("{:.2}", seen.begin_ns as f64 / 1e9),
         format!("{:.2}", seen.end_ns.saturating_sub(seen.begin_ns) as f64 / 1e9),
-        escaped(&effects.join("; ")),
+        effects.join("; "),
         first,
         format!("{:.0}", fault.longest_gap_ns as f64 / 1e6),
         fault.ok_during.to_string(),
     ]
 }
 
-fn errors(errors: &[(ErrorKind, u64)]) -> String {
+fn errors(errors: &[(ErrorKind, u64)]) -> Markup {
     if errors.is_empty() {
-        return "<h2>Errors</h2><p>None.</p>\n".to_owned();
+        return html! { h2 { "Errors" } p { "None." } };
     }
     let rows = errors.iter().take(ERRORS_MAX).map(|(kind, times)| {
         let fate = match kind.fate.as_str() {
@@ -241,48 +216,9 @@ fn errors(errors: &[(ErrorKind, u64)]) -> String {
             _ => "info: unknown whether it was applied",
         };
         let text = if kind.text.is_empty() { "no text" } else { &kind.text };
-        vec![times.to_string(), escaped(&kind.operation), fate.to_owned(), escaped(text)]
+        vec![times.to_string(), kind.operation.clone(), fate.to_owned(), text.to_owned()]
     });
-    let columns = [("Times", true), ("Operation", false), ("Fate", false), (ERROR_COLUMN, false)];
-    format!("<h2>Errors, and how each was classified</h2>\n{}", cards("Errors", &columns, rows))
-}
-
-/// Returns a table whose rows become cards in a narrow window: each cell bears its column's name.
-/// Numbers are aligned to the right. Cells are HTML.
-fn cards(
-    name: &str,
-    columns: &[(&str, bool)],
-    rows: impl IntoIterator<Item = Vec<String>>,
-) -> String {
-    let class = |is_number: bool| if is_number { " class=\"n\"" } else { "" };
-    // Screen readers see cards as a table only because of the explicit roles.
-    let mut html = format!(
-        "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"{name}\">\
-         <table class=\"cards\" role=\"table\"><thead role=\"rowgroup\"><tr role=\"row\">"
-    );
-    for (column, is_number) in columns {
-        let class = class(*is_number);
-        let _ = write!(html, "<th scope=\"col\" role=\"columnheader\"{class}>{column}</th>");
-    }
-    html += "</tr></thead><tbody role=\"rowgroup\">";
-    for row in rows {
-        html += "<tr role=\"row\">";
-        for ((column, is_number), cell) in columns.iter().zip(row) {
-            let class = class(*is_number);
-            let _ = write!(
-                html,
-                "<td role=\"cell\" data-name=\"{column}\"{class}><span>{cell}</span></td>"
-            );
-        }
-        html += "</tr>";
-    }
-    html + "</tbody></table></div>\n"
-}
-
-fn files(page: &PageContent<'_>) -> String {
-    let mut html = String::from("<h2>Files beside this page</h2>\n<ul>");
-    for file in page.files {
-        let _ = write!(html, "<li><a href=\"{0}\">{0}</a></li>", escaped(file));
-    }
-    html + "</ul>\n<p class=\"dim\">Judge the same history again: <code>jepsen-tikv check</code> with this directory.</p>\n"
+    let columns =
+        [Numbers("Times"), Words("Operation"), Words("Fate"), Words("Error (numbers as #)")];
+    html! { h2 { "Errors, and how each was classified" } (parts::cards("Errors", &columns, rows)) }
 }

@@ -7,8 +7,7 @@
 
 use super::facts::{Facts, WholeOperation};
 use checker::Counterexample;
-use pages::escaped;
-use std::fmt::Write;
+use maud::{Markup, html};
 
 /// One operation of the order.
 #[derive(Debug, Clone)]
@@ -42,18 +41,8 @@ pub fn steps(facts: &Facts, found: &Counterexample) -> Vec<OrderStep> {
 
 /// Returns the order as a list, and the operations that have no place after it. The text is empty
 /// if no order was found.
-pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> String {
-    let Some(last) = steps.last() else { return String::new() };
-    let mut html = String::from("<h3>As far as it can be explained</h3>\n<ol>");
-    for step in steps {
-        // Writing into a string cannot fail, here and below.
-        let _ = write!(
-            html,
-            "<li>{}: the key holds <code>{}</code> after it</li>",
-            escaped(&step.words),
-            escaped(&step.state)
-        );
-    }
+pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> Markup {
+    let Some(last) = steps.last() else { return html! {} };
     let is_placed = |index: &u64| steps.iter().any(|step| step.operation == *index);
     let rest = found.operations.iter().filter(|index| !is_placed(index));
     let rest: Vec<&WholeOperation> = rest.filter_map(|index| facts.wanted.get(index)).collect();
@@ -62,14 +51,16 @@ pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> Strin
         _ => "none of these is possible".to_owned(),
     };
     let rest: Vec<String> = rest.into_iter().map(who).collect();
-    let _ = writeln!(
-        html,
-        "</ol>\n<p>After step {} the key holds <code>{}</code>, so {this_is}: {}. No other order comes further.</p>",
-        steps.len(),
-        escaped(&last.state),
-        escaped(&rest.join("; "))
-    );
-    html
+    html! {
+        h3 { "As far as it can be explained" }
+        ol { @for step in steps {
+            li { (step.words) ": the key holds " code { (step.state) } " after it" }
+        } }
+        p {
+            "After step " (steps.len()) " the key holds " code { (last.state) } ", so " (this_is) ": "
+            (rest.join("; ")) ". No other order comes further."
+        }
+    }
 }
 
 fn who(it: &WholeOperation) -> String {
@@ -121,7 +112,7 @@ mod tests {
         let steps = steps(&facts, &found);
         assert_eq!(steps.iter().map(|step| step.at_ns).collect::<Vec<_>>(), [10, 10]);
         assert_eq!(steps[0].state, "v1");
-        let html = html(&facts, &found, &steps);
+        let html = html(&facts, &found, &steps).into_string();
         assert!(html.contains("get → v1 by client 12"), "{html}");
         let last = "After step 2 the key holds <code>v2</code>, so this read is impossible";
         assert!(html.contains(last), "{html}");

@@ -99,3 +99,8 @@ impl Scale {
         }
     }
 }
+
+/// Formats a coordinate or a length, to a tenth of a pixel.
+pub fn px(value: f64) -> String {
+    format!("{value:.1}")
+}

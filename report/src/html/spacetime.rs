@@ -9,18 +9,16 @@ use super::{
     explanation::OrderStep,
     facts::{Facts, WholeOperation},
     panels::stretches,
-    process_lanes::{axis, process_lane, stores_concerned},
-    scale::{LEFT, LETTER, NAMES, RIGHT, Scale, WIDTH},
+    process_lanes::{axis, process_bar, stores_concerned},
+    scale::{LEFT, LETTER, NAMES, RIGHT, Scale, WIDTH, px},
     stores_said,
 };
 use judge::Judgement;
-use pages::escaped;
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt::Write,
-};
+use maud::{Markup, html};
+use std::collections::{BTreeMap, BTreeSet};
 
 const BAR: f64 = 18.0;
+const FONT: &str = "system-ui, sans-serif";
 const TEXT: f64 = 14.0;
 /// The radius of a number on a bar.
 const NUMBER: f64 = 7.5;
@@ -46,12 +44,12 @@ pub struct Picture<'a> {
 type Bars = BTreeMap<u64, (f64, f64, f64)>;
 
 /// Returns the picture as SVG.
-pub fn draw(picture: &Picture<'_>) -> String {
+pub fn draw(picture: &Picture<'_>) -> Markup {
     let Picture { facts, judgement, operations, .. } = *picture;
     let found: Vec<(u64, &WholeOperation)> =
         operations.iter().filter_map(|index| Some((*index, facts.wanted.get(index)?))).collect();
     if found.is_empty() {
-        return String::new();
+        return html! {};
     }
     let only: Vec<&WholeOperation> = found.iter().map(|(_, it)| *it).collect();
     let from = only.iter().map(|it| it.invoked_ns).min().unwrap_or(0);
@@ -66,60 +64,61 @@ pub fn draw(picture: &Picture<'_>) -> String {
     let changes = changes.chain(elected.iter().map(|it| it.at_ns));
     let scale = Scale::new(&only, &changes.collect(), to);
 
-    let (mut svg, mut names, mut y, mut bars) = (String::new(), String::new(), 8.0, Bars::new());
+    let (mut svg, mut names, mut y, mut bars) = (Vec::new(), Vec::new(), 8.0, Bars::new());
     for client in only.iter().map(|it| it.client).collect::<BTreeSet<_>>() {
         let own: Vec<&(u64, &WholeOperation)> =
             found.iter().filter(|(_, it)| it.client == client).collect();
         y = lane((&mut svg, &mut names), &scale, y, picture, &own, &mut bars);
     }
-    numbers(&mut svg, &scale, picture.steps, &bars);
+    svg.push(numbers(&scale, picture.steps, &bars));
     let clients_end = y;
     y += 6.0;
     for (store, stretches) in &stores {
-        let upper = y;
-        y = process_lane((&mut svg, &mut names), &scale, y, (*store, stretches));
-        stores_said::flags(&mut svg, &scale, upper, *store, &elected);
+        names.push(html! { text x="8" y=(px(y + 11.0)) fill="var(--ink)" { "store-" (store) } });
+        svg.extend(stretches.iter().map(|it| process_bar(&scale, y, *store, it)));
+        let won = elected.iter().filter(|it| it.store == *store);
+        svg.extend(won.map(|it| stores_said::flag(&scale, y, it)));
+        y += 19.0;
     }
-    let height = y + 44.0;
-    let behind = faults(judgement, &scale, (from, to), clients_end - 2.0);
-    let axis = axis(&scale, y + 6.0);
-    // The names stay where they are while a narrow window is moved over the picture.
-    format!(
-        "<div class='picture' tabindex='0' role='region' aria-label='Picture of the counterexample'><div class='plot'>\
-         <svg class='names' viewBox='0 0 {NAMES} {height:.0}' aria-hidden='true' font-family='system-ui, sans-serif' font-size='12'>\
-         {names}<text x='8' y='{:.1}' fill='var(--dim)' font-size='11'>seconds</text></svg>\
-         <svg viewBox='0 0 {WIDTH} {height:.0}' role='group' \
-         aria-label='Operations of the counterexample over time, a lane for each client' \
-         font-family='system-ui, sans-serif' font-size='12'>{behind}{svg}{axis}</svg></div></div>\
-         <p class='told' aria-hidden='true'>Point at a bar, or move to it with Tab: its exact times and what the key holds after it.</p>\n",
-        y + 10.0
-    )
+    let view = |width: f64| format!("0 0 {width} {:.0}", y + 44.0);
+    html! {
+        div.picture tabindex="0" role="region" aria-label="Picture of the counterexample" { div.plot {
+            // The names stay where they are while a narrow window is moved over the picture.
+            svg.names viewBox=(view(NAMES)) aria-hidden="true" font-family=(FONT) font-size="12" {
+                @for name in names { (name) }
+                text x="8" y=(px(y + 10.0)) fill="var(--dim)" font-size="11" { "seconds" }
+            }
+            svg viewBox=(view(WIDTH)) role="group" font-family=(FONT) font-size="12"
+                aria-label="Operations of the counterexample over time, a lane for each client" {
+                (faults(judgement, &scale, (from, to), clients_end - 2.0))
+                @for part in svg { (part) }
+                (axis(&scale, y + 6.0))
+            }
+        } }
+        p.told aria-hidden="true" {
+            "Point at a bar, or move to it with Tab: its exact times and what the key holds after it."
+        }
+    }
 }
 
 /// Returns the faults in force, drawn behind the lanes.
-fn faults(judgement: &Judgement, scale: &Scale, (from, to): (u64, u64), height: f64) -> String {
-    let mut svg = String::new();
-    let touching =
-        judgement.faults.iter().filter(|it| it.seen.end_ns >= from && it.seen.begin_ns <= to);
-    for fault in touching.take(FAULTS_MAX) {
-        let x1 = scale.x(fault.seen.begin_ns).max(LEFT);
-        let x2 = scale.x(fault.seen.end_ns).min(WIDTH - RIGHT + 10.0);
-        // Writing into a string cannot fail, here and below.
-        let _ = write!(
-            svg,
-            "<rect x='{x1:.1}' y='2' width='{:.1}' height='{height:.1}' fill='var(--fault-wash)' stroke='var(--fault)' \
-             stroke-dasharray='4 3' stroke-width='.7'><title>{}</title></rect>",
-            (x2 - x1).max(1.0),
-            escaped(&format!("fault {}: {}", fault.seen.fault, fault.seen.name))
-        );
+fn faults(judgement: &Judgement, scale: &Scale, (from, to): (u64, u64), height: f64) -> Markup {
+    let all = judgement.faults.iter().map(|fault| &fault.seen);
+    html! {
+        @for seen in all.filter(|it| it.end_ns >= from && it.begin_ns <= to).take(FAULTS_MAX) {
+            @let x1 = scale.x(seen.begin_ns).max(LEFT);
+            @let x2 = scale.x(seen.end_ns).min(WIDTH - RIGHT + 10.0);
+            rect x=(px(x1)) y="2" width=(px((x2 - x1).max(1.0))) height=(px(height))
+                fill="var(--fault-wash)" stroke="var(--fault)" stroke-dasharray="4 3"
+                stroke-width=".7" { title { "fault " (seen.fault) ": " (seen.name) } }
+        }
     }
-    svg
 }
 
 /// Draws one client's operations, their words in as many rows as they need. Returns the upper edge
 /// of the next lane.
 fn lane(
-    (svg, names): (&mut String, &mut String),
+    (svg, names): (&mut Vec<Markup>, &mut Vec<Markup>),
     scale: &Scale,
     y: f64,
     picture: &Picture<'_>,
@@ -148,21 +147,17 @@ fn lane(
     }
     let bar_y = y + TEXT * rows.len() as f64 + 4.0;
     let client = own.first().map_or(0, |(_, it)| it.client);
-    let middle = bar_y + BAR / 2.0;
-    let _ = write!(
-        names,
-        "<text x='8' y='{:.1}' fill='var(--ink)' font-weight='600'>client {client}</text>",
-        bar_y + 12.0,
-    );
-    let _ = write!(
-        svg,
-        "<line x1='{LEFT}' x2='{WIDTH}' y1='{middle:.1}' y2='{middle:.1}' stroke='var(--line)'/>"
-    );
+    let middle = px(bar_y + BAR / 2.0);
+    names.push(html! {
+        text x="8" y=(px(bar_y + 12.0)) fill="var(--ink)" font-weight="600" { "client " (client) }
+    });
+    svg.push(html! { line x1=(LEFT) x2=(WIDTH) y1=(middle) y2=(middle) stroke="var(--line)" {} });
     for (index, it, x1, x2, words, start, row) in placed {
         let text_y = y + TEXT * (row as f64 + 0.85);
         bars.insert(index, (x1, x2, bar_y));
         let bar = Bar { x1, x2, y: bar_y, text_x: start, text_y, words: &words };
-        draw_bar(svg, &bar, it, picture.clash.contains(&index), &hover(it, index, picture.steps));
+        let hover = hover(it, index, picture.steps);
+        svg.push(draw_bar(&bar, it, picture.clash.contains(&index), &hover));
     }
     bar_y + BAR + 8.0
 }
@@ -177,33 +172,21 @@ struct Bar<'a> {
     words: &'a str,
 }
 
-fn draw_bar(svg: &mut String, bar: &Bar<'_>, it: &WholeOperation, marked: bool, hover: &str) {
+fn draw_bar(bar: &Bar<'_>, it: &WholeOperation, marked: bool, hover: &str) -> Markup {
     let tone = if it.is_read { "var(--c0)" } else { "var(--c1)" };
-    let edge = if marked {
-        "stroke='var(--bad)' stroke-width='3'"
-    } else {
-        "stroke='var(--ink)' stroke-width='.6'"
-    };
-    let dash = if it.completed_ns.is_none() { " stroke-dasharray='5 3'" } else { "" };
-    let (weight, ink) = if marked { ("700", "var(--bad)") } else { ("400", "var(--ink)") };
-    let hover = escaped(hover);
-    let _ = write!(
-        svg,
-        "<g tabindex='0' role='img' data-bar='' aria-label='{hover}'><title>{hover}</title><rect x='{:.1}' y='{:.1}' \
-         width='{:.1}' height='{BAR}' rx='3' fill='{tone}' {edge}{dash}/><line x1='{:.1}' x2='{:.1}' y1='{:.1}' \
-         y2='{:.1}' stroke='var(--dim)' stroke-width='.6'/><text x='{:.1}' y='{:.1}' fill='{ink}' \
-         font-weight='{weight}'>{}</text></g>",
-        bar.x1,
-        bar.y,
-        bar.x2 - bar.x1,
-        bar.x1 + 1.5,
-        bar.x1 + 1.5,
-        bar.text_y + 2.0,
-        bar.y,
-        bar.text_x,
-        bar.text_y,
-        escaped(bar.words)
-    );
+    let (ink, edge, weight) =
+        if marked { ("var(--bad)", "3", "700") } else { ("var(--ink)", ".6", "400") };
+    let dash = it.completed_ns.is_none().then_some("5 3");
+    html! {
+        g tabindex="0" role="img" data-bar="" aria-label=(hover) {
+            title { (hover) }
+            rect x=(px(bar.x1)) y=(px(bar.y)) width=(px(bar.x2 - bar.x1)) height=(BAR) rx="3"
+                fill=(tone) stroke=(ink) stroke-width=(edge) stroke-dasharray=[dash] {}
+            line x1=(px(bar.x1 + 1.5)) x2=(px(bar.x1 + 1.5)) y1=(px(bar.text_y + 2.0))
+                y2=(px(bar.y)) stroke="var(--dim)" stroke-width=".6" {}
+            text x=(px(bar.text_x)) y=(px(bar.text_y)) fill=(ink) font-weight=(weight) { (bar.words) }
+        }
+    }
 }
 
 /// Returns an operation in full, and the state of the key after it if it has a place in the order.
@@ -234,7 +217,7 @@ fn hover(it: &WholeOperation, index: u64, steps: &[OrderStep]) -> String {
 
 /// Draws the explained order as numbers on the bars, each at the earliest moment that its step can
 /// have had.
-fn numbers(svg: &mut String, scale: &Scale, steps: &[OrderStep], bars: &Bars) {
+fn numbers(scale: &Scale, steps: &[OrderStep], bars: &Bars) -> Markup {
     let places: Vec<(usize, f64, f64)> = steps
         .iter()
         .enumerate()
@@ -245,18 +228,15 @@ fn numbers(svg: &mut String, scale: &Scale, steps: &[OrderStep], bars: &Bars) {
         })
         .collect();
     let line: Vec<String> = places.iter().map(|(_, x, y)| format!("{x:.1},{y:.1}")).collect();
-    let _ = write!(
-        svg,
-        "<polyline points='{}' fill='none' stroke='var(--ink)' stroke-width='1' stroke-dasharray='2 3' opacity='.7' \
-         pointer-events='none'/>",
-        line.join(" ")
-    );
-    for (number, x, y) in places {
-        let _ = write!(
-            svg,
-            "<g pointer-events='none' aria-hidden='true'><circle cx='{x:.1}' cy='{y:.1}' r='{NUMBER}' fill='var(--paper)' \
-             stroke='var(--ink)'/><text x='{x:.1}' y='{:.1}' text-anchor='middle' font-size='10' fill='var(--ink)'>{number}</text></g>",
-            y + 3.5
-        );
+    html! {
+        polyline points=(line.join(" ")) fill="none" stroke="var(--ink)" stroke-width="1"
+            stroke-dasharray="2 3" opacity=".7" pointer-events="none" {}
+        @for (number, x, y) in places {
+            g pointer-events="none" aria-hidden="true" {
+                circle cx=(px(x)) cy=(px(y)) r=(NUMBER) fill="var(--paper)" stroke="var(--ink)" {}
+                text x=(px(x)) y=(px(y + 3.5)) text-anchor="middle" font-size="10"
+                    fill="var(--ink)" { (number) }
+            }
+        }
     }
 }

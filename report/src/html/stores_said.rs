@@ -5,8 +5,8 @@
 
 use super::scale::Scale;
 use judge::servers::{Elected, Servers};
-use pages::escaped;
-use std::fmt::Write;
+use maud::{Markup, html};
+use pages::parts::{self, TableColumn::Words};
 
 /// The maximal number of elections in a picture.
 const MARKS_MAX: usize = 20;
@@ -17,47 +17,33 @@ pub fn elected(servers: &Servers, (from, to): (u64, u64)) -> Vec<&Elected> {
     within.take(MARKS_MAX).collect()
 }
 
-/// Draws a flag on a store's lane, whose upper edge is `y`, for each election that it won.
-pub fn flags(svg: &mut String, scale: &Scale, y: f64, store: u64, elected: &[&Elected]) {
-    for it in elected.iter().filter(|it| it.store == store) {
-        let label = format!(
-            "store-{store} became leader of region {} in term {} at {:.3} s, by its log",
-            it.region,
-            it.term,
-            it.at_ns as f64 / 1e9
-        );
-        // Writing into a string cannot fail, here and below.
-        let _ = write!(
-            svg,
-            "<g tabindex='0' role='img' data-bar='' aria-label='{label}'><title>{label}</title>\
-             <path d='M{:.1} {:.1}v-17l9 4l-9 4' fill='var(--ink)' stroke='var(--ink)'/></g>",
-            scale.x(it.at_ns),
-            y + 14.0
-        );
+/// Draws the flag of an election on its winner's lane, whose upper edge is `y`.
+pub fn flag(scale: &Scale, y: f64, elected: &Elected) -> Markup {
+    let Elected { store, region, term, at_ns, .. } = elected;
+    let label = format!(
+        "store-{store} became leader of region {region} in term {term} at {:.3} s, by its log",
+        *at_ns as f64 / 1e9
+    );
+    let outline = format!("M{:.1} {:.1}v-17l9 4l-9 4", scale.x(*at_ns), y + 14.0);
+    html! {
+        g tabindex="0" role="img" data-bar="" aria-label=(label) {
+            title { (label) }
+            path d=(outline) fill="var(--ink)" stroke="var(--ink)" {}
+        }
     }
 }
 
 /// Returns the lines of the stores' logs as a table, folded.
-pub fn table(servers: &Servers) -> String {
-    if servers.lines.is_empty() {
-        return String::new();
-    }
-    let mut html = format!(
-        "<details><summary>The stores' logs about the regions under fault ({} lines)</summary>\
-         <div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"The stores' logs\"><table><thead><tr>\
-         <th scope=\"col\">s</th><th scope=\"col\">Store</th><th scope=\"col\">Region</th>\
-         <th scope=\"col\">Line</th></tr></thead><tbody>",
-        servers.lines.len()
-    );
-    for line in &servers.lines {
-        let _ = write!(
-            html,
-            "<tr><td>{:.3}</td><td>store-{}</td><td>{}</td><td>{}</td></tr>",
-            line.at_ns as f64 / 1e9,
-            line.store,
-            line.region,
-            escaped(&line.text.to_string())
-        );
-    }
-    html + "</tbody></table></div></details>\n"
+pub fn table(servers: &Servers) -> Markup {
+    let lines = &servers.lines;
+    let rows = html! { @for line in lines {
+        @let at = format!("{:.3}", line.at_ns as f64 / 1e9);
+        tr { td { (at) } td { "store-" (line.store) } td { (line.region) } td { (line.text) } }
+    } };
+    html! { @if !lines.is_empty() {
+        details {
+            summary { "The stores' logs about the regions under fault (" (lines.len()) " lines)" }
+            (parts::table("The stores' logs", &["s", "Store", "Region", "Line"].map(Words), &rows))
+        }
+    } }
 }

@@ -14,8 +14,7 @@ use histories::{
     import::number_in_file,
 };
 use judge::{Judgement, counterexamples::size_note};
-use pages::escaped;
-use std::fmt::Write;
+use maud::{Markup, html};
 
 /// The maximal number of anomalies shown.
 const SHOWN_MAX: usize = 5;
@@ -27,30 +26,24 @@ pub fn drawn(judgement: &Judgement) -> impl Iterator<Item = (u64, WholeOperation
 }
 
 /// Returns the sections, one for each anomaly.
-pub fn html(judgement: &Judgement, facts: &Facts) -> String {
-    let mut html = String::new();
-    for Anomalous { kind, counterexample: found } in anomalies(judgement) {
-        let picture = spacetime::draw(&Picture {
-            facts,
-            judgement,
-            operations: &found.operations,
-            clash: found.about.as_slice(),
-            steps: &[],
-        });
-        // Writing into a string cannot fail.
-        let _ = writeln!(
-            html,
-            "<section><h2>What went wrong: {}</h2>\n<p class=\"paragraph\">{}</p>{picture}\
-             <p class=\"dim\">A lane for each client, a bar for each transaction; blue ones only read. The steps are those \
-             without which nothing would be wrong. Pink behind: faults in force.</p>\
-             <details><summary>The drawing as text</summary>{}<pre tabindex=\"0\">{}</pre></details></section>",
-            escaped(&kind.to_string()),
-            escaped(&found.sentence),
-            size_note(found).map_or_else(String::new, |note| format!("<p>{}</p>", escaped(note))),
-            escaped(&found.drawing.join("\n"))
-        );
-    }
-    html
+pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
+    html! { @for Anomalous { kind, counterexample: found } in anomalies(judgement) {
+        @let (operations, clash) = (&found.operations, found.about.as_slice());
+        section {
+            h2 { "What went wrong: " (kind) }
+            p.paragraph { (found.sentence) }
+            (spacetime::draw(&Picture { facts, judgement, operations, clash, steps: &[] }))
+            p.dim {
+                "A lane for each client, a bar for each transaction; blue ones only read. The steps "
+                "are those without which nothing would be wrong. Pink behind: faults in force."
+            }
+            details {
+                summary { "The drawing as text" }
+                @if let Some(note) = size_note(found) { p { (note) } }
+                pre tabindex="0" { (found.drawing.join("\n")) }
+            }
+        }
+    } }
 }
 
 fn anomalies(judgement: &Judgement) -> impl Iterator<Item = &Anomalous> {

@@ -7,7 +7,7 @@
 use super::{
     body::PageContent,
     explanation::{self, OrderStep},
-    facts::{Facts, KeyLast},
+    facts::Facts,
     sentences::{self, ShownClash},
     spacetime::{self, Picture},
     stores_said,
@@ -16,16 +16,17 @@ use crate::{cause, figures, frame::JOINT};
 use checker::{Counterexample, Finding, KeyCount, KeyVerdict, Validity};
 use histories::jsonl::Text;
 use judge::{Judgement, counterexamples::size_note};
-use pages::escaped;
+use maud::{Markup, html};
+use pages::parts::{self, TableColumn::Words};
 use serde_json::{Value, json};
-use std::{collections::BTreeSet, fmt::Write};
+use std::collections::BTreeSet;
 
 /// The maximal number of causes shown, each with one picture, and of wrong scans.
 const SHOWN_MAX: usize = 5;
 /// The legend of the pictures, shown once.
-const HOW_TO_READ: &str = "<p class=\"dim\">A lane for each client; blue bars read, orange bars write; ✗ marks the operations that clash. \
+const HOW_TO_READ: &str = "A lane for each client; blue bars read, orange bars write; ✗ marks the operations that clash. \
      Pink behind: faults in force. Below: what the processes of the stores concerned did; a flag is an election that the store won. Time is to scale \
-     between two marks, and cut at the double strokes. The numbers are the longest order that can be explained.</p>\n";
+     between two marks, and cut at the double strokes. The numbers are the longest order that can be explained.";
 /// The maximal number of keys named for a wrong scan.
 const NAMED_MAX: usize = 20;
 
@@ -117,60 +118,44 @@ pub fn whole_keys(causes: &[ViolationCause<'_>], facts: &Facts) -> Vec<Value> {
 }
 
 /// Returns the section of violations.
-pub fn html(page: &PageContent<'_>) -> String {
-    let causes = page.causes;
-    let invalid = page.judgement.keys_judged().invalid;
-    let mut html = String::new();
-    for (place, cause) in causes.iter().enumerate() {
-        html += &of_cause(page, cause, place);
+pub fn html(page: &PageContent<'_>) -> Markup {
+    let shown: u64 = page.causes.iter().map(|cause| 1 + cause.alike.len() as u64).sum();
+    let more = page.judgement.keys_judged().invalid.saturating_sub(shown);
+    html! {
+        @for (place, cause) in page.causes.iter().enumerate() { (of_cause(page, cause, place)) }
+        @if more > 0 { p { (more) " more keys are invalid; they are in verdict.json." } }
+        (key_counts(page))
     }
-    let shown: u64 = causes.iter().map(|cause| 1 + cause.alike.len() as u64).sum();
-    if invalid > shown {
-        let more = invalid - shown;
-        // Writing into a string cannot fail, here and below.
-        let _ = writeln!(html, "<p>{more} more keys are invalid; they are in verdict.json.</p>");
-    }
-    html + &key_counts(page)
 }
 
-fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) -> String {
+fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) -> Markup {
     let (facts, judgement, found) = (page.facts, page.judgement, cause.found);
     let (steps, clash) = cause.clash(facts);
-    let keys = cause.alike.len() as u64 + 1;
-    let mut html = format!(
-        "<section><h2>What went wrong: {} on {}</h2>\n<p class=\"dim\">Key <code>{}</code>{}</p><p class=\"paragraph\">{}</p>",
-        escaped(if cause.finding.is_some() { &cause.title } else { &clash.kind }),
-        figures::counted(keys, "key").replace(JOINT, " "),
-        escaped(&cause.key.key.to_string()),
-        match keys {
-            1 => String::new(),
-            2 => ", and 1 more key like it".to_owned(),
-            _ => format!(", and {} more keys like it", figures::count(keys - 1)),
-        },
-        escaped(&sentences::paragraph(facts, judgement, found, cause.finding, &clash))
-    );
-    html += &spacetime::draw(&Picture {
-        facts,
-        judgement,
-        operations: &found.operations,
-        clash: &clash.operations,
-        steps: &steps,
-    });
-    if place == 0 {
-        html += HOW_TO_READ;
-        html += &stores_said::table(&judgement.servers);
+    let title = if cause.finding.is_some() { &cause.title } else { &clash.kind };
+    let others = cause.alike.len() as u64;
+    let keys = figures::counted(others + 1, "key").replace(JOINT, " ");
+    let noun = if others == 1 { "key" } else { "keys" };
+    let more = format!("and {} more {noun} like it", figures::count(others));
+    let operations = &found.operations;
+    let picture = Picture { facts, judgement, operations, clash: &clash.operations, steps: &steps };
+    html! {
+        section {
+            h2 { "What went wrong: " (title) " on " (keys) }
+            p.dim { "Key " code { (cause.key.key) } @if others > 0 { ", " (more) } }
+            p.paragraph { (sentences::paragraph(facts, judgement, found, cause.finding, &clash)) }
+            (spacetime::draw(&picture))
+            @if place == 0 { p.dim { (HOW_TO_READ) } (stores_said::table(&judgement.servers)) }
+            (explanation::html(facts, found, &steps))
+            (whole_key(page, cause, &clash, place))
+            @if others > 0 { details.alike { summary { (more) } ul { (alike(cause)) } } }
+            details {
+                summary { "The checker's own words, and the drawing as text" }
+                p { (found.sentence) }
+                @if let Some(note) = size_note(found) { p { (note) } }
+                pre tabindex="0" { (found.drawing.join("\n")) }
+            }
+        }
     }
-    html += &explanation::html(facts, found, &steps);
-    html += &whole_key(page, cause, &clash, place);
-    html += &alike(cause);
-    let _ = writeln!(
-        html,
-        "<details><summary>The checker's own words, and the drawing as text</summary><p>{}</p>{}<pre tabindex=\"0\">{}</pre></details></section>",
-        escaped(&found.sentence),
-        size_note(found).map_or_else(String::new, |note| format!("<p>{}</p>", escaped(note))),
-        escaped(&found.drawing.join("\n"))
-    );
-    html
 }
 
 /// Returns every operation on the key: a chart, which needs scripts, and a table.
@@ -179,107 +164,78 @@ fn whole_key(
     cause: &ViolationCause<'_>,
     clash: &ShownClash<'_>,
     place: usize,
-) -> String {
-    let Some(whole) = page.facts.whole.get(cause.key()) else { return String::new() };
-    let kept = figures::count(whole.operations.len() as u64);
-    let left_out = match whole.left_out {
-        0 => String::new(),
-        more => format!(
-            "<p>{} more operations are in history.jsonl: these are the ones around the clash.</p>",
-            figures::count(more)
-        ),
-    };
-    format!(
-        "<details class=\"whole\"><summary>Every operation on this key ({kept})</summary>{left_out}\
-         <div class=\"bar\"><output class=\"dim\">Point at the chart to read; drag to zoom, double-click for all.</output><span class=\"zoom\"></span></div>\
-         <div class=\"key-panels\" data-cause=\"{place}\"></div>{}</details>\n",
-        whole.table(&clash.operations, &cause.found.operations)
-    )
+) -> Markup {
+    let Some(whole) = page.facts.whole.get(cause.key()) else { return html! {} };
+    let [kept, more] = [whole.operations.len() as u64, whole.left_out].map(figures::count);
+    html! {
+        details.whole {
+            summary { "Every operation on this key (" (kept) ")" }
+            @if whole.left_out > 0 {
+                p { (more) " more operations are in history.jsonl: these are the ones around the clash." }
+            }
+            div.bar {
+                output.dim { "Point at the chart to read; drag to zoom, double-click for all." }
+                span.zoom {}
+            }
+            div.key-panels data-cause=(place) {}
+            (whole.table(&clash.operations, &cause.found.operations))
+        }
+    }
 }
 
-/// Returns the list of the other keys with the same cause.
-fn alike(cause: &ViolationCause<'_>) -> String {
-    let all = cause.alike.len();
-    if all == 0 {
-        return String::new();
+/// Returns the other keys with the same cause, as items of a list.
+fn alike(cause: &ViolationCause<'_>) -> Markup {
+    let more = cause.alike.len().saturating_sub(ALIKE_MAX);
+    html! {
+        @for (key, sentence) in cause.alike.iter().take(ALIKE_MAX) {
+            li { code { (key) } @if let Some(sentence) = sentence { ": " (sentence) } }
+        }
+        @if more > 0 { li { (more) " more are in verdict.json" } }
     }
-    let keys = if all == 1 { "key" } else { "keys" };
-    let mut html = format!(
-        "<details class=\"alike\"><summary>and {} more {keys} like it</summary><ul>",
-        figures::count(all as u64)
-    );
-    for (key, sentence) in cause.alike.iter().take(ALIKE_MAX) {
-        let sentence = sentence.map_or_else(String::new, |it| format!(": {}", escaped(it)));
-        let _ = write!(html, "<li><code>{}</code>{sentence}</li>", escaped(&key.to_string()));
-    }
-    if all > ALIKE_MAX {
-        let _ = write!(html, "<li>{} more are in verdict.json</li>", all - ALIKE_MAX);
-    }
-    html + "</ul></details>\n"
 }
 
-/// Returns the scans that missed a key or returned one too many, each with the key's last writer
-/// and last reader.
-fn key_counts(page: &PageContent<'_>) -> String {
+/// Returns the scans that missed a key or returned one too many.
+fn key_counts(page: &PageContent<'_>) -> Markup {
     let wrong = page.judgement.checked.key_counts.iter();
     let wrong: Vec<&KeyCount> =
         wrong.filter(|count| !count.missing.is_empty() || !count.unexpected.is_empty()).collect();
-    if wrong.is_empty() {
-        return String::new();
-    }
-    let mut html = String::from("<section><h2>What went wrong: keys missing or too many</h2>\n");
-    for count in wrong.iter().take(SHOWN_MAX) {
-        let _ = write!(
-            html,
-            "<h3>The scan from {:.3} to {:.3} s returned {} keys; {} to {} had to be there</h3>",
-            count.invoke_ns as f64 / 1e9,
-            count.finish_ns as f64 / 1e9,
-            count.count,
-            count.certainly_present,
-            count.possibly_present
-        );
-        html += &table(page, count);
-    }
-    if wrong.len() > SHOWN_MAX {
-        let more = wrong.len() - SHOWN_MAX;
-        let _ = writeln!(html, "<p>{more} more scans are wrong; they are in verdict.json.</p>");
-    }
-    html + "</section>\n"
+    let more = wrong.len().saturating_sub(SHOWN_MAX);
+    html! { @if !wrong.is_empty() {
+        section {
+            h2 { "What went wrong: keys missing or too many" }
+            @for count in wrong.iter().take(SHOWN_MAX) { (scan(page.facts, count)) }
+            @if more > 0 { p { (more) " more scans are wrong; they are in verdict.json." } }
+        }
+    } }
 }
 
-fn table(page: &PageContent<'_>, count: &KeyCount) -> String {
-    let mut html = String::from(
-        "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Keys missing or too many\"><table><thead><tr>\
-         <th scope=\"col\">Key</th><th scope=\"col\">Is</th><th scope=\"col\">Last acknowledged write</th>\
-         <th scope=\"col\">Last read</th></tr></thead><tbody>",
-    );
+/// Returns a scan's wrong keys, each with its last writer and last reader.
+fn scan(facts: &Facts, count: &KeyCount) -> Markup {
+    let seconds = |ns: u64| format!("{:.3}", ns as f64 / 1e9);
     let missing = count.missing.iter().map(|key| ("missing", key));
     let all = missing.chain(count.unexpected.iter().map(|key| ("too many", key)));
-    for (word, key) in all.take(NAMED_MAX) {
-        let nothing = KeyLast::default();
-        let last = page.facts.keys.get(&key.0).unwrap_or(&nothing);
-        let written = last.written.as_ref().map_or_else(
-            || "none".to_owned(),
-            |(client, sentences, at)| {
-                format!("client {client}: {sentences}, at {:.3} s", *at as f64 / 1e9)
-            },
-        );
-        let seen = last.seen.map_or_else(
-            || "never".to_owned(),
-            |(client, at)| format!("client {client}, at {:.3} s", at as f64 / 1e9),
-        );
-        let _ = write!(
-            html,
-            "<tr><td><code>{}</code></td><td>{word}</td><td>{}</td><td>{}</td></tr>",
-            escaped(&key.to_string()),
-            escaped(&written),
-            escaped(&seen)
-        );
+    let more = all.clone().count().saturating_sub(NAMED_MAX);
+    let columns = ["Key", "Is", "Last acknowledged write", "Last read"].map(Words);
+    let rows = html! { @for (word, key) in all.take(NAMED_MAX) {
+        @let last = facts.keys.get(&key.0);
+        tr {
+            td { code { (key) } }
+            td { (word) }
+            @if let Some((client, write, at)) = last.and_then(|it| it.written.as_ref()) {
+                td { "client " (client) ": " (write) ", at " (seconds(*at)) " s" }
+            } @else { td { "none" } }
+            @if let Some((client, at)) = last.and_then(|it| it.seen) {
+                td { "client " (client) ", at " (seconds(at)) " s" }
+            } @else { td { "never" } }
+        }
+    } };
+    html! {
+        h3 {
+            "The scan from " (seconds(count.invoke_ns)) " to " (seconds(count.finish_ns))
+            " s returned " (count.count) " keys; " (count.certainly_present) " to "
+            (count.possibly_present) " had to be there"
+        }
+        (parts::table("Keys missing or too many", &columns, &rows))
+        @if more > 0 { p { (more) " more are in verdict.json." } }
     }
-    html += "</tbody></table></div>\n";
-    let total = count.missing.len() + count.unexpected.len();
-    if total > NAMED_MAX {
-        let _ = writeln!(html, "<p>{} more are in verdict.json.</p>", total - NAMED_MAX);
-    }
-    html
 }

@@ -10,12 +10,13 @@ use super::{
     panels::seconds,
 };
 use histories::{Answer, AnswerRef, Operation, OperationRef, OutcomeRef};
-use pages::escaped;
-use serde_json::{Value, json};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt::Write,
+use maud::{Markup, html};
+use pages::parts::{
+    self,
+    TableColumn::{Numbers, Words},
 };
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximal number of operations kept before the event that matters, and also after it.
 const KEPT_MAX: usize = 300;
@@ -96,37 +97,22 @@ impl WholeKey {
     }
 
     /// Returns the operations as rows of a table; those in `clash` and `drawn` are marked.
-    pub fn table(&self, clash: &[u64], drawn: &[u64]) -> String {
-        let mut html = String::from(
-            "<div class=\"scroll tall\" tabindex=\"0\" role=\"region\" aria-label=\"Every operation on the key\"><table><thead><tr>\
-             <th scope=\"col\"><span class=\"hidden\">Part</span></th><th scope=\"col\" class=\"n\">Asked at s</th><th scope=\"col\" class=\"n\">Took ms</th>\
-             <th scope=\"col\" class=\"n\">Client</th><th scope=\"col\">Operation</th><th scope=\"col\">Outcome</th></tr></thead><tbody>",
-        );
-        for (index, it) in &self.operations {
-            let (row, mark) = match (clash.contains(index), drawn.contains(index)) {
-                (true, _) => (" class=\"clash\"", "✗"),
-                (false, true) => (
-                    " class=\"drawn\"",
-                    "<span title=\"in the picture\">•<span class=\"hidden\">in the picture</span></span>",
-                ),
-                (false, false) => ("", ""),
-            };
-            let took = it.ended.map_or_else(
-                || "–".to_owned(),
-                |(_, at)| format!("{:.1}", at.saturating_sub(it.invoked_ns) as f64 / 1e6),
-            );
-            // Writing into a string cannot fail.
-            let _ = write!(
-                html,
-                "<tr{row}><td>{mark}</td><td class=\"n\">{:.3}</td><td class=\"n\">{took}</td><td class=\"n\">{}</td>\
-                 <td>{}</td><td>{}</td></tr>",
-                it.invoked_ns as f64 / 1e9,
-                it.client,
-                escaped(&it.words),
-                it.outcome()
-            );
+    pub fn table(&self, clash: &[u64], drawn: &[u64]) -> Markup {
+        let numbers = parts::heads(&["Asked at s", "Took ms", "Client"].map(Numbers));
+        let texts = parts::heads(&["Operation", "Outcome"].map(Words));
+        let dot = html! { span title="in the picture" { "•" span.hidden { "in the picture" } } };
+        html! {
+            div.scroll.tall tabindex="0" role="region" aria-label="Every operation on the key" {
+                table {
+                    thead { tr { th scope="col" { span.hidden { "Part" } } (numbers) (texts) } }
+                    tbody { @for (index, it) in &self.operations {
+                        @if clash.contains(index) { tr.clash { td { "✗" } (it.cells()) } }
+                        @else if drawn.contains(index) { tr.drawn { td { (dot) } (it.cells()) } }
+                        @else { tr { td {} (it.cells()) } }
+                    } }
+                }
+            }
         }
-        html + "</tbody></table></div>\n"
     }
 
     /// Returns the operations as a panel with a lane for each client. The clients of `drawn` come
@@ -184,6 +170,18 @@ fn seconds_fine(ns: u64) -> f64 {
 }
 
 impl KeyRow {
+    fn cells(&self) -> Markup {
+        let at = format!("{:.3}", self.invoked_ns as f64 / 1e9);
+        let took = self.ended.map_or_else(
+            || "–".to_owned(),
+            |(_, at)| format!("{:.1}", at.saturating_sub(self.invoked_ns) as f64 / 1e6),
+        );
+        html! {
+            td.n { (at) } td.n { (took) } td.n { (self.client) }
+            td { (self.words) } td { (self.outcome()) }
+        }
+    }
+
     fn outcome(&self) -> &'static str {
         match self.ended {
             Some((OperationEnd::Ok, _)) => "ok",
@@ -325,7 +323,7 @@ mod tests {
         let lanes = panel["lanes"].as_array().expect("lanes");
         assert_eq!(lanes.len(), LANES_MAX);
         assert!(lanes.contains(&json!(format!("client {}", 5_000 % 64))), "{lanes:?}");
-        let table = whole.table(&[5_000], &[4_999]);
+        let table = whole.table(&[5_000], &[4_999]).into_string();
         assert!(table.contains("get → &lt;v&gt;") && !table.contains("<v>"), "{table}");
         assert_eq!(table.matches("class=\"clash\"").count(), 1);
     }

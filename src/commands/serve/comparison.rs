@@ -62,19 +62,14 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
         add("Keys that cannot be explained", format!("{} of {}", keys.invalid, keys.total));
     }
     let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
-    all.extend(
-        flags("", &plan["config"])
-            .into_iter()
-            .map(|(flag, value)| (format!("Plan: {flag}"), value)),
-    );
+    all.extend(flags("", &plan["config"]));
     all
 }
 
 fn facts(row: &RunRow) -> Vec<(String, String)> {
     let number = |value: Option<u64>| value.map_or_else(String::new, |value| value.to_string());
-    let state = serde_json::to_value(row.state).unwrap_or_default();
     let facts = [
-        ("Verdict", row::words(&state)),
+        ("Verdict", row.state.to_string()),
         ("Why", row.reason.clone()),
         ("Began (UTC)", row.began.clone()),
         ("Target", row.target.clone()),
@@ -107,26 +102,21 @@ fn flags(path: &str, value: &Value) -> Vec<(String, String)> {
             })
             .collect(),
         Value::Null => Vec::new(),
-        other => vec![(path.to_owned(), row::words(other))],
+        other => vec![(format!("Plan: {path}"), row::words(other))],
     }
 }
 
 fn joined(a: &[(String, String)], b: &[(String, String)]) -> Vec<Line> {
-    let of_b: BTreeMap<&str, &str> = b.iter().map(|(what, value)| (&**what, &**value)).collect();
-    let mut lines: Vec<Line> = a
-        .iter()
-        .map(|(what, value)| Line {
-            what: what.clone(),
-            values: [value.clone(), of_b.get(&**what).copied().unwrap_or_default().to_owned()],
-        })
-        .collect();
-    let only_b = b.iter().filter(|(what, _)| a.iter().all(|(other, _)| other != what));
-    lines.extend(
-        only_b.map(|(what, value)| Line {
-            what: what.clone(),
-            values: [String::new(), value.clone()],
-        }),
-    );
+    let (mut lines, mut places) = (Vec::new(), BTreeMap::new());
+    for (side, facts) in [a, b].into_iter().enumerate() {
+        for (what, value) in facts {
+            let place = *places.entry(what).or_insert(lines.len());
+            if place == lines.len() {
+                lines.push(Line { what: what.clone(), values: Default::default() });
+            }
+            lines[place].values[side].clone_from(value);
+        }
+    }
     lines.retain(|line| {
         let is_empty = line.values.iter().all(String::is_empty);
         !is_empty && (line.differs() || !line.what.starts_with("Plan: "))
@@ -144,9 +134,6 @@ mod tests {
             let plan =
                 serde_json::json!({ "cluster": { "stores": stores, "replicas": 3 }, "more": more });
             flags("", &plan)
-                .into_iter()
-                .map(|(flag, value)| (format!("Plan: {flag}"), value))
-                .collect::<Vec<_>>()
         };
         let lines = joined(&of(6, Value::Null), &of(4, serde_json::json!(["x", "y"])));
         let line =

@@ -6,37 +6,15 @@
 //! read the files anyway.
 
 use run_directory::run_files::is_plain;
-use std::{
-    fs::FileType,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
-/// The thing that a path names.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Inside {
-    /// A folder.
-    Folder(PathBuf),
-    /// A plain file.
-    File(PathBuf),
-}
-
-/// Resolves a relative path; `None` if it does not stay inside.
-pub fn inside(folder: &Path, relative: &str) -> Option<Inside> {
-    let mut path = folder.to_owned();
-    let mut kind: Option<FileType> = None;
-    for name in relative.split('/') {
-        if !is_plain(name) || kind.is_some_and(|kind| !kind.is_dir()) {
-            return None;
-        }
-        path.push(name);
-        kind = Some(path.symlink_metadata().ok()?.file_type());
-    }
-    let kind = kind?;
-    if kind.is_dir() {
-        Some(Inside::Folder(path))
-    } else {
-        kind.is_file().then_some(Inside::File(path))
-    }
+/// Resolves a relative path to a folder or a plain file; `None` if it does not stay inside.
+pub fn inside(folder: &Path, relative: &str) -> Option<PathBuf> {
+    relative.split('/').try_fold(folder.to_owned(), |above, name| {
+        let path = is_plain(name).then(|| above.join(name))?;
+        let kind = path.symlink_metadata().ok()?;
+        (kind.is_dir() || kind.is_file()).then_some(path)
+    })
 }
 
 #[cfg(test)]
@@ -53,8 +31,8 @@ mod tests {
         std::fs::write(place.path().join("secret"), "x").expect("written");
         symlink(place.path().join("secret"), runs.join("a/link")).expect("made");
         symlink(place.path(), runs.join("out")).expect("made");
-        assert_eq!(inside(&runs, "a/b/file"), Some(Inside::File(runs.join("a/b/file"))));
-        assert_eq!(inside(&runs, "a/b"), Some(Inside::Folder(runs.join("a/b"))));
+        assert_eq!(inside(&runs, "a/b/file"), Some(runs.join("a/b/file")));
+        assert_eq!(inside(&runs, "a/b"), Some(runs.join("a/b")));
         let secret = place.path().join("secret").display().to_string();
         for path in [
             "..",

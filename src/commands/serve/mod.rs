@@ -8,12 +8,12 @@
 
 mod comparison;
 mod inside;
-mod media_type;
 mod responses;
 mod routes;
 mod row;
 mod runs;
 mod tail;
+mod templates;
 mod verdict_head;
 
 use crate::cli::ServeArgs;

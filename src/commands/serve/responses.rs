@@ -6,8 +6,11 @@
 
 use axum::{
     body::Body,
-    http::{HeaderValue, StatusCode, header},
-    response::{IntoResponse, Response},
+    http::{
+        HeaderValue, StatusCode,
+        header::{self, CONTENT_SECURITY_POLICY, CONTENT_TYPE},
+    },
+    response::{Html, IntoResponse, Response},
 };
 use std::io::{self, Write};
 use tokio::sync::mpsc::{Sender, channel};
@@ -16,6 +19,7 @@ use tokio_stream::wrappers::ReceiverStream;
 /// The size of a chunk, bytes; a channel holds several for a slow reader.
 const CHUNK: usize = 64 << 10;
 const WAITING_MAX: usize = 8;
+const FILE_POLICY: &str = "sandbox; default-src 'none'";
 /// A report's scripts draw. The sandbox gives them no origin, so they cannot ask for other runs.
 const REPORT_POLICY: &str = "sandbox allow-scripts allow-downloads allow-popups allow-top-navigation-by-user-activation; \
      default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; base-uri 'none'; \
@@ -23,68 +27,57 @@ const REPORT_POLICY: &str = "sandbox allow-scripts allow-downloads allow-popups 
 
 /// A page of this server's own.
 pub fn page(html: String) -> Response {
-    let mut response = Response::new(Body::from(html));
-    with(&mut response, header::CONTENT_TYPE, "text/html; charset=utf-8");
-    with(&mut response, header::CONTENT_SECURITY_POLICY, "frame-ancestors 'none'");
-    plain(response)
-}
-
-/// A run's report.
-pub fn report(body: Body) -> Response {
-    let mut response = Response::new(body);
-    with(&mut response, header::CONTENT_TYPE, "text/html; charset=utf-8");
-    with(&mut response, header::CONTENT_SECURITY_POLICY, REPORT_POLICY);
-    plain(response)
+    plain(([(CONTENT_SECURITY_POLICY, "frame-ancestors 'none'")], Html(html)))
 }
 
 /// JSON, or "not modified" if the browser has it already.
 pub fn json(text: String, known: Option<&HeaderValue>) -> Response {
-    let tag = HeaderValue::from_str(&format!("\"{:08x}\"", crc32fast::hash(text.as_bytes())));
-    let Ok(tag) = tag else { return plain(text.into_response()) };
-    if known == Some(&tag) {
-        return plain(StatusCode::NOT_MODIFIED.into_response());
+    let tag = format!("\"{:08x}\"", crc32fast::hash(text.as_bytes()));
+    if known.is_some_and(|known| *known == tag) {
+        return plain(StatusCode::NOT_MODIFIED);
     }
-    let mut response = Response::new(Body::from(text));
-    with(&mut response, header::CONTENT_TYPE, "application/json");
-    response.headers_mut().insert(header::ETAG, tag);
-    plain(response)
+    plain(([(CONTENT_TYPE, "application/json"), (header::ETAG, &tag)], text))
 }
 
-/// A file or an archive.
-pub fn file(body: Body, media_type: &'static str, save_as: Option<&str>) -> Response {
-    let mut response = Response::new(body);
-    with(&mut response, header::CONTENT_TYPE, media_type);
-    with(&mut response, header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'");
-    if let Some(name) = save_as {
-        let tame = |c: char| if c.is_ascii_alphanumeric() || "-_.".contains(c) { c } else { '_' };
-        let name: String = name.chars().map(tame).collect();
-        let value = HeaderValue::from_str(&format!("attachment; filename=\"{name}\""));
-        response.headers_mut().extend(value.ok().map(|it| (header::CONTENT_DISPOSITION, it)));
-    }
-    plain(response)
+/// A run's file. Only the report is served as a page.
+pub fn file(name: &str, body: Body) -> Response {
+    let (media_type, policy) = match name.rsplit_once('.').unwrap_or_default() {
+        ("report", "html") => ("text/html; charset=utf-8", REPORT_POLICY),
+        (_, "json" | "jsonl" | "log" | "txt" | "toml" | "journal" | "edn" | "html" | "xml") => {
+            ("text/plain; charset=utf-8", FILE_POLICY)
+        }
+        _ => ("application/octet-stream", FILE_POLICY),
+    };
+    plain(([(CONTENT_TYPE, media_type), (CONTENT_SECURITY_POLICY, policy)], body))
+}
+
+/// An archive, which the browser saves as `NAME.zip`.
+pub fn archive(name: &str, body: Body) -> Response {
+    let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "_");
+    let saved = [(header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}.zip\""))];
+    let kind = [(CONTENT_TYPE, "application/zip"), (CONTENT_SECURITY_POLICY, FILE_POLICY)];
+    plain((kind, saved, body))
 }
 
 /// The response for a missing thing.
 pub fn missing() -> Response {
-    plain((StatusCode::NOT_FOUND, "there is no such run, or no such file of it\n").into_response())
+    plain((StatusCode::NOT_FOUND, "there is no such run, or no such file of it\n"))
 }
 
 /// The response for a thing that exists but could not be served.
 pub fn failed(why: impl std::fmt::Display) -> Response {
-    plain((StatusCode::INTERNAL_SERVER_ERROR, format!("{why}\n")).into_response())
-}
-
-fn with(response: &mut Response, name: header::HeaderName, value: &'static str) {
-    response.headers_mut().insert(name, HeaderValue::from_static(value));
+    plain((StatusCode::INTERNAL_SERVER_ERROR, format!("{why}\n")))
 }
 
 /// Adds the headers of every response: no guessing of types, no reuse without asking, no referrer
 /// to other pages.
-fn plain(mut response: Response) -> Response {
-    with(&mut response, header::X_CONTENT_TYPE_OPTIONS, "nosniff");
-    with(&mut response, header::CACHE_CONTROL, "no-cache");
-    with(&mut response, header::REFERRER_POLICY, "no-referrer");
-    response
+fn plain(response: impl IntoResponse) -> Response {
+    let headers = [
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::CACHE_CONTROL, "no-cache"),
+        (header::REFERRER_POLICY, "no-referrer"),
+    ];
+    (headers, response).into_response()
 }
 
 /// A body that a thread, which may block, writes while it is sent. The body ends early if the

@@ -12,8 +12,9 @@ use run_directory::{
     plain_file::{self, PLAN_BYTES_MAX},
 };
 use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::Value;
 use std::{
+    fmt,
     io::{BufRead, BufReader, Read},
     path::Path,
     time::{Duration, SystemTime},
@@ -43,6 +44,12 @@ pub enum State {
     Running,
     /// The run ended before it was judged.
     Unjudged,
+}
+
+impl fmt::Display for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
 }
 
 /// A run.
@@ -82,8 +89,8 @@ pub struct RunRow {
 
 /// Reads a run.
 pub fn read(run: &RunDirectory, id: &str) -> RunRow {
-    let header = header(&run.history());
-    let plan = plan(&run.plan());
+    let header = header(&run.history()).unwrap_or_default();
+    let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
     let tail = tail::read(&run.history());
     let verdict = verdict_head::read(&run.verdict());
     let state = state(run, verdict.as_ref());
@@ -132,7 +139,7 @@ fn state(run: &RunDirectory, verdict: Option<&VerdictHead>) -> State {
 }
 
 /// Returns true if this is a file, and no link to one.
-fn is_plain_file(path: &Path) -> bool {
+pub fn is_plain_file(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|it| it.is_file())
 }
 
@@ -176,19 +183,9 @@ fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
 }
 
 /// Returns the header of a history.
-fn header(history: &Path) -> Map<String, Value> {
-    let mut line = Vec::new();
-    let read = plain_file::open(history)
-        .and_then(|file| BufReader::new(file.take(HEADER_MAX)).read_until(b'\n', &mut line));
-    let parsed = read.ok().and_then(|_| serde_json::from_slice(&line).ok());
-    match parsed {
-        Some(Value::Object(fields)) => fields,
-        _ => Map::new(),
-    }
-}
-
-fn plan(path: &Path) -> Value {
-    plain_file::json(path, PLAN_BYTES_MAX).unwrap_or_default()
+fn header(history: &Path) -> Option<Value> {
+    let file = plain_file::open(history).ok()?.take(HEADER_MAX);
+    serde_json::from_str(&BufReader::new(file).lines().next()?.ok()?).ok()
 }
 
 /// Formats a value for people.
@@ -204,20 +201,14 @@ pub fn words(value: &Value) -> String {
 
 /// Formats `20261124T180618.123Z` as `2026-11-24 18:06:18`.
 fn stamp(name: &str) -> Option<String> {
-    let plain = name.len() >= 15 && name.is_ascii() && name.as_bytes()[8] == b'T';
-    let digits = |range: std::ops::Range<usize>| {
-        let part = name.get(range)?;
-        part.bytes().all(|byte| byte.is_ascii_digit()).then_some(part)
-    };
-    let (date, time) = (digits(0..8).filter(|_| plain)?, digits(9..15)?);
-    let (year, month, day) = (&date[..4], &date[4..6], &date[6..]);
-    Some(format!("{year}-{month}-{day} {}:{}:{}", &time[..2], &time[2..4], &time[4..]))
+    let at = jiff::civil::DateTime::strptime("%Y%m%dT%H%M%S", name.get(..15)?).ok()?;
+    Some(at.strftime("%F %T").to_string())
 }
 
 fn modified(path: &Path) -> String {
     let at = path.metadata().and_then(|it| it.modified()).ok();
     let at = at.and_then(|at| jiff::Timestamp::try_from(at).ok());
-    at.map_or_else(String::new, |at| at.strftime("%Y-%m-%d %H:%M:%S").to_string())
+    at.map_or_else(String::new, |at| at.strftime("%F %T").to_string())
 }
 
 #[cfg(test)]

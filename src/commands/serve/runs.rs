@@ -5,8 +5,8 @@
 //! A row is cached until one of the run's files changes.
 
 use super::{
-    inside::{Inside, inside},
-    row::{self, RunRow, State},
+    inside::inside,
+    row::{self, RunRow, State, is_plain_file},
 };
 use failure::{Exit, Failure};
 use rayon::prelude::*;
@@ -74,34 +74,25 @@ impl Runs {
         // No file is read while the lock is held: a slow disk would hold up other requests.
         let known = || self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let before = Known::clone(&known());
-        let rows: Vec<(String, Stamp, RunRow)> = ids
-            .into_par_iter()
-            .map(|id| {
-                let run = RunDirectory::at(self.root.join(&id));
-                let stamp = stamp(&run);
-                let is_same = |(then, row): &&(Stamp, RunRow)| {
-                    // A run's end is not visible in its files, so a row of a run in progress is
-                    // never reused.
-                    *then == stamp && row.state != State::Running
-                };
-                let kept = before.get(&id).filter(is_same).map(|(_, row)| row.clone());
-                let row = kept.unwrap_or_else(|| row::read(&run, &id));
-                (id, stamp, row)
-            })
-            .collect();
-        let rows_by_id =
-            rows.iter().map(|(id, stamp, row)| (id.clone(), (stamp.clone(), row.clone())));
-        *known() = Arc::new(rows_by_id.collect());
-        rows.into_iter().map(|(_, _, row)| row).collect()
+        let current = |id: &String| {
+            let run = RunDirectory::at(self.root.join(id));
+            let stamp = stamp(&run);
+            // A run's end is not visible in its files, so a run in progress is read each time.
+            let row = match before.get(id) {
+                Some((then, row)) if *then == stamp && row.state != State::Running => row.clone(),
+                _ => row::read(&run, id),
+            };
+            (id.clone(), (stamp, row))
+        };
+        let now: Known = Arc::new(ids.par_iter().map(current).collect());
+        *known() = Arc::clone(&now);
+        ids.iter().map(|id| now[id].1.clone()).collect()
     }
 
     /// Returns the run with this id, if there is one.
     pub fn find(&self, id: &str) -> Option<RunDirectory> {
         let is_cluster = id.split('/').next() == Some("clusters");
-        match inside(&self.root, id)? {
-            Inside::Folder(path) if is_run(&path) && !is_cluster => Some(RunDirectory::at(path)),
-            _ => None,
-        }
+        inside(&self.root, id).filter(|path| is_run(path) && !is_cluster).map(RunDirectory::at)
     }
 
     /// Splits a path into the run that it begins with, its id, and the rest.
@@ -119,9 +110,7 @@ fn began(id: &str) -> &str {
 }
 
 fn is_run(path: &Path) -> bool {
-    ["plan.json", "history.jsonl"]
-        .iter()
-        .any(|name| path.join(name).symlink_metadata().is_ok_and(|it| it.is_file()))
+    ["plan.json", "history.jsonl"].iter().any(|name| is_plain_file(&path.join(name)))
 }
 
 fn collect(folder: &Path, prefix: &str, depth: usize, ids: &mut Vec<String>) {

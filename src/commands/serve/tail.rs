@@ -54,10 +54,7 @@ fn last_time(bytes: &[u8], whole: bool) -> Option<u64> {
         None => return None,
     };
     // The recorder writes: {"index":12,"time":345,…
-    let line = &bytes[start..end.min(start + 100)];
-    let text = std::str::from_utf8(line).unwrap_or_else(|error| {
-        std::str::from_utf8(&line[..error.valid_up_to()]).unwrap_or_default()
-    });
+    let text = String::from_utf8_lossy(&bytes[start..end.min(start + 100)]);
     let digits = text.split_once("\"time\":")?.1;
     let digits = digits.split(|c: char| !c.is_ascii_digit()).next()?;
     digits.parse().ok()

@@ -19,6 +19,7 @@
 //! The cluster is only observed, once a second, even when nobody watches: a page opened late shows
 //! the past, too.
 
+mod page;
 mod routes;
 mod watch;
 

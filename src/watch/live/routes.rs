@@ -14,18 +14,14 @@ use axum::{
     },
     routing::get,
 };
-use pages::{Page, escaped, serving::loopback_only};
+use pages::serving::loopback_only;
 use run_directory::plain_file;
 use std::{convert::Infallible, io::Read, sync::Arc};
 use tokio_stream::{Stream, StreamExt, once, wrappers::BroadcastStream};
 
 /// Returns the routes of the page and its events.
 pub fn pages(title: &str, pd: &str, past: Past) -> Router {
-    let body = include_str!("live.html")
-        .replace("{{title}}", &escaped(title))
-        .replace("{{pd}}", &escaped(pd));
-    let script = include_str!("live.js");
-    let html: Arc<str> = Page { title, body: &body, draws: true, script, data: None }.html().into();
+    let html: Arc<str> = super::page::html(title, pd).into();
     Router::new()
         .route("/", get(move || std::future::ready(Html(html.to_string()))))
         .route("/events", get(events))

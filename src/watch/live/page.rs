@@ -1,0 +1,83 @@
+//! The live page. In: a title, and PD's address. Out: HTML with empty places that `live.js` fills.
+
+use maud::html;
+use pages::{
+    Page,
+    parts::{
+        self,
+        TableColumn::{self, Numbers, Words},
+    },
+};
+
+const STORES: &[TableColumn<'_>] = &[
+    Words("Store"),
+    Words("Process"),
+    Words("PD says"),
+    Numbers("Leaders"),
+    Numbers("Regions"),
+    Words("Address"),
+    Words("Status port"),
+    Numbers("PID"),
+];
+const REGIONS: &[TableColumn<'_>] = &[
+    Numbers("Region"),
+    Words("Leader"),
+    Numbers("Keys, about"),
+    Words("From, up to but not including"),
+    Words("Replicas"),
+];
+const OPERATIONS: &[TableColumn<'_>] = &[
+    Words("Operation"),
+    Numbers("A second"),
+    Numbers("Mean ms"),
+    Numbers("Median ms"),
+    Numbers("99 % ms"),
+    Numbers("Failed or unknown a second"),
+];
+
+/// Returns the page's whole HTML.
+pub fn html(title: &str, pd: &str) -> String {
+    let table = |id: &str, class: Option<&str>, columns| {
+        html! { table class=[class] { thead { tr { (parts::heads(columns)) } } tbody id=(id) {} } }
+    };
+    let body = html! {
+        a.skip href="#stores" { "To the table of stores" }
+        main {
+            header.bar {
+                div {
+                    h1 { (title) }
+                    div.dim {
+                        "PD " code { (pd) } " · " span id="pd" {} " · " span id="regions" {} " · "
+                        span id="link" { "connecting" }
+                    }
+                }
+                div {
+                    button type="button" id="pause" aria-pressed="false" { "Hold" } " "
+                    button type="button" id="theme" { "Dark" }
+                }
+            }
+            section.verdict.running id="end" aria-label="Verdict" hidden { strong {} " " span {} p {} }
+            p.banner id="banner" role="status" {}
+            p id="progress" aria-live="polite" {}
+            h2 data-ended="Stores, as they were last seen" { "Stores" }
+            (parts::scrolling("Stores", &table("stores", Some("names-first"), STORES)))
+            h2 data-ended="Regions, as they were last seen" { "Regions" }
+            (parts::scrolling("Regions", &table("ranges", Some("names-last"), REGIONS)))
+            p.dim id="more-regions" {}
+            h2 { "Over time" }
+            (parts::cursor(""))
+            div id="panels" {}
+            p.dim {
+                "Drag over the panels to zoom, double-click for all. Shaded: a fault was in force, "
+                "or a store's process was paused or gone; the panel of faults names them. Store "
+                "latencies come from the stores' own histograms, so they do not hold what a paused "
+                "store kept waiting."
+            }
+            h2 data-ended="Operations, last second of the run" { "Operations, last second" }
+            (parts::scrolling("Operations", &table("operations", None, OPERATIONS)))
+            h2 { "Last events" }
+            ul.events id="events" tabindex="0" aria-label="Last events" {}
+        }
+    };
+    Page { title, body: &body, draws: true, script: include_str!("live.js"), data: None }.html()
+}
