@@ -88,7 +88,7 @@ pub fn refuse_foreign(directory: &ClusterDirectory) -> Result<(), Failure> {
 /// Asks at the terminal; returns true if the user agrees to an action on a foreign directory.
 pub fn agrees(directory: &ClusterDirectory, action: &str) -> Result<bool, Failure> {
     let path = directory.path().display();
-    consent::is_given(&format!("{path} is not known as a cluster that you started"), action)
+    Ok(consent::is_given(&format!("{path} is not known as a cluster that you started"), action)?)
 }
 
 /// Returns the clusters whose life is wanted, by tag.

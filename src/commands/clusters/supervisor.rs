@@ -157,7 +157,7 @@ impl Supervisor<'_> {
         let own = Arc::clone(&record);
         let start = move || LocalCluster::start_at(&shape, (&path, own), &addresses, &print_start);
         let no_keys = (Vec::new(), Vec::new());
-        UnderTest::of(TargetConfig::Embedded.offers(), record, no_keys, start).await
+        Ok(UnderTest::of(TargetConfig::Embedded.offers(), record, no_keys, start).await?)
     }
 
     /// Waits until the cluster is whole, says so, and watches its processes forever.
