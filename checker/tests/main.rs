@@ -2,6 +2,7 @@
 //! of it again.
 
 mod corpus;
+mod details;
 mod exhaustive;
 mod exported;
 mod imported;
@@ -12,4 +13,3 @@ mod simulated;
 mod threads;
 mod transactions;
 mod transactions_corpus;
-mod words;

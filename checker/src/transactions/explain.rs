@@ -10,7 +10,7 @@ use super::part::Part;
 use super::recorded::Recorded;
 use super::verdict::Anomalous;
 use super::versions::Versions;
-use super::{Anomaly, Effort, Found, circle, words};
+use super::{Anomaly, Effort, Found, circle, description};
 
 /// The most transactions of a history that is made smaller as a whole.
 const WHOLE_MAX: usize = 300;
@@ -65,16 +65,16 @@ pub(super) fn explained_by(
     let Some(smallest) = anomalies.iter().min_by_key(|found| found.kind) else {
         return told.is_empty().then(|| unexplained(&part, anomaly.kind));
     };
-    let mut sentence = words::sentence(&recorded, &found, smallest);
+    let mut sentence = description::sentence(&recorded, &found, smallest);
     if part.0.iter().any(|taken| taken.has_cut_list) {
         sentence.0.push_str("; lists are shown without what others appended");
     }
-    let counterexample = words::counterexample(&part, sentence, !is_minimal);
+    let counterexample = description::counterexample(&part, sentence, !is_minimal);
     Some(Anomalous { kind: smallest.kind, counterexample })
 }
 
 /// An anomaly whose transactions are not wrong without others.
 fn unexplained(part: &Part, kind: AnomalyKind) -> Anomalous {
     let sentence = format!("{kind}; these transactions show it together with others");
-    Anomalous { kind, counterexample: words::counterexample(part, (sentence, None), true) }
+    Anomalous { kind, counterexample: description::counterexample(part, (sentence, None), true) }
 }

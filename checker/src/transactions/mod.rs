@@ -16,6 +16,7 @@
 mod accesses;
 mod anomaly;
 mod circle;
+mod description;
 mod explain;
 mod graph;
 mod order;
@@ -28,7 +29,6 @@ mod stale;
 mod timestamps;
 mod verdict;
 mod versions;
-mod words;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
