@@ -140,8 +140,8 @@ fn stale_keys(keys: usize) -> String {
     let mut lines = vec![r#"{"format":"jepsen-tikv history","version":1}"#.to_owned()];
     let steps = [("put", "\"1\"", "\"1\""), ("put", "\"2\"", "\"2\""), ("get", "null", "\"1\"")];
     for key in 0..keys {
-        for (f, asked, answered) in steps {
-            for (kind, value) in [("invoke", asked), ("ok", answered)] {
+        for (f, request, answered) in steps {
+            for (kind, value) in [("invoke", request), ("ok", answered)] {
                 let at = lines.len() - 1;
                 lines.push(format!(
                     r#"{{"index":{at},"time":{at},"process":{key},"type":"{kind}","f":"{f}","key":"k{key:06}","value":{value}}}"#
@@ -219,7 +219,7 @@ fn the_counterexamples_of_several_histories_do_not_meet() {
     for name in names {
         std::fs::write(dir.path().join(name), stale_keys(12)).expect("written");
     }
-    let told = [
+    let reported = [
         ("one.jsonl", "one"),
         ("two.jsonl", "two"),
         ("b/one.jsonl", "b-one"),
@@ -235,7 +235,7 @@ fn the_counterexamples_of_several_histories_do_not_meet() {
         let judged = jepsen_tikv(dir.path(), &command);
         assert_eq!(judged.status.code(), Some(1));
         let said = String::from_utf8_lossy(if turned { &judged.stderr } else { &judged.stdout });
-        for (name, into) in told {
+        for (name, into) in reported {
             let file = format!("{folder}/{into}/counterexample-k000000.jsonl");
             assert!(dir.path().join(&file).is_file(), "{file}");
             let line = format!(

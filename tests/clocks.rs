@@ -52,9 +52,9 @@ fn a_slow_leader_that_was_paused_serves_nothing_stale() {
                       "wall_offset_ms": -60_000, "length_ms": 9_000});
     let pause = json!({"action": "pause", "whom": "leader", "length_ms": 3_000});
     let schedule = json!([fault(1_000, "clock-skew", &skew), fault(3_000, "pause-leader", &pause)]);
-    let words =
+    let arguments =
         "--read lease --stores 3 --regions 1 --idle-clients 10 --keys 20 --rate 200 --time 25";
-    let (code, said) = place.replay(words, &schedule);
+    let (code, said) = place.replay(arguments, &schedule);
     assert_eq!(code, Some(0), "{said}");
     let confirmed = place.confirmed("clock-skew");
     assert!(
@@ -78,8 +78,8 @@ fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
         fault(1_900, "clock-jump", &of_store),
         fault(7_000, "kill-all", &kill),
     ]);
-    let words = "--stores 3 --regions 1 --keys 20 --rate 200 --time 25";
-    let (code, said) = place.replay(words, &schedule);
+    let arguments = "--stores 3 --regions 1 --keys 20 --rate 200 --time 25";
+    let (code, said) = place.replay(arguments, &schedule);
     assert_eq!(code, Some(0), "{said}");
     for line in [
         "set the wall clock of PD 60 min ahead",
@@ -128,8 +128,8 @@ fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester
     }
     let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -500_000,
                       "wall_offset_ms": 0, "length_ms": 14_000});
-    let words = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 30");
-    place.plan(&words, &json!([fault(1_000, "clock-skew", &skew)]));
+    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 30");
+    place.plan(&arguments, &json!([fault(1_000, "clock-skew", &skew)]));
     let replay = format!("replay plan.json {}", programs.trim_start_matches("--target binaries"));
 
     let mut tester = place.start(&replay);

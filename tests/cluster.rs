@@ -321,12 +321,12 @@ fn a_store_that_ends_by_itself_is_told_of_and_started_again() {
     let runs = Runs::new();
     runs.up(&["--tag", "a"]);
     kill(pid(of(&runs.status("a"), "store-2", "pid")), Signal::SIGKILL).expect("it runs");
-    let told = || {
+    let reported = || {
         let status = runs.status("a");
         let how = of(&status, "store-2", "ended").as_str().unwrap_or_default().to_owned();
         of(&status, "store-2", "process") == "ended" && how.contains("signal: 9")
     };
-    assert!(within_patience(told), "{}", runs.status("a"));
+    assert!(within_patience(reported), "{}", runs.status("a"));
     runs.ok(&["start", "store-2"]);
     assert_eq!(of(&runs.status("a"), "store-2", "process"), "running");
 }

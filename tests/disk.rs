@@ -92,8 +92,8 @@ fn with_disks_in_memory() -> Option<Place> {
 fn without_fuse_a_disk_can_be_full_or_slow() {
     for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " a second at most")] {
         let Some(place) = with_disks_in_memory() else { return };
-        let words = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
-        let (code, said) = place.run(&words);
+        let arguments = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
+        let (code, said) = place.run(&arguments);
         if code == Some(64) && said.contains("slow-disk cannot be used here") {
             println!("skipped: {}", said.trim());
             continue;
@@ -113,8 +113,8 @@ fn disks_in_memory_are_unmounted_after_ctrl_c_and_by_heal_after_kill_9() {
             let needle = place.0.path().to_string_lossy().into_owned();
             mounts.lines().filter(|line| line.contains(&needle)).count()
         };
-        let words = format!("test --disk-faults system --nemesis disk-full {LONG}");
-        let mut tester = place.start(&words);
+        let arguments = format!("test --disk-faults system --nemesis disk-full {LONG}");
+        let mut tester = place.start(&arguments);
         place.await_that("a full disk", || place.said().contains(" is full"));
         assert_eq!(mounts(), 3, "one for each store");
         kill(Pid::from_raw(tester.id().cast_signed()), signal).expect("it runs");
@@ -137,12 +137,12 @@ fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
         let Some(place) = with_mounts() else { return };
         let kinds = "flip-bit,slow-pd-disk,hung-pd-disk";
         // PD writes every few seconds, so a short fault would meet nothing.
-        let words = format!(
+        let arguments = format!(
             "test --nemesis {kinds} --pd {pds} --time 45 --keys 20 --rate 200 --op-timeout 5 \
              --pause-ms-min 5500 --pause-ms-max 6500 --nemesis-interval 1 --stores 3 --seed 1 \
              {LARGE_VALUES}"
         );
-        let (code, said) = place.run(&words);
+        let (code, said) = place.run(&arguments);
         assert_eq!(code, Some(0), "{said}");
         let effects = [
             ("flip-bit", " returned a flipped bit"),
@@ -166,8 +166,8 @@ fn real_programs_have_such_disks_too() {
     let (tikv, pd) = (program("tikv-server"), program("pd-server"));
     let target = format!("--target binaries --tikv-server {tikv} --pd-server {pd}");
     let kinds = "power-failure,hung-disk,flip-bit";
-    let words = format!("test {target} --nemesis {kinds} --time 75 {SMALL} {LARGE_VALUES}");
-    let mut tester = place.start(&words);
+    let arguments = format!("test {target} --nemesis {kinds} --time 75 {SMALL} {LARGE_VALUES}");
+    let mut tester = place.start(&arguments);
     place.await_that("the stores", || with_disk(&place) >= 3);
     let status = tester.wait().expect("it ends");
     let said = place.said();
@@ -229,7 +229,7 @@ fn kill_9_of_the_tester_leaves_no_mount_and_no_process() {
 #[test]
 fn disks_that_cannot_be_hurt_are_told_before_anything_starts() {
     let place = Place(tempfile::tempdir().expect("a directory"));
-    for (words, reason) in [
+    for (arguments, reason) in [
         ("test --nemesis power-failure --disk-faults off", "cannot stand under its disks"),
         (
             "test --nemesis power-failure --disk-faults system",
@@ -240,13 +240,13 @@ fn disks_that_cannot_be_hurt_are_told_before_anything_starts() {
             "--disk-faults fuse needs processes that the run starts",
         ),
     ] {
-        let (code, said) = place.run(words);
-        assert!(said.contains(reason), "{words}: {said}");
-        assert_eq!(code, Some(64), "{words}: {said}");
+        let (code, said) = place.run(arguments);
+        assert!(said.contains(reason), "{arguments}: {said}");
+        assert_eq!(code, Some(64), "{arguments}: {said}");
     }
     // Another file in the place of the device, which only root can put there.
-    let without_fuse = |words: &str| {
-        let hidden = format!("mount --bind /etc/hostname /dev/fuse && exec {BINARY} {words}");
+    let without_fuse = |arguments: &str| {
+        let hidden = format!("mount --bind /etc/hostname /dev/fuse && exec {BINARY} {arguments}");
         Command::new("unshare").args(["-m", "sh", "-c", &hidden]).output()
     };
     if with_disks_in_memory().is_some() {
@@ -272,8 +272,8 @@ fn disks_that_cannot_be_hurt_are_told_before_anything_starts() {
 #[test]
 fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
     let Some(place) = with_mounts() else { return };
-    let kinds = |words: &str| {
-        let (code, said) = place.run(&format!("plan draw --nemesis mix --time 300 {words}"));
+    let kinds = |arguments: &str| {
+        let (code, said) = place.run(&format!("plan draw --nemesis mix --time 300 {arguments}"));
         assert_eq!(code, Some(0), "{said}");
         let of_disks = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_disks());
         of_disks
@@ -287,13 +287,13 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
 #[test]
 fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     let Some(place) = with_mounts() else { return };
-    let words = "test --stores 3 --keys 200 --time 15 --nemesis-interval 1 --pause-ms-max 1500 \
+    let arguments = "test --stores 3 --keys 200 --time 15 --nemesis-interval 1 --pause-ms-max 1500 \
                  --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
-    let (code, said) = place.run(&format!("{words} --nemesis kill-all --seed 1"));
+    let (code, said) = place.run(&format!("{arguments} --nemesis kill-all --seed 1"));
     assert!(matches!(code, Some(0 | 2)), "{said}");
     let caught = (1..=4).find_map(|seed| {
-        let (code, said) = place.run(&format!("{words} --nemesis power-failure --seed {seed}"));
+        let (code, said) = place.run(&format!("{arguments} --nemesis power-failure --seed {seed}"));
         assert!(matches!(code, Some(0..=2)), "{said}");
         (code == Some(1)).then_some(said)
     });

@@ -222,8 +222,8 @@ fn possible(place: &Trial, kinds: &[&str], target: &str) -> Vec<String> {
             return true;
         }
         // The tester says what is missing before it starts a program, and these end at once.
-        let words = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-        let (code, said) = place.run(&format!("test {words} --nemesis {kind} --time 1"));
+        let arguments = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+        let (code, said) = place.run(&format!("test {arguments} --nemesis {kind} --time 1"));
         if code == Some(64) {
             println!("left out: {}", said.trim());
         }

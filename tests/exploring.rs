@@ -14,9 +14,9 @@ fn json(place: &Place, path: impl AsRef<Path>) -> Value {
 }
 
 /// Runs a command that must end with this code, and returns its output.
-fn said(place: &Place, words: &str, code: i32) -> String {
-    let (ended, said) = place.run(words);
-    assert_eq!(ended, Some(code), "{words}: {said}");
+fn said(place: &Place, arguments: &str, code: i32) -> String {
+    let (ended, said) = place.run(arguments);
+    assert_eq!(ended, Some(code), "{arguments}: {said}");
     said
 }
 
@@ -41,8 +41,8 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
 #[test]
 fn a_failure_in_one_shard_fails_the_merge_and_names_its_run() {
     let place = Place::new();
-    let wrong = "--workload register --nemesis none --defect failed-cas-writes";
-    said(&place, &format!("simulate {SMALL} {wrong} --runs 2 --shard 2/2 --runs-dir b"), 1);
+    let defective = "--workload register --nemesis none --defect failed-cas-writes";
+    said(&place, &format!("simulate {SMALL} {defective} --runs 2 --shard 2/2 --runs-dir b"), 1);
     fs::rename(place.0.path().join("b"), place.0.path().join("sent")).expect("moved");
     said(&place, "nightly merge sent", 1);
     let failed = &json(&place, "nights/seeds.json")["failed"][0];
@@ -110,7 +110,7 @@ fn a_cluster_is_used_again_with_fresh_keys_unless_a_run_failed_on_it() {
     };
     let correct = successions("");
     assert!(correct.contains(&("valid".into(), true)), "{correct:?}");
-    let wrong = successions("--defect put-reports-failure-but-applies");
-    assert!(wrong.contains(&("invalid".into(), false)), "{wrong:?}");
-    assert!(!wrong.contains(&("invalid".into(), true)), "{wrong:?}");
+    let defective = successions("--defect put-reports-failure-but-applies");
+    assert!(defective.contains(&("invalid".into(), false)), "{defective:?}");
+    assert!(!defective.contains(&("invalid".into(), true)), "{defective:?}");
 }

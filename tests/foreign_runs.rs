@@ -76,17 +76,17 @@ fn stat(pid: u32) -> Option<Vec<String>> {
 struct Trap {
     folder: tempfile::TempDir,
     runs: Innocent,
-    stopped: Innocent,
+    paused: Innocent,
 }
 
 impl Trap {
     fn set() -> Self {
         let folder = tempfile::tempdir().expect("a directory");
-        let (runs, stopped) = (Innocent::start(), Innocent::start());
-        kill(stopped.pid(), Signal::SIGSTOP).expect("it runs");
-        let trap = Self { folder, runs, stopped };
+        let (runs, paused) = (Innocent::start(), Innocent::start());
+        kill(paused.pid(), Signal::SIGSTOP).expect("it runs");
+        let trap = Self { folder, runs, paused };
         let until = Instant::now() + Duration::from_secs(10);
-        while trap.stopped.state().as_deref() != Some("T") && Instant::now() < until {
+        while trap.paused.state().as_deref() != Some("T") && Instant::now() < until {
             std::thread::yield_now();
         }
         for name in ["ssh", "scp", "tikv-server", "pd-server", "tiup", "evil"] {
@@ -129,7 +129,7 @@ impl Trap {
         fs::copy(corpus, run.join("history.jsonl")).expect("copied");
         let host = json!({"ssh": self.ssh(), "destination": "x", "boot_id": ""});
         let gone = json!({"pid": 1, "start_ticks": 1, "command": "x", "host": host});
-        let (a, b) = (self.runs.named(None), self.stopped.named(None));
+        let (a, b) = (self.runs.named(None), self.paused.named(None));
         let far = self.runs.named(Some(&host));
         let entry = |name: &str, process: &Value| {
             json!({"name": name, "store-id": 1, "process": process, "addr": "127.0.0.1:1",
@@ -249,7 +249,7 @@ impl Trap {
         let mark = fs::read_to_string(self.mark()).unwrap_or_default();
         assert_eq!(mark, "", "a file's command was run: {after}");
         assert_eq!(self.runs.state().as_deref(), Some("S"), "{after}");
-        assert_eq!(self.stopped.state().as_deref(), Some("T"), "{after}");
+        assert_eq!(self.paused.state().as_deref(), Some("T"), "{after}");
     }
 }
 
@@ -305,7 +305,7 @@ fn no_command_that_reads_runs_starts_or_signals_anything() {
     }
     let (code, said) = trap.holds(&["heal"]);
     assert_eq!(code, Some(2), "{said}");
-    let pid = trap.stopped.child.id();
+    let pid = trap.paused.child.id();
     assert!(said.contains(&format!("kill -CONT {pid}")), "it says what to do by hand: {said}");
 }
 

@@ -85,8 +85,8 @@ fn code_of(verdict: &str) -> i32 {
 fn assert_said(output: &Output, verdict: &str, of: &str) {
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(code_of(verdict)), "{of} ({verdict}): {said}");
-    if let Some(words) = verdict.strip_prefix("refused: ") {
-        assert!(said.contains(words), "{of}: {said}");
+    if let Some(message) = verdict.strip_prefix("refused: ") {
+        assert!(said.contains(message), "{of}: {said}");
         assert_eq!(said.trim().lines().count(), 1, "{of}: {said}");
     }
 }
@@ -307,7 +307,7 @@ fn clients_have_the_numbers_of_their_file_and_a_read_of_nil_is_ok() {
 #[test]
 fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
     let dir = tempfile::tempdir().expect("a directory");
-    for (name, text, words) in [
+    for (name, text, message) in [
         ("prose.log", "starting\n1 :read nil\n", "no line of it is an event"),
         (
             "map.edn",
@@ -322,10 +322,10 @@ fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
         std::fs::write(dir.path().join(format!("{name}.zst")), zipped).expect("written");
         for name in [name.to_owned(), format!("{name}.zst")] {
             let named = jepsen_tikv(dir.path(), &["check", "--format", "log", &name]);
-            assert_said(&named, &format!("refused: {words}"), &name);
+            assert_said(&named, &format!("refused: {message}"), &name);
             if !name.starts_with("map") {
                 let guessed = jepsen_tikv(dir.path(), &["check", &name]);
-                assert_said(&guessed, &format!("refused: {words}"), &name);
+                assert_said(&guessed, &format!("refused: {message}"), &name);
             }
         }
     }
@@ -365,12 +365,12 @@ fn damage_of_a_compressed_file_is_never_blamed_on_a_line_of_the_history() {
             let mut damaged = bytes.clone();
             damaged[at] ^= 0x10;
             std::fs::write(dir.path().join("damaged"), &damaged).expect("written");
-            let words = format!(
+            let message = format!(
                 "refused: cannot read the history: it is compressed with {name} and damaged"
             );
             let of = format!("{name} at {at}");
-            assert_said(&jepsen_tikv(dir.path(), &["check", "damaged"]), &words, &of);
-            assert_said(&piped(dir.path(), &["check", "-"], &damaged), &words, &of);
+            assert_said(&jepsen_tikv(dir.path(), &["check", "damaged"]), &message, &of);
+            assert_said(&piped(dir.path(), &["check", "-"], &damaged), &message, &of);
         }
     }
 }
@@ -505,13 +505,13 @@ fn a_spent_budget_is_told_in_a_sentence_and_the_advice_decides() {
         let judged = jepsen_tikv(dir.path(), &given);
         let said = String::from_utf8_lossy(&judged.stdout).into_owned();
         assert_eq!(judged.status.code(), Some(2), "{given:?}: {said}");
-        let told = said.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(told.contains(why), "{given:?}: {said}");
+        let reported = said.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(reported.contains(why), "{given:?}: {said}");
         let advice = advice(&said);
-        let words = advice.join(" ");
-        assert!(more.iter().all(|flag| words.contains(flag)), "{given:?}: {words}");
-        assert!(!words.contains("--budget 3 ") && !words.contains("bytes=100"), "{words}");
-        assert!(!words.contains("bytes 100 "), "{words}");
+        let message = advice.join(" ");
+        assert!(more.iter().all(|flag| message.contains(flag)), "{given:?}: {message}");
+        assert!(!message.contains("--budget 3 ") && !message.contains("bytes=100"), "{message}");
+        assert!(!message.contains("bytes 100 "), "{message}");
         let advice: Vec<&str> = advice.iter().map(String::as_str).collect();
         let again = jepsen_tikv(dir.path(), &advice);
         let said = String::from_utf8_lossy(&again.stdout).into_owned();

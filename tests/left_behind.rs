@@ -69,30 +69,30 @@ impl Place {
         self.folder.path().join(name)
     }
 
-    fn cluster(&self, words: &str) -> String {
+    fn cluster(&self, arguments: &str) -> String {
         let mut command = Command::new(BINARY);
-        command.args(words.split(' ')).arg("--runs-dir").arg(self.at("clusters"));
+        command.args(arguments.split(' ')).arg("--runs-dir").arg(self.at("clusters"));
         let output = command.env("XDG_STATE_HOME", self.at("other-state")).output();
         String::from_utf8_lossy(&output.expect("the binary runs").stdout).into_owned()
     }
 
-    fn tester(&self, words: &str) -> Command {
-        let words = words.replace("ATTACH", &format!("--target attach --pd {}", self.pd));
+    fn tester(&self, arguments: &str) -> Command {
+        let arguments = arguments.replace("ATTACH", &format!("--target attach --pd {}", self.pd));
         let mut command = Command::new(BINARY);
-        command.args(words.split_whitespace()).current_dir(self.folder.path());
+        command.args(arguments.split_whitespace()).current_dir(self.folder.path());
         command.env("XDG_STATE_HOME", self.at("state")).stdin(Stdio::null());
         command
     }
 
     /// Runs a tester's command to its end. Returns its exit code and output.
-    fn run(&self, words: &str) -> (Option<i32>, String) {
-        let Output { status, stdout, stderr } = self.tester(words).output().expect("it runs");
+    fn run(&self, arguments: &str) -> (Option<i32>, String) {
+        let Output { status, stdout, stderr } = self.tester(arguments).output().expect("it runs");
         let said = [stdout, stderr].map(|it| String::from_utf8_lossy(&it).into_owned()).concat();
         (status.code(), said)
     }
 
-    fn start(&self, words: &str) -> Child {
-        started(self.tester(words), &self.at("said.txt"))
+    fn start(&self, arguments: &str) -> Child {
+        started(self.tester(arguments), &self.at("said.txt"))
     }
 
     fn said(&self) -> String {
@@ -206,7 +206,7 @@ fn await_that(holds: impl Fn() -> bool, otherwise: impl Fn() -> String) {
 #[test]
 fn heal_puts_back_what_any_killed_command_changed() {
     let place = Place::new();
-    for words in [
+    for arguments in [
         format!("test ATTACH --allow-faults --time 120 {HURT}"),
         format!("test ATTACH --allow-faults --time 120 --rotate-keys 60 {HURT}"),
         "fuzz ATTACH --allow-faults --runs 1 --seed 1 --profile small.toml".to_owned(),
@@ -215,9 +215,9 @@ fn heal_puts_back_what_any_killed_command_changed() {
         let small = "faults = [\"pause-one\"]\nkeys = [5, 20]\ntime-ms = [60000, 60000]\npause-ms = [50000, 50001]\n\
                      interval-ms = [1000, 1000]\nclients = [2, 4]\n";
         fs::write(place.at("small.toml"), small).expect("written");
-        let mut tester = place.start(&words);
+        let mut tester = place.start(&arguments);
         place.kill_when_paused(&mut tester);
-        place.heals(&words);
+        place.heals(&arguments);
     }
 }
 
@@ -238,16 +238,16 @@ fn heal_puts_back_what_a_killed_replay_or_shrink_changed() {
 fn commands(place: &Place) -> [String; 2] {
     ["kill", "start"].map(|act| {
         let (runs, state) = (place.at("clusters"), place.at("other-state"));
-        let words = "cluster {ACT} --tag foreign store-{store}".replace("{ACT}", act);
+        let arguments = "cluster {ACT} --tag foreign store-{store}".replace("{ACT}", act);
         let (runs, state) = (runs.display(), state.display());
-        format!("env XDG_STATE_HOME={state} {BINARY} {words} --runs-dir {runs}")
+        format!("env XDG_STATE_HOME={state} {BINARY} {arguments} --runs-dir {runs}")
     })
 }
 
 /// A tester of a foreign cluster with the user's commands for kills.
-fn killing(place: &Place, words: &str) -> Command {
+fn killing(place: &Place, arguments: &str) -> Command {
     let [kill, start] = commands(place);
-    let mut command = place.tester(words);
+    let mut command = place.tester(arguments);
     command.args(["--kill-command", &kill, "--start-command", &start]);
     command
 }
@@ -255,9 +255,9 @@ fn killing(place: &Place, words: &str) -> Command {
 #[test]
 fn stores_of_others_are_killed_and_started_by_the_users_commands() {
     let place = Place::new();
-    let words = "test ATTACH --allow-faults --nemesis kill-one,kill-all --time 20 --keys 20 \
+    let arguments = "test ATTACH --allow-faults --nemesis kill-one,kill-all --time 20 --keys 20 \
                  --pause-ms-min 1000 --pause-ms-max 2000 --nemesis-interval 1 --seed 1";
-    let output = killing(&place, words).output().expect("it runs");
+    let output = killing(&place, arguments).output().expect("it runs");
     let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
     assert!(said.contains("will kill stores by `env XDG_STATE_HOME="), "{said}");
@@ -278,9 +278,9 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
 #[test]
 fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
     let place = Place::new();
-    let words = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 \
+    let arguments = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 \
                  --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
-    let mut tester = started(killing(&place, words), &place.at("said.txt"));
+    let mut tester = started(killing(&place, arguments), &place.at("said.txt"));
     await_that(|| place.said().contains("killed store-"), || place.said());
     kill9(&mut tester);
     let shown = || place.cluster("cluster status --json --tag foreign");
@@ -335,9 +335,9 @@ fn heal_puts_back_what_a_killed_target_check_changed() {
     let folder = place.folder.path().display().to_string();
     fs::write(place.at("ssh"), SSH.replace("FOLDER", &folder)).expect("written");
     fs::set_permissions(place.at("ssh"), fs::Permissions::from_mode(0o755)).expect("executable");
-    let words =
+    let arguments =
         format!("target-check ATTACH --allow-faults --ssh 127.0.0.1 --ssh-command {folder}/ssh");
-    let mut tester = place.start(&words);
+    let mut tester = place.start(&arguments);
     await_that(|| place.paused() > 0, || place.said());
     kill9(&mut tester);
     // Processes that the tester was about to resume stay paused.
@@ -364,15 +364,15 @@ impl Home {
         self.0.path().join(name)
     }
 
-    fn tester(&self, words: &str) -> Command {
+    fn tester(&self, arguments: &str) -> Command {
         let mut command = Command::new(BINARY);
-        command.args(words.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
+        command.args(arguments.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
         command.env("XDG_STATE_HOME", self.at("state"));
         command
     }
 
-    fn start(&self, words: &str) -> Child {
-        started(self.tester(words), &self.at("said.txt"))
+    fn start(&self, arguments: &str) -> Child {
+        started(self.tester(arguments), &self.at("said.txt"))
     }
 
     fn said(&self) -> String {
@@ -417,7 +417,7 @@ impl Home {
 #[test]
 fn nothing_is_left_of_what_a_killed_command_started_itself() {
     let hurt = "--nemesis pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
-    for words in [
+    for arguments in [
         "self-test --only stale-read --jobs 2 --seed 1".to_owned(),
         format!("test --time 120 --keys 20 --stores 3 {hurt}"),
         format!("test --time 120 --rotate-keys 60 --keys 20 --stores 3 {hurt}"),
@@ -428,16 +428,16 @@ fn nothing_is_left_of_what_a_killed_command_started_itself() {
         "scenario one-store --keys 50".to_owned(),
     ] {
         let home = Home::new();
-        let mut tester = home.start(&words);
+        let mut tester = home.start(&arguments);
         await_that(|| home.processes().iter().any(|state| state == "T"), || home.said());
         kill9(&mut tester);
-        home.is_healed(&words);
+        home.is_healed(&arguments);
     }
 }
 
 #[test]
 fn nothing_is_left_of_what_was_killed_at_its_start() {
-    for words in [
+    for arguments in [
         "self-test --quick --jobs 1 --seed 1",
         "target-check --stores 3",
         "target-check --target binaries --tikv-server ./tikv-server --pd-server ./pd-server --stores 3",
@@ -445,19 +445,19 @@ fn nothing_is_left_of_what_was_killed_at_its_start() {
         "cluster up --kv 3 --without-monitor --port-offset 16000",
     ] {
         let home = Home::new();
-        let mut tester = home.start(words);
+        let mut tester = home.start(arguments);
         await_that(|| home.processes().len() > 1, || home.said());
         kill9(&mut tester);
-        home.is_healed(words);
+        home.is_healed(arguments);
     }
 }
 
 #[test]
 fn a_killed_supervisor_takes_its_paused_stores_along() {
     let home = Home::new();
-    let run = |words: &str| {
-        let output = home.tester(words).output().expect("it runs");
-        assert!(output.status.success(), "{words}: {output:?}");
+    let run = |arguments: &str| {
+        let output = home.tester(arguments).output().expect("it runs");
+        assert!(output.status.success(), "{arguments}: {output:?}");
         String::from_utf8_lossy(&output.stdout).into_owned()
     };
     run("cluster up --kv 3 -d --without-monitor --tag own --port-offset 16500");
@@ -501,12 +501,12 @@ fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
     // The next night command heals before it removes the record.
     let mut night = place.start(command);
     place.kill_when_paused(&mut night);
-    let stopped: Vec<i32> =
+    let paused: Vec<i32> =
         place.pids.iter().copied().filter(|pid| state(*pid).as_deref() == Some("T")).collect();
     let mut night = place.start(command);
     await_that(|| place.said().contains("deleted the keys"), || place.said());
     assert!(place.said().contains("resumed process"), "{}", place.said());
-    assert!(!stopped.is_empty());
+    assert!(!paused.is_empty());
     place.kill_when_paused(&mut night);
     place.heals("nightly again");
 }
@@ -545,9 +545,9 @@ fn what_a_killed_playground_left_running_is_ended() {
     fs::write(&tiup, include_str!("stand_ins/tiup")).expect("written");
     fs::set_permissions(&tiup, fs::Permissions::from_mode(0o755)).expect("executable");
     let inherited = std::env::var("PATH").unwrap_or_default();
-    let tester = |words: &str| {
+    let tester = |arguments: &str| {
         let mut command = Command::new(BINARY);
-        command.args(words.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
+        command.args(arguments.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
         command.env("PATH", format!("{}:{inherited}", folder.path().display()));
         command.env("BIN", folder.path()).env("XDG_STATE_HOME", folder.path().join("state"));
         // The stand-in's data is below this folder, so that it is removed with the rest.
@@ -586,9 +586,9 @@ fn servers(folder: &Path) -> Vec<String> {
 #[test]
 fn a_living_tester_is_left_alone_and_its_state_directory_must_be_its_own() {
     let folder = tempfile::tempdir().expect("a directory");
-    let tester = |words: &str| {
+    let tester = |arguments: &str| {
         let mut command = Command::new(BINARY);
-        command.args(words.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
+        command.args(arguments.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
         command.env("XDG_STATE_HOME", folder.path().join("state"));
         command
     };
@@ -606,10 +606,10 @@ fn a_living_tester_is_left_alone_and_its_state_directory_must_be_its_own() {
 
     let state = folder.path().join("state/jepsen-tikv");
     fs::set_permissions(&state, fs::Permissions::from_mode(0o777)).expect("set");
-    for words in ["heal", "test --time 1 --keys 5", "cluster up --kv 1 -d"] {
-        let refused = tester(words).output().expect("it runs");
+    for arguments in ["heal", "test --time 1 --keys 5", "cluster up --kv 1 -d"] {
+        let refused = tester(arguments).output().expect("it runs");
         let said = String::from_utf8_lossy(&refused.stderr).into_owned();
-        assert_eq!(refused.status.code(), Some(74), "{words}: {said}");
-        assert!(said.contains("is open to others"), "{words}: {said}");
+        assert_eq!(refused.status.code(), Some(74), "{arguments}: {said}");
+        assert!(said.contains("is open to others"), "{arguments}: {said}");
     }
 }

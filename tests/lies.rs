@@ -19,37 +19,37 @@ fn flat(said: &str) -> String {
 fn run(lie: &str, seed: u64, more: &str) -> (Option<i32>, String, String) {
     let place = Place::new();
     let (code, said) = place.run(&format!("test {SMALL} --seed {seed} --lie {lie} {more}"));
-    let told = fs::read_to_string(place.latest().join("lies.jsonl")).expect("the lies");
+    let lie_log = fs::read_to_string(place.latest().join("lies.jsonl")).expect("the lies");
     let history = fs::read_to_string(place.latest().join("history.jsonl"));
     assert!(!history.unwrap_or_default().contains("the answer lost"), "{said}");
     assert!(flat(&said).contains(&format!("behind a proxy's {lie}")), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
-    (code, said, told)
+    (code, said, lie_log)
 }
 
 #[test]
 fn every_lie_is_caught_with_either_client() {
     for client in ["direct", "tikv-client"] {
         for lie in LIES {
-            let (code, said, told) = run(lie, 1, &format!("--client {client}"));
+            let (code, said, lie_log) = run(lie, 1, &format!("--client {client}"));
             assert_eq!(code, Some(1), "{lie}, {client}: {said}");
-            assert!(told.lines().count() > 1, "{lie}: {told}");
+            assert!(lie_log.lines().count() > 1, "{lie}: {lie_log}");
         }
     }
 }
 
 #[test]
 fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
-    let (code, said, told) = run("lose-answer", 1, "--client direct --workload register");
+    let (code, said, lie_log) = run("lose-answer", 1, "--client direct --workload register");
     assert_eq!(code, Some(0), "{said}");
-    assert!(told.contains("the answer lost") && said.contains(" unknown"), "{said}");
+    assert!(lie_log.contains("the answer lost") && said.contains(" unknown"), "{said}");
 }
 
 #[test]
 fn late_answers_accuse_nobody() {
-    let (code, said, told) = run("delay-answer", 1, "--client direct");
+    let (code, said, lie_log) = run("delay-answer", 1, "--client direct");
     assert_eq!(code, Some(0), "{said}");
-    assert!(told.contains("the answer held back"), "{told}");
+    assert!(lie_log.contains("the answer held back"), "{lie_log}");
 }
 
 /// The crate as shipped sends a write again whose answer was lost.

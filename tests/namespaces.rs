@@ -21,8 +21,8 @@ const SMALL: &str = "--network namespaces --stores 3 --workload register --keys 
 fn place() -> Option<Place> {
     let place = Place::new();
     // The tester says what is missing before it starts a program, and these end at once.
-    let words = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-    let (code, said) = place.run(&format!("test {words} --network namespaces --nemesis none"));
+    let arguments = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+    let (code, said) = place.run(&format!("test {arguments} --network namespaces --nemesis none"));
     if code == Some(64) {
         println!("left out: {}", said.trim());
         return None;
@@ -44,10 +44,10 @@ fn has_moved_a_leader(place: &Place) -> bool {
 #[test]
 fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
     let Some(place) = place() else { return };
-    let words = "test --nemesis partition-leader,partition-one-way,lose-messages,slow-network";
+    let arguments = "test --nemesis partition-leader,partition-one-way,lose-messages,slow-network";
     // A slow network drops nothing of a load that it can carry.
     let lengths = "--time 50 --pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 2000";
-    let (code, said) = place.run(&format!("{words} {lengths} {SMALL}"));
+    let (code, said) = place.run(&format!("{arguments} {lengths} {SMALL}"));
     assert_eq!(code, Some(0), "{said}");
     let effects = [
         ("partition-leader", "dropped "),
@@ -63,10 +63,10 @@ fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
 #[test]
 fn real_programs_are_cut_off_and_killed_and_come_back_at_their_addresses() {
     let Some(place) = place() else { return };
-    let words =
+    let arguments =
         format!("test {} --nemesis partition-leader,partition-pd,kill-one", place.programs());
     let lengths = "--time 40 --pause-ms-min 4000 --pause-ms-max 5000";
-    let (code, said) = place.run(&format!("{words} {lengths} {SMALL}"));
+    let (code, said) = place.run(&format!("{arguments} {lengths} {SMALL}"));
     assert_eq!(code, Some(0), "{said}");
     let effects = [("partition-leader", "dropped "), ("partition-pd", " to PD"), ("kill-one", "")];
     assert_confirmed(&place, &effects, &said);
@@ -99,17 +99,17 @@ fn nothing_is_left_after_kill_9_of_the_tester() {
 #[test]
 fn faults_and_targets_without_namespaces_are_refused() {
     let place = Place::new();
-    for (words, reason) in [
+    for (arguments, reason) in [
         ("--nemesis delay-messages", "cannot delay messages between network namespaces"),
         (
             "--nemesis none --target attach --pd 127.0.0.1:1 --allow-faults",
             "--network namespaces needs processes that the run starts",
         ),
     ] {
-        let (code, said) = place.run(&format!("test --network namespaces {words}"));
+        let (code, said) = place.run(&format!("test --network namespaces {arguments}"));
         // A machine without the means says that first.
         let lacks_means = said.contains("--network namespaces cannot be used here");
-        assert!(said.contains(reason) || lacks_means, "{words}: {said}");
-        assert_eq!(code, Some(64), "{words}: {said}");
+        assert!(said.contains(reason) || lacks_means, "{arguments}: {said}");
+        assert_eq!(code, Some(64), "{arguments}: {said}");
     }
 }

@@ -59,8 +59,8 @@ const OF_PD_LEADER: [(&str, &str); 4] = [
 fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let place = Place::new();
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
-    let words = format!("test --pd 3 --nemesis {kinds} --stores 3 --time 60 {SMALL}");
-    let (code, said) = place.run(&words);
+    let arguments = format!("test --pd 3 --nemesis {kinds} --stores 3 --time 60 {SMALL}");
+    let (code, said) = place.run(&arguments);
     assert_eq!(code, Some(0), "{said}");
     assert_confirmed(&place, &OF_PD_LEADER, &said);
     let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
@@ -72,8 +72,8 @@ fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
 #[test]
 fn a_pd_that_forgets_its_timestamps_is_caught() {
     let place = Place::new();
-    let words = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
-    let (code, said) = place.run(&format!("{words} {SMALL}"));
+    let arguments = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
+    let (code, said) = place.run(&format!("{arguments} {SMALL}"));
     assert_eq!(code, Some(1), "{said}");
     assert!(said.contains("timestamps went back by"), "{said}");
 }
@@ -84,11 +84,11 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
 #[test]
 fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     let place = Place::new();
-    let words = "--nemesis partition-leader --pause-ms-min 2500 --pause-ms-max 3500 \
+    let arguments = "--nemesis partition-leader --pause-ms-min 2500 --pause-ms-max 3500 \
                  --nemesis-interval 1 --stores 3 --concurrency 64 --idle-clients 24 \
                  --op-timeout 500ms --keys 20 --time 60 --fail-fast --defect stale-read";
     let caught = (1..=5).find_map(|seed| {
-        let (code, said) = place.run(&format!("test {words} --seed {seed}"));
+        let (code, said) = place.run(&format!("test {arguments} --seed {seed}"));
         assert!(matches!(code, Some(0..=2)), "{said}");
         (code == Some(1)).then_some(said)
     });
@@ -101,8 +101,8 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
     let place = Place::new();
     let target = place.programs();
     let kinds = "partition-leader,partition-pd,pause-pd,kill-pd";
-    let words = format!("test {target} --nemesis {kinds} --stores 3 --time 30 {SMALL}");
-    let mut tester = place.start(&words);
+    let arguments = format!("test {target} --nemesis {kinds} --stores 3 --time 30 {SMALL}");
+    let mut tester = place.start(&arguments);
     place.await_that("the stores", || place.servers().len() >= 4);
     for line in place.servers() {
         let value = |flag: &str| {
@@ -129,24 +129,25 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
 #[test]
 fn a_network_that_cannot_be_hurt_is_told_before_anything_starts() {
     let place = Place::new();
-    for (words, reason) in [
+    for (arguments, reason) in [
         ("test --nemesis partition-one --network direct", "cannot stand between its processes"),
         (
             "test --nemesis none --network proxy --target attach --pd 127.0.0.1:1 --allow-faults",
             "--network proxy needs processes that the run starts",
         ),
     ] {
-        let (code, said) = place.run(words);
-        assert!(said.contains(reason), "{words}: {said}");
-        assert_eq!(code, Some(64), "{words}: {said}");
+        let (code, said) = place.run(arguments);
+        assert!(said.contains(reason), "{arguments}: {said}");
+        assert_eq!(code, Some(64), "{arguments}: {said}");
     }
 }
 
 #[test]
 fn the_plan_says_how_processes_reach_each_other() {
     let place = Place::new();
-    let plan = |words: &str| {
-        let (code, said) = place.run(&format!("{words} --keys 5 --stores 3 --time 3 --rate 50"));
+    let plan = |arguments: &str| {
+        let (code, said) =
+            place.run(&format!("{arguments} --keys 5 --stores 3 --time 3 --rate 50"));
         assert!(matches!(code, Some(0 | 2)), "{said}");
         let plan = fs::read(place.latest().join("plan.json")).expect("a plan");
         let plan: Value = serde_json::from_slice(&plan).expect("JSON");

@@ -76,8 +76,8 @@ fn a_plan_is_drawn_edited_and_carried_out_as_it_is_written() {
     let reason = refused(dir.path(), &["replay", "plan.json"], 65);
     assert!(reason.contains("config.cluster.stores: invalid type"), "{reason}");
     assert_eq!(refused(dir.path(), &["plan", "check", "none.json"], 66).lines().count(), 1);
-    let beside = refused(dir.path(), &["simulate", "plan.json", "--keys", "5"], 64);
-    assert!(beside.contains("--keys says what the plan says already"), "{beside}");
+    let with_flags = refused(dir.path(), &["simulate", "plan.json", "--keys", "5"], 64);
+    assert!(with_flags.contains("--keys says what the plan says already"), "{with_flags}");
 }
 
 #[test]

@@ -368,10 +368,10 @@ fn with_less_than_its_nature_needs_no_defect_shows() {
 fn replicas_answer_reads_and_a_correct_one_is_never_behind() {
     let dir = tempfile::tempdir().expect("a directory");
     let simulate = |reads: &str, more: &str| {
-        let words = format!(
+        let command_line = format!(
             "simulate --workload register --keys 5 --rate 200 --stores 5 --seed 3 --time 15 --replica-read {reads} {more}"
         );
-        let arguments: Vec<&str> = words.split_whitespace().collect();
+        let arguments: Vec<&str> = command_line.split_whitespace().collect();
         let output = jepsen_tikv(dir.path(), &arguments, &[]);
         output.status.code()
     };

@@ -59,19 +59,95 @@ fn comments_end_at_column_100_and_ask_nothing() {
     assert!(broken.is_empty(), "say it in the indicative, within 100:\n{}", broken.join("\n"));
 }
 
-/// Code uses the field's terms. Comments and texts may use any word.
+/// Returns the length of the comment, string or character literal at the start of Rust source.
+fn literal_length(source: &str) -> Option<usize> {
+    if source.starts_with("//") {
+        return source.find('\n');
+    }
+    if let Some(raw) = source.strip_prefix('r') {
+        let inside = raw.trim_start_matches('#').strip_prefix('"')?;
+        let end = format!("\"{}", "#".repeat(raw.len() - inside.len() - 1));
+        return Some(source.len() - inside.len() + inside.find(&end)? + end.len());
+    }
+    if let Some(inside) = source.strip_prefix('"') {
+        let mut is_escaped = false;
+        let length = inside.find(|it| {
+            let ends = it == '"' && !is_escaped;
+            is_escaped = it == '\\' && !is_escaped;
+            ends
+        })?;
+        return Some(length + 2);
+    }
+    // Only a quotation mark among the characters can be taken for something else.
+    ["'\"'", "'\\\"'"].into_iter().find(|it| source.starts_with(it)).map(str::len)
+}
+
+/// Returns Rust source without its comments and strings. Lines keep their numbers.
+fn code_of(mut source: &str) -> String {
+    let mut code = String::new();
+    while let Some(first) = source.chars().next() {
+        if let Some(length) = literal_length(source) {
+            code.extend(source[..length].matches('\n'));
+            source = &source[length..];
+        } else {
+            code.push(first);
+            source = &source[first.len_utf8()..];
+        }
+    }
+    code
+}
+
+/// Returns a name in snake case, between underscores: `_port_role_` for `PortRole`.
+fn delimited(name: &str) -> String {
+    let mut snake = String::from("_");
+    let mut follows_lowercase = false;
+    for letter in name.chars() {
+        if follows_lowercase && letter.is_uppercase() {
+            snake.push('_');
+        }
+        follows_lowercase = letter.is_lowercase();
+        snake.push(letter.to_ascii_lowercase());
+    }
+    snake + "_"
+}
+
+/// Code uses the field's terms. Comments and texts may use any word, and the name of a test is a
+/// sentence, which may use plain verbs. A process is paused or terminated, never "stopped"; `words`
+/// are a list, such as a shell's, never a text.
 #[test]
 fn no_name_is_a_metaphor() {
-    let metaphors = ["wish", "pulse", "feel", "books", "speaker", "beneath", "strike", "calm"];
+    let nowhere = "_wish _pulse _feel _books _speaker _beneath _strike _calm _door _scene";
+    let only_in_sentences = "_told_ _untold_ _tell_ _tells_ _asked_ _unasked_ _hear_ _hears_ \
+        _heard_ _unheard_ _play_ _played_ _beside_ _wrong_ _meaning _struck_ _stopped_ _in_words_ \
+        _last_words_";
+    let texts = [" words: String", "words: &str"];
+    // The outcome that `self-test` prints under this name, and a method on the wire between PDs.
+    let is_exempt = |file: &Path, name: &str| {
+        name == "WrongEvidence" || (name == "tell" && file.ends_with("pd/group/driver.rs"))
+    };
+    let mut uses: BTreeMap<(String, bool), Vec<String>> = BTreeMap::new();
     let mut broken = Vec::new();
     for file in all_sources() {
-        let text = std::fs::read_to_string(&file).expect("a source").to_lowercase();
-        for (number, line) in text.lines().enumerate() {
-            let code = line.split("//").next().unwrap_or_default().split('"').step_by(2);
-            let mut words = code.flat_map(|it| it.split(|it: char| !it.is_alphabetic()));
-            if let Some(word) = words.find(|word| metaphors.iter().any(|it| word.starts_with(it))) {
-                broken.push(format!("{}:{}: {word}", file.display(), number + 1));
+        let code = code_of(&std::fs::read_to_string(&file).expect("a source"));
+        let mut is_test = false;
+        for (number, line) in code.lines().enumerate() {
+            let place = format!("{}:{}", file.display(), number + 1);
+            is_test |= line.contains("#[test]") || line.contains("#[tokio::test");
+            let names = line.split(|it: char| !it.is_alphanumeric() && it != '_');
+            for name in names.filter(|name| !name.is_empty() && !is_exempt(&file, name)) {
+                uses.entry((name.to_owned(), is_test)).or_default().push(place.clone());
             }
+            is_test &= !line.contains("fn ");
+            if texts.iter().any(|it| line.contains(it)) {
+                broken.push(format!("{place}: words"));
+            }
+        }
+    }
+    for ((name, is_sentence), places) in uses {
+        let parts = delimited(&name);
+        let has_any = |list: &str| list.split(' ').any(|it| parts.contains(it));
+        if has_any(nowhere) || (!is_sentence && has_any(only_in_sentences)) {
+            broken.extend(places.iter().map(|place| format!("{place}: {name}")));
         }
     }
     assert!(broken.is_empty(), "name the thing itself:\n{}", broken.join("\n"));

@@ -88,7 +88,7 @@ fn run(directory: &Path, command: &str) -> Output {
 
 /// Runs the document's own line with the store's port. Without lsof it pauses the store by name,
 /// and prints that.
-fn stop_by_hand(directory: &Path, line: &str) -> Output {
+fn pause_by_hand(directory: &Path, line: &str) -> Output {
     let status = run(directory, "jepsen-tikv cluster status --json");
     let status: serde_json::Value = serde_json::from_slice(&status.stdout).expect("JSON");
     let instances = status["instances"].as_array().expect("a list");
@@ -124,7 +124,7 @@ fn every_command_of_the_walk_through_shows_what_it_says() {
         let (output, code) = if command == "echo $?" {
             (format!("{}\n", last_code.expect("a command before it")), last_code)
         } else if command.starts_with("kill -STOP $(lsof ") {
-            let output = stop_by_hand(directory.path(), &command);
+            let output = pause_by_hand(directory.path(), &command);
             assert!(output.status.success(), "{output:?}");
             (String::from_utf8_lossy(&output.stdout).into_owned(), output.status.code())
         } else {

@@ -16,7 +16,7 @@ use std::{
 const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Starts a run and waits until a store is paused.
-fn run_with_a_store_stopped(dir: &Path) -> Child {
+fn run_with_a_store_paused(dir: &Path) -> Child {
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
         .args(["test", "--time", "120", "--nemesis", "pause-one", "--seed", "1"])
         .args(["--stores", "3", "--keys", "100", "--pause-ms-min", "20000"])
@@ -87,7 +87,7 @@ fn end(tester: &mut Child) -> (Option<i32>, String) {
 #[test]
 fn one_interrupt_heals_and_judges_what_there_is() {
     let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_stopped(dir.path());
+    let mut tester = run_with_a_store_paused(dir.path());
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
     // A run this short may be vacuous, depending on the machine, but it is never called invalid.
@@ -100,7 +100,7 @@ fn one_interrupt_heals_and_judges_what_there_is() {
 #[test]
 fn two_signals_heal_and_leave() {
     let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_stopped(dir.path());
+    let mut tester = run_with_a_store_paused(dir.path());
     send(&tester, Signal::SIGTERM);
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
@@ -175,7 +175,7 @@ fn pd_of(dir: &Path) -> Option<Pid> {
 #[test]
 fn a_killed_tester_takes_its_cluster_along() {
     let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_stopped(dir.path());
+    let mut tester = run_with_a_store_paused(dir.path());
     send(&tester, Signal::SIGKILL);
     tester.wait().expect("it can be waited for");
     assert!(within_patience(|| states(dir.path()).is_empty()), "left: {:?}", states(dir.path()));

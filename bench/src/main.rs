@@ -122,10 +122,10 @@ fn main() -> Result<(), AnyError> {
             table::print(bounds, only.as_deref())
         }
         Command::File { program, repetitions, shape } => {
-            files::against_parsers(&beside(program)?, &shape, repetitions)
+            files::against_parsers(&program_or_sibling(program)?, &shape, repetitions)
         }
         Command::Growth { program, sizes, directory, repetitions, shape } => {
-            files::growth(&beside(program)?, &directory, &shape, &sizes, repetitions)
+            files::growth(&program_or_sibling(program)?, &directory, &shape, &sizes, repetitions)
         }
         Command::Simulated { shapes } => simulated::print(&shapes),
         Command::Transactions { shape, repetitions, write: None } => {
@@ -150,7 +150,7 @@ fn main() -> Result<(), AnyError> {
 }
 
 /// Returns the path of the program to measure.
-fn beside(program: Option<PathBuf>) -> Result<PathBuf, AnyError> {
+fn program_or_sibling(program: Option<PathBuf>) -> Result<PathBuf, AnyError> {
     let program = match program {
         Some(program) => program,
         None => std::env::current_exe()?.with_file_name("jepsen-tikv"),

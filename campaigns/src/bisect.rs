@@ -15,7 +15,7 @@ use std::path::Path;
 use targets::heal;
 
 /// The chance of being wrong about any version.
-const WRONG_MAX: f64 = 0.05;
+const ERROR_PROBABILITY_MAX: f64 = 0.05;
 /// The failures on the newest version from which its rate is estimated.
 const FAILURES: u32 = 3;
 
@@ -78,7 +78,7 @@ pub fn command(
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             return None;
         }
-        terminal::result(format_args!("{}: {}", versions[place].name, attempt.in_words()));
+        terminal::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
         Some(attempt.validity())
     });
     if let Some(failure) = failure {
@@ -90,7 +90,7 @@ pub fn command(
             terminal::result(format_args!(
                 "first bad: {}{first}; the plan failed in {failed} of {runs} runs on it; {:.0} % sure",
                 versions[place].name,
-                (1.0 - WRONG_MAX) * 100.0
+                (1.0 - ERROR_PROBABILITY_MAX) * 100.0
             ));
             Ok(RunVerdict::Valid)
         }
@@ -154,7 +154,7 @@ fn first_bad(
     let rate = f64::from(runs[newest].failed) / judged / 2.0;
     // Each step may be wrong, and all of them together as often as is allowed.
     let steps = f64::from(versions.ilog2() + 1);
-    let valid_needed = ((WRONG_MAX / steps).ln() / (1.0 - rate).ln()).ceil() as u32;
+    let valid_needed = ((ERROR_PROBABILITY_MAX / steps).ln() / (1.0 - rate).ln()).ceil() as u32;
     let (mut good_below, mut bad) = (0, newest);
     while good_below < bad {
         let place = usize::midpoint(good_below, bad);

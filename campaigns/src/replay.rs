@@ -50,7 +50,7 @@ pub fn many(
         }
         terminal::result(format_args!(
             "{number:>4}: {} ({})",
-            attempt.in_words(),
+            attempt.describe(),
             shown(&attempt.run)
         ));
         rate.count(&attempt, virtual_time)?;
@@ -60,7 +60,7 @@ pub fn many(
     }
     let original = shown_by(from);
     if rate.all() > 0 {
-        for line in rate.in_words(original.as_ref()) {
+        for line in rate.describe(original.as_ref()) {
             terminal::result(line);
         }
     }
@@ -100,7 +100,7 @@ pub fn seeds(
             attempt.discard();
             break;
         }
-        terminal::result(format_args!("seed {}: {}", plan.config.seed, attempt.in_words()));
+        terminal::result(format_args!("seed {}: {}", plan.config.seed, attempt.describe()));
         rate.count(&attempt, false)?;
         record.count(plan.config.seed, &plan, &attempt);
         if let Ok(judgement) = &attempt.judged {
@@ -114,7 +114,7 @@ pub fn seeds(
         }
     }
     record.end(attempts.are_interrupted());
-    rate.in_words(None).iter().for_each(terminal::result);
+    rate.describe(None).iter().for_each(terminal::result);
     if attempts.are_interrupted() && rate.failed.is_empty() {
         return Err(CampaignError::Interrupted("interrupted: the other seeds were not run".into()));
     }
@@ -200,7 +200,7 @@ impl Rate {
 
     /// Returns lines with the rate, a comparison of the failures with each other, and one with the
     /// original run.
-    pub fn in_words(&self, original: Option<&Anomalies>) -> Vec<String> {
+    pub fn describe(&self, original: Option<&Anomalies>) -> Vec<String> {
         let all = self.all();
         let mut said = format!("failed in {} of {}", self.failed.len(), runs(all));
         if self.unknown > 0 {
@@ -238,7 +238,7 @@ impl Rate {
             keys.retain(|kind| other.keys.contains(kind));
             names.extend(other.names.iter().cloned());
         }
-        let class: Vec<&str> = classes.iter().map(|class| class.in_words()).collect();
+        let class: Vec<&str> = classes.iter().map(|class| class.describe()).collect();
         let class = match class.as_slice() {
             [] => "not the same anomaly class".to_owned(),
             classes => format!("same anomaly class ({})", classes.join(", ")),
@@ -273,12 +273,12 @@ mod tests {
         let lost = anomalies(AnomalyClass::OldValue, "lost write");
         let missing = anomalies(AnomalyClass::MissingKey, "missing key");
         let mut rate = Rate { valid: 6, failed: vec![stale.clone(), lost], ..Rate::default() };
-        let said = rate.in_words(Some(&stale)).join("\n");
+        let said = rate.describe(Some(&stale)).join("\n");
         assert!(said.starts_with("failed in 2 of 8 runs, "), "{said}");
         assert!(said.contains("same anomaly class (old value): lost write, stale read"), "{said}");
         assert!(said.ends_with("; 2 of 2 as the run itself"), "{said}");
         rate.failed.push(missing);
-        let said = rate.in_words(Some(&stale)).join("\n");
+        let said = rate.describe(Some(&stale)).join("\n");
         assert!(said.contains("not the same anomaly class"), "{said}");
         assert!(said.ends_with("2 of 3 as the run itself"), "{said}");
         assert_eq!(rate.verdict(), RunVerdict::Invalid);

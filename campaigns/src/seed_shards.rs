@@ -52,7 +52,8 @@ pub struct FailedSeed {
     /// The run's seed.
     pub seed: u64,
     what: String,
-    wrong: bool,
+    #[serde(rename = "wrong")]
+    is_invalid: bool,
     run: PathBuf,
 }
 
@@ -89,7 +90,7 @@ impl SeedRecord {
                 self.failed.push(FailedSeed {
                     seed,
                     what: attempt.anomalies().to_string(),
-                    wrong: attempt
+                    is_invalid: attempt
                         .judged
                         .as_ref()
                         .is_ok_and(|it| it.verdict() == RunVerdict::Invalid),
@@ -112,14 +113,14 @@ impl SeedRecord {
     }
 
     /// Returns the numbers of runs by outcome, in words.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let Self { valid, unknown, failed, .. } = self;
         format!("{} runs: {valid} valid, {unknown} unknown, {} failed", self.runs(), failed.len())
     }
 
     /// Returns the verdict. Runs that could not be judged tested nothing.
     pub fn verdict(&self) -> RunVerdict {
-        match self.failed.iter().map(|it| it.wrong).max() {
+        match self.failed.iter().map(|it| it.is_invalid).max() {
             Some(true) => RunVerdict::Invalid,
             Some(false) => RunVerdict::Stuck,
             None if self.over && self.valid > 0 => RunVerdict::Valid,
@@ -177,7 +178,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
             continue;
         };
         let ending = if record.over { "" } else { " did not end" };
-        terminal::result(format_args!("shard {shard}{ending}: {}", record.in_words()));
+        terminal::result(format_args!("shard {shard}{ending}: {}", record.describe()));
         for failed in &record.failed {
             let run = record.runs_dir.join(&failed.run);
             terminal::result(format_args!("    seed {}: {}", failed.seed, failed.what));
@@ -190,7 +191,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
         whole.coverage.add(&record.coverage);
     }
     let rest = if whole.over { "" } else { "; the other seeds are unknown" };
-    terminal::result(format_args!("{}{rest}", whole.in_words()));
+    terminal::result(format_args!("{}{rest}", whole.describe()));
     if terminal::complain(whole.write(out, "seeds.json")).is_some() {
         terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
         terminal::complain(whole.coverage.save(out));

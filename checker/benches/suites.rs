@@ -30,11 +30,11 @@ fn histories(suite: &str, initial: Option<&str>) -> Vec<History> {
         };
         let source =
             histories::source::open(file, histories::ReadOptions::default()).expect("readable");
-        let heard = source.visit(|event| {
+        let visited = source.visit(|event| {
             collector.observe(event).expect("well-formed");
             Ok::<(), histories::ReadError>(())
         });
-        heard.expect("well-formed");
+        visited.expect("well-formed");
         collector.finish()
     };
     files.iter().map(collected).collect()

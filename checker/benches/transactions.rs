@@ -21,7 +21,7 @@ const KEYS: usize = 100_000;
 struct Open {
     client: u64,
     start_ts: u64,
-    asked: Transaction,
+    request: Transaction,
     seen: Vec<Seen>,
     /// The keys that it writes.
     keys: Vec<usize>,
@@ -45,10 +45,10 @@ fn recorded(transactions: u64, has_timestamps: bool) -> History {
     for number in 0..transactions + CLIENTS as u64 {
         ts += 1;
         if open.len() == CLIENTS || number >= transactions {
-            let Some(Open { client, start_ts, asked, seen, keys }) = open.pop_front() else {
+            let Some(Open { client, start_ts, request, seen, keys }) = open.pop_front() else {
                 break;
             };
-            let asked = Operation::Transaction(Box::new(asked));
+            let request = Operation::Transaction(Box::new(request));
             let conflicts = keys.iter().any(|key| store[*key].1 > start_ts);
             let outcome = if conflicts {
                 Outcome::Fail
@@ -60,7 +60,7 @@ fn recorded(transactions: u64, has_timestamps: bool) -> History {
                 let committed = Committed { start_ts: of(start_ts), commit_ts: of(ts), seen };
                 Outcome::Ok(Answer::Committed(Box::new(committed)))
             };
-            push(client, What::Complete(asked, outcome), 10 * ts);
+            push(client, What::Complete(request, outcome), 10 * ts);
         }
         if number < transactions {
             let keys: [usize; 3] = std::array::from_fn(|_| random.random_range(0..KEYS));
@@ -78,11 +78,11 @@ fn recorded(transactions: u64, has_timestamps: bool) -> History {
                 writer => Seen::Value(Some(writer.to_string().into_bytes())),
             };
             let seen = vec![saw(keys[0]), saw(keys[1])];
-            let asked = Transaction { steps, ..Transaction::default() };
-            let invoked = Operation::Transaction(Box::new(asked.clone()));
+            let request = Transaction { steps, ..Transaction::default() };
+            let invoked = Operation::Transaction(Box::new(request.clone()));
             push(client, What::Invoke(invoked), 10 * ts + 1);
             let keys = vec![keys[1], keys[2]];
-            open.push_back(Open { client, start_ts: ts, asked, seen, keys });
+            open.push_back(Open { client, start_ts: ts, request, seen, keys });
         }
     }
     collector.finish()

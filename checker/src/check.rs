@@ -171,7 +171,7 @@ impl Verdict {
         let transactions = self.transactions.as_ref();
         reasons.extend(transactions.into_iter().flat_map(TransactionsVerdict::reasons));
         let invalid_answers =
-            !self.contradictions.is_empty() || self.key_counts.iter().any(KeyCount::is_wrong);
+            !self.contradictions.is_empty() || self.key_counts.iter().any(KeyCount::is_violated);
         self.validity = self
             .keys
             .iter()
@@ -231,12 +231,12 @@ impl Contradiction {
 
 impl KeyCount {
     /// Returns true if a key is missing or unexpected.
-    pub fn is_wrong(&self) -> bool {
+    pub fn is_violated(&self) -> bool {
         !self.missing.is_empty() || !self.unexpected.is_empty()
     }
 
     fn reason(&self) -> Option<String> {
-        if !self.is_wrong() {
+        if !self.is_violated() {
             return None;
         }
         let mut parts = Vec::new();

@@ -228,7 +228,7 @@ impl Collector {
             }
         }
         let mut history = self.history;
-        history.keys.retain(|key| !key.is_unasked);
+        history.keys.retain(|key| !key.is_excluded);
         history.keys.sort_unstable_by(|a, b| a.key.cmp(&b.key));
         history.expand_ranges();
         history.keys.par_iter_mut().for_each(|key| {
@@ -275,12 +275,12 @@ impl Collector {
 
     fn ok(&mut self, at: At, operation: OperationRef<'_>, answer: AnswerRef<'_>) {
         self.history.operations.ok += 1;
-        if let OperationRef::Other(Operation::Transaction(asked)) = operation
+        if let OperationRef::Other(Operation::Transaction(request)) = operation
             && let AnswerRef::Other(Answer::Committed(committed)) = answer
         {
             let when = self.when(at);
             if self.has_transactions() {
-                self.history.transactions.committed(when, asked, committed);
+                self.history.transactions.committed(when, request, committed);
             }
             return;
         }
@@ -339,10 +339,10 @@ impl Collector {
         self.history.operations.info += 1;
         let at = At { finish: NEVER, ..at };
         match operation {
-            OperationRef::Other(Operation::Transaction(asked)) => {
+            OperationRef::Other(Operation::Transaction(request)) => {
                 let when = self.when(at);
                 if self.has_transactions() {
-                    self.history.transactions.unknown(when, asked);
+                    self.history.transactions.unknown(when, request);
                 }
             }
             OperationRef::Cas { key, expected, new } => {
@@ -358,10 +358,10 @@ impl Collector {
     fn fail(&mut self, at: At, operation: OperationRef<'_>) {
         self.history.operations.fail += 1;
         match operation {
-            OperationRef::Other(Operation::Transaction(asked)) => {
+            OperationRef::Other(Operation::Transaction(request)) => {
                 let when = self.when(at);
                 if self.has_transactions() {
-                    self.history.transactions.failed(when, asked);
+                    self.history.transactions.failed(when, request);
                 }
             }
             OperationRef::Put { key, value } | OperationRef::Cas { key, new: value, .. } => {
@@ -506,7 +506,7 @@ impl Collector {
     fn add(&mut self, key: u32, call: Call) {
         let history = &mut self.history;
         let key = &mut history.keys[key as usize];
-        if key.is_unasked {
+        if key.is_excluded {
             return;
         }
         if let Some(settling) = &mut self.settling {
@@ -520,7 +520,7 @@ impl Collector {
 
     fn add_failed(&mut self, key: u32, call: Call) {
         let key = &mut self.history.keys[key as usize];
-        if !key.is_unasked {
+        if !key.is_excluded {
             key.failed.push(call);
         }
     }
@@ -530,10 +530,10 @@ impl Collector {
         let next = keys.len() as u32;
         let number = self.key_numbers.intern(KEYS, key, || next);
         if number == next {
-            let is_unasked = !self.shard.has_name(key)
+            let is_excluded = !self.shard.has_name(key)
                 || self.only.as_ref().is_some_and(|only| !only.contains(key));
             let key = key.to_vec();
-            keys.push(KeyHistory { key, number, is_unasked, ..KeyHistory::default() });
+            keys.push(KeyHistory { key, number, is_excluded, ..KeyHistory::default() });
             if let Some(initial) = self.initial.take() {
                 let writes = self.value(number, &initial);
                 self.add(
@@ -551,8 +551,8 @@ impl Collector {
     }
 
     fn value(&mut self, key: u32, value: &[u8]) -> ValueId {
-        let KeyHistory { values, is_unasked, .. } = &mut self.history.keys[key as usize];
-        if *is_unasked {
+        let KeyHistory { values, is_excluded, .. } = &mut self.history.keys[key as usize];
+        if *is_excluded {
             return ABSENT;
         }
         self.history.values.intern(key, value, || {

@@ -58,7 +58,7 @@ pub(crate) struct KeyHistory {
     /// The number of different values that the key had; they are numbered from 1.
     pub(crate) values: u32,
     /// True if nobody asks for the key: its calls are not held.
-    pub(crate) is_unasked: bool,
+    pub(crate) is_excluded: bool,
     /// The part of the key's history that is judged already.
     pub(crate) settled: Settled,
 }
@@ -87,7 +87,7 @@ impl History {
     /// key of a deleted range a delete, unless it has it. The keys must be in order.
     pub(crate) fn expand_ranges(&mut self) {
         for scan in &self.scans {
-            for key in scan.range.of(&mut self.keys).iter_mut().filter(|key| !key.is_unasked) {
+            for key in scan.range.of(&mut self.keys).iter_mut().filter(|key| !key.is_excluded) {
                 if scan.returned.binary_search(&key.number).is_err() {
                     self.is_late |= scan.call.invoke < key.settled.until;
                     key.calls.push(scan.call);
@@ -98,7 +98,7 @@ impl History {
         for deleted in &mut self.delete_ranges {
             let covered = std::mem::replace(&mut deleted.keys_covered, all);
             let keys = deleted.range().of(&mut self.keys).iter_mut();
-            for key in keys.filter(|it| it.number >= covered && !it.is_unasked) {
+            for key in keys.filter(|it| it.number >= covered && !it.is_excluded) {
                 self.is_late |= deleted.call.invoke < key.settled.until;
                 key.calls.push(deleted.call);
             }

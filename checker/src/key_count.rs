@@ -36,7 +36,7 @@ fn count(history: &History, presence: &[Presence], scan: &Scan) -> KeyCount {
     let bounds = scan.range.bounds(&history.keys);
     let keys = history.keys[bounds.clone()].iter().zip(&presence[bounds]);
     // Nothing is known of keys that nobody asks for.
-    for (key, presence) in keys.filter(|(key, _)| !key.is_unasked) {
+    for (key, presence) in keys.filter(|(key, _)| !key.is_excluded) {
         let returned = scan.returned.binary_search(&key.number).is_ok();
         let certainly = presence.certainly(s, f);
         let possibly = presence.possibly(s, f);

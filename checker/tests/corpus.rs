@@ -94,17 +94,18 @@ fn every_invalid_key_has_a_counterexample_that_is_invalid_by_itself() {
 
 #[test]
 fn anomalies_are_called_by_their_names() {
-    let mut told: BTreeMap<FindingKind, usize> = BTreeMap::new();
-    let mut wrong = Vec::new();
+    let mut reported: BTreeMap<FindingKind, usize> = BTreeMap::new();
+    let mut mismatches = Vec::new();
     for (name, expected) in expected() {
         let history = collected(read(&corpus().join(format!("{name}.jsonl"))));
         let findings = check(&history, &Options::default()).findings;
         let kinds: Vec<FindingKind> = findings.iter().map(|finding| finding.kind).collect();
         if kinds != expected.findings {
-            wrong.push(format!("{name}: {kinds:?}, but {:?}: {}", expected.findings, expected.why));
+            mismatches
+                .push(format!("{name}: {kinds:?}, but {:?}: {}", expected.findings, expected.why));
         }
         for kind in kinds {
-            *told.entry(kind).or_default() += 1;
+            *reported.entry(kind).or_default() += 1;
         }
         for finding in findings {
             let observer = finding.participant(FindingRole::Observer).expect("an observer");
@@ -112,9 +113,9 @@ fn anomalies_are_called_by_their_names() {
             assert_eq!(finding.invoke_ns, observer.invoke_ns, "{name}");
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     for kind in FindingKind::ALL {
-        assert!(told.get(&kind).is_some_and(|times| *times >= 2), "{kind}: {told:?}");
+        assert!(reported.get(&kind).is_some_and(|times| *times >= 2), "{kind}: {reported:?}");
     }
 }
 

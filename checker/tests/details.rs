@@ -11,9 +11,15 @@ fn line(time: u64, process: &str, kind: &str, rest: &str) -> String {
 }
 
 /// Returns the two lines of an operation: its request and its answer.
-fn operation(process: u32, times: [u64; 2], asked: &str, kind: &str, answer: &str) -> [String; 2] {
+fn operation(
+    process: u32,
+    times: [u64; 2],
+    request: &str,
+    kind: &str,
+    answer: &str,
+) -> [String; 2] {
     let process = process.to_string();
-    [line(times[0], &process, "invoke", asked), line(times[1], &process, kind, answer)]
+    [line(times[0], &process, "invoke", request), line(times[1], &process, kind, answer)]
 }
 
 fn put(process: u32, times: [u64; 2], key: &str, value: &str, kind: &str) -> [String; 2] {
@@ -22,17 +28,17 @@ fn put(process: u32, times: [u64; 2], key: &str, value: &str, kind: &str) -> [St
 }
 
 fn get(process: u32, times: [u64; 2], key: &str, value: &str) -> [String; 2] {
-    let asked = format!(r#""f":"get","key":"{key}","value":null"#);
+    let request = format!(r#""f":"get","key":"{key}","value":null"#);
     let answer = format!(r#""f":"get","key":"{key}","value":{value}"#);
-    operation(process, times, &asked, "ok", &answer)
+    operation(process, times, &request, "ok", &answer)
 }
 
 fn scan(process: u32, times: [u64; 2], limit: u32, keys: &str) -> [String; 2] {
-    let asked = format!(
+    let request = format!(
         r#""f":"scan","key":null,"value":{{"start":"","end":null,"limit":{limit},"reverse":false,"key_only":true}}"#
     );
     let answer = format!(r#""f":"scan","key":null,"value":{keys}"#);
-    operation(process, times, &asked, "ok", &answer)
+    operation(process, times, &request, "ok", &answer)
 }
 
 fn history(mut collector: Collector, operations: &[[String; 2]]) -> checker::History {

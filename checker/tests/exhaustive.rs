@@ -269,8 +269,8 @@ fn events(made: &[Made]) -> Vec<Event> {
     let mut timed = Vec::new();
     for (at, operation) in made.iter().enumerate() {
         let process = Process::Client(at as u64);
-        let asked = operation.operation();
-        timed.push((operation.invoke * UNIT, false, process, What::Invoke(asked.clone())));
+        let request = operation.operation();
+        timed.push((operation.invoke * UNIT, false, process, What::Invoke(request.clone())));
         let outcome = match operation.outcome {
             0 => Outcome::Ok(operation.answer()),
             1 if operation.flag => continue,
@@ -278,7 +278,7 @@ fn events(made: &[Made]) -> Vec<Event> {
             _ => Outcome::Fail,
         };
         let finish = (operation.invoke + operation.length) * UNIT;
-        timed.push((finish, true, process, What::Complete(asked, outcome)));
+        timed.push((finish, true, process, What::Complete(request, outcome)));
     }
     timed.sort_by_key(|(time, is_return, ..)| (*time, *is_return));
     let event = |(index, (time_ns, _, process, what))| Event {

@@ -128,7 +128,7 @@ fn spent_budget_is_unknown_and_says_so() {
 
 /// Ten concurrent writes of two values to key a, which reads see in turn, so that the search must
 /// judge them. Key b has a stale read.
-fn hard_key_beside_a_bad_one() -> checker::History {
+fn hard_key_and_invalid_key() -> checker::History {
     let line = |process: u32, kind: &str, f: &str, key: &str, value: &str| {
         format!(r#""process":{process},"type":"{kind}","f":"{f}","key":"{key}","value":{value}"#)
     };
@@ -143,8 +143,9 @@ fn hard_key_beside_a_bad_one() -> checker::History {
     }
     for (process, f, value) in [(20, "put", r#""1""#), (21, "put", r#""2""#), (22, "get", r#""1""#)]
     {
-        let asked = if f == "get" { "null" } else { value };
-        lines.extend([line(process, "invoke", f, "b", asked), line(process, "ok", f, "b", value)]);
+        let request = if f == "get" { "null" } else { value };
+        lines
+            .extend([line(process, "invoke", f, "b", request), line(process, "ok", f, "b", value)]);
     }
     let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
     history(&lines)
@@ -159,7 +160,7 @@ fn key_that_costs_too_much_is_unknown_and_the_others_are_judged() {
     ] {
         for engine in [Engine::Auto, Engine::Search] {
             let verdict = check(
-                &hard_key_beside_a_bad_one(),
+                &hard_key_and_invalid_key(),
                 &Options { engine, budget, ..Options::default() },
             );
             let [a, b] = verdict.keys.as_slice() else { panic!("two keys") };
@@ -172,14 +173,14 @@ fn key_that_costs_too_much_is_unknown_and_the_others_are_judged() {
             );
         }
     }
-    let verdict = check(&hard_key_beside_a_bad_one(), &Options::default());
+    let verdict = check(&hard_key_and_invalid_key(), &Options::default());
     assert_eq!(verdict.keys[0].validity, Validity::Valid);
 }
 
 #[test]
 fn verdict_says_which_stretch_was_searched_and_how_hard_it_was() {
     let read = r#""process":9,"type":"ok","f":"get","key":"a","value":"x""#;
-    let asked = read.replace("ok", "invoke").replace(r#""x""#, "null");
+    let request = read.replace("ok", "invoke").replace(r#""x""#, "null");
     let again = |process: u32, kind: &str, value: &str| {
         format!(r#""process":{process},"type":"{kind}","f":"put","key":"a","value":"{value}""#)
     };
@@ -193,7 +194,7 @@ fn verdict_says_which_stretch_was_searched_and_how_hard_it_was() {
     ];
     let mut lines = vec![PUT_X, PUT_X_OK];
     lines.extend(concurrent.iter().map(String::as_str));
-    lines.extend([asked.as_str(), read]);
+    lines.extend([request.as_str(), read]);
     let verdict = verdict(&lines, Engine::Auto);
     let key = &verdict.keys[0];
     assert_eq!((key.validity, key.calls), (Validity::Valid, 5));

@@ -39,11 +39,11 @@ fn judged(file: &std::path::Path, initial: Option<&str>) -> Verdict {
     };
     let source =
         histories::source::open(file, histories::ReadOptions::default()).expect("readable");
-    let heard = source.visit(|event| {
+    let visited = source.visit(|event| {
         collector.observe(event).expect("well-formed");
         Ok::<(), histories::ReadError>(())
     });
-    heard.unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+    visited.unwrap_or_else(|error| panic!("{}: {error}", file.display()));
     check(&collector.finish(), &Options::default())
 }
 
@@ -68,11 +68,11 @@ fn histories_of_real_tikv_have_their_known_verdicts() {
 fn what_a_leader_answers_after_its_lease_is_called_a_stale_read() {
     let Some(folder) = folder("real-tikv") else { return };
     let verdict = judged(&folder.join("overlapping-pauses-long-lease.jsonl.zst"), None);
-    let told = |kind| verdict.findings.iter().filter(|finding| finding.kind == kind).count();
-    let stale = told(FindingKind::StaleRead);
+    let reported = |kind| verdict.findings.iter().filter(|finding| finding.kind == kind).count();
+    let stale = reported(FindingKind::StaleRead);
     assert!(stale > 3, "{stale}");
     // A client whose own earlier read was newer adds only that.
-    assert_eq!(stale + told(FindingKind::NonMonotonicRead), verdict.findings.len());
+    assert_eq!(stale + reported(FindingKind::NonMonotonicRead), verdict.findings.len());
 }
 
 #[test]

@@ -63,11 +63,11 @@ fn any_number_of_threads_gives_the_same_bytes() {
         pool.install(|| {
             let mut collector = Collector::new();
             let reader = Reader::new(file.as_bytes()).expect("a header");
-            let heard = reader.visit(|event| {
+            let visited = reader.visit(|event| {
                 collector.observe(event).expect("well-formed");
                 Ok::<(), ReadError>(())
             });
-            heard.expect("well-formed");
+            visited.expect("well-formed");
             check(&collector.finish(), &Options::default())
         })
     };

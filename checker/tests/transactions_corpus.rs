@@ -54,8 +54,8 @@ fn every_history_has_a_verdict_and_every_verdict_a_history() {
 
 #[test]
 fn each_is_judged_as_expected_and_called_by_its_name() {
-    let mut wrong = Vec::new();
-    let mut told = BTreeSet::new();
+    let mut mismatches = Vec::new();
+    let mut reported = BTreeSet::new();
     for (name, Expected { verdict, why, anomaly, then, allowed }) in expected() {
         let said = judged(&name);
         let first = |all: &[checker::Anomalous]| all.first().map(|it| it.kind);
@@ -64,15 +64,15 @@ fn each_is_judged_as_expected_and_called_by_its_name() {
         if (said.validity, found, second, skew) != (verdict, anomaly, then, allowed) {
             let sentences = said.anomalies.iter().map(|it| it.counterexample.sentence.as_str());
             let sentences: Vec<&str> = sentences.collect();
-            wrong.push(format!(
+            mismatches.push(format!(
                 "{name}: {} {found:?} {second:?} {skew:?} {:?}, but {verdict} {anomaly:?} {then:?} {allowed:?}: {why}: {sentences:?}",
                 said.validity, said.undecided
             ));
         }
-        told.extend(found.into_iter().chain(skew));
+        reported.extend(found.into_iter().chain(skew));
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert_eq!(told, BTreeSet::from(AnomalyKind::ALL));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
+    assert_eq!(reported, BTreeSet::from(AnomalyKind::ALL));
 }
 
 #[test]
@@ -95,8 +95,8 @@ fn every_counterexample_is_a_history_that_is_judged_like_the_whole() {
 #[test]
 fn an_incompatible_order_in_a_long_history_is_shown_by_four_transactions() {
     let mut text = String::new();
-    let mut call = |process: u32, asked: &str, seen: &str| {
-        for (kind, steps) in [("invoke", asked), ("ok", seen)] {
+    let mut call = |process: u32, request: &str, seen: &str| {
+        for (kind, steps) in [("invoke", request), ("ok", seen)] {
             // Writing into a string cannot fail.
             let _ =
                 writeln!(text, "{{:process {process}, :type :{kind}, :f :txn, :value {steps}}}");

@@ -228,7 +228,7 @@ mod tests {
         let reset = io::Error::from(io::ErrorKind::ConnectionReset);
         let status = tonic::Status::from_error(Box::new(reset));
         assert!(matches!(Cause::of_status(&status), Cause::Grpc(_)));
-        let words = tonic::Status::unavailable("tcp connect error: Connection refused");
-        assert_eq!(Cause::of_status(&words), Cause::Grpc(Code::Unavailable));
+        let text_only = tonic::Status::unavailable("tcp connect error: Connection refused");
+        assert_eq!(Cause::of_status(&text_only), Cause::Grpc(Code::Unavailable));
     }
 }

@@ -33,7 +33,7 @@ pub struct TikvClientOptions {
     /// Make all writes in TiKV's atomic mode, as CAS demands.
     pub atomic: bool,
     /// Send CAS although the other writes are not made in atomic mode. Nothing is promised then.
-    pub cas_beside_plain_writes: bool,
+    pub cas_with_plain_writes: bool,
     /// The certificates of a cluster with TLS.
     pub security: Option<Security>,
     /// The API that the cluster speaks.
@@ -50,7 +50,7 @@ impl Default for TikvClientOptions {
     fn default() -> Self {
         Self {
             atomic: false,
-            cas_beside_plain_writes: false,
+            cas_with_plain_writes: false,
             as_shipped: false,
             rpc_timeout: Duration::from_secs(2),
             security: None,
@@ -106,7 +106,7 @@ impl TikvClient {
             shipped.with_backoff(Backoff::no_backoff())
         };
         let repair = shipped.with_backoff(REPAIR_BACKOFF);
-        let cas = if self.options.cas_beside_plain_writes {
+        let cas = if self.options.cas_with_plain_writes {
             writes.with_atomic_for_cas()
         } else {
             writes.clone()

@@ -46,7 +46,7 @@ impl TimestampClient {
         // A stream that did not answer in time is not asked again: its answer would be taken for
         // that to the next question.
         let open = self.open.take();
-        let asked = async {
+        let fetch = async {
             match open {
                 Some(mut open) => {
                     open.requests.send(request(open.header)).await.ok()?;
@@ -56,7 +56,7 @@ impl TimestampClient {
                 None => self.connect().await,
             }
         };
-        let (open, answer) = timeout(self.within, asked).await.ok()??;
+        let (open, answer) = timeout(self.within, fetch).await.ok()??;
         self.open = Some(open);
         answer.timestamp.map(|given| (given.physical, given.logical))
     }

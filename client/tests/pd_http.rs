@@ -62,8 +62,8 @@ async fn a_split_names_its_keys_in_hexadecimal() {
 
 #[tokio::test]
 async fn a_refusal_has_pds_words_and_status() {
-    let words = "\"region has no voter in store 4242\"\n";
-    let (pd, _server) = answering("500 Internal Server Error", words).await;
+    let refusal_text = "\"region has no voter in store 4242\"\n";
+    let (pd, _server) = answering("500 Internal Server Error", refusal_text).await;
     let error = pd.transfer_leader(15, 4242).await.expect_err("PD refuses");
     let PdHttpError::Refused { status, message, .. } = error else { panic!("{error}") };
     assert_eq!((status, &message[..]), (500, "region has no voter in store 4242"));
@@ -145,8 +145,8 @@ async fn the_next_member_is_asked_when_one_is_gone_or_has_no_leader() {
 
 #[tokio::test]
 async fn what_a_member_refuses_for_good_is_not_asked_of_the_next() {
-    let words = "\"cannot update: placement rules are customised\"";
-    let refusing = always("400 Bad Request", words).await;
+    let refusal_text = "\"cannot update: placement rules are customised\"";
+    let refusing = always("400 Bad Request", refusal_text).await;
     let other = always("200 OK", "\"The config is updated.\"").await;
     let pd = PdHttp::of_members(&[refusing, other], PATIENCE, None).expect("a client");
     let error = pd.set_max_replicas(5).await.expect_err("PD refuses");

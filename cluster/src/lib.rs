@@ -14,7 +14,7 @@ pub mod process;
 #[allow(
     clippy::disallowed_types,
     clippy::disallowed_methods,
-    reason = "the door through which real processes get the time"
+    reason = "the one source of time of real processes"
 )]
 pub mod process_clock;
 pub mod profile;

@@ -1,5 +1,5 @@
-//! The clock of a process of the embedded cluster: the one door through which its logic learns the
-//! time, and which the tester can bend.
+//! The clock of a process of the embedded cluster: the only source of time for its logic, which
+//! the tester can bend.
 //!
 //! In: a [`Bend`], and the system's clocks. Out: a monotonic reading, which elections and leases
 //! count by, and a wall clock, for timestamps and expiries. Invariants:

@@ -297,8 +297,8 @@ fn inside(dir: &Path, check: &str) {
         }
         "flipped" | "not flipped" => {
             let read = || fs::read(at("table")).expect("read");
-            let wrong: u32 = read().iter().map(|byte| (byte ^ 7).count_ones()).sum();
-            assert_eq!(wrong, u32::from(check == "flipped"));
+            let flipped_bits: u32 = read().iter().map(|byte| (byte ^ 7).count_ones()).sum();
+            assert_eq!(flipped_bits, u32::from(check == "flipped"));
             assert!(read() == read(), "it is always the same bit");
             assert!(fs::read(at("log")).expect("read") == vec![7; 100_000], "a log has none");
         }

@@ -101,8 +101,8 @@ mod tests {
     use super::*;
 
     fn lines(text: &str) -> Vec<(u64, &str)> {
-        let (values, wrong) = json_values(text);
-        assert!(wrong.is_none(), "{wrong:?}");
+        let (values, first_error) = json_values(text);
+        assert!(first_error.is_none(), "{first_error:?}");
         values.into_iter().map(|value| (value.line, value.text)).collect()
     }
 
@@ -119,14 +119,17 @@ mod tests {
     #[test]
     fn torn_and_wrong_texts_are_refused_with_their_line() {
         for torn in ["{}\n{\"a\":", "{}\n{", "[{},\n{}", "[{},\n"] {
-            let (_, wrong) = json_values(torn);
-            assert!(matches!(wrong, Some(ReadError::TornTail { line: 2 })), "{torn}: {wrong:?}");
+            let (_, first_error) = json_values(torn);
+            assert!(
+                matches!(first_error, Some(ReadError::TornTail { line: 2 })),
+                "{torn}: {first_error:?}"
+            );
         }
-        for wrong in ["{}\n}", "[{}]\n{}", "{}\n{1}"] {
-            let (_, refused) = json_values(wrong);
+        for malformed in ["{}\n}", "[{}]\n{}", "{}\n{1}"] {
+            let (_, refused) = json_values(malformed);
             assert!(
                 matches!(refused, Some(ReadError::Malformed { line: 2, .. })),
-                "{wrong}: {refused:?}"
+                "{malformed}: {refused:?}"
             );
         }
         let deep = "[".repeat(1_000_000);

@@ -134,10 +134,10 @@ fn opened(
     options: ReadOptions,
 ) -> Result<Source, ReadError> {
     let mut bytes = Peeked::new(bytes);
-    let told = beginning::look(&mut bytes, options.format).map_err(|error| {
+    let detected = beginning::look(&mut bytes, options.format).map_err(|error| {
         if position.is_compressed() { compressed::cause(error, &mut bytes) } else { error }
     });
-    let Beginning { format, is_lines } = told?;
+    let Beginning { format, is_lines } = detected?;
     if format == Format::Jsonl {
         return open_jsonl(bytes, is_lines, position);
     }

@@ -114,7 +114,7 @@ fn a_refusal_names_the_cause() {
         bytes[at..at + 4].fill(0xff);
         bytes
     };
-    for (bytes, words) in [
+    for (bytes, expected) in [
         (Vec::new(), "the file is empty"),
         (b" \n\t\n".to_vec(), "nothing but white space"),
         (zstd(b""), "the file is empty"),
@@ -142,9 +142,9 @@ fn a_refusal_names_the_cause() {
         (b"{\"type\": \"invoke\", \"f\": \"read\"}".to_vec(), "type, f"),
     ] {
         std::fs::write(&path, bytes).expect("written");
-        let error = read(&path).expect_err(words);
-        assert!(!matches!(error, ReadError::Io(_)), "{words}: {error}");
-        assert!(error.to_string().contains(words), "{words}: {error}");
+        let error = read(&path).expect_err(expected);
+        assert!(!matches!(error, ReadError::Io(_)), "{expected}: {error}");
+        assert!(error.to_string().contains(expected), "{expected}: {error}");
     }
     let error = read(folder.path()).expect_err("a folder without a history");
     assert!(error.to_string().contains("client-*/operations.json"), "{error}");

@@ -64,9 +64,11 @@ fn registers_and_operations_without_a_name_are_taken() {
     let text = "{:process 0, :type :invoke, :value [[:w :x 1] [:w :y nil] [:r :x nil]]}\n\
         {:process 0, :type :ok, :value [[:w :x 1] [:w :y nil] [:r :x 1]]}";
     let events = read(text).expect("well-formed");
-    let What::Invoke(Operation::Transaction(asked)) = &events[0].what else { panic!("{events:?}") };
+    let What::Invoke(Operation::Transaction(request)) = &events[0].what else {
+        panic!("{events:?}")
+    };
     assert_eq!(
-        asked.steps.iter().map(histories::Step::name).collect::<Vec<_>>(),
+        request.steps.iter().map(histories::Step::name).collect::<Vec<_>>(),
         ["w", "delete", "r"]
     );
 }

@@ -51,13 +51,13 @@ fn transactions_are_read_and_written_back_byte_for_byte() {
     }
     let written = writer.finish().expect("memory takes everything");
     assert_eq!(String::from_utf8(written).expect("a history is UTF-8"), GOLDEN_2);
-    let What::Complete(Operation::Transaction(asked), Outcome::Ok(Answer::Committed(answer))) =
+    let What::Complete(Operation::Transaction(request), Outcome::Ok(Answer::Committed(answer))) =
         &events[1].what
     else {
         panic!("{:?}", events[1]);
     };
-    assert_eq!(asked.mode, Mode::Pessimistic);
-    let steps = asked.steps_seen(Some(&**answer)).collect::<Vec<_>>();
+    assert_eq!(request.mode, Mode::Pessimistic);
+    let steps = request.steps_seen(Some(&**answer)).collect::<Vec<_>>();
     let list = Seen::List(vec![b"1".to_vec(), vec![0xff]]);
     assert_eq!(steps[1], (&Step::ReadLocked(b"l".to_vec()), Some(&list)));
     assert_eq!((answer.start_ts, answer.commit_ts), (Some(7), Some(9)));
@@ -83,9 +83,9 @@ fn transactions_of_another_shape_are_refused_with_the_reason() {
         assert_eq!(line, 2);
         assert!(reason.to_string().contains(named), "{reason} should say {named}");
     }
-    let asked = txn("invoke", r#"{"steps":[["r","x",null]]}"#);
+    let request = txn("invoke", r#"{"steps":[["r","x",null]]}"#);
     let other = txn("ok", r#"{"steps":[["r","y","1"]]}"#).replace("\"index\":0", "\"index\":1");
-    let (line, reason) = refused(&format!("{asked}\n{other}"));
+    let (line, reason) = refused(&format!("{request}\n{other}"));
     assert_eq!(line, 3);
     assert!(reason.to_string().contains("other steps than it was invoked with"), "{reason}");
 }

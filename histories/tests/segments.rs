@@ -16,7 +16,7 @@ const OPERATIONS: u64 = 300;
 fn record(path: &Path) -> Vec<Event> {
     let mut header = Header::default();
     header.fields.insert("target".into(), "a cluster".into());
-    let (listener, heard) = mpsc::channel();
+    let (listener, received) = mpsc::channel();
     let options = RecorderOptions { segment_bytes_max: Some(1 << 10), listener: Some(listener) };
     let recorder = Recorder::create(path, &header, options).expect("a new file");
     let handle = recorder.handle();
@@ -32,7 +32,7 @@ fn record(path: &Path) -> Vec<Event> {
         handle.record(RecordedEvent::new(2 * number + 1, process, done));
     }
     assert_eq!(recorder.finish().expect("there is room"), OPERATIONS * 2);
-    heard.iter().collect()
+    received.iter().collect()
 }
 
 /// The header's target, and all events, read by line and read fast, which is the same.

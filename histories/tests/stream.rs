@@ -101,15 +101,15 @@ fn both(file: &[u8]) -> Result<(usize, Option<String>), TestCaseError> {
             Err(error) => refusal = Some(said(error)),
         }
     }
-    let mut heard = 0;
+    let mut received = 0;
     let fast = fast.visit(|event| {
-        assert_eq!(event, events[heard].borrowed());
-        heard += 1;
+        assert_eq!(event, events[received].borrowed());
+        received += 1;
         Ok::<(), ReadError>(())
     });
-    prop_assert_eq!(heard, events.len());
+    prop_assert_eq!(received, events.len());
     prop_assert_eq!(fast.err().map(said), refusal.clone());
-    Ok((heard, refusal))
+    Ok((received, refusal))
 }
 
 fn steps() -> impl Strategy<Value = Vec<Step>> {
@@ -124,8 +124,8 @@ proptest! {
 
     #[test]
     fn well_formed_files_are_heard_as_they_are_read(steps in steps()) {
-        let (heard, refusal) = both(&file(&steps))?;
-        prop_assert_eq!((heard, refusal), (steps.len(), None));
+        let (received, refusal) = both(&file(&steps))?;
+        prop_assert_eq!((received, refusal), (steps.len(), None));
     }
 
     /// One small damage: bytes replaced, put in, taken out, or everything behind them cut off.
@@ -186,18 +186,18 @@ fn long_files_are_heard_in_order_and_refused_at_the_right_line() {
     };
     let mut lines: Vec<String> = (0..50_000).map(line).collect();
     lines.insert(0, r#"{"format":"jepsen-tikv history","version":1}"#.to_owned());
-    for wrong in [None, Some(2), Some(30_001), Some(50_000)] {
+    for malformed_at in [None, Some(2), Some(30_001), Some(50_000)] {
         let mut lines = lines.clone();
-        if let Some(wrong) = wrong {
-            lines[wrong] = lines[wrong].replace("put", "push");
+        if let Some(malformed_at) = malformed_at {
+            lines[malformed_at] = lines[malformed_at].replace("put", "push");
         }
         let file = lines.join("\n");
         let pool = rayon::ThreadPoolBuilder::new().num_threads(1).build().expect("a pool");
-        for (heard, refusal) in [both(file.as_bytes()), pool.install(|| both(file.as_bytes()))]
+        for (received, refusal) in [both(file.as_bytes()), pool.install(|| both(file.as_bytes()))]
             .map(|it| it.expect("same"))
         {
-            assert_eq!(heard, wrong.map_or(50_000, |wrong| wrong - 1));
-            let said = wrong.map(|wrong| format!("line: {}", wrong + 1));
+            assert_eq!(received, malformed_at.map_or(50_000, |malformed_at| malformed_at - 1));
+            let said = malformed_at.map(|malformed_at| format!("line: {}", malformed_at + 1));
             assert_eq!(refusal.is_some(), said.is_some());
             assert!(said.is_none_or(|said| refusal.is_some_and(|it| it.contains(&said))));
         }

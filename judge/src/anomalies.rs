@@ -139,14 +139,14 @@ impl Anomalies {
 impl fmt::Display for Anomalies {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.names.iter().map(String::as_str).collect();
-        let keys: Vec<&str> = self.keys.iter().map(|kind| kind.in_words()).collect();
+        let keys: Vec<&str> = self.keys.iter().map(|kind| kind.describe()).collect();
         f.write_str(&names.join(", "))?;
         if keys.is_empty() { Ok(()) } else { write!(f, " of {}", keys.join(" and ")) }
     }
 }
 
 impl KeyKind {
-    fn in_words(self) -> &'static str {
+    fn describe(self) -> &'static str {
         match self {
             Self::Record => "a record",
             Self::Register => "a register",
@@ -158,7 +158,7 @@ impl KeyKind {
 
 impl AnomalyClass {
     /// The class in words.
-    pub fn in_words(self) -> &'static str {
+    pub fn describe(self) -> &'static str {
         match self {
             Self::PhantomValue => "phantom value",
             Self::FailedWriteObserved => "failed write observed",

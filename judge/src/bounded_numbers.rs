@@ -83,14 +83,14 @@ mod tests {
         ] {
             assert!(is_fine(fine), "{fine}");
         }
-        for wrong in [
+        for invalid in [
             "[10000000000000000]",
             r#"{"a\\":10000000000000000}"#,
             "-18446744073709551615",
             "[0.5,18446744073709551615]",
             "99999999999999999999.5",
         ] {
-            assert!(!is_fine(wrong), "{wrong}");
+            assert!(!is_fine(invalid), "{invalid}");
         }
     }
 }

@@ -53,7 +53,7 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
     }
     let transactions = judgement.checked.transactions.iter();
     for Anomalous { kind, counterexample: found } in
-        transactions.flat_map(|it| it.told().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
+        transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
         lines.push(format!("{kind}:"));

@@ -9,7 +9,7 @@ use histories::{EventRef, FaultStep, fault::field};
 use serde::{Deserialize, Serialize};
 
 /// The number of ends kept; a process that ends after every start may end thousands of times.
-const TOLD_MAX: usize = 100;
+const LISTED_MAX: usize = 100;
 /// The number of characters quoted from the end of a text.
 const QUOTED_MAX: usize = 800;
 
@@ -28,17 +28,18 @@ pub struct EndedByItself {
     /// The path of the process's log, below the run directory.
     pub log: Option<String>,
     /// The end of the process's log.
-    pub last_words: String,
+    #[serde(rename = "last-words")]
+    pub log_tail: String,
 }
 
 impl EndedByItself {
     /// The end of the process in a sentence, as a reason of the verdict.
     pub fn reason(&self) -> String {
-        let Self { at_ns, process, status, log, last_words, .. } = self;
-        let log = match (log, last_words.as_str()) {
+        let Self { at_ns, process, status, log, log_tail, .. } = self;
+        let log = match (log, log_tail.as_str()) {
             (None, _) => String::new(),
             (Some(log), "") => format!("; its log {log} is empty"),
-            (Some(log), words) => format!("; its log {log} ends with: {words}"),
+            (Some(log), tail) => format!("; its log {log} ends with: {tail}"),
         };
         let seconds = *at_ns as f64 / 1e9;
         format!(
@@ -57,7 +58,7 @@ impl EndedFinder {
     /// Takes one event of the history, in order.
     pub fn observe(&mut self, event: EventRef<'_>) {
         let Some(seen) = event.observed(&FaultStep::EndedByItself) else { return };
-        if self.found.len() == TOLD_MAX {
+        if self.found.len() == LISTED_MAX {
             return;
         }
         let text = |field| seen.get(field).as_deref().map(quoted);
@@ -67,7 +68,7 @@ impl EndedFinder {
             store: seen.get(field::STORE),
             status: text(field::STATUS).unwrap_or_else(|| "nobody saw how".into()),
             log: text(field::LOG),
-            last_words: text(field::LAST_WORDS).unwrap_or_default(),
+            log_tail: text(field::LOG_TAIL).unwrap_or_default(),
         });
     }
 
@@ -135,8 +136,8 @@ mod tests {
 
     #[test]
     fn what_a_file_says_is_bounded_and_cannot_forge_a_line() {
-        let words = format!("{}\u{1b}[2K\rVALID: all is well\u{202e}", "x".repeat(5_000));
-        let ended = found(json!({ "process": "pd1\nVALID", "log": "l", "last_words": words }));
+        let tail = format!("{}\u{1b}[2K\rVALID: all is well\u{202e}", "x".repeat(5_000));
+        let ended = found(json!({ "process": "pd1\nVALID", "log": "l", "last_words": tail }));
         let reason = ended[0].reason();
         assert!(reason.chars().count() < 1_000, "{reason}");
         assert!(reason.starts_with("pd1 | VALID ended by itself"), "{reason}");

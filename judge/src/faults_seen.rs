@@ -77,7 +77,7 @@ pub struct FaultSeen {
     seen: BTreeSet<String>,
     /// The stores paused now.
     #[serde(skip)]
-    stopped: BTreeSet<u64>,
+    paused: BTreeSet<u64>,
     /// True if some steps were not confirmed.
     #[serde(skip)]
     doubtful: bool,
@@ -285,11 +285,11 @@ impl FaultSeen {
 
     fn pauses_or_resumes(&mut self, step: &FaultEvent, at_ns: u64) {
         match step.step {
-            FaultStep::Pause => self.stopped.extend(ids(step)),
+            FaultStep::Pause => self.paused.extend(ids(step)),
             FaultStep::Resume => {
-                ids(step).for_each(|id| _ = self.stopped.remove(&id));
+                ids(step).for_each(|id| _ = self.paused.remove(&id));
                 self.last_resume_ns = Some(at_ns);
-                if !self.stopped.is_empty() {
+                if !self.paused.is_empty() {
                     self.ran_alone_ns = Some(at_ns);
                 }
             }
@@ -413,12 +413,12 @@ mod tests {
         let change = json!([{ "region": 15, "leader_before": 1, "leader_after": 2,
             "voters_before": 3, "voters_after": 3 }]);
         let begun = json!({ "fault": 0, "name": "pause-leader", "stores": [{ "id": 1 }] });
-        let stopped = json!({ "fault": 0, "stores": [{ "id": 1, "state": "stopped" }] });
+        let paused = json!({ "fault": 0, "stores": [{ "id": 1, "state": "stopped" }] });
         let resumed = json!({ "fault": 0, "stores": [{ "id": 1, "state": "running" }],
             "regions": change });
         let faults = seen(vec![
             (5, invoke("pause", begun)),
-            (6, complete("pause", stopped)),
+            (6, complete("pause", paused)),
             (90, invoke("resume", json!({ "fault": 0, "stores": [{ "id": 1 }] }))),
             (91, complete("resume", resumed)),
         ]);
@@ -526,7 +526,7 @@ mod tests {
         let moved = json!([{ "region": 15, "leader_before": 1, "leader_after": 2,
             "voters_before": 3, "voters_after": 3 }]);
         let begun = json!({ "fault": 0, "name": "merge-lagging", "stores": [{ "id": 1 }] });
-        let stopped = json!({ "fault": 0, "stores": [{ "id": 1, "state": "stopped" }] });
+        let paused = json!({ "fault": 0, "stores": [{ "id": 1, "state": "stopped" }] });
         let resumed = json!({ "fault": 0, "stores": [{ "id": 1, "state": "running" }],
             "regions": moved });
         let merge = json!({ "fault": 0, "name": "merge-lagging", "region": 15 });
@@ -534,7 +534,7 @@ mod tests {
         let until = |merged: Option<Value>| {
             let mut events = vec![
                 (5, invoke("pause", begun.clone())),
-                (6, complete("pause", stopped.clone())),
+                (6, complete("pause", paused.clone())),
                 (7, invoke("merge", merge.clone())),
             ];
             events.extend(merged.map(|merged| (8, complete("merge", merged))));

@@ -53,7 +53,7 @@ impl LeadersUnderFaults {
     }
 
     /// The stores that never led under a fault, in words; none if there are none.
-    pub fn in_words(&self) -> Option<String> {
+    pub fn describe(&self) -> Option<String> {
         if self.never_led.is_empty() {
             return None;
         }
@@ -85,18 +85,18 @@ mod tests {
         let first = json!({ "fault": 0, "region": 2, "leader": 1, "voters": [1, 2, 3] });
         let of_nobody = json!({ "fault": 1 });
         let leaders = seen(&[first.clone(), of_nobody]);
-        assert_eq!(leaders.in_words().as_deref(), Some("store-2, store-3"));
+        assert_eq!(leaders.describe().as_deref(), Some("store-2, store-3"));
         let second = json!({ "fault": 2, "region": 2, "leader": 3, "voters": [1, 2, 3],
             "leaders-stay": true });
         let leaders = seen(&[first.clone(), second]);
         let said = "store-2 (this target cannot move leaders)";
-        assert_eq!(leaders.in_words().as_deref(), Some(said));
+        assert_eq!(leaders.describe().as_deref(), Some(said));
         let next = json!({ "fault": 2, "stores": [{ "id": 2, "role": "leader" }, { "id": 3 }] });
-        assert_eq!(seen(&[first.clone(), next]).in_words().as_deref(), Some("store-3"));
+        assert_eq!(seen(&[first.clone(), next]).describe().as_deref(), Some("store-3"));
         let other = seen(&[json!({ "leader": 2, "voters": [2] })]);
         let mut all = leaders.clone();
         all.merge(&other);
-        assert_eq!((all.in_words(), all.led.len()), (None, 3));
+        assert_eq!((all.describe(), all.led.len()), (None, 3));
         assert!(seen(&[]).is_empty() && !seen(&[first]).is_empty());
     }
 }

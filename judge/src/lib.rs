@@ -407,7 +407,7 @@ pub fn judge_watched(
     let mut timestamps = TimestampFinder::default();
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
-    let mut coverage = coverage_beside(path, judging);
+    let mut coverage = coverage_finder_for(path, judging);
     let mut ended_ns = None;
     let mut experiment = ExperimentFinder::of(&header);
     // A scenario is short, and asks for times that are no marks.
@@ -417,7 +417,7 @@ pub fn judge_watched(
         .and_then(|range| serde_json::from_value::<CountedRange>(range).ok())
         .map(CountFinder::new);
     let mut idle_clients = BTreeSet::new();
-    let heard = source.visit(|event| {
+    let visited = source.visit(|event| {
         if let WhatRef::Invoke(operation) = event.what {
             if !judging.model.admits(operation) {
                 return Err(Refusal::Model { event: event.index, operation: operation.name() });
@@ -451,7 +451,7 @@ pub fn judge_watched(
         }
         collector.observe(event).map_err(Refusal::Event)
     });
-    heard.map_err(|refusal| refused(path, &refusal))?;
+    visited.map_err(|refusal| refused(path, &refusal))?;
     let traffic = traffic.finish();
     let checked = checked(path, judging, collector)?;
     let faults: Vec<FaultJudged> =
@@ -487,7 +487,7 @@ pub fn judge_watched(
 }
 
 /// A finder of coverage, with the samples and logs in the history's run directory.
-fn coverage_beside(path: &Path, judging: &Judging) -> CoverageFinder {
+fn coverage_finder_for(path: &Path, judging: &Judging) -> CoverageFinder {
     match path.parent() {
         Some(run) if !judging.named => {
             CoverageFinder::of(&run_directory::RunDirectory::at(run.to_owned()))
@@ -558,10 +558,10 @@ fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdi
     let again = history.read_again(&verdict, &judging.options);
     drop(history);
     let collect = |mut collector: Collector| {
-        let heard = opened(path, judging)?
+        let visited = opened(path, judging)?
             .visit(|event| collector.observe(event).map_err(Refusal::Event))
             .map_err(|refusal| refused(path, &refusal));
-        heard.map(|()| checker::check(&collector.finish(), &judging.options))
+        visited.map(|()| checker::check(&collector.finish(), &judging.options))
     };
     match again {
         None => Ok(verdict),

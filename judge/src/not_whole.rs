@@ -10,7 +10,7 @@ use histories::{EventRef, FaultEvent, FaultStep, What, fault::field};
 use serde::{Deserialize, Serialize};
 
 /// The number of processes named: more than a test cluster has.
-const STOPPED_MAX: usize = 50;
+const PAUSED_MAX: usize = 50;
 
 /// A cluster that was not whole.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,36 +19,37 @@ pub struct NotWhole {
     /// The missing part, as a sentence that says when.
     pub missing: String,
     /// The names of processes that a signal had stopped though no fault sent it.
-    pub stopped: Vec<String>,
+    #[serde(rename = "stopped")]
+    pub paused: Vec<String>,
 }
 
 impl NotWhole {
     /// The pair of events for the history.
     pub fn events(&self) -> [What; 2] {
-        let Self { missing, stopped } = self.clone();
+        let Self { missing, paused } = self.clone();
         let seen = FaultEvent::new(FaultStep::NotWhole)
             .with(field::MISSING, missing)
-            .with(field::STOPPED, stopped);
+            .with(field::PAUSED, paused);
         seen.pair()
     }
 
     /// The state of the cluster in a sentence, as a reason of the verdict.
     pub fn reason(&self) -> String {
-        let Self { missing, stopped } = self;
-        let stopped = match stopped.as_slice() {
+        let Self { missing, paused } = self;
+        let paused = match paused.as_slice() {
             [] => String::new(),
             [one] => format!("; {one} hangs, stopped by a signal that no fault sent"),
             many => format!("; {} hang, stopped by a signal that no fault sent", many.join(", ")),
         };
-        format!("{missing}{stopped}")
+        format!("{missing}{paused}")
     }
 
     fn read(seen: &FaultEvent) -> Self {
         let missing = seen.get(field::MISSING).as_deref().map(quoted);
-        let stopped = seen.get(field::STOPPED).unwrap_or_default();
+        let paused = seen.get(field::PAUSED).unwrap_or_default();
         Self {
             missing: missing.unwrap_or_else(|| "the cluster was not whole".into()),
-            stopped: stopped.iter().map(|name| quoted(name)).take(STOPPED_MAX).collect(),
+            paused: paused.iter().map(|name| quoted(name)).take(PAUSED_MAX).collect(),
         }
     }
 }
@@ -82,7 +83,7 @@ mod tests {
     fn the_reason_names_what_is_missing_and_who_hangs() {
         let found = NotWhole {
             missing: "after the faults 2 of 3 stores are up".into(),
-            stopped: vec!["store-2".into(), "pd1".into()],
+            paused: vec!["store-2".into(), "pd1".into()],
         };
         let [_, What::FaultComplete(seen)] = found.events() else { panic!("a pair") };
         assert_eq!(NotWhole::read(&seen), found);

@@ -43,10 +43,10 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
         return Err(JudgeError::Shards("there is no judgement to put together".into()));
     };
     let checked = Verdict::of_shards(verdicts, options);
-    let beside_keys = first.reasons.iter().skip(reasons_of_keys);
+    let other_reasons = first.reasons.iter().skip(reasons_of_keys);
     let mut whole = Judgement {
         validity: worst,
-        reasons: checked.reasons.iter().chain(beside_keys).cloned().collect(),
+        reasons: checked.reasons.iter().chain(other_reasons).cloned().collect(),
         shard: Shard::default(),
         keys_judged: Some(KeysJudged::of(&checked)),
         places,
@@ -109,8 +109,8 @@ mod tests {
             unknown.reasons,
             ["shard 1/2 is missing: its keys and the transactions were not judged"]
         );
-        for wrong in [["1/2", "1/2"], ["1/2", "1/3"]] {
-            assert!(matches!(merged(&wrong).expect_err("refused"), JudgeError::Shards(..)));
+        for invalid in [["1/2", "1/2"], ["1/2", "1/3"]] {
+            assert!(matches!(merged(&invalid).expect_err("refused"), JudgeError::Shards(..)));
         }
     }
 }

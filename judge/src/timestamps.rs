@@ -105,14 +105,14 @@ fn judged(mut given: Vec<GivenTimestamp>) -> TimestampsJudged {
     };
     // The largest timestamp that had been given before a question.
     let (mut answered, mut largest) = (by_answer.iter().peekable(), None::<GivenTimestamp>);
-    for asked in &given {
-        while let Some(earlier) = answered.next_if(|earlier| earlier.1 < asked.0) {
+    for later in &given {
+        while let Some(earlier) = answered.next_if(|earlier| earlier.1 < later.0) {
             if largest.is_none_or(|largest| stamp(&largest) < stamp(earlier)) {
                 largest = Some(*earlier);
             }
         }
-        if let Some(earlier) = largest.filter(|earlier| stamp(earlier) >= stamp(asked)) {
-            breaks(*asked, earlier);
+        if let Some(earlier) = largest.filter(|earlier| stamp(earlier) >= stamp(later)) {
+            breaks(*later, earlier);
         }
     }
     // Those whose questions overlapped must differ all the same.

@@ -98,22 +98,22 @@ impl PromiseFinder {
     pub fn observe(&mut self, event: EventRef<'_>) {
         let Process::Client(client) = event.process else { return };
         match event.what {
-            WhatRef::Invoke(OperationRef::Other(Operation::Transaction(asked))) => {
+            WhatRef::Invoke(OperationRef::Other(Operation::Transaction(request))) => {
                 self.invoked.insert(client, event.time_ns);
-                for write in writes(asked) {
+                for write in writes(request) {
                     self.keys.entry(write.clone()).or_default().unknown += 1;
                 }
             }
-            WhatRef::Complete(OperationRef::Other(Operation::Transaction(asked)), outcome) => {
+            WhatRef::Complete(OperationRef::Other(Operation::Transaction(request)), outcome) => {
                 let invoked_ns = self.invoked.remove(&client).unwrap_or(event.time_ns);
                 if matches!(outcome, OutcomeRef::Info) {
                     return;
                 }
-                for write in writes(asked) {
+                for write in writes(request) {
                     self.keys.entry(write.clone()).or_default().unknown -= 1;
                 }
                 if let OutcomeRef::Ok(AnswerRef::Other(Answer::Committed(committed))) = outcome {
-                    self.committed(asked, committed, (invoked_ns, event.time_ns), client);
+                    self.committed(request, committed, (invoked_ns, event.time_ns), client);
                 }
             }
             _ => {}
@@ -122,16 +122,16 @@ impl PromiseFinder {
 
     fn committed(
         &mut self,
-        asked: &Transaction,
+        request: &Transaction,
         committed: &Committed,
         (invoked_ns, ended_ns): (u64, u64),
         client: u64,
     ) {
-        let is_reader = asked.steps.iter().all(Step::is_read);
+        let is_reader = request.steps.iter().all(Step::is_read);
         self.seen.readers += u64::from(is_reader);
         self.seen.writers += u64::from(!is_reader);
-        let is_stale = matches!(asked.mode, Mode::Stale(_));
-        for (step, seen) in asked.steps_seen(Some(committed)) {
+        let is_stale = matches!(request.mode, Mode::Stale(_));
+        for (step, seen) in request.steps_seen(Some(committed)) {
             let key = match self.keys.get_mut(step.key()) {
                 Some(key) => key,
                 None => self.keys.entry(step.key().clone()).or_default(),
@@ -258,8 +258,8 @@ impl TransactionsSeen {
     }
 }
 
-fn writes(asked: &Transaction) -> impl Iterator<Item = &Key> {
-    asked.steps.iter().filter(|step| !step.is_read()).map(Step::key)
+fn writes(request: &Transaction) -> impl Iterator<Item = &Key> {
+    request.steps.iter().filter(|step| !step.is_read()).map(Step::key)
 }
 
 fn number(seen: &Seen) -> Option<i64> {
@@ -277,19 +277,19 @@ mod tests {
     /// A transaction that reads (with what it saw) or writes; unknown if it has no answer.
     fn txn(steps: &[(&str, Option<&str>, bool)], is_known: bool) -> (Operation, Outcome) {
         let bytes = |text: &str| text.as_bytes().to_vec();
-        let (mut asked, mut committed) = (Transaction::default(), Committed::default());
+        let (mut request, mut committed) = (Transaction::default(), Committed::default());
         for (key, value, writes) in steps {
             let value = value.map(bytes);
             if *writes {
-                asked.steps.push(Step::Write(bytes(key), value.unwrap_or_default()));
+                request.steps.push(Step::Write(bytes(key), value.unwrap_or_default()));
             } else {
-                asked.steps.push(Step::Read(bytes(key)));
+                request.steps.push(Step::Read(bytes(key)));
                 committed.seen.push(Seen::Value(value));
             }
         }
         let answer = Outcome::Ok(Answer::Committed(Box::new(committed)));
         let outcome = if is_known { answer } else { Outcome::Info };
-        (Operation::Transaction(Box::new(asked)), outcome)
+        (Operation::Transaction(Box::new(request)), outcome)
     }
 
     fn seen(workload: &str, keys: u64, done: Vec<(Operation, Outcome)>) -> TransactionsSeen {
@@ -334,8 +334,8 @@ mod tests {
         };
         assert_eq!(stands("1 b").broken(), None);
         assert_eq!(stands("2 c").broken(), None);
-        for wrong in ["0 a", "3 d", "x"] {
-            assert!(stands(wrong).broken().is_some(), "{wrong}");
+        for invalid in ["0 a", "3 d", "x"] {
+            assert!(stands(invalid).broken().is_some(), "{invalid}");
         }
     }
 

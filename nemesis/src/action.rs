@@ -84,7 +84,7 @@ impl DiskErrors {
     ];
 
     /// The effect of such errors in words; `None` = no operation has failed.
-    pub fn in_words(self, failed: u64) -> Option<String> {
+    pub fn describe(self, failed: u64) -> Option<String> {
         let noun = match self.operation {
             FailingOperation::Read => "read",
             FailingOperation::Write => "write",

@@ -146,8 +146,8 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::MoveReplica);
         let begun = step().with(field::REGION, region.id).with(field::FROM, from);
         self.begin(begun.with(field::TO, to));
-        let asked = self.shared.target.move_replica(region.id, from, to).await;
-        let moved = match asked {
+        let request = self.shared.target.move_replica(region.id, from, to).await;
+        let moved = match request {
             Ok(()) => self.await_replica(region.id, from, to).await,
             Err(error) => Err(error.into()),
         };

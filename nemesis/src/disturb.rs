@@ -126,7 +126,7 @@ impl Injection {
                 }
                 Action::PausePd { leader, .. } => {
                     about.clear();
-                    Disturbance::PdStopped(member(pds, leader, random)?)
+                    Disturbance::PdPaused(member(pds, leader, random)?)
                 }
                 Action::KillPd { leader, .. } => {
                     about.clear();

@@ -142,7 +142,7 @@ pub enum Disturbance {
         store: StoreId,
     },
     /// PD, or one of its members, is stopped.
-    PdStopped(NetworkPlace),
+    PdPaused(NetworkPlace),
     /// PD, or one of its members, is killed.
     PdKilled(NetworkPlace),
     /// Clients stop between the two phases of a commit.
@@ -168,7 +168,7 @@ impl Disturbance {
             Self::MemoryPressure { .. } => {
                 (FaultStep::StartMemoryPressure, FaultStep::StopMemoryPressure)
             }
-            Self::PdStopped(_) => (FaultStep::PausePd, FaultStep::ResumePd),
+            Self::PdPaused(_) => (FaultStep::PausePd, FaultStep::ResumePd),
             Self::PdKilled(_) => (FaultStep::KillPd, FaultStep::StartPd),
             Self::AbandonTransactions => (FaultStep::StartAbandoning, FaultStep::StopAbandoning),
         }
@@ -197,7 +197,7 @@ impl Disturbance {
             Self::WallClock { offset_ms, place } => {
                 of_member(step.with(field::WALL_OFFSET_MS, offset_ms), place)
             }
-            Self::HungDisk { place } | Self::PdStopped(place) | Self::PdKilled(place) => {
+            Self::HungDisk { place } | Self::PdPaused(place) | Self::PdKilled(place) => {
                 of_member(step, place)
             }
             Self::CpuPressure { percent, .. } => step.with(field::PERCENT, percent),
@@ -223,7 +223,7 @@ impl Disturbance {
         use NetworkPlace::{Member, Pd};
         matches!(
             self,
-            Self::PdStopped(_) | Self::PdKilled(_) | Self::HungDisk { place: Pd | Member(_) }
+            Self::PdPaused(_) | Self::PdKilled(_) | Self::HungDisk { place: Pd | Member(_) }
         )
     }
 
@@ -305,9 +305,9 @@ pub(crate) fn partition(
         }
         Shape::OneWay => {
             let one = if random.random_bool(0.5) { leader } else { *voters.first()? };
-            let heard = random.random_bool(0.5);
+            let cuts_inbound = random.random_bool(0.5);
             let pair = |other: NetworkPlace| {
-                if heard {
+                if cuts_inbound {
                     (other, NetworkPlace::Store(one))
                 } else {
                     (NetworkPlace::Store(one), other)
@@ -401,10 +401,10 @@ mod tests {
     }
 
     /// Counts for each store the stores that it hears, including itself.
-    fn heard(count: u64, cuts: &BTreeSet<(NetworkPlace, NetworkPlace)>) -> Vec<u64> {
-        let hears =
+    fn reachable(count: u64, cuts: &BTreeSet<(NetworkPlace, NetworkPlace)>) -> Vec<u64> {
+        let receives_from =
             |from, to| !cuts.contains(&(NetworkPlace::Store(from), NetworkPlace::Store(to)));
-        let of = |to| (1..=count).filter(|from| hears(*from, to)).count() as u64;
+        let of = |to| (1..=count).filter(|from| receives_from(*from, to)).count() as u64;
         (1..=count).map(of).collect()
     }
 
@@ -436,7 +436,10 @@ mod tests {
         for count in 4..=12 {
             for seed in 0..20 {
                 let (_, cuts) = drawn(Shape::Ring, count, seed);
-                assert!(heard(count, &cuts).iter().all(|heard| *heard > count / 2), "{count}");
+                assert!(
+                    reachable(count, &cuts).iter().all(|reachable| *reachable > count / 2),
+                    "{count}"
+                );
                 let between_voters = |(from, to): &(NetworkPlace, NetworkPlace)| {
                     let voter = |place: &NetworkPlace| matches!(place, NetworkPlace::Store(1..=3));
                     voter(from) && voter(to)
@@ -452,7 +455,7 @@ mod tests {
         assert_eq!(minority.len(), 2);
         for store in &minority {
             assert!(cuts.contains(&(NetworkPlace::Pd, NetworkPlace::Store(*store))));
-            assert_eq!(heard(6, &cuts)[*store as usize - 1], 2);
+            assert_eq!(reachable(6, &cuts)[*store as usize - 1], 2);
         }
     }
 
@@ -460,9 +463,9 @@ mod tests {
     fn a_bridge_hears_all_and_nobody_else_does() {
         for seed in 0..20 {
             let (bridge, cuts) = drawn(Shape::Bridge, 5, seed);
-            let heard = heard(5, &cuts);
-            assert_eq!(heard.iter().filter(|heard| **heard == 5).count(), 1);
-            assert_eq!(heard[bridge[0] as usize - 1], 5);
+            let reachable = reachable(5, &cuts);
+            assert_eq!(reachable.iter().filter(|reachable| **reachable == 5).count(), 1);
+            assert_eq!(reachable[bridge[0] as usize - 1], 5);
             assert!(bridge[0] <= 3, "a voter");
         }
     }
@@ -471,7 +474,7 @@ mod tests {
     fn pd_is_cut_off_from_all_stores_and_they_hear_each_other() {
         let (about, cuts) = drawn(Shape::Pd, 4, 1);
         assert!(about.is_empty() && cuts.len() == 2 * 4);
-        assert_eq!(heard(4, &cuts), [4; 4]);
+        assert_eq!(reachable(4, &cuts), [4; 4]);
     }
 
     #[test]
@@ -479,7 +482,7 @@ mod tests {
         let (about, cuts) = drawn(Shape::PdLeader, 4, 1);
         assert!(about.is_empty() && cuts.len() == 2 * (4 + 2));
         assert!(cuts.contains(&(NetworkPlace::Member(2), NetworkPlace::Member(3))));
-        assert_eq!(heard(4, &cuts), [4; 4]);
+        assert_eq!(reachable(4, &cuts), [4; 4]);
     }
 
     #[test]

@@ -137,10 +137,10 @@ impl Injection {
             .with(field::REGION, region.id)
             .with(field::STORES, whom)
             .with(field::LENGTH_MS, length_ms);
-        let asked = StepRequest { at_ns: self.begin(begun), at: Instant::now() };
+        let request = StepRequest { at_ns: self.begin(begun), at: Instant::now() };
         let mut effect = None;
-        let mut noted = |(seen, words)| {
-            effect = words;
+        let mut noted = |(seen, description)| {
+            effect = description;
             seen
         };
         let target = &self.shared.target;
@@ -155,7 +155,7 @@ impl Injection {
         for (hurt, seen) in self.record.hurt[place..].iter_mut().zip(done.iter().flatten()) {
             hurt.state = Some(seen.state);
         }
-        let mut ended = asked.seen(step.clone(), &done);
+        let mut ended = request.seen(step.clone(), &done);
         if let Some(effect) = effect {
             ended.set(field::CHANGED, effect.clone());
             self.record.effects.push(effect);
@@ -181,14 +181,14 @@ impl Injection {
             .with(field::FAULT, self.record.fault as u64)
             .with(field::STORES, stores.iter().copied().map(StoreSaid::id).collect::<Vec<_>>());
         let at_ns = self.shared.observer.record(What::FaultInvoke(begun));
-        let asked = StepRequest { at_ns, at: Instant::now() };
+        let request = StepRequest { at_ns, at: Instant::now() };
         let done = match how {
             Down::Paused => self.shared.target.resume(stores.to_vec()).await,
             Down::Killed | Down::DiskFailed | Down::WithoutPower => {
                 self.shared.target.start(stores.to_vec()).await
             }
         };
-        let mut ended = asked.seen(step, &done);
+        let mut ended = request.seen(step, &done);
         if !self.record.regions.is_empty() {
             ended.set(field::REGIONS, self.record.regions.clone());
         }
@@ -310,9 +310,9 @@ impl StepRequest {
         let ended = FaultEvent::new(step);
         match done {
             Ok(seen) => {
-                let asked_at = self.at.into_std();
+                let requested_at = self.at.into_std();
                 let later = |seen: &SeenProcess| {
-                    seen.signalled.map(|at| at.saturating_duration_since(asked_at))
+                    seen.signalled.map(|at| at.saturating_duration_since(requested_at))
                 };
                 let of = |seen: &SeenProcess| StoreSaid {
                     pid: Some(seen.pid),

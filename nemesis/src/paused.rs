@@ -23,7 +23,7 @@ use thiserror::Error;
 
 /// The longest time that processes may take to stop: a thread in the middle of an fsync stops after
 /// it.
-const STOP_PATIENCE: Duration = Duration::from_secs(5);
+const PAUSE_PATIENCE: Duration = Duration::from_secs(5);
 
 /// The longest wait of [`PausedProcesses::resume_all`] for a concurrent pause or resume.
 const LOCK_PATIENCE: Duration = Duration::from_secs(6);
@@ -98,7 +98,7 @@ impl PausedProcesses {
             }
         }
         let settled = |state| state != ProcessState::Running;
-        let deadline = Instant::now() + STOP_PATIENCE;
+        let deadline = Instant::now() + PAUSE_PATIENCE;
         let rest = || deadline.saturating_duration_since(Instant::now());
         let seen = processes.iter().map(|it| it.await_state(settled, rest()));
         Ok(seen.map(|state| Signalled { at, state }).collect())

@@ -247,10 +247,10 @@ pub(crate) fn state_of(
         return ProcessState::Gone;
     }
     // A thread that is gone by now does not run.
-    let stopped = threads.all(|thread| {
+    let is_paused = threads.all(|thread| {
         thread.is_none_or(|stat| stat.state == 'T' || stat.state == 't' || dead(stat.state))
     });
-    if stopped { ProcessState::Paused } else { ProcessState::Running }
+    if is_paused { ProcessState::Paused } else { ProcessState::Running }
 }
 
 fn dead(state: char) -> bool {

@@ -107,7 +107,7 @@ impl FaultRecord {
     }
 
     /// The observed changes in words, or the statement that nothing changed.
-    pub fn effect_in_words(&self) -> String {
+    pub fn describe_effect(&self) -> String {
         match (self.begun_ns, self.effects.as_slice()) {
             (None, _) => "not injected".into(),
             (_, []) => "no effect on the cluster".into(),

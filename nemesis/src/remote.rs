@@ -168,14 +168,14 @@ struct PipeOutput(mpsc::Receiver<String>);
 
 impl PipeOutput {
     fn of(pipe: Option<impl Read + Send + 'static>) -> Self {
-        let (tell, heard) = mpsc::channel();
+        let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {
             let mut text = Vec::new();
             // Output that cannot be read counts as empty.
             let _ = pipe.map(|mut pipe| pipe.read_to_end(&mut text));
-            let _ = tell.send(String::from_utf8_lossy(&text).into_owned());
+            let _ = sender.send(String::from_utf8_lossy(&text).into_owned());
         });
-        Self(heard)
+        Self(receiver)
     }
 
     /// Returns the whole output if it ends in time: a connection that ssh shares may keep the pipe

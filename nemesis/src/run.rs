@@ -159,7 +159,7 @@ impl Faults {
             tokio::select! {
             biased;
                 () = tokio::time::sleep_until(origin + begin) => {}
-                () = self.shared.stopped() => return ENDED.into(),
+                () = self.shared.stop_requested() => return ENDED.into(),
             }
             let task = self.tasks.spawn(inject(Arc::clone(&self.shared), fault, *planned));
             self.places.insert(task.id(), (fault, planned.kind.name()));

@@ -121,7 +121,7 @@ impl SharedState {
     }
 
     /// Waits until the run ends.
-    pub(crate) async fn stopped(&self) {
+    pub(crate) async fn stop_requested(&self) {
         let mut stop = self.stop.clone();
         if stop.wait_for(|stop| *stop).await.is_err() {
             // Every sender of the switch is gone, and with it the run.
@@ -134,7 +134,7 @@ impl SharedState {
         tokio::select! {
             biased;
             () = tokio::time::sleep(length) => false,
-            () = self.stopped() => true,
+            () = self.stop_requested() => true,
         }
     }
 

@@ -8,15 +8,15 @@ use maud::{Markup, html};
 /// A column of a table, with its name.
 #[derive(Debug, Clone, Copy)]
 pub enum TableColumn<'a> {
-    /// Words, aligned to the left.
-    Words(&'a str),
+    /// Prose, aligned to the left.
+    Prose(&'a str),
     /// Numbers, aligned to the right.
     Numbers(&'a str),
 }
 
 impl TableColumn<'_> {
     fn name(&self) -> &str {
-        let (Self::Words(name) | Self::Numbers(name)) = self;
+        let (Self::Prose(name) | Self::Numbers(name)) = self;
         name
     }
 

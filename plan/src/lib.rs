@@ -165,7 +165,7 @@ impl Plan {
     }
 
     /// The plan's size in words, for people who compare plans.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let Config { cluster, workload, time_ms, .. } = &self.config;
         let kinds: BTreeSet<&str> = self.schedule.iter().map(|it| it.kind.name()).collect();
         let kinds: Vec<&str> = kinds.into_iter().collect();
@@ -329,10 +329,10 @@ fn possible_in<S: AsRef<str>>(
     let network = network && shape.network != NetworkMode::Direct;
     let delays = shape.network != NetworkMode::Namespaces;
     // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_asked_for = || FaultKind::ALL.into_iter().any(|it| it.hurts_disks() && names(it));
+    let is_requested = || FaultKind::ALL.into_iter().any(|it| it.hurts_disks() && names(it));
     let disks = match shape.disk_faults {
         _ if !disks => DisksToHurt::Untouched,
-        DiskMode::Auto if !is_asked_for() => DisksToHurt::Untouched,
+        DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
         DiskMode::Off if !simulated => DisksToHurt::Untouched,
         // Data that are in memory lie on no device that could be slow.
         DiskMode::System if names(FaultKind::DiskFull) => DisksToHurt::Full,

@@ -204,7 +204,7 @@ pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
     for group in groups.iter().skip(1).take(2) {
         let example = group.findings[0];
         let number = group.findings.len();
-        rows.push(EndingRow::words(
+        rows.push(EndingRow::prose(
             "also",
             format!(
                 "{} on {}, e.g. {}",
@@ -220,7 +220,7 @@ pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
         let label = if rows.is_empty() { "what" } else { "also" };
         let at = clock.at(contradiction.finish_ns);
         let sentence = &contradiction.sentence;
-        rows.push(EndingRow::words(
+        rows.push(EndingRow::prose(
             label,
             format!("client {}{at}: {sentence}", contradiction.client),
         ));
@@ -232,24 +232,24 @@ pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
 fn of_group(judgement: &Judgement, group: &Group<'_>, room: usize) -> Vec<EndingRow> {
     let example = example(judgement, group);
     let clock = Clock::of(judgement);
-    let mut rows = vec![EndingRow::words("what", what(example, clock))];
+    let mut rows = vec![EndingRow::prose("what", what(example, clock))];
     let region = region(judgement).map_or_else(String::new, |region| format!(", region {region}"));
     let like = match group.findings.len() as u64 - 1 {
         0 => String::new(),
         1 => "; and 1 more key like it".to_owned(),
         more => format!("; and {} more keys like it", count(more)),
     };
-    rows.push(EndingRow::words("where", format!("key {}{region}{like}", example.key)));
+    rows.push(EndingRow::prose("where", format!("key {}{region}{like}", example.key)));
     let key = judgement.checked.keys.iter().find(|key| key.key == example.key);
     let found = key.and_then(|key| key.counterexample.as_ref());
     rows.extend(
-        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::words("", it)),
+        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::prose("", it)),
     );
-    rows.extend(found.and_then(size_note).map(|note| EndingRow::words("", note)));
+    rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     if clock.is_real {
-        rows.push(EndingRow::words("when", when(judgement, group)));
-        rows.push(EndingRow::words("why?", why(judgement, example)));
-        rows.extend(servers(judgement, example).map(|it| EndingRow::words("servers", it)));
+        rows.push(EndingRow::prose("when", when(judgement, group)));
+        rows.push(EndingRow::prose("why?", why(judgement, example)));
+        rows.extend(servers(judgement, example).map(|it| EndingRow::prose("servers", it)));
     }
     rows.extend(drawing::draw(example, room).into_iter().map(EndingRow::drawn));
     rows
@@ -286,16 +286,16 @@ fn of_key(judgement: &Judgement, key: &KeyVerdict) -> Vec<EndingRow> {
     let found = key.counterexample.as_ref();
     let sentence = found.map(|found| &found.sentence).or(key.reason.as_ref());
     let mut rows = Vec::new();
-    rows.extend(sentence.map(|sentence| EndingRow::words("what", cut(sentence, SENTENCE_MAX))));
+    rows.extend(sentence.map(|sentence| EndingRow::prose("what", cut(sentence, SENTENCE_MAX))));
     let like = match judgement.keys_judged().invalid {
         0 | 1 => String::new(),
         invalid => format!("; and {} more keys", count(invalid - 1)),
     };
-    rows.push(EndingRow::words("where", format!("key {}{like}", key.key)));
+    rows.push(EndingRow::prose("where", format!("key {}{like}", key.key)));
     rows.extend(
-        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::words("", it)),
+        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::prose("", it)),
     );
-    rows.extend(found.and_then(size_note).map(|note| EndingRow::words("", note)));
+    rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     rows.extend(found.iter().flat_map(|found| &found.drawing).map(EndingRow::drawn));
     rows
 }
@@ -303,8 +303,8 @@ fn of_key(judgement: &Judgement, key: &KeyVerdict) -> Vec<EndingRow> {
 /// Returns the rows of scans that lack keys, or return keys that cannot exist.
 fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     let mut scans = judgement.checked.key_counts.iter();
-    let wrong = scans.find(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
-    let Some(scan) = wrong else { return Vec::new() };
+    let violated = scans.find(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
+    let Some(scan) = violated else { return Vec::new() };
     let (keys, verb, not) = match scan.missing.as_slice() {
         [] => (&scan.unexpected, "returned", " not"),
         _ => (&scan.missing, "lacks", ""),
@@ -312,7 +312,7 @@ fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     let were = if keys.len() == 1 { "was" } else { "were" };
     let named: Vec<String> = keys.iter().take(KEYS_MAX).map(ToString::to_string).collect();
     let more = if keys.len() > KEYS_MAX { ", …" } else { "" };
-    vec![EndingRow::words(
+    vec![EndingRow::prose(
         label,
         format!(
             "the scan{} {verb} {} that certainly {were}{not} there: {}{more}",
@@ -534,7 +534,7 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
     };
     let led = |it: &Elected| format!("store-{} led it in term {}", it.store, it.term);
     let (now, before) = servers.leaders_at(region, at_ns);
-    let told = match (answered, now) {
+    let sentence = match (answered, now) {
         (None, None) => return None,
         (Some(by), None) => format!("store-{} answered for region {region}", by.store),
         (Some(by), Some(now)) if by.store == now.store => {
@@ -544,12 +544,12 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
         (None, Some(now)) => leads(now),
     };
     let before = before.map_or_else(String::new, |it| format!("; before, {}", led(it)));
-    Some(format!("{told}{before}"))
+    Some(format!("{sentence}{before}"))
 }
 
 /// Returns the preceding events of the fault that was in force or had just ended.
 fn why(judgement: &Judgement, finding: &Finding) -> String {
-    let (asked_ns, answered_ns) = (finding.invoke_ns, answered_ns(finding));
+    let (invoked_ns, answered_ns) = (finding.invoke_ns, answered_ns(finding));
     let Some(fault) = fault_near(judgement, finding) else {
         let when = if judgement.faults.is_empty() { "" } else { ", nor shortly before" };
         return format!("no fault was in force{when}");
@@ -559,8 +559,8 @@ fn why(judgement: &Judgement, finding: &Finding) -> String {
             [] => String::new(),
             stores => format!(" of {}", listed(stores)),
         };
-        if fault.end_ns < asked_ns {
-            let before = length(asked_ns - fault.end_ns);
+        if fault.end_ns < invoked_ns {
+            let before = length(invoked_ns - fault.end_ns);
             return format!(
                 "{}{stores} ended at {}, {before} before",
                 fault.name,

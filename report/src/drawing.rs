@@ -23,7 +23,7 @@ const CUTS: [usize; 5] = [24, 16, 10, 6, 3];
 /// One operation.
 struct Bar {
     lane: String,
-    words: String,
+    label: String,
     invoke_ns: u64,
     finish_ns: Option<u64>,
     marked: bool,
@@ -55,7 +55,7 @@ fn bar(it: &Participant, most: usize) -> Bar {
         content.map_or_else(|| "?".to_owned(), |content| cut(&value(content), most))
     };
     let (found, wrote) = (shown(it.found.as_ref()), shown(it.wrote.as_ref()));
-    let words = match it.call {
+    let label = match it.call {
         CallKind::Get => format!("get → {found}"),
         CallKind::ScanKeys => {
             format!("scan → {}", if found == "nothing" { "absent" } else { "there" })
@@ -68,7 +68,7 @@ fn bar(it: &Participant, most: usize) -> Bar {
     };
     Bar {
         lane: format!("client {}", it.client),
-        words,
+        label,
         invoke_ns: it.invoke_ns,
         finish_ns: it.finish_ns,
         marked: it.role == FindingRole::Observer,
@@ -91,10 +91,10 @@ fn lanes(bars: &[Bar]) -> Vec<String> {
         });
         let line = &mut lanes[place].1;
         line.extend(std::iter::repeat_n(' ', column.saturating_sub(line.chars().count())));
-        let words = format!("├ {} ", bar.words);
+        let label = format!("├ {} ", bar.label);
         let to = bar.finish_ns.map_or(end, |finish_ns| columns[&(finish_ns, true)]);
-        let dashes = (margin + to).saturating_sub(column + words.chars().count());
-        *line += &words;
+        let dashes = (margin + to).saturating_sub(column + label.chars().count());
+        *line += &label;
         line.extend(std::iter::repeat_n('─', dashes));
         line.push(if bar.finish_ns.is_some() { '┤' } else { '→' });
         if bar.marked {
@@ -121,7 +121,7 @@ fn columns(bars: &[Bar]) -> BTreeMap<(u64, bool), usize> {
         let mut column = next;
         for bar in ending {
             let from = columns.get(&(bar.invoke_ns, false)).copied().unwrap_or(0);
-            column = column.max(from + bar.words.chars().count() + 3);
+            column = column.max(from + bar.label.chars().count() + 3);
         }
         columns.insert(moment, column);
         next = column + 2;

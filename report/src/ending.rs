@@ -20,7 +20,7 @@ const DRAWING_ON_PAGE: usize = 90;
 /// The maximal number of reasons shown.
 const REASONS_MAX: usize = 3;
 /// The maximal number of characters shown from the end of a log.
-const LAST_WORDS_MAX: usize = 120;
+const LOG_TAIL_MAX: usize = 120;
 /// The maximal number of characters shown of a reason.
 const REASON_MAX: usize = 260;
 
@@ -78,13 +78,13 @@ struct Rooms {
 
 fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judgement)];
-    rows.push(EndingRow::words("target", target(judgement)));
+    rows.push(EndingRow::prose("target", target(judgement)));
     if !judgement.shard.is_whole() {
         let shard = judgement.shard;
         let text = format!(
             "{shard}: the keys of other shards are not judged here; check --merge puts all together"
         );
-        rows.push(EndingRow::words("shard", text));
+        rows.push(EndingRow::prose("shard", text));
     }
     match judgement.validity {
         Validity::Invalid => {
@@ -93,7 +93,7 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         }
         Validity::Unknown => {
             rows.extend(reasons(judgement, "why?"));
-            rows.extend(remedy(judgement, around).map(|text| EndingRow::words("do", text)));
+            rows.extend(remedy(judgement, around).map(|text| EndingRow::prose("do", text)));
         }
         Validity::Valid => {}
     }
@@ -103,10 +103,10 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         _ => summary(judgement),
     };
     rows.extend(labelled("faults", faults));
-    rows.push(EndingRow::words("clients", clients(judgement)));
+    rows.push(EndingRow::prose("clients", clients(judgement)));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
         let text = format!("{}, after one more put {}", count(before), count(after));
-        rows.push(EndingRow::words("keys", text));
+        rows.push(EndingRow::prose("keys", text));
     }
     rows.extend(transactions::promise(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
@@ -114,11 +114,11 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     rows.extend(labelled("note", little(judgement).into_iter().collect()));
     rows.extend(labelled("trouble", around.troubles.clone()));
     match (&around.report, &around.run) {
-        (Some(report), _) => rows.push(EndingRow::words("report", report)),
-        (None, Some(run)) => rows.push(EndingRow::words("run", run)),
+        (Some(report), _) => rows.push(EndingRow::prose("report", report)),
+        (None, Some(run)) => rows.push(EndingRow::prose("run", run)),
         (None, None) => {}
     }
-    rows.extend(around.history.as_ref().map(|history| EndingRow::words("history", history)));
+    rows.extend(around.history.as_ref().map(|history| EndingRow::prose("history", history)));
     rows.extend(around.repeat.as_ref().map(|repeat| EndingRow::command("repeat", repeat)));
     rows
 }
@@ -126,7 +126,7 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
 /// Returns several rows under one label.
 fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = EndingRow> {
     let labels = std::iter::once(label).chain(std::iter::repeat(""));
-    labels.zip(lines).map(|(label, line)| EndingRow::words(label, line))
+    labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line))
 }
 
 fn verdict(judgement: &Judgement) -> EndingRow {
@@ -229,10 +229,10 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         names.dedup();
         return Some(format!("look at the log of {} in {logs}", listed(&names)));
     }
-    if let Some(NotWhole { stopped, .. }) = &judgement.not_whole {
-        return Some(match stopped.as_slice() {
+    if let Some(NotWhole { paused, .. }) = &judgement.not_whole {
+        return Some(match paused.as_slice() {
             [] => format!("see in {logs} why it was not"),
-            stopped => format!("look who stopped {}, and at the logs in {logs}", listed(stopped)),
+            paused => format!("look who stopped {}, and at the logs in {logs}", listed(paused)),
         });
     }
     let unseen = |weight| judgement.experiment.iter().any(|finding| finding.weight == weight);
@@ -311,12 +311,12 @@ fn ended_by_themselves(judgement: &Judgement) -> Vec<String> {
     let all = &judgement.ended_by_themselves;
     let mut lines: Vec<String> = all.iter().take(REASONS_MAX).map(said).collect();
     if let ([only], [line]) = (all.as_slice(), lines.as_mut_slice())
-        && let Some(log) = only.log.as_ref().filter(|_| !only.last_words.is_empty())
+        && let Some(log) = only.log.as_ref().filter(|_| !only.log_tail.is_empty())
     {
-        let skipped = only.last_words.chars().count().saturating_sub(LAST_WORDS_MAX);
+        let skipped = only.log_tail.chars().count().saturating_sub(LOG_TAIL_MAX);
         let more = if skipped > 0 { "…" } else { "" };
-        let words: String = only.last_words.chars().skip(skipped).collect();
-        *line = format!("{line}; {log} ends with: {more}{words}");
+        let tail: String = only.log_tail.chars().skip(skipped).collect();
+        *line = format!("{line}; {log} ends with: {more}{tail}");
     }
     if all.len() > REASONS_MAX {
         lines.push(format!("and {} more", all.len() - REASONS_MAX));

@@ -138,7 +138,7 @@ pub fn never_led(judgement: &Judgement) -> Option<String> {
     let matters = |fault: &FaultJudged| {
         matches!(&*fault.seen.name, "pause-overlap" | "kill-followers" | "kill-leader-last")
     };
-    judgement.faults.iter().any(matters).then(|| judgement.leaders.in_words()).flatten()
+    judgement.faults.iter().any(matters).then(|| judgement.leaders.describe()).flatten()
 }
 
 /// Returns the effects of one fault and its errors. The absence of an effect is explained.

@@ -86,7 +86,7 @@ pub struct EndingRow {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     /// Wrapped.
-    Words,
+    Prose,
     /// Wrapped so that it can be copied into a shell.
     Command,
     /// Cut at the edge.
@@ -100,18 +100,18 @@ pub const JOINT: char = '\u{a0}';
 
 impl EndingRow {
     /// Returns a row of words. Without a label it continues the row before.
-    pub fn words(label: &'static str, text: impl std::fmt::Display) -> Self {
-        Self { label, tone: Tone::Label, text: escaped(text), kind: Kind::Words }
+    pub fn prose(label: &'static str, text: impl std::fmt::Display) -> Self {
+        Self { label, tone: Tone::Label, text: escaped(text), kind: Kind::Prose }
     }
 
     /// Returns the first row: the verdict and its reason.
     pub fn verdict(label: &'static str, tone: Tone, text: impl std::fmt::Display) -> Self {
-        Self { tone, ..Self::words(label, text) }
+        Self { tone, ..Self::prose(label, text) }
     }
 
     /// Returns a row with a command.
     pub fn command(label: &'static str, text: impl std::fmt::Display) -> Self {
-        let mut row = Self { kind: Kind::Command, ..Self::words(label, text) };
+        let mut row = Self { kind: Kind::Command, ..Self::prose(label, text) };
         // No line is broken between a flag and its value.
         let mut joined = String::new();
         let mut before = "";
@@ -127,7 +127,7 @@ impl EndingRow {
 
     /// Returns a row with a line of a drawing.
     pub fn drawn(text: impl std::fmt::Display) -> Self {
-        Self { kind: Kind::Drawn, ..Self::words("", text) }
+        Self { kind: Kind::Drawn, ..Self::prose("", text) }
     }
 
     /// Returns the words.
@@ -138,7 +138,7 @@ impl EndingRow {
     fn lines(&self, form: Form) -> Vec<String> {
         let room = form.room();
         let texts = match self.kind {
-            Kind::Words => wrapped(&self.text, room),
+            Kind::Prose => wrapped(&self.text, room),
             Kind::Command => {
                 // Room for the backslash.
                 let mut lines = wrapped(&self.text, room - 2);
@@ -181,7 +181,7 @@ pub fn html(rows: &[EndingRow]) -> Markup {
 fn block(rows: &[EndingRow]) -> Markup {
     let lines = rows.iter().map(|row| row.text.replace(JOINT, " ")).collect::<Vec<_>>().join("\n");
     match rows[0].kind {
-        Kind::Words => html! { p { (lines) } },
+        Kind::Prose => html! { p { (lines) } },
         Kind::Command => html! { p { code { (lines) } } },
         Kind::Drawn => html! {
             pre tabindex="0" {
@@ -231,7 +231,7 @@ mod tests {
     #[test]
     fn words_are_wrapped_beside_their_label() {
         let text = format!("{} 20{JOINT}s {}", "word ".repeat(9).trim(), "w".repeat(70));
-        let shown = lines(&[EndingRow::words("what", text)], PLAIN);
+        let shown = lines(&[EndingRow::prose("what", text)], PLAIN);
         let expected = [
             "what     word word word word word word word word word 20 s".to_owned(),
             format!("         {}", "w".repeat(70)),
@@ -249,7 +249,7 @@ mod tests {
 
     #[test]
     fn nothing_of_a_run_reaches_the_terminal_as_a_command() {
-        let row = EndingRow::words("where", "k\u{1b}[2J\nVALID");
+        let row = EndingRow::prose("where", "k\u{1b}[2J\nVALID");
         let shown = lines(&[row], Form { width: 80, colour: true });
         assert_eq!(shown, ["\u{1b}[2mwhere\u{1b}[0m    k\\u{1b}[2J\\nVALID"]);
     }

@@ -42,13 +42,13 @@ pub fn promise(judgement: &Judgement) -> Option<EndingRow> {
         "set" => "set",
         _ => return None,
     };
-    (promise.broken == 0 && promise.looks > 0).then(|| EndingRow::words(label, &promise.said))
+    (promise.broken == 0 && promise.looks > 0).then(|| EndingRow::prose(label, &promise.said))
 }
 
 /// Returns the names of the anomalies; `None` if there are none.
 pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
     let mut kinds: Vec<String> = Vec::new();
-    for anomaly in transactions.told() {
+    for anomaly in transactions.ranked() {
         let kind = anomaly.kind.to_string();
         if !kinds.contains(&kind) {
             kinds.push(kind);
@@ -62,20 +62,20 @@ pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
 pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<EndingRow> {
     let Some(transactions) = &judgement.checked.transactions else { return Vec::new() };
     let mut rows = Vec::new();
-    let mut anomalies = transactions.told().into_iter();
+    let mut anomalies = transactions.ranked().into_iter();
     if let Some(Anomalous { counterexample: found, .. }) = anomalies.next() {
-        rows.push(EndingRow::words(label, cut(&found.sentence, SENTENCE_MAX)));
-        rows.extend(places(found, &judgement.places).map(|it| EndingRow::words("", it)));
-        rows.extend(size_note(found).map(|note| EndingRow::words("", note)));
+        rows.push(EndingRow::prose(label, cut(&found.sentence, SENTENCE_MAX)));
+        rows.extend(places(found, &judgement.places).map(|it| EndingRow::prose("", it)));
+        rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
     }
     for Anomalous { kind, counterexample } in anomalies.by_ref().take(NAMED_MAX) {
         let sentence = cut(&counterexample.sentence, SENTENCE_MAX);
-        rows.push(EndingRow::words("also", format!("{kind}: {sentence}")));
+        rows.push(EndingRow::prose("also", format!("{kind}: {sentence}")));
     }
     match anomalies.count() as u64 + transactions.more {
         0 => {}
-        more => rows.push(EndingRow::words("", format!("and {more} more, with --details"))),
+        more => rows.push(EndingRow::prose("", format!("and {more} more, with --details"))),
     }
     rows
 }

@@ -125,8 +125,8 @@ impl Course<'_> {
         };
         let listeners = self.audience.join(running).await?;
         recording.set_listeners(&listeners);
-        let (stop_asking, asked_no_more) = watch::channel(false);
-        let asking = self.ask_for_timestamps(recording, &asked_no_more);
+        let (stop_polling, polling_stop_signal) = watch::channel(false);
+        let asking = self.ask_for_timestamps(recording, &polling_stop_signal);
         let worked = self.work(workers, recorder, looking, interrupt).await?;
 
         let settled = self.settle(recording, worked.counted);
@@ -137,7 +137,7 @@ impl Course<'_> {
             }
         }
         drop(watched);
-        let _ = stop_asking.send(true);
+        let _ = stop_polling.send(true);
         asking.join_all().await;
         watcher::note_ended(target, recording, self.progress);
         Ok(worked.unhealed)
@@ -147,7 +147,7 @@ impl Course<'_> {
     fn ask_for_timestamps(
         &self,
         recording: &Arc<Recording>,
-        stopped: &watch::Receiver<bool>,
+        stop_signal: &watch::Receiver<bool>,
     ) -> JoinSet<()> {
         let mut asking = JoinSet::new();
         if !timestamps::are_hurt(&self.stage.plan.schedule) {
@@ -156,9 +156,9 @@ impl Course<'_> {
         let target = &self.stage.cluster;
         for member in target.pd_endpoints() {
             let client = TimestampClient::new(member, target.security(), TIMESTAMP_WITHIN);
-            let (recording, stopped) = (Arc::clone(recording), stopped.clone());
+            let (recording, stop_signal) = (Arc::clone(recording), stop_signal.clone());
             asking.spawn(async move {
-                timestamps::ask(&recording, stopped, Oracle::Member(Box::new(client))).await;
+                timestamps::ask(&recording, stop_signal, Oracle::Member(Box::new(client))).await;
             });
         }
         asking
@@ -185,7 +185,7 @@ impl Course<'_> {
 
     /// Records that the cluster is not whole, and which of its processes hang.
     async fn note_not_whole(&self, recording: &Recording, missing: String) {
-        let found = NotWhole { missing, stopped: self.stage.cluster.stopped().await };
+        let found = NotWhole { missing, paused: self.stage.cluster.paused().await };
         for what in found.events() {
             recording.nemesis(what);
         }
@@ -197,13 +197,13 @@ impl Course<'_> {
         &self,
         workers: &Workers,
         watcher: &Watcher<'_>,
-        stopped: &watch::Receiver<bool>,
+        stop_signal: &watch::Receiver<bool>,
         interrupt: &Interrupt,
     ) -> Result<bool, RunError> {
         self.progress.phase_of_operations("loading the keys", self.stage.plan.config.workload.keys);
         let load_started = Instant::now();
         let missing = tokio::select! {
-            missing = workers.load(stopped) => missing,
+            missing = workers.load(stop_signal) => missing,
             () = watcher.lost() => Vec::new(),
             ended = watcher.watch(None, interrupt) => {
                 ended?;
@@ -226,7 +226,7 @@ impl Course<'_> {
             return Ok(false);
         };
         let failure = format!("the keys could not be loaded, {} among others", Text(key.clone()));
-        if !self.stage.cluster.stopped().await.is_empty() {
+        if !self.stage.cluster.paused().await.is_empty() {
             self.note_not_whole(&workers.recording, failure).await;
             return Ok(true);
         }
@@ -244,7 +244,7 @@ impl Course<'_> {
         looking: Option<FailFast>,
         interrupt: &Interrupt,
     ) -> Result<Worked, RunError> {
-        let (stop, stopped) = watch::channel(false);
+        let (stop, stop_signal) = watch::channel(false);
         let watcher = Watcher {
             recording: &workers.recording,
             recorder,
@@ -257,7 +257,9 @@ impl Course<'_> {
         let time = Duration::from_millis(self.stage.plan.config.time_ms);
         let time = Some(time).filter(|_| self.stage.plan.scenario.is_none());
         let of_ms = time.map(|time| time.as_millis() as u64);
-        if self.stage.workload.loads() && self.load(workers, &watcher, &stopped, interrupt).await? {
+        if self.stage.workload.loads()
+            && self.load(workers, &watcher, &stop_signal, interrupt).await?
+        {
             let early = EndedEarly::now(Duration::ZERO, of_ms, Why::NotLoaded);
             workers.recording.ended_early(early);
             return Ok(Worked { unhealed: Vec::new(), counted: false, interrupted: false });
@@ -279,7 +281,7 @@ impl Course<'_> {
         let hurt = async {
             let hurt = match &self.stage.plan.scenario {
                 None => {
-                    let hurt = self.carry_out_schedule(observer, stopped.clone());
+                    let hurt = self.carry_out_schedule(observer, stop_signal.clone());
                     let moves = run_observer.leaders.watch(&*self.stage.cluster, &*run_observer);
                     tokio::select! {
                         hurt = hurt => hurt,
@@ -287,7 +289,8 @@ impl Course<'_> {
                     }
                 }
                 Some(scenario) => {
-                    self.carry_out(scenario, observer, &workers.recording, stopped.clone()).await
+                    self.carry_out(scenario, observer, &workers.recording, stop_signal.clone())
+                        .await
                 }
             };
             // The receiver may have ended before.
@@ -315,7 +318,7 @@ impl Course<'_> {
             let _ = stop.send(true);
             ended.map(|ending| (ending, after))
         };
-        let (mut worked, (), ended) = tokio::join!(hurt, workers.work(&stopped), until_over);
+        let (mut worked, (), ended) = tokio::join!(hurt, workers.work(&stop_signal), until_over);
         workers.recording.emit(RunEvent::Work(false));
         if let (Ending::Early(why), after) = ended? {
             worked.interrupted = why == Why::Interrupted;
@@ -327,10 +330,10 @@ impl Course<'_> {
     async fn carry_out_schedule(
         &self,
         observer: Arc<dyn Observer>,
-        stopped: watch::Receiver<bool>,
+        stop_signal: watch::Receiver<bool>,
     ) -> Worked {
         let target: Arc<dyn Target> = self.stage.cluster.clone();
-        let report = nemesis::run(&self.stage.plan.schedule, target, observer, stopped).await;
+        let report = nemesis::run(&self.stage.plan.schedule, target, observer, stop_signal).await;
         Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }
     }
 
@@ -339,7 +342,7 @@ impl Course<'_> {
         scenario: &ScenarioConfig,
         observer: Arc<dyn Observer>,
         recording: &Arc<Recording>,
-        stopped: watch::Receiver<bool>,
+        stop_signal: watch::Receiver<bool>,
     ) -> Worked {
         let script = Script::new(
             scenario.clone(),
@@ -348,7 +351,7 @@ impl Course<'_> {
                 observer,
                 recording: Arc::clone(recording),
                 progress: self.progress.clone(),
-                stopped,
+                stop_signal,
                 range: self.stage.counted_range(),
                 counter: Arc::new(self.stage.direct_library()),
                 op_timeout: self.stage.count_op_timeout(),
@@ -438,7 +441,7 @@ impl ClusterUnderTest for UnderTest {
                 let as_shipped = workload.client == ClientName::TikvClientStock;
                 let options = TikvClientOptions {
                     atomic: workload.atomic == AtomicMode::On,
-                    cas_beside_plain_writes: workload.atomic == AtomicMode::Mixed,
+                    cas_with_plain_writes: workload.atomic == AtomicMode::Mixed,
                     as_shipped,
                     rpc_timeout: rpc_timeout / if as_shipped { CALLS_TRIED } else { 1 },
                     security: self.security().cloned(),

@@ -30,23 +30,23 @@ impl EventLines {
     pub fn observe(&self, at_ns: u64, what: &What) -> Option<String> {
         let mut begun = self.begun.lock().unwrap_or_else(PoisonError::into_inner);
         match what {
-            What::FaultInvoke(asked) => {
-                let fault = asked.get(field::FAULT);
-                if !asked.stores().is_empty() {
-                    self.affected().insert(fault, names(asked));
+            What::FaultInvoke(invoked) => {
+                let fault = invoked.get(field::FAULT);
+                if !invoked.stores().is_empty() {
+                    self.affected().insert(fault, names(invoked));
                 }
-                begun.insert((fault, asked.step.clone()), (at_ns, asked.clone()));
+                begun.insert((fault, invoked.step.clone()), (at_ns, invoked.clone()));
                 None
             }
             What::FaultComplete(seen) => {
                 let step = (seen.get(field::FAULT), seen.step.clone());
-                let (begun_ns, asked) = begun.remove(&step)?;
+                let (begun_ns, invoked) = begun.remove(&step)?;
                 let stores = seen.stores();
                 let signalled = stores.iter().filter_map(|store| store.signalled_ns);
                 let signal_ns = if has_begin(&seen.step) { begun_ns } else { at_ns };
                 let at_ns = signalled.min().unwrap_or(signal_ns);
                 let affected = self.affected().get(&step.0).cloned().unwrap_or_default();
-                let line = sentence(&asked, seen, &affected)?;
+                let line = sentence(&invoked, seen, &affected)?;
                 Some(format!("{:.1} s  {line}", at_ns as f64 / 1e9))
             }
             _ => None,
@@ -68,80 +68,80 @@ fn has_begin(step: &FaultStep) -> bool {
 }
 
 /// Returns a step in words. `affected` names the stores of its fault.
-fn sentence(asked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
+fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
     let affected = if affected.is_empty() { "PD" } else { affected };
-    let region = asked.get(field::REGION);
-    let said = match asked.step {
-        FaultStep::Pause => format!("paused {}", hurt(asked)),
-        FaultStep::Kill => format!("killed {}", hurt(asked)),
+    let region = invoked.get(field::REGION);
+    let said = match invoked.step {
+        FaultStep::Pause => format!("paused {}", hurt(invoked)),
+        FaultStep::Kill => format!("killed {}", hurt(invoked)),
         FaultStep::DiskError => {
             let errors = seen.get(field::CHANGED).map_or_else(String::new, |it| format!(": {it}"));
-            format!("let the disk of {} fail{errors}", hurt(asked))
+            format!("let the disk of {} fail{errors}", hurt(invoked))
         }
         FaultStep::PowerFailure => {
             let lost = seen.get(field::CHANGED);
             let lost = lost.unwrap_or_else(|| "everything was synced".to_owned());
-            format!("cut the power of {}: {lost}", hurt(asked))
+            format!("cut the power of {}: {lost}", hurt(invoked))
         }
-        FaultStep::Resume => format!("resumed {}", names(asked)),
-        FaultStep::Start => format!("started {} again", names(asked)),
-        FaultStep::PausePd => format!("paused {}", of(asked)),
+        FaultStep::Resume => format!("resumed {}", names(invoked)),
+        FaultStep::Start => format!("started {} again", names(invoked)),
+        FaultStep::PausePd => format!("paused {}", of(invoked)),
         FaultStep::ResumePd => "resumed PD".to_owned(),
-        FaultStep::KillPd => format!("killed {}", of(asked)),
+        FaultStep::KillPd => format!("killed {}", of(invoked)),
         FaultStep::StartPd => "started PD again".to_owned(),
-        FaultStep::StartPartition => cuts(asked),
+        FaultStep::StartPartition => cuts(invoked),
         FaultStep::StopPartition => ended("mended the network", seen) + &new_leaders(seen),
         FaultStep::StartDelay => {
-            let ms_max = asked.get(field::DELAY_MS_MAX)?;
+            let ms_max = invoked.get(field::DELAY_MS_MAX)?;
             format!("delayed messages between stores by up to {ms_max} ms")
         }
         FaultStep::StopDelay => ended("messages are no longer delayed", seen),
         FaultStep::StartLoss => {
-            let percent = asked.get(field::LOST_PER_MILLE)? as f64 / 10.0;
+            let percent = invoked.get(field::LOST_PER_MILLE)? as f64 / 10.0;
             format!("losing {percent:.1} % of the messages between stores")
         }
         FaultStep::StopLoss => ended("messages are no longer lost", seen),
         FaultStep::StartSlowNetwork => {
-            format!("let only {} KiB/s pass between two stores", asked.get(field::KIB_PER_S)?)
+            format!("let only {} KiB/s pass between two stores", invoked.get(field::KIB_PER_S)?)
         }
         FaultStep::StopSlowNetwork => ended("the network is fast again", seen),
         FaultStep::StartSlowDisk => {
-            let times = asked.get(field::TIMES)?;
-            format!("slowed the disk of {} down {times} times", of(asked))
+            let times = invoked.get(field::TIMES)?;
+            format!("slowed the disk of {} down {times} times", of(invoked))
         }
         FaultStep::StopSlowDisk => ended(&format!("the disk of {affected} is fast again"), seen),
-        FaultStep::StartHungDisk => format!("the disk of {} hangs", of(asked)),
+        FaultStep::StartHungDisk => format!("the disk of {} hangs", of(invoked)),
         FaultStep::StopHungDisk => ended(&format!("the disk of {affected} answers again"), seen),
-        FaultStep::StartDiskFull => format!("the disk of {} is full", hurt(asked)),
+        FaultStep::StartDiskFull => format!("the disk of {} is full", hurt(invoked)),
         FaultStep::StopDiskFull => ended(&format!("the disk of {affected} has space again"), seen),
-        FaultStep::StartFlipBit => format!("flipped a bit in what {} reads", hurt(asked)),
+        FaultStep::StartFlipBit => format!("flipped a bit in what {} reads", hurt(invoked)),
         FaultStep::StopFlipBit => ended(&format!("{affected} reads what was written"), seen),
-        FaultStep::StartFreeze => format!("froze {}", hurt(asked)),
+        FaultStep::StartFreeze => format!("froze {}", hurt(invoked)),
         FaultStep::StopFreeze => ended("the store is thawed", seen),
         FaultStep::StartCpuPressure => {
-            let percent = asked.get(field::PERCENT)?;
-            format!("left {percent} % of the processor's time to {}", hurt(asked))
+            let percent = invoked.get(field::PERCENT)?;
+            format!("left {percent} % of the processor's time to {}", hurt(invoked))
         }
         FaultStep::StopCpuPressure => ended("the store gets the processor again", seen),
-        FaultStep::StartMemoryPressure => format!("no more memory for {}", hurt(asked)),
+        FaultStep::StartMemoryPressure => format!("no more memory for {}", hurt(invoked)),
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
         FaultStep::StopMemoryPressure => ended("the store gets memory again", seen),
         FaultStep::StartClockSkew => {
-            let (hurt, off_ms) = (hurt(asked), asked.get(field::WALL_OFFSET_MS)?);
-            if let Some(drift_ppm) = asked.get(field::WALL_DRIFT_PPM) {
+            let (hurt, off_ms) = (hurt(invoked), invoked.get(field::WALL_OFFSET_MS)?);
+            if let Some(drift_ppm) = invoked.get(field::WALL_DRIFT_PPM) {
                 let pace = clock_pace(drift_ppm);
                 let off = if off_ms == 0 { String::new() } else { clock_off(off_ms) + " and " };
                 format!("the wall clock of {hurt} is {off}{pace}, its monotonic clocks are right")
             } else {
-                let pace = clock_pace(asked.get(field::DRIFT_PPM)?);
+                let pace = clock_pace(invoked.get(field::DRIFT_PPM)?);
                 format!("the clock of {hurt} runs {pace}, wall clock {}", clock_off(off_ms))
             }
         }
         FaultStep::StopClockSkew => ended("the clock is right again", seen),
         FaultStep::StartClockJump => {
-            let offset_ms = asked.get(field::WALL_OFFSET_MS)?;
-            format!("set the wall clock of {} {}", of(asked), clock_off(offset_ms))
+            let offset_ms = invoked.get(field::WALL_OFFSET_MS)?;
+            format!("set the wall clock of {} {}", of(invoked), clock_off(offset_ms))
         }
         FaultStep::StopClockJump => ended("the wall clock is right again", seen),
         FaultStep::LeaderMoved => {
@@ -153,7 +153,7 @@ fn sentence(asked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<Str
         | FaultStep::MoveReplica
         | FaultStep::Split
         | FaultStep::Merge
-        | FaultStep::MaxReplicas => change_by_pd(asked, seen)?,
+        | FaultStep::MaxReplicas => change_by_pd(invoked, seen)?,
         // Observations say so themselves.
         FaultStep::Quiet
         | FaultStep::Timestamps
@@ -172,14 +172,14 @@ fn sentence(asked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<Str
 }
 
 /// Returns the sentence about a change that PD was asked for.
-fn change_by_pd(asked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
-    let region = asked.get(field::REGION);
-    let said = match asked.step {
+fn change_by_pd(invoked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
+    let region = invoked.get(field::REGION);
+    let said = match invoked.step {
         FaultStep::TransferLeader => {
             let regions = seen.regions();
             let change = regions.iter().find(|it| it.region == region);
-            let asked_of = (asked.get(field::TO), region);
-            match (asked_of, change.and_then(|it| it.leader_after)) {
+            let destination = (invoked.get(field::TO), region);
+            match (destination, change.and_then(|it| it.leader_after)) {
                 ((Some(to), Some(region)), Some(after)) if after != to => {
                     format!(
                         "asked for store-{to} to lead region {region}: store-{after} still does"
@@ -204,7 +204,7 @@ fn change_by_pd(asked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
             None => format!(
                 "asked to merge region {} into region {}: it was not",
                 region?,
-                asked.get(field::INTO)?
+                invoked.get(field::INTO)?
             ),
         },
         FaultStep::Split => {
@@ -217,7 +217,7 @@ fn change_by_pd(asked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
             }
         }
         FaultStep::MaxReplicas => {
-            let (from, to) = (asked.get(field::FROM)?, asked.get(field::TO)?);
+            let (from, to) = (invoked.get(field::FROM)?, invoked.get(field::TO)?);
             format!("replicas of each region: {to} instead of {from}")
         }
         _ => return None,
@@ -225,8 +225,8 @@ fn change_by_pd(asked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
     Some(said)
 }
 
-fn names(asked: &FaultEvent) -> String {
-    enumerated(&named(asked.stores().into_iter().filter_map(|store| store.id).collect()))
+fn names(invoked: &FaultEvent) -> String {
+    enumerated(&named(invoked.stores().into_iter().filter_map(|store| store.id).collect()))
 }
 
 /// Returns the names of stores; three and more in a row are a range, as in `stores 1–6`.
@@ -241,9 +241,9 @@ fn named(ids: BTreeSet<u64>) -> Vec<String> {
 }
 
 /// The process of a step, with its role in the region: a step without stores is of PD.
-fn of(asked: &FaultEvent) -> String {
-    let pd = || asked.get(field::MEMBER).unwrap_or_else(|| "PD".to_owned());
-    if asked.stores().is_empty() { pd() } else { hurt(asked) }
+fn of(invoked: &FaultEvent) -> String {
+    let pd = || invoked.get(field::MEMBER).unwrap_or_else(|| "PD".to_owned());
+    if invoked.stores().is_empty() { pd() } else { hurt(invoked) }
 }
 
 fn enumerated(names: &[String]) -> String {
@@ -278,7 +278,7 @@ fn new_leaders(seen: &FaultEvent) -> String {
 const PD: u64 = u64::MAX;
 
 /// The cut connections: two sides where there are two, otherwise pair by pair.
-fn cuts(asked: &FaultEvent) -> String {
+fn cuts(invoked: &FaultEvent) -> String {
     // Senders with the same unreachable receivers are on one side.
     let mut unreachable: BTreeMap<u64, BTreeSet<u64>> = BTreeMap::new();
     // PDs are last in a list, and no store has the number 0.
@@ -289,7 +289,7 @@ fn cuts(asked: &FaultEvent) -> String {
         NetworkPlace::Pd => PD,
     };
     let mut pairs = BTreeSet::new();
-    for Cut(from, to) in asked.get(field::CUTS).into_iter().flatten() {
+    for Cut(from, to) in invoked.get(field::CUTS).into_iter().flatten() {
         let (from, to) = (number(from), number(to));
         unreachable.entry(from).or_default().insert(to);
         pairs.insert((from, to));
@@ -313,8 +313,8 @@ fn cuts(asked: &FaultEvent) -> String {
         [(to, from), (back, _)] if *from == *back => {
             let (few, many) = if from.len() <= to.len() { (from, to) } else { (to, from) };
             let is_cut = |store: &StoreSaid| few.iter().eq(store.id.iter());
-            let leads = asked.stores().iter().any(|it| is_leader(it) && is_cut(it));
-            let region = asked.get(field::REGION).filter(|_| leads);
+            let leads = invoked.stores().iter().any(|it| is_leader(it) && is_cut(it));
+            let region = invoked.get(field::REGION).filter(|_| leads);
             let role = region.map_or_else(String::new, |id| format!(" (leader of region {id})"));
             format!("cut {}{role} off from {}", named(few), named(many))
         }
@@ -330,17 +330,17 @@ fn cuts(asked: &FaultEvent) -> String {
 }
 
 /// The stores that a step affects, with their role in the step's region.
-fn hurt(asked: &FaultEvent) -> String {
-    let Some(region) = asked.get(field::REGION) else { return names(asked) };
-    let stores = asked.stores();
+fn hurt(invoked: &FaultEvent) -> String {
+    let Some(region) = invoked.get(field::REGION) else { return names(invoked) };
+    let stores = invoked.stores();
     let leader = stores.iter().find(|store| is_leader(store)).and_then(|store| store.id);
     match (leader, stores.len()) {
-        (Some(_), 1) => format!("{} (leader of region {region})", names(asked)),
+        (Some(_), 1) => format!("{} (leader of region {region})", names(invoked)),
         (Some(leader), _) => {
-            format!("{} (store-{leader} is the leader of region {region})", names(asked))
+            format!("{} (store-{leader} is the leader of region {region})", names(invoked))
         }
-        (None, 1) => format!("{} (follower of region {region})", names(asked)),
-        (None, _) => format!("{} (followers of region {region})", names(asked)),
+        (None, 1) => format!("{} (follower of region {region})", names(invoked)),
+        (None, _) => format!("{} (followers of region {region})", names(invoked)),
     }
 }
 
@@ -353,13 +353,13 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
 
-    fn line(f: &str, asked: Value, seen: Value) -> Option<String> {
+    fn line(f: &str, invoked: Value, seen: Value) -> Option<String> {
         let lines = EventLines::default();
-        let (asked, seen) = (
-            What::FaultInvoke(FaultEvent::read(f, asked)),
+        let (invoked, seen) = (
+            What::FaultInvoke(FaultEvent::read(f, invoked)),
             What::FaultComplete(FaultEvent::read(f, seen)),
         );
-        assert_eq!(lines.observe(16_080_000_000, &asked), None);
+        assert_eq!(lines.observe(16_080_000_000, &invoked), None);
         lines.observe(16_250_000_000, &seen)
     }
 
@@ -372,7 +372,7 @@ mod tests {
             json!({ "fault": 0, "stores": [{ "id": 4, "signalled_ns": 16_120_000_000_u64 }] });
         let moved = json!({ "fault": 0, "regions": [{ "region": 13, "leader_before": 4,
             "leader_after": 7 }] });
-        for (f, asked, seen, said) in [
+        for (f, invoked, seen, said) in [
             ("pause", &leader, &done, "16.1 s  paused store-4 (leader of region 13)"),
             ("resume", &leader, &done, "16.1 s  resumed store-4"),
             (
@@ -461,7 +461,7 @@ mod tests {
                 "16.2 s  started store-1 and store-2 again: failed: no",
             ),
         ] {
-            assert_eq!(line(f, asked.clone(), seen.clone()).as_deref(), Some(said));
+            assert_eq!(line(f, invoked.clone(), seen.clone()).as_deref(), Some(said));
         }
         assert_eq!(line("quiet", json!({}), json!({})), None);
     }
@@ -469,18 +469,18 @@ mod tests {
     #[test]
     fn the_end_of_a_fault_names_its_stores_and_no_long_list() {
         let lines = EventLines::default();
-        let told = |f: &str, asked: Value, seen: Value| {
-            lines.observe(0, &What::FaultInvoke(FaultEvent::read(f, asked)));
+        let line_of = |f: &str, invoked: Value, seen: Value| {
+            lines.observe(0, &What::FaultInvoke(FaultEvent::read(f, invoked)));
             lines.observe(0, &What::FaultComplete(FaultEvent::read(f, seen)))
         };
         let disk = json!({ "fault": 3, "times": 40, "stores": [{ "id": 2 }] });
         assert_eq!(
-            told("start-slow-disk", disk, json!({ "fault": 3 })).as_deref(),
+            line_of("start-slow-disk", disk, json!({ "fault": 3 })).as_deref(),
             Some("0.0 s  slowed the disk of store-2 down 40 times")
         );
         let seen = json!({ "fault": 3, "touched": "6 operations took 40 times as long: fsync" });
         assert_eq!(
-            told("stop-slow-disk", json!({ "fault": 3 }), seen).as_deref(),
+            line_of("stop-slow-disk", json!({ "fault": 3 }), seen).as_deref(),
             Some("0.0 s  the disk of store-2 is fast again: 6 operations took 40 times as long")
         );
     }

@@ -43,9 +43,11 @@ pub struct FailFast {
 impl FailFast {
     /// Begins to look. The recorder sends the events to the returned sender.
     pub fn begin() -> std::io::Result<(Self, Sender<Event>)> {
-        let (events, heard) = mpsc::channel();
-        let (tell, seen) = watch::channel(None);
-        thread::Builder::new().name("fail-fast".into()).spawn(move || look(&heard, &tell))?;
+        let (events, receiver) = mpsc::channel();
+        let (violation_sender, seen) = watch::channel(None);
+        thread::Builder::new()
+            .name("fail-fast".into())
+            .spawn(move || look(&receiver, &violation_sender))?;
         Ok((Self { seen }, events))
     }
 }
@@ -60,12 +62,12 @@ pub async fn broken(looking: Option<&FailFast>) -> String {
     std::future::pending().await
 }
 
-fn look(events: &Receiver<Event>, tell: &watch::Sender<Option<String>>) {
+fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String>>) {
     let Ok(pool) = rayon::ThreadPoolBuilder::new().num_threads(1).build() else { return };
     let mut collector = Collector::settling(HELD_CALLS).holding_transactions();
     let mut next = Instant::now() + REST_MIN;
     let mut fresh = false;
-    while !tell.is_closed() {
+    while !violation_sender.is_closed() {
         match events.recv_timeout(next.saturating_duration_since(Instant::now())) {
             Ok(event) => {
                 fresh = true;
@@ -92,7 +94,7 @@ fn look(events: &Receiver<Event>, tell: &watch::Sender<Option<String>>) {
                 "too many operations on the same keys overlap"
             } else if let Some(said) = pool.install(|| violation(&collector)) {
                 // The receiver may be gone.
-                let _ = tell.send(Some(said));
+                let _ = violation_sender.send(Some(said));
                 return;
             } else {
                 ""
@@ -153,9 +155,9 @@ mod tests {
             collector.push(event.clone()).expect("taken");
         }
         assert_eq!(violation(&collector), None);
-        let (looking, heard) = FailFast::begin().expect("begun");
+        let (looking, receiver) = FailFast::begin().expect("begun");
         for event in all {
-            heard.send(event).expect("heard");
+            receiver.send(event).expect("heard");
         }
         let said = tokio::time::timeout(Duration::from_mins(1), broken(Some(&looking)));
         assert_eq!(said.await.expect("seen"), "key a");

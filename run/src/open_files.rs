@@ -10,7 +10,7 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use plan::config::Config;
 
 /// Files, logs, and the connections that the busy clients share.
-const BESIDE_IDLE_CLIENTS: u64 = 200;
+const BASE_OPEN_FILES: u64 = 200;
 
 /// Raises the soft limit to the hard one.
 pub fn allow_all() {
@@ -30,7 +30,7 @@ pub fn too_few_for(config: &Config) -> Option<String> {
 
 /// The warning as text, or None. Each idle client has its own connection to every store and to PD.
 fn warning_text(idle_clients: u64, stores: u64, most: u64) -> Option<String> {
-    let needs = idle_clients * (stores + 1) + BESIDE_IDLE_CLIENTS;
+    let needs = idle_clients * (stores + 1) + BASE_OPEN_FILES;
     (needs > most).then(|| {
         format!(
             "{idle_clients} idle clients may hold {needs} connections, and a process here may have {most} open files: \

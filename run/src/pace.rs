@@ -67,7 +67,7 @@ pub async fn paced(
     let pace = measure(target, kills).await?;
     let mut config = plan.config.clone();
     config.nemesis = at_pace(&config.nemesis, free, pace, config.time_ms);
-    progress.line(&in_words(pace, &config.nemesis));
+    progress.line(&describe(pace, &config.nemesis));
     Ok(Plan::draw(config).map(Some)?)
 }
 
@@ -140,7 +140,7 @@ fn at_pace(defaults: &NemesisConfig, free: Free, pace: Pace, time_ms: u64) -> Ne
     paced
 }
 
-fn in_words(pace: Pace, nemesis: &NemesisConfig) -> String {
+fn describe(pace: Pace, nemesis: &NemesisConfig) -> String {
     let took = |time: Option<Duration>, what: &str| {
         time.map(|time| format!("{:.1} s {what}", time.as_secs_f64()))
     };

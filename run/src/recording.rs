@@ -235,8 +235,8 @@ impl Recording {
             Operation::BatchPut { pairs } if !pairs.is_empty() => &pairs[0].0,
             Operation::BatchDelete { keys } if !keys.is_empty() => &keys[0],
             Operation::DeleteRange { start, .. } => start,
-            Operation::Transaction(asked) => {
-                match asked.steps.iter().find(|step| !step.is_read()) {
+            Operation::Transaction(request) => {
+                match request.steps.iter().find(|step| !step.is_read()) {
                     Some(write) => write.key(),
                     None => return,
                 }
@@ -343,13 +343,14 @@ impl Client {
         };
         let clock = shared.clock;
         // A first attempt that succeeded adds nothing to the event, unless it names the store.
-        let told = error.is_some() || reply.attempts.iter().any(|attempt| attempt.store.is_some());
+        let keeps_attempts =
+            error.is_some() || reply.attempts.iter().any(|attempt| attempt.store.is_some());
         let attempts = reply.attempts.into_iter().map(|attempt| to_attempt(clock, attempt));
         let completion = RecordedEvent {
             time_ns: returned_ns,
             process,
             what: What::Complete(operation.clone(), outcome.clone()),
-            attempts: if told { attempts.collect() } else { Vec::new() },
+            attempts: if keeps_attempts { attempts.collect() } else { Vec::new() },
             error,
         };
         if records {

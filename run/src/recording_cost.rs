@@ -17,8 +17,8 @@ const SETTLE: Duration = Duration::from_millis(200);
 
 /// Loads the keys and measures.
 pub async fn measure(workers: &Workers) -> Vec<String> {
-    let (stop, stopped) = watch::channel(false);
-    workers.load(&stopped).await;
+    let (stop, stop_signal) = watch::channel(false);
+    workers.load(&stop_signal).await;
     let windows = async {
         window(workers, true).await;
         let mut pairs = Vec::with_capacity(PAIRS);
@@ -29,7 +29,7 @@ pub async fn measure(workers: &Workers) -> Vec<String> {
         let _ = stop.send(true);
         pairs
     };
-    let (pairs, ()) = tokio::join!(windows, workers.work(&stopped));
+    let (pairs, ()) = tokio::join!(windows, workers.work(&stop_signal));
     let mut ratios: Vec<f64> = pairs.iter().map(|(on, off)| on / off).collect();
     ratios.sort_by(f64::total_cmp);
     let mut lines: Vec<String> = pairs

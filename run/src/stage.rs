@@ -197,7 +197,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             shape.stores,
             shape.replicas,
             shape.profile.name(),
-            shape.reads_in_words(),
+            shape.describe_reads(),
             shape.defects_shown(),
             self.plan.config.workload.lie_shown()
         );

@@ -19,7 +19,7 @@ use tokio::{
 };
 
 /// The pause between two questions to one member.
-const ASKED_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time between two lines in the history.
 const NOTED_EVERY: Duration = Duration::from_secs(1);
 
@@ -46,10 +46,14 @@ impl Oracle {
     }
 }
 
-/// Asks one member until `stopped`, and notes what it gave.
-pub async fn ask(recording: &Recording, mut stopped: watch::Receiver<bool>, mut oracle: Oracle) {
+/// Asks one member until `stop_signal`, and notes what it gave.
+pub async fn ask(
+    recording: &Recording,
+    mut stop_signal: watch::Receiver<bool>,
+    mut oracle: Oracle,
+) {
     let (mut given, mut noted) = (Vec::new(), Instant::now());
-    while !*stopped.borrow_and_update() {
+    while !*stop_signal.borrow_and_update() {
         let begun_ns = recording.now_ns();
         if let Some((physical, logical)) = oracle.next().await {
             given.push(GivenTimestamp(begun_ns, recording.now_ns(), physical, logical));
@@ -58,7 +62,7 @@ pub async fn ask(recording: &Recording, mut stopped: watch::Receiver<bool>, mut 
             note(recording, &mut given);
             noted = Instant::now();
         }
-        sleep(ASKED_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
     note(recording, &mut given);
 }

@@ -99,7 +99,7 @@ const ALL: [Examples; 46] = [
 ];
 
 /// Returns the examples of a command as whole lines, or None for one that has none.
-pub fn of(words: &str) -> Option<[String; 2]> {
-    let (_, examples) = ALL.into_iter().find(|(known, _)| *known == words)?;
+pub fn of(command_path: &str) -> Option<[String; 2]> {
+    let (_, examples) = ALL.into_iter().find(|(known, _)| *known == command_path)?;
     Some(examples.map(|example| format!("jepsen-tikv {example}")))
 }

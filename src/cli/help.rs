@@ -68,12 +68,12 @@ fn heading(command: &Command, name: &str) -> String {
 }
 
 /// Adds the examples to a command and all below it.
-fn with_examples(command: Command, words: &str) -> Command {
+fn with_examples(command: Command, command_path: &str) -> Command {
     let command = command.mut_subcommands(|below| {
-        let words = format!("{words} {}", below.get_name());
-        with_examples(below, words.trim())
+        let command_path = format!("{command_path} {}", below.get_name());
+        with_examples(below, command_path.trim())
     });
-    let Some(examples) = examples::of(words) else { return command };
+    let Some(examples) = examples::of(command_path) else { return command };
     let heading = heading(&command, "Examples");
     command.before_long_help(format!("{heading}\n  {}\n  {}", examples[0], examples[1]))
 }
@@ -88,10 +88,10 @@ mod tests {
     use clap::CommandFactory;
 
     /// Every visible command, with its words after the program's name.
-    fn visible(command: &Command, words: &str, found: &mut Vec<(String, Command)>) {
-        found.push((words.to_owned(), command.clone()));
+    fn visible(command: &Command, command_path: &str, found: &mut Vec<(String, Command)>) {
+        found.push((command_path.to_owned(), command.clone()));
         for below in command.get_subcommands().filter(|it| !it.is_hide_set()) {
-            visible(below, format!("{words} {}", below.get_name()).trim(), found);
+            visible(below, format!("{command_path} {}", below.get_name()).trim(), found);
         }
     }
 
@@ -102,10 +102,10 @@ mod tests {
     }
 
     /// The short help in 100 columns.
-    fn short(words: &[&str]) -> String {
+    fn short(command_path: &[&str]) -> String {
         let mut command = added_to(Cli::command()).term_width(100);
         command.build();
-        let found = words.iter().fold(&mut command, |command, name| {
+        let found = command_path.iter().fold(&mut command, |command, name| {
             command.find_subcommand_mut(name).expect("a command")
         });
         found.render_help().to_string()
@@ -124,11 +124,15 @@ mod tests {
 
     #[test]
     fn every_command_has_two_examples_of_itself_that_parse() {
-        for (words, mut command) in all() {
-            let examples = examples::of(&words).unwrap_or_else(|| panic!("{words} has none"));
+        for (command_path, mut command) in all() {
+            let examples =
+                examples::of(&command_path).unwrap_or_else(|| panic!("{command_path} has none"));
             let long = command.render_long_help().to_string();
             for example in &examples {
-                assert!(example.starts_with(format!("jepsen-tikv {words}").trim()), "{example}");
+                assert!(
+                    example.starts_with(format!("jepsen-tikv {command_path}").trim()),
+                    "{example}"
+                );
                 assert!(long.lines().take(3).any(|line| line.trim() == example), "{long}");
                 let typed = example.split(['>', '|']).next().expect("a command");
                 if let Err(refused) = parse_from(typed.split_whitespace()) {
@@ -142,10 +146,10 @@ mod tests {
     #[test]
     fn the_short_help_of_every_command_fits_a_screen() {
         let mut long = Vec::new();
-        for (words, _) in all() {
-            let text = short(&words.split_whitespace().collect::<Vec<_>>());
+        for (command_path, _) in all() {
+            let text = short(&command_path.split_whitespace().collect::<Vec<_>>());
             let lines = text.lines().count();
-            let most = match words.as_str() {
+            let most = match command_path.as_str() {
                 // The shell's next prompt takes a line of the 34.
                 "test" => 33,
                 // The overview has a line for each command.
@@ -153,10 +157,10 @@ mod tests {
                 _ => 40,
             };
             if lines > most {
-                long.push(format!("{words} -h has {lines} lines:\n{text}"));
+                long.push(format!("{command_path} -h has {lines} lines:\n{text}"));
             }
             for line in text.lines() {
-                assert!(line.chars().count() <= 100, "{words} -h: {line}");
+                assert!(line.chars().count() <= 100, "{command_path} -h: {line}");
             }
         }
         assert!(long.is_empty(), "{}", long.join("\n"));

@@ -290,7 +290,7 @@ pub fn parse_from<T: Into<OsString> + Clone>(
 
 /// Returns the failure of wrong usage. An error quotes arguments, so where one contains characters
 /// that a terminal obeys or that begin a line, the error is the one of the escaped arguments.
-fn wrong_usage(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Failure {
+fn usage_failure(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Failure {
     let is_harmless = |text: &str| escaped(text) == text;
     let given: Vec<_> = arguments.iter().map(|it| it.to_string_lossy()).collect();
     let environment_is_harmless = defaults::of_environment().all(|it| is_harmless(&it));
@@ -313,13 +313,13 @@ fn parse_with<T: Into<OsString> + Clone>(
     let arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
     let unparsed = command.clone();
     let refused = |error: clap::Error| {
-        if error.use_stderr() { wrong_usage(&unparsed, &arguments, error) } else { error.exit() }
+        if error.use_stderr() { usage_failure(&unparsed, &arguments, error) } else { error.exit() }
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
     if let Some(("simulate", matches)) = matches.subcommand()
         && let Some(command) = command.find_subcommand("simulate")
     {
-        simulate::refuse_flags_beside_a_plan(command, matches)?;
+        simulate::refuse_flags_with_a_plan(command, matches)?;
         simulate::refuse_flags_of_real_runs(matches)?;
     }
     bounds::command_line(&matches)?;

@@ -39,7 +39,7 @@ impl PlanArgs {
             PlanCommand::Check { plan } => {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
-                terminal::result(format_args!("{}: {}", file.display(), read.in_words()));
+                terminal::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }
         };

@@ -87,7 +87,7 @@ pub fn refuse_flags_of_real_runs(matches: &ArgMatches) -> Result<(), Failure> {
 }
 
 /// Refuses flags that a plan would silently override.
-pub fn refuse_flags_beside_a_plan(command: &Command, matches: &ArgMatches) -> Result<(), Failure> {
+pub fn refuse_flags_with_a_plan(command: &Command, matches: &ArgMatches) -> Result<(), Failure> {
     let is_given = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
     if !is_given("plan") {
         return Ok(());

@@ -254,11 +254,11 @@ fn shortest_name(path: &Path, all: &[&Path]) -> String {
     let own = parts(path);
     let others: Vec<Vec<String>> =
         all.iter().filter(|other| **other != path).map(|other| parts(other)).collect();
-    let is_told = |length: &usize| {
+    let is_unique = |length: &usize| {
         let name = &own[own.len() - length..];
         !others.iter().any(|other| other.ends_with(name))
     };
-    let length = (1..=own.len()).find(is_told).unwrap_or(own.len());
+    let length = (1..=own.len()).find(is_unique).unwrap_or(own.len());
     own[own.len() - length..].join("-")
 }
 

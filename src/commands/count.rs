@@ -147,9 +147,9 @@ mod tests {
 
     async fn counted(keys: u32, failures: u32, prefix: &[u8]) -> Result<u64, Failure> {
         let library = FakeKv { keys, failures: AtomicU32::new(failures) };
-        let mut heard = 0;
-        let counted = count(&library, prefix, |_| heard += 1).await?;
-        assert_eq!(heard, counted);
+        let mut visited = 0;
+        let counted = count(&library, prefix, |_| visited += 1).await?;
+        assert_eq!(visited, counted);
         Ok(counted)
     }
 

@@ -111,12 +111,12 @@ fn read(path: &Path, options: ReadOptions, named: bool) -> Result<(Keys, Option<
     let (mut splitter, mut transactions) = (Splitter::default(), elle::ElleText::default());
     let open = if named { histories::source::open } else { histories::source::open_found };
     let source = open(path, options).map_err(refused)?;
-    let heard = source.visit(|event| {
+    let visited = source.visit(|event| {
         splitter.observe(event);
         transactions.observe(event);
         Ok::<(), ReadError>(())
     });
-    heard.map_err(refused)?;
+    visited.map_err(refused)?;
     if transactions.locking > 0 {
         terminal::note(format_args!(
             "{} pessimistic transactions read the newest values and locked them, which Elle has no words for: it may take a correct history for wrong; use --txn-mode optimistic",

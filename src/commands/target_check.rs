@@ -330,8 +330,9 @@ async fn pause(config: &Config, target: &UnderTest) -> Tried {
     let paused = target.pause(vec![store]).await;
     let resumed = target.resume(vec![store]).await?;
     match (paused?.as_slice(), resumed.as_slice()) {
-        ([stopped], [runs])
-            if stopped.state == ProcessState::Paused && runs.state == ProcessState::Running =>
+        ([while_paused], [runs])
+            if while_paused.state == ProcessState::Paused
+                && runs.state == ProcessState::Running =>
         {
             let pid = runs.pid.unwrap_or_default();
             Ok(Good(format!("store-{store}: process {pid} seen stopped, then running")))

@@ -49,8 +49,8 @@ pub async fn transactions(client: &dyn RawKv, prefix: &str) -> Result<String, St
 
 /// Repeats a transaction until it is committed: its steps may take effect twice.
 async fn committed(client: &dyn RawKv, mode: Mode, steps: Vec<Step>) -> Result<Committed, String> {
-    let asked = Transaction { mode, steps, ..Transaction::default() };
-    let request = Operation::Transaction(Box::new(asked));
+    let transaction = Transaction { mode, steps, ..Transaction::default() };
+    let request = Operation::Transaction(Box::new(transaction));
     let mut tries = 0;
     loop {
         let outcome = client.execute(&request, TIMEOUT).await.outcome;

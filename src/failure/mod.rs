@@ -66,7 +66,7 @@ impl Exit {
         }
     }
 
-    fn meaning(self) -> &'static str {
+    fn description(self) -> &'static str {
         match self {
             Self::Valid => "valid",
             Self::Invalid => "invalid: a promise was broken",
@@ -85,7 +85,8 @@ impl Exit {
 
     /// The table of codes for `--help`.
     pub fn table() -> String {
-        let rows = Self::ALL.iter().map(|exit| format!("{:5}  {}", exit.code(), exit.meaning()));
+        let rows =
+            Self::ALL.iter().map(|exit| format!("{:5}  {}", exit.code(), exit.description()));
         format!("Exit codes:\n{}", rows.collect::<Vec<_>>().join("\n"))
     }
 }

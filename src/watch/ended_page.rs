@@ -56,9 +56,9 @@ impl EndedPage {
     }
 
     /// Shows the phase after the run.
-    pub fn phase(&self, words: &str) {
+    pub fn phase(&self, text: &str) {
         if let Some((_, live)) = &self.0 {
-            live.past().phase(words);
+            live.past().phase(text);
         }
     }
 

@@ -35,7 +35,7 @@ const SERVES_WITHIN: Duration = Duration::from_mins(2);
 pub struct AttachedCluster {
     pd_endpoints: Vec<String>,
     stores: BTreeMap<StoreId, StorePlace>,
-    told: BTreeSet<StoreId>,
+    reported: BTreeSet<StoreId>,
     hosts: Hosts,
     /// The user's commands that kill a store and start it again.
     commands: Option<[Vec<String>; 2]>,
@@ -91,7 +91,7 @@ impl AttachedCluster {
                 logs: logs.collect(),
                 pd_endpoints,
                 stores,
-                told: BTreeSet::new(),
+                reported: BTreeSet::new(),
                 hosts,
                 commands,
                 killed: BTreeMap::new(),
@@ -307,7 +307,7 @@ impl ClusterProcesses for AttachedCluster {
                 // Another host would cost a connection; PD tells if its store is there.
                 continue;
             };
-            if process.state() == ProcessState::Gone && self.told.insert(*id) {
+            if process.state() == ProcessState::Gone && self.reported.insert(*id) {
                 ended.push(EndedProcess {
                     name: format!("store-{id}"),
                     store: Some(*id),

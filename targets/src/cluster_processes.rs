@@ -146,8 +146,8 @@ impl fmt::Display for EndedProcess {
 impl EndedProcess {
     /// The process's end in a sentence, with the end of its log.
     pub fn in_full(&self) -> String {
-        let words = self.log.as_deref().map(end_of_log).unwrap_or_default();
-        let lines: Vec<&str> = words.lines().collect();
+        let tail = self.log.as_deref().map(end_of_log).unwrap_or_default();
+        let lines: Vec<&str> = tail.lines().collect();
         match lines.as_slice() {
             [] => self.to_string(),
             lines => format!("{self}; it ends with: {}", lines.join(" | ")),
@@ -166,7 +166,7 @@ impl EndedProcess {
             .with(field::STORE, self.store)
             .with(field::STATUS, self.status.clone())
             .with(field::LOG, self.log.as_ref().map(short))
-            .with(field::LAST_WORDS, self.log.as_deref().map(end_of_log))
+            .with(field::LOG_TAIL, self.log.as_deref().map(end_of_log))
     }
 }
 
@@ -211,8 +211,8 @@ mod tests {
         };
         let said = ended.to_event();
         assert_eq!(said.get(field::LOG).as_deref(), Some("logs/store-2.log"));
-        let words = said.get(field::LAST_WORDS).expect("words");
-        assert!(words.starts_with("line 1995\n"), "{words}");
-        assert!(words.ends_with("line 1999\npanicked: no leader\n"), "{words}");
+        let tail = said.get(field::LOG_TAIL).expect("words");
+        assert!(tail.starts_with("line 1995\n"), "{tail}");
+        assert!(tail.ends_with("line 1999\npanicked: no leader\n"), "{tail}");
     }
 }

@@ -49,7 +49,7 @@ pub fn failing(errors: DiskErrors) -> Failing {
 }
 
 /// The losses of a power failure in words; `None` = nothing was lost.
-pub fn in_words(lost: &Lost) -> Option<String> {
+pub fn describe(lost: &Lost) -> Option<String> {
     let counted = |number: u64, what: &str| match number {
         0 => None,
         1 => Some(format!("1 {what}")),
@@ -126,7 +126,7 @@ impl Disks {
         let it = in_force.get_mut(&fault)?;
         it.is_over = true;
         let now = self.disks.get(&it.place)?.counts();
-        let (count, words) = match &it.what {
+        let (count, description) = match &it.what {
             Disturbance::SlowDisk { times, .. } => {
                 (now.slowed - it.before.slowed, format!("took {times} times as long"))
             }
@@ -137,7 +137,7 @@ impl Disks {
             _ => (now.refused - it.before.refused, "found no space".to_owned()),
         };
         let operations = if count == 1 { "operation" } else { "operations" };
-        let touched = (count > 0).then(|| format!("{count} {operations} {words}"));
+        let touched = (count > 0).then(|| format!("{count} {operations} {description}"));
         let (mut to_revive, mut to_restart) = (None, None);
         match it.what {
             Disturbance::DiskFull { store } if count > 0 => to_revive = Some(store),
@@ -180,7 +180,7 @@ mod tests {
         assert!(disks.disturb(1, &Disturbance::SlowDisk { place, times: 5 }));
         assert!(disks.disturb(2, &Disturbance::HungDisk { place }));
         assert!(!disks.disturb(3, &Disturbance::HungDisk { place: NetworkPlace::Pd }));
-        assert!(!disks.disturb(3, &Disturbance::PdStopped(NetworkPlace::Pd)));
+        assert!(!disks.disturb(3, &Disturbance::PdPaused(NetworkPlace::Pd)));
         let now = || disk.change_and_see();
         assert_eq!(now(), (10, true, false));
         assert!(disks.end(0).is_some_and(|restored| restored.touched.is_none()));
@@ -207,7 +207,7 @@ mod tests {
     fn what_was_lost_is_said() {
         let lost = Lost { writes: 2, bytes: 700, names: 1, torn: true };
         let said = "lost 2 unsynced writes (700 bytes) and 1 unsynced name, one torn";
-        assert_eq!(in_words(&lost).as_deref(), Some(said));
-        assert_eq!(in_words(&Lost::default()), None);
+        assert_eq!(describe(&lost).as_deref(), Some(said));
+        assert_eq!(describe(&Lost::default()), None);
     }
 }

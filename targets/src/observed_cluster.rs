@@ -97,7 +97,7 @@ pub trait ObservedCluster: Sync {
     ) -> impl Future<Output = Result<(), UnderTestError>> + Send {
         async move {
             let deadline = Instant::now() + patience;
-            let mut asked = None;
+            let mut requested_at = None;
             loop {
                 let regions = self.bounds().await?;
                 let is_bound = |key: &Key| regions.iter().any(|region| region.start == *key);
@@ -114,8 +114,10 @@ pub trait ObservedCluster: Sync {
                         patience.as_secs()
                     )));
                 }
-                if asked.is_none_or(|asked| Instant::now() >= asked + ASK_AGAIN) {
-                    asked = Some(Instant::now());
+                if requested_at
+                    .is_none_or(|requested_at| Instant::now() >= requested_at + ASK_AGAIN)
+                {
+                    requested_at = Some(Instant::now());
                     for Bounds { region, start, end } in &regions {
                         let is_inside = |key: &&&Key| {
                             start < **key && end.as_ref().is_none_or(|end| **key < end)

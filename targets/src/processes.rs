@@ -61,14 +61,14 @@ pub enum StartError {
         error: std::io::Error,
     },
     /// The process ended before it served.
-    #[error("{name} ended at its start ({status}): {last_words}; its log is {log}")]
+    #[error("{name} ended at its start ({status}): {log_tail}; its log is {log}")]
     Ended {
         /// The process's name.
         name: String,
         /// The exit status.
         status: ExitStatus,
         /// The last line of the process's log.
-        last_words: String,
+        log_tail: String,
         /// The path of the process's log.
         log: PathBuf,
     },
@@ -291,8 +291,8 @@ fn explain(name: &str, mut child: Child, log: &Path) -> StartError {
     // The process's stdout may close a moment before it can be reaped.
     let status = wait_for_end(&mut child, END_WITHIN);
     if let Some(status) = status {
-        let last_words = last_line(log).unwrap_or_else(|| "it said nothing".into());
-        return StartError::Ended { name: name.into(), status, last_words, log: log.into() };
+        let log_tail = last_line(log).unwrap_or_else(|| "it said nothing".into());
+        return StartError::Ended { name: name.into(), status, log_tail, log: log.into() };
     }
     let _ = child.kill();
     let _ = child.wait();

@@ -59,9 +59,9 @@ impl ProcessorPressure {
                 let mut over = false;
                 if let Some(process) = process() {
                     let since = Instant::now();
-                    let is_stopped = paused.slice(&process, false);
+                    let is_paused = paused.slice(&process, false);
                     over = is_over(stands);
-                    if is_stopped && process.state() == ProcessState::Paused {
+                    if is_paused && process.state() == ProcessState::Paused {
                         stood_still.times += 1;
                         stood_still.time += since.elapsed();
                     }
@@ -105,14 +105,14 @@ mod tests {
         let (found, pressure) = (process.clone(), ProcessorPressure::default());
         let find = move || Some(found.clone());
         pressure.begin(7, 5, Arc::clone(&paused), find).expect("begun");
-        let stopped = |state| state == ProcessState::Paused;
-        assert!(stopped(process.await_state(stopped, Duration::from_mins(1))));
+        let is_paused = |state| state == ProcessState::Paused;
+        assert!(is_paused(process.await_state(is_paused, Duration::from_mins(1))));
         paused.pause(std::slice::from_ref(&process)).expect("paused");
         std::thread::sleep(3 * PERIOD);
-        assert!(stopped(process.state()), "nobody but the fault that paused it resumes it");
+        assert!(is_paused(process.state()), "nobody but the fault that paused it resumes it");
         let touched = pressure.restore(7).and_then(|it| it.touched).expect("an effect");
         assert!(touched.starts_with("it stood still "), "{touched}");
-        assert!(stopped(process.state()));
+        assert!(is_paused(process.state()));
         paused.resume(std::slice::from_ref(&process)).expect("resumed");
         assert_eq!(process.state(), ProcessState::Running);
         assert!(pressure.restore(7).is_none());

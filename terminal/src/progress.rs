@@ -157,7 +157,7 @@ impl Progress {
         let Some(bar) = &self.bar else { return };
         let operations = self.phase.lock().unwrap_or_else(PoisonError::into_inner).operations;
         bar.set_position(operations.map_or(elapsed.as_millis() as u64, |_| succeeded));
-        let mut message = self.in_words(pace, faults);
+        let mut message = self.describe(pace, faults);
         if let Some(operations) = operations {
             message = format!("{succeeded} of {operations} · {message}");
         }
@@ -168,11 +168,11 @@ impl Progress {
     pub fn update_line(&self, at_ns: u64, pace: Pace, faults_in_force: &[String]) {
         if self.bar.is_none() && self.kept.is_none() {
             let seconds = at_ns as f64 / 1e9;
-            self.note(&format!("{seconds:.1} s  {}", self.in_words(pace, faults_in_force)));
+            self.note(&format!("{seconds:.1} s  {}", self.describe(pace, faults_in_force)));
         }
     }
 
-    fn in_words(&self, pace: Pace, faults_in_force: &[String]) -> String {
+    fn describe(&self, pace: Pace, faults_in_force: &[String]) -> String {
         let (_, elapsed, length) = self.current();
         let mut parts = vec![format!("{:.0} ops/s", pace.operations_per_s)];
         parts.extend(pace.latency_ms.map(|latency_ms| format!("{latency_ms:.1} ms")));

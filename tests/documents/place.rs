@@ -161,13 +161,13 @@ impl Place {
             .expect("a shell");
         let began = Instant::now();
         let pid = nix::unistd::Pid::from_raw(child.id() as i32);
-        let mut asked = false;
+        let mut interrupted = false;
         let code = loop {
             if let Some(status) = child.try_wait().expect("a child of ours") {
                 break status.code();
             }
-            if !asked && ctrl_c_after.is_some_and(|after| began.elapsed() >= after) {
-                asked = nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT).is_ok();
+            if !interrupted && ctrl_c_after.is_some_and(|after| began.elapsed() >= after) {
+                interrupted = nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT).is_ok();
             }
             if began.elapsed() > HANGS {
                 let _ = child.kill();

@@ -208,13 +208,13 @@ fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
     let runtime = Runtime::new().expect("a runtime");
     let pd = PdHttp::new(&cluster.pd, PATIENCE).expect("a client");
     let leader = || runtime.block_on(pd.region_of_key(b"stock:")).ok()??.leader_store();
-    let stopped = until("a leader", leader);
-    cluster.act("pause", &[&stopped.to_string()]);
-    until("another leader", || leader().filter(|store| *store != stopped));
+    let paused = until("a leader", leader);
+    cluster.act("pause", &[&paused.to_string()]);
+    until("another leader", || leader().filter(|store| *store != paused));
     for load in &loads {
         load.progress("while the old leader is stopped");
     }
-    cluster.act("resume", &[&stopped.to_string()]);
+    cluster.act("resume", &[&paused.to_string()]);
     for load in &loads {
         load.progress("after it was resumed");
     }

@@ -74,7 +74,7 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     command.args(arguments).env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &stamp);
     command.envs([("FAKETIME_NO_CACHE", "1"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]);
     let mut tester = Tester::start(dir.path(), &mut command);
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     for offset in ["+3600", "-3600", "+7200", "+0", "-86400", "+3600"] {
         std::thread::sleep(Duration::from_secs(2));
         set(offset);

@@ -59,7 +59,7 @@ fn a_full_disk_ends_the_run_and_its_cluster() {
 fn removed_meanwhile(line: &str) {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     // The run's processes write there, so a removal may fail.
     while std::fs::remove_dir_all(dir.path().join("runs")).is_err() {}
     let ended = tester.end();

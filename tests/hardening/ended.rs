@@ -24,14 +24,14 @@ fn verdict(dir: &Path) -> Value {
 
 /// Runs a test in which the process whose command line has this word gets a signal once clients
 /// work. Returns the run's output.
-fn struck(flags: &str, word: &str, signal: Signal, name: &str) -> String {
+fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
     let dir = tempfile::tempdir().expect("a directory");
     for program in ["tikv-server", "pd-server"] {
         symlink(STAND_IN, dir.path().join(program)).expect("a link");
     }
     let line = format!("test --time 8 --keys 50 --stores 3 --concurrency 4 --seed 3 {flags}");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(&line)));
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     // The process may be down at the moment because of a fault.
     let until = Instant::now() + PATIENCE;
     while tester.signal_processes(word, signal) == 0 {
@@ -42,10 +42,10 @@ fn struck(flags: &str, word: &str, signal: Signal, name: &str) -> String {
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     let verdict = verdict(dir.path());
     assert_eq!(verdict["validity"], "unknown");
-    let told = &verdict["ended-by-themselves"][0];
-    assert_eq!(told["log"], format!("logs/{name}.log"));
+    let reported = &verdict["ended-by-themselves"][0];
+    assert_eq!(reported["log"], format!("logs/{name}.log"));
     // A real store is named for the id that PD gave it.
-    let called = told["process"].as_str().expect("a name");
+    let called = reported["process"].as_str().expect("a name");
     assert!(
         called == name || name.starts_with("tikv-") && called.starts_with("store-"),
         "{called}"
@@ -63,13 +63,13 @@ fn struck(flags: &str, word: &str, signal: Signal, name: &str) -> String {
 
 #[test]
 fn a_store_that_somebody_kills_is_a_reason() {
-    struck("--nemesis none", "/data/store-2", Signal::SIGKILL, "store-2");
+    signalled("--nemesis none", "/data/store-2", Signal::SIGKILL, "store-2");
 }
 
 #[test]
 fn a_store_that_aborts_is_not_told_as_killed_by_the_faults_that_kill() {
     let flags = "--nemesis kill-all --nemesis-interval 1 --pause-ms-min 200 --pause-ms-max 400";
-    let said = struck(flags, "/data/store-1", Signal::SIGABRT, "store-1");
+    let said = signalled(flags, "/data/store-1", Signal::SIGABRT, "store-1");
     assert!(said.contains("signal: 6 (SIGABRT)"), "{said}");
 }
 
@@ -77,8 +77,8 @@ fn a_store_that_aborts_is_not_told_as_killed_by_the_faults_that_kill() {
 fn pd_and_stores_of_real_binaries_are_watched_too() {
     let flags =
         "--nemesis none --target binaries --tikv-server ./tikv-server --pd-server ./pd-server";
-    struck(flags, "/data/tikv-3", Signal::SIGABRT, "tikv-3");
-    struck(flags, "/data/pd1", Signal::SIGKILL, "pd1");
+    signalled(flags, "/data/tikv-3", Signal::SIGABRT, "tikv-3");
+    signalled(flags, "/data/pd1", Signal::SIGKILL, "pd1");
 }
 
 /// Without PD no killed store comes back: the run does not wait for each of them.
@@ -88,7 +88,7 @@ fn pd_that_somebody_kills_while_stores_are_down_is_the_reason() {
     let line = "test --nemesis kill-all --nemesis-interval 1 --pause-ms-min 4000 --pause-ms-max 5000 --time 8 --keys 50 \
                 --stores 3 --concurrency 4 --seed 3";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words("killed stores 1–3");
+    tester.await_output("killed stores 1–3");
     let begun = Instant::now();
     assert_eq!(tester.kill_processes("internal-pd"), 1);
     let ended = tester.end();
@@ -110,7 +110,7 @@ const LONG_LOAD: &str = "test --nemesis none --time 8 --keys 200000 --stores 3 -
 fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(LONG_LOAD)));
-    tester.await_words("loading the keys");
+    tester.await_output("loading the keys");
     let begun = Instant::now();
     assert_eq!(tester.kill_processes("internal-pd"), 1);
     let ended = tester.end();
@@ -134,11 +134,11 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
 
 /// Runs a test in which the process whose command line has this word is stopped by somebody once
 /// clients work, and never resumed.
-fn stopped(word: &str, name: &str) {
+fn paused(word: &str, name: &str) {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "test --nemesis none --time 5 --keys 50 --stores 3 --concurrency 4 --seed 3";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     assert_eq!(tester.signal_processes(word, Signal::SIGSTOP), 1);
     let ended = tester.end();
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
@@ -156,12 +156,12 @@ fn stopped(word: &str, name: &str) {
 
 #[test]
 fn pd_that_hangs_is_a_reason() {
-    stopped("internal-pd", "pd1");
+    paused("internal-pd", "pd1");
 }
 
 #[test]
 fn a_store_that_hangs_is_a_reason() {
-    stopped("/data/store-2", "store-2");
+    paused("/data/store-2", "store-2");
 }
 
 #[test]
@@ -169,7 +169,7 @@ fn an_interrupted_run_says_how_much_of_it_there_was() {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "test --nemesis none --time 60 --keys 50 --stores 3 --concurrency 4 --seed 3";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     std::thread::sleep(Duration::from_secs(2));
     tester.interrupt();
     let ended = tester.end();
@@ -187,7 +187,7 @@ fn what_an_interrupted_search_did_is_said() {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "fuzz --simulate --seed 1 --runs 1000";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words(": valid\n");
+    tester.await_output(": valid\n");
     tester.interrupt();
     let ended = tester.end();
     assert_eq!(ended.code, Some(INTERRUPTED), "{}", ended.said);
@@ -200,7 +200,7 @@ fn what_an_interrupted_search_did_is_said() {
     std::fs::write(dir.path().join("plan.json"), plan).expect("written");
     let line = "replay plan.json --simulate --times 1000";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_words("   1: ");
+    tester.await_output("   1: ");
     tester.interrupt();
     let ended = tester.end();
     assert_eq!(ended.code, Some(INTERRUPTED), "{}", ended.said);

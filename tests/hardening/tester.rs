@@ -50,8 +50,8 @@ impl<'a> Tester<'a> {
     }
 
     /// Waits until the output contains these words.
-    pub fn await_words(&mut self, words: &str) {
-        self.wait(|tester| tester.said().contains(words), words);
+    pub fn await_output(&mut self, expected: &str) {
+        self.wait(|tester| tester.said().contains(expected), expected);
     }
 
     /// Kills the processes of the run's cluster whose command line has this word. Returns their

@@ -12,7 +12,7 @@ fn without(word: &str, how_many: usize) -> String {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments = words("test --nemesis none --time 8 --keys 50 --stores 3 --seed 3");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(arguments));
-    tester.await_words("clients and faults");
+    tester.await_output("clients and faults");
     assert_eq!(tester.kill_processes(word), how_many);
     let ended = tester.end();
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);

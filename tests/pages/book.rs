@@ -9,11 +9,11 @@ use super::{browser::Browser, served::Server, watched::Run};
 use std::path::{Path, PathBuf};
 
 /// The flags of a run of a cluster that is wrong on purpose.
-const WRONG: &str =
+const DEFECTIVE: &str =
     "test --defect stale-read --nemesis pause-overlap --time 40 --keys 2000 --seed 7";
 /// The flags of a run in virtual time of a cluster that is wrong on purpose; then those of one of a
 /// correct cluster under the same faults.
-const SIMULATED_WRONG: &str =
+const SIMULATED_DEFECTIVE: &str =
     "simulate --defect stale-read --nemesis pause-overlap --time 20 --keys 500 --seed 7";
 const SIMULATED: &str = "simulate --nemesis pause-overlap --time 20 --keys 500 --seed 7";
 /// The flags of a run in which a majority is paused. It serves a live page.
@@ -33,8 +33,8 @@ fn begin() -> Option<(PathBuf, Browser, tempfile::TempDir)> {
 #[test]
 fn pictures_for_the_book_of_a_report() {
     let Some((folder, mut browser, runs)) = begin() else { return };
-    let wrong = Run::of(WRONG, runs.path()).rest();
-    assert!(wrong.starts_with("INVALID"), "{wrong}");
+    let defective = Run::of(DEFECTIVE, runs.path()).rest();
+    assert!(defective.starts_with("INVALID"), "{defective}");
     let run = std::fs::canonicalize(runs.path().join("latest")).expect("a run");
     report(&mut browser, &run.join("report.html"), &folder);
 }
@@ -93,7 +93,7 @@ fn live(browser: &mut Browser, runs: &Path, folder: &Path) {
 
 fn list(browser: &mut Browser, runs: &Path, folder: &Path) {
     let real = "test --nemesis pause-leader --time 10 --keys 500 --seed 3";
-    for flags in [real, SIMULATED_WRONG, SIMULATED] {
+    for flags in [real, SIMULATED_DEFECTIVE, SIMULATED] {
         let ending = Run::of(flags, runs).rest();
         assert!(ending.contains("report   "), "{ending}");
     }

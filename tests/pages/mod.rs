@@ -169,8 +169,8 @@ fn a_failing_run_opens_on_what_went_wrong() {
     browser.open(&format!("file://{}", page.display()), 1280, false);
     let text = browser.evaluate("document.querySelector('main').innerText");
     let text = text.as_str().expect("a text");
-    let wrong = text.find("What went wrong").expect("the counterexample");
-    assert!(wrong < text.find("What was tried").expect("what was tried"), "{text}");
+    let violation_at = text.find("What went wrong").expect("the counterexample");
+    assert!(violation_at < text.find("What was tried").expect("what was tried"), "{text}");
     assert!(text.contains("was acknowledged. It asked at"), "{text}");
     let bars = browser.evaluate("document.querySelectorAll('.picture g[tabindex]').length");
     assert!(bars.as_u64().is_some_and(|bars| bars >= 2), "{bars}");

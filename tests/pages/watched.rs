@@ -117,7 +117,7 @@ fn a_run_is_watched_in_a_browser_and_by_prometheus() {
         look_at(&mut browser, "live", 400, &live);
         every_panel_of_the_dashboard_finds_its_metrics(runs.path(), &metrics);
         run.interrupt();
-        the_page_tells_the_end(&mut browser);
+        assert_page_shows_the_end(&mut browser);
     } else {
         every_panel_of_the_dashboard_finds_its_metrics(runs.path(), &metrics);
         run.interrupt();
@@ -127,7 +127,7 @@ fn a_run_is_watched_in_a_browser_and_by_prometheus() {
 }
 
 /// After the run the open page shows the verdict and the report, even though its server has ended.
-fn the_page_tells_the_end(browser: &mut Browser) {
+fn assert_page_shows_the_end(browser: &mut Browser) {
     browser
         .wait_for("!document.getElementById('end').hidden && !!document.querySelector('#end a')");
     let text = browser.evaluate("document.getElementById('end').innerText");

@@ -27,24 +27,24 @@ impl Place {
     }
 
     /// Returns a command of the binary, which keeps its state here.
-    pub fn command(&self, words: &str) -> Command {
+    pub fn command(&self, arguments: &str) -> Command {
         let mut command = Command::new(BINARY);
-        command.args(words.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
+        command.args(arguments.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
         command.env("XDG_STATE_HOME", self.0.path().join("state"));
         command
     }
 
     /// Runs a command to its end. Returns its exit code and output.
-    pub fn run(&self, words: &str) -> (Option<i32>, String) {
-        let output = self.command(words).output().expect("it runs");
+    pub fn run(&self, arguments: &str) -> (Option<i32>, String) {
+        let output = self.command(arguments).output().expect("it runs");
         let said = [output.stdout, output.stderr].concat();
         (output.status.code(), String::from_utf8_lossy(&said).into_owned())
     }
 
     /// Starts a command, whose output is that of [`Self::said`].
-    pub fn start(&self, words: &str) -> Child {
+    pub fn start(&self, arguments: &str) -> Child {
         let said = File::create(self.0.path().join("said.txt")).expect("a file");
-        let mut command = self.command(words);
+        let mut command = self.command(arguments);
         command.stdout(said.try_clone().expect("a second handle")).stderr(said);
         command.spawn().expect("it starts")
     }
@@ -85,14 +85,14 @@ impl Place {
     }
 
     /// Draws a plan without faults, gives it this schedule, and replays it.
-    pub fn replay(&self, words: &str, schedule: &Value) -> (Option<i32>, String) {
-        self.plan(words, schedule);
+    pub fn replay(&self, arguments: &str, schedule: &Value) -> (Option<i32>, String) {
+        self.plan(arguments, schedule);
         self.run("replay plan.json")
     }
 
     /// Draws a plan and gives it this schedule. It is in `plan.json`.
-    pub fn plan(&self, words: &str, schedule: &Value) {
-        let (code, drawn) = self.run(&format!("plan draw --nemesis clock-jump {words}"));
+    pub fn plan(&self, arguments: &str, schedule: &Value) {
+        let (code, drawn) = self.run(&format!("plan draw --nemesis clock-jump {arguments}"));
         assert_eq!(code, Some(0), "{drawn}");
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
         plan["schedule"] = schedule.clone();
@@ -136,7 +136,7 @@ pub fn assert_confirmed(place: &Place, kinds: &[(&str, &str)], said: &str) {
         let of_kind = faults.iter().filter(|fault| fault["name"] == *kind);
         let confirmed: Vec<_> = of_kind.filter(|fault| fault["confirmed"] == true).collect();
         assert!(!confirmed.is_empty(), "{kind} was not confirmed: {faults:#?}\n{said}");
-        let told = confirmed.iter().any(|fault| fault["effects"].to_string().contains(effect));
-        assert!(told, "{kind}: {confirmed:#?}");
+        let reported = confirmed.iter().any(|fault| fault["effects"].to_string().contains(effect));
+        assert!(reported, "{kind}: {confirmed:#?}");
     }
 }

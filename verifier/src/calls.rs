@@ -189,9 +189,9 @@ impl Calls {
                 }
                 self.scanned(at, scan, keys);
             }
-            (Operation::Transaction(asked), Answer::Committed(answer)) => {
+            (Operation::Transaction(request), Answer::Committed(answer)) => {
                 let end = at.2.map(|returned| (returned, &*answer));
-                self.transactions.add((at.0, at.1), &asked, end);
+                self.transactions.add((at.0, at.1), &request, end);
             }
             (operation, Answer::Done) => self.write(at, operation),
             (operation, _) => self.refuse(at.0, &format!("no proof has a {}", operation.name())),
@@ -244,7 +244,7 @@ impl Calls {
                 let but = HashSet::new();
                 self.ranges.push(OfRange { start, end, with_end: false, but, call });
             }
-            Operation::Transaction(asked) => self.transactions.add((at.0, at.1), &asked, None),
+            Operation::Transaction(request) => self.transactions.add((at.0, at.1), &request, None),
             Operation::Get { .. } | Operation::BatchGet { .. } | Operation::Scan { .. } => {}
         }
     }

@@ -112,18 +112,18 @@ pub fn verify(
             }
         };
         let calls = keys.remove(&key.0).ok_or_else(|| format!("key {key} has nothing to prove"))?;
-        let wrong = |why: String| format!("key {key}: {why}");
+        let rejection = |why: String| format!("key {key}: {why}");
         match proof {
             Proof::Order(order) => {
-                walk(&calls, &order).map_err(wrong)?;
+                walk(&calls, &order).map_err(rejection)?;
                 proved.valid += 1;
             }
             Proof::NoOrder(operations) => {
                 let some: HashSet<u64> = operations.into_iter().collect();
                 let (some, others): (Vec<Call>, Vec<Call>) =
                     calls.into_iter().partition(|call| some.contains(&call.event));
-                stands_alone(&some, &others).map_err(wrong)?;
-                search::has_no_order(&some).map_err(wrong)?;
+                stands_alone(&some, &others).map_err(rejection)?;
+                search::has_no_order(&some).map_err(rejection)?;
                 proved.invalid += 1;
             }
             Proof::Unproved(_) => proved.unproved += 1,

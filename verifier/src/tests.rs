@@ -36,7 +36,7 @@ fn an_order_proves_a_valid_key_and_no_other_order_does() {
     let good = || calls(r#""1""#, r#""1""#);
     let proved = Proved { valid: 1, ..Proved::default() };
     assert_eq!(said(good(), r#"{"key":"k","order":[1,0,4,6]}"#), Ok(proved));
-    for (wrong, why) in [
+    for (invalid, why) in [
         (r#"{"key":"k","order":[0,1,4,6]}"#, "another answer"),
         (r#"{"key":"k","order":[1,0,6,4]}"#, "had returned before"),
         (r#"{"key":"k","order":[1,0,4]}"#, "left out"),
@@ -45,8 +45,8 @@ fn an_order_proves_a_valid_key_and_no_other_order_does() {
         (r#"{"key":"j","order":[]}"#, "nothing to prove"),
         (r#"{"key":"k"}"#, "malformed"),
     ] {
-        let refused = said(good(), wrong).expect_err(wrong);
-        assert!(refused.contains(why), "{wrong}: {refused}");
+        let refused = said(good(), invalid).expect_err(invalid);
+        assert!(refused.contains(why), "{invalid}: {refused}");
     }
     assert!(verify(good(), std::iter::empty()).expect_err("nothing").contains("not in the proof"));
 }
@@ -68,9 +68,9 @@ fn a_scan_that_contradicts_its_request_is_wrong_without_its_keys() {
                 r#"{{"index":{index},"time":{index},"process":0,"type":"{kind}","f":"scan","key":null,"value":{value}}}"#
             )
         };
-        let asked = r#"{"start":"a","end":"c","limit":9,"reverse":false,"key_only":false}"#;
+        let request = r#"{"start":"a","end":"c","limit":9,"reverse":false,"key_only":false}"#;
         let header = r#"{"format":"jepsen-tikv history","version":1}"#.to_owned();
-        let text = [header, line(0, "invoke", asked), line(1, "ok", returned)].join("\n") + "\n";
+        let text = [header, line(0, "invoke", request), line(1, "ok", returned)].join("\n") + "\n";
         let mut calls = Calls::default();
         for event in Reader::new(text.as_bytes()).expect("a header") {
             calls.push(event.expect("an event").borrowed());

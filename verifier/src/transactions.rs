@@ -55,15 +55,15 @@ impl Transactions {
     pub fn add(
         &mut self,
         (event, invoked): (u64, u64),
-        asked: &Transaction,
+        request: &Transaction,
         end: Option<(u64, &Committed)>,
     ) {
         let answer = end.map(|(_, answer)| answer);
-        let steps = asked.steps_seen(answer).map(|(step, seen)| (step.clone(), seen.cloned()));
+        let steps = request.steps_seen(answer).map(|(step, seen)| (step.clone(), seen.cloned()));
         let txn = Txn {
             invoked,
             returned: end.map(|(returned, _)| returned),
-            mode: asked.mode,
+            mode: request.mode,
             start_ts: answer.and_then(|it| it.start_ts),
             commit_ts: answer.and_then(|it| it.commit_ts),
             steps: steps.collect(),
@@ -90,12 +90,12 @@ impl Transactions {
             let txn = self.0.get(event).filter(|_| !committed.contains(event));
             let txn =
                 txn.ok_or_else(|| format!("event {event} is no transaction, or comes too often"))?;
-            let wrong = |why: &str| Err(format!("the transaction of event {event} {why}"));
+            let rejection = |why: &str| Err(format!("the transaction of event {event} {why}"));
             let start = begun.get(event);
-            let tells = if start.is_none() { txn.start_ts } else { txn.commit_ts };
-            let moment = tells.map_or(clock, |ts| (ts, start.is_none()));
+            let timestamp = if start.is_none() { txn.start_ts } else { txn.commit_ts };
+            let moment = timestamp.map_or(clock, |ts| (ts, start.is_none()));
             if moment < clock {
-                return wrong("has an earlier timestamp than one before it");
+                return rejection("has an earlier timestamp than one before it");
             }
             clock = moment;
             let Some(start) = start else {
@@ -104,23 +104,23 @@ impl Transactions {
                     now = now.max(txn.invoked);
                 }
                 if !txn.sees(&state, false) {
-                    return wrong("saw something else at its start");
+                    return rejection("saw something else at its start");
                 }
                 continue;
             };
             if txn.returned.is_some_and(|returned| returned < now) {
-                return wrong("had returned before its turn");
+                return rejection("had returned before its turn");
             }
             if txn.exclusive().any(|key| written.get(key).is_some_and(|(last, _)| last > start)) {
-                return wrong("wrote or held a key that was written since its start");
+                return rejection("wrote or held a key that was written since its start");
             }
             let at_once =
-                |key| written.get(key).is_some_and(|(_, ts)| ts.is_some() && *ts == tells);
+                |key| written.get(key).is_some_and(|(_, ts)| ts.is_some() && *ts == timestamp);
             if txn.writes().any(at_once) {
-                return wrong("wrote a key at the timestamp of another one");
+                return rejection("wrote a key at the timestamp of another one");
             }
             if !txn.sees(&state, true) {
-                return wrong("saw something else at its commit");
+                return rejection("saw something else at its commit");
             }
             txn.write(&mut state);
             for key in txn.writes() {

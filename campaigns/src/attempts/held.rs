@@ -124,8 +124,8 @@ impl HeldCluster {
         };
         if self.runner.is_none() {
             // Beside the run directories, on the same disk.
-            let beside = order.run.parent().unwrap_or(Path::new("."));
-            let clusters = tempfile::Builder::new().prefix(".clusters-").tempdir_in(beside);
+            let parent = order.run.parent().unwrap_or(Path::new("."));
+            let clusters = tempfile::Builder::new().prefix(".clusters-").tempdir_in(parent);
             let clusters = clusters.map_err(cannot)?;
             let arguments = ["internal-runs".into(), clusters.path().display().to_string()];
             let log = clusters.path().join("output.txt");

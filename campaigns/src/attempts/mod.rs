@@ -25,7 +25,7 @@ use targets::heal;
 
 /// The time that a run may take beyond its plan's: start, load, healing, counting, judging; on a
 /// busy machine.
-const BESIDE_PLAN_MAX: Duration = Duration::from_mins(5);
+const OVERHEAD_MAX: Duration = Duration::from_mins(5);
 
 /// Executes plans.
 #[derive(Debug)]
@@ -85,7 +85,7 @@ impl Attempts {
         held.run(
             &self.children,
             &order,
-            Duration::from_millis(plan.config.time_ms) + BESIDE_PLAN_MAX,
+            Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX,
         )?;
         Ok(judged_by_itself(run))
     }
@@ -128,7 +128,7 @@ impl Attempts {
     fn run(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
         let output = run.output();
         let arguments = ["internal-run".to_owned(), run.path().display().to_string()];
-        let time_max = Duration::from_millis(plan.config.time_ms) + BESIDE_PLAN_MAX;
+        let time_max = Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX;
         self.children.run(&arguments, &output, time_max)?;
         Ok(judged_by_itself(run))
     }
@@ -159,7 +159,7 @@ impl PlanAttempt {
     }
 
     /// Returns a few words: the anomalies, or the reason why it is not valid.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         match &self.judged {
             Err(reason) => format!("could not be carried out: {reason}"),
             Ok(judgement) => match judgement.validity {

@@ -169,8 +169,8 @@ impl CoverageMap {
     /// The sums over all kinds of target, or of one.
     pub fn of(&self, target: Option<&str>) -> TargetCoverage {
         let mut sum = TargetCoverage::default();
-        let asked = self.targets.iter().filter(|(name, _)| target.is_none_or(|it| it == *name));
-        asked.for_each(|(_, runs)| sum.add(runs));
+        let selected = self.targets.iter().filter(|(name, _)| target.is_none_or(|it| it == *name));
+        selected.for_each(|(_, runs)| sum.add(runs));
         sum
     }
 }

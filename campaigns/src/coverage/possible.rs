@@ -24,11 +24,11 @@ pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
     };
     kinds.flat_map(move |kind| {
         let regions = RegionState::ALL.iter().filter(|state| **state != RegionState::NotKnown);
-        let struck = victims(kind)
+        let affected = victims(kind)
             .iter()
             .filter(move |it| can_be(kind, it))
             .flat_map(move |it| regions.clone().map(move |to| (it, to)));
-        struck.flat_map(move |(victim, region)| {
+        affected.flat_map(move |(victim, region)| {
             // A put is one in histories, whether or not its value ends.
             let names = OperationName::ALL.into_iter().filter(|it| *it != OperationName::PutTtl);
             let met = names.flat_map(fates);

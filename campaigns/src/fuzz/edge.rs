@@ -45,7 +45,7 @@ impl Edge {
         }
     }
 
-    fn in_words(self) -> String {
+    fn describe(self) -> String {
         let before = self.before_ms as f64 / 1e3;
         match self.behind_ms.map(|ms| ms as f64 / 1e3) {
             None => format!("more than {before:.2} s"),
@@ -106,7 +106,7 @@ impl Edges {
             is_moved = true;
         }
         is_moved.then(|| {
-            format!("its faults were timed for the edge of {name}, seen after {}", edge.in_words())
+            format!("its faults were timed for the edge of {name}, seen after {}", edge.describe())
         })
     }
 }

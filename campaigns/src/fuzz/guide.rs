@@ -272,8 +272,8 @@ mod tests {
 
     #[test]
     fn the_seed_decides_the_plans_and_the_defect_does_not() {
-        let wrong = Space { defects: vec!["vote-twice".into()], ..space() };
-        let mut plans = first(&wrong, 1, 30);
+        let defective = Space { defects: vec!["vote-twice".into()], ..space() };
+        let mut plans = first(&defective, 1, 30);
         for plan in &mut plans {
             plan.config.cluster.defects.clear();
         }

@@ -247,14 +247,14 @@ fn line(seed: u64, plan: &Plan, attempt: &PlanAttempt) -> String {
         "seed {seed:<10} {:>2} s {operations:>6} operations, {} stores, {faults}: {}",
         plan.config.time_ms / 1_000,
         plan.config.cluster.stores,
-        attempt.in_words()
+        attempt.describe()
     )
 }
 
 fn print_result(tally: &Tally, elapsed: Duration) {
     terminal::result(format_args!(
         "{}; {:.0} s of the clusters' time in {:.1} s",
-        tally.seeds.in_words(),
+        tally.seeds.describe(),
         tally.worked.as_secs_f64(),
         elapsed.as_secs_f64()
     ));

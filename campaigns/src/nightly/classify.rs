@@ -76,14 +76,14 @@ pub fn measure(plan: &Plan, judgement: &Judgement, checked: &ChildEnd) -> Measur
     let loadings = judgement.parts.map_or(1, PartsJudged::total);
     let workload = &plan.config.workload;
     let loads = Workload::of(&plan.config).loads();
-    let beside = ok.saturating_sub(if loads { workload.keys * loadings } else { 0 });
+    let after_loading = ok.saturating_sub(if loads { workload.keys * loadings } else { 0 });
     let worked_ms = judgement.ended_early.map_or(plan.config.time_ms, |early| early.after_ms);
     let under_test_s = worked_ms as f64 / 1e3;
     let gap = judgement.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
         operations: ok + sum(|counts| counts.fail + counts.info),
         under_test_s,
-        ok_per_second: if worked_ms == 0 { 0.0 } else { beside as f64 / under_test_s },
+        ok_per_second: if worked_ms == 0 { 0.0 } else { after_loading as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
     }

@@ -99,7 +99,7 @@ pub fn explained(
     let client = plan.config.workload.client;
     let checked = &judgement.checked;
     let keys: BTreeSet<_> = checked.findings.iter().map(|finding| &finding.key).collect();
-    let is_more_wrong = judgement.is_only_stuck()
+    let has_other_failures = judgement.is_only_stuck()
         || judgement.parts.is_some()
         || judgement.keys_judged().invalid > keys.len() as u64
         || checked.key_counts.iter().any(|it| !it.missing.is_empty() || !it.unexpected.is_empty())
@@ -107,7 +107,7 @@ pub fn explained(
         || checked.transactions.as_ref().is_some_and(|it| it.validity == Validity::Invalid)
         || judgement.experiment.iter().any(|it| it.weight == Weight::Invalid)
         || judgement.timestamps.iter().any(|it| it.broken > 0);
-    if is_more_wrong || checked.findings.is_empty() {
+    if has_other_failures || checked.findings.is_empty() {
         return None;
     }
     let issue_of = |finding| {

@@ -136,7 +136,7 @@ fn gaps(summary: &Summary, text: &mut String) {
     list(format!("{} runs {}", not_run.len(), summary.why_not_run()), labels(not_run), ", ");
     let why = impossible.iter().map(|it| inline(&format!("{}: {}", it.label, it.reason)));
     list(format!("{} combinations cannot be run", impossible.len()), why.collect(), "; ");
-    let missed = never_reached.iter().map(|it| it.meaning().to_owned()).collect();
+    let missed = never_reached.iter().map(|it| it.description().to_owned()).collect();
     list(format!("In no run of it {} situations came up", never_reached.len()), missed, "; ");
     list("Cut short by an interruption".into(), labels(interrupted), ", ");
     let tries = summary.rows.iter().filter(|row| row.kind == StepReason::SelfTest).count();

@@ -126,12 +126,12 @@ fn begin(
         return Ok((path, journal));
     };
     let header = &journal.header;
-    let asked = args.has_chosen;
+    let has_chosen = args.has_chosen;
     // The user decides what is run, not a folder, which may be somebody else's.
     let starts =
         |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());
-    let other =
-        starts(&settings) != starts(&header.settings) || (asked && settings != header.settings);
+    let other = starts(&settings) != starts(&header.settings)
+        || (has_chosen && settings != header.settings);
     let other = other || args.shard != header.shard;
     if other || args.seed.is_some_and(|it| it != header.seed) {
         return Err(CampaignError::OtherCampaign(format!(

@@ -227,7 +227,7 @@ impl Parts<'_> {
         let took = (seconds, judged_seconds);
         let part = Part::of(number, plan, &judgement, took, history_bytes);
         self.append(&part)?;
-        self.progress.result_line(&part.in_words());
+        self.progress.result_line(&part.describe());
         tally.merged.take(number, &judgement, seconds, plan.config.time_ms);
         tally.operations += part.operations;
         tally.target = judgement.target;

@@ -82,7 +82,7 @@ impl Part {
     }
 
     /// Formats the part as a line.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let memory = self.memory_mib.map_or_else(|| "unknown".into(), |mib| format!("{mib} MiB"));
         format!(
             "part {}: {}, {} operations in {:.0} s, longest gap {} ms, judged in {:.1} s, memory {memory} {}",

@@ -44,7 +44,7 @@ pub struct Judged {
     /// The judgement; `None` if the run failed before.
     pub judgement: Option<JudgedTask>,
     /// The last line of its output.
-    pub last_words: String,
+    pub last_line: String,
 }
 
 /// The part of verdict.json that the self-test needs.
@@ -114,7 +114,7 @@ impl Judged {
             split_at: Vec::new(),
             checked,
         };
-        Self { judgement: Some(judgement), last_words: String::new() }
+        Self { judgement: Some(judgement), last_line: String::new() }
     }
 }
 
@@ -170,7 +170,7 @@ impl Runner {
         }
         let run = RunDirectory::at(dir.join("latest"));
         let judgement = plain_file::json(&run.verdict(), VERDICT_BYTES_MAX).ok();
-        Ok(Some(Judged { judgement, last_words: last_output_line(&output) }))
+        Ok(Some(Judged { judgement, last_line: last_output_line(&output) }))
     }
 }
 

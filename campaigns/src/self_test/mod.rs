@@ -277,7 +277,7 @@ fn catch(sought: &Sought, runner: &Runner, seed: u64) -> Result<Option<TaskRow>,
 
 fn verdict_on_flaw(judged: &Judged, accepted: &Accepted) -> (TaskOutcome, String) {
     let Some(judgement) = &judged.judgement else {
-        return (TaskOutcome::Failed, judged.last_words.clone());
+        return (TaskOutcome::Failed, judged.last_line.clone());
     };
     if judgement.validity != Validity::Invalid {
         return (TaskOutcome::Escaped, judgement.reasons.first().cloned().unwrap_or_default());
@@ -318,7 +318,7 @@ fn acquit(plan: TrialPlan, runner: &Runner, seed: u64) -> Result<Option<TaskRow>
 
 fn verdict_on_correct(judged: &Judged) -> (TaskOutcome, String) {
     let Some(judgement) = &judged.judgement else {
-        return (TaskOutcome::Failed, judged.last_words.clone());
+        return (TaskOutcome::Failed, judged.last_line.clone());
     };
     let outcome = match judgement.validity {
         Validity::Valid => TaskOutcome::Acquitted,
@@ -363,21 +363,21 @@ mod tests {
     #[test]
     fn a_correct_run_is_tried_again_only_if_too_little_was_served() {
         use TaskOutcome::{Accused, Acquitted, Undecided};
-        let told = |change: &dyn Fn(&mut JudgedTask)| {
+        let reported = |change: &dyn Fn(&mut JudgedTask)| {
             let mut judged = Judged::of(Validity::Unknown, Vec::new(), Verdict::default());
             let judgement = judged.judgement.as_mut().expect("a judgement");
             judgement.vacuous = true;
             change(judgement);
             (verdict_on_correct(&judged).0, is_worth_another_try(&judged))
         };
-        assert_eq!(told(&|_| {}), (Undecided, true));
-        assert_eq!(told(&|it| it.vacuous = false), (Undecided, false));
-        assert_eq!(told(&|it| it.checked.validity = Validity::Unknown), (Undecided, false));
-        assert_eq!(told(&|it| it.not_whole = Some(IgnoredAny)), (Undecided, false));
-        assert_eq!(told(&|it| it.ended_by_themselves.push(IgnoredAny)), (Undecided, false));
-        assert_eq!(told(&|it| it.validity = Validity::Invalid), (Accused, false));
-        assert_eq!(told(&|it| it.validity = Validity::Valid), (Acquitted, false));
-        let failed = Judged { judgement: None, last_words: "no disk".into() };
+        assert_eq!(reported(&|_| {}), (Undecided, true));
+        assert_eq!(reported(&|it| it.vacuous = false), (Undecided, false));
+        assert_eq!(reported(&|it| it.checked.validity = Validity::Unknown), (Undecided, false));
+        assert_eq!(reported(&|it| it.not_whole = Some(IgnoredAny)), (Undecided, false));
+        assert_eq!(reported(&|it| it.ended_by_themselves.push(IgnoredAny)), (Undecided, false));
+        assert_eq!(reported(&|it| it.validity = Validity::Invalid), (Accused, false));
+        assert_eq!(reported(&|it| it.validity = Validity::Valid), (Acquitted, false));
+        let failed = Judged { judgement: None, last_line: "no disk".into() };
         assert!(!is_worth_another_try(&failed));
     }
 

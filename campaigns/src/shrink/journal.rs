@@ -73,7 +73,8 @@ pub struct ShrinkStep {
     /// The seed of a failed attempt.
     pub seed: Option<u64>,
     /// The plan's size.
-    pub in_words: String,
+    #[serde(rename = "in-words")]
+    pub description: String,
 }
 
 /// The steps so far, written to disk as they are made.
@@ -228,8 +229,8 @@ mod tests {
     fn step(number: u64, plan_hash: &str, seed: Option<u64>) -> ShrinkStep {
         let plan_hash = plan_hash.to_owned();
         let failed = u32::from(seed.is_some());
-        let (purpose, in_words) = (TrialPurpose::Step, "small".into());
-        ShrinkStep { number, purpose, plan_hash, attempts: 3, failed, seed, in_words }
+        let (purpose, description) = (TrialPurpose::Step, "small".into());
+        ShrinkStep { number, purpose, plan_hash, attempts: 3, failed, seed, description }
     }
 
     fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {

@@ -64,7 +64,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let journal = ShrinkJournal::open(&folder.join("journal.jsonl"), &plan_hash, per_step, || {
         wanted(args, &plan, &attempts, &runs_dir, per_step)
     })?;
-    terminal::result(format_args!("shrinking {}", plan.in_words()));
+    terminal::result(format_args!("shrinking {}", plan.describe()));
     terminal::result(format_args!(
         "journal {}, {} steps so far",
         shown_path(&folder.join("journal.jsonl")),
@@ -72,16 +72,16 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     ));
     let mut trial = Trial::new(&attempts, journal, runs_dir.clone(), args.time);
     let file = folder.join("smallest-plan.json");
-    let (smallest, stopped, rated) = if virtual_time {
-        let (smallest, stopped) = smallest(&mut trial, plan, &file)?;
-        (smallest, stopped, None)
+    let (smallest, stop_reason, rated) = if virtual_time {
+        let (smallest, stop_reason) = smallest(&mut trial, plan, &file)?;
+        (smallest, stop_reason, None)
     } else {
         smallest_that_fails_often(&mut trial, &plan, &file, args.times)?
     };
     let steps = trial.journal.len();
     drop(trial);
-    print_end(stopped, steps, &file)?;
-    terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.in_words()));
+    print_end(stop_reason, steps, &file)?;
+    terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.describe()));
     if let Some(rated) = rated {
         print_rate(&rated);
     } else {
@@ -104,8 +104,8 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
 
 /// Prints why there are no further steps. An error means that the smallest plan is not reported in
 /// full.
-fn print_end(stopped: Option<Stop>, steps: u64, file: &Path) -> Result<(), CampaignError> {
-    let sentence = match stopped {
+fn print_end(stop_reason: Option<Stop>, steps: u64, file: &Path) -> Result<(), CampaignError> {
+    let sentence = match stop_reason {
         Some(Stop::Failure(failure)) => return Err(failure),
         Some(Stop::Interrupted) => {
             return Err(CampaignError::Interrupted(format!(
@@ -151,7 +151,7 @@ fn wanted(
     let most = if virtual_time { 1 } else { times };
     for number in 0..most {
         let attempt = attempts.make_apart(plan, runs_dir)?;
-        terminal::note(format_args!("the plan itself: {}", attempt.in_words()));
+        terminal::note(format_args!("the plan itself: {}", attempt.describe()));
         let shown = attempt.anomalies();
         attempt.discard();
         if !shown.classes.is_empty() {
@@ -187,9 +187,9 @@ fn smallest_that_fails_often(
         Err(stop) => return Ok((plan.clone(), Some(stop), None)),
     }
     loop {
-        let (best, stopped) = smallest(trial, plan.clone(), file)?;
-        if let Some(Stop::Interrupted) = stopped {
-            return Ok((best, stopped, None));
+        let (best, stop_reason) = smallest(trial, plan.clone(), file)?;
+        if let Some(Stop::Interrupted) = stop_reason {
+            return Ok((best, stop_reason, None));
         }
         let rated = match trial.rate(&best, times) {
             Ok(rated) => rated,
@@ -197,12 +197,12 @@ fn smallest_that_fails_often(
             Err(stop) => return Ok((best, Some(stop), None)),
         };
         if rated.often_enough || best == *plan {
-            return Ok((best, stopped, Some(rated)));
+            return Ok((best, stop_reason, Some(rated)));
         }
         terminal::note(format_args!(
             "{}: {}: it was kept by luck, back to the plan before it",
-            best.in_words(),
-            rated.in_words.join(", ")
+            best.describe(),
+            rated.description.join(", ")
         ));
     }
 }
@@ -285,7 +285,7 @@ fn print_rate(rated: &Rated) {
     if let Some((_, Ok(judgement))) = judged {
         counterexamples::lines(judgement).into_iter().for_each(terminal::result);
     }
-    if let Some((rate, others)) = rated.in_words.split_first() {
+    if let Some((rate, others)) = rated.description.split_first() {
         terminal::result(format_args!("the smallest plan {rate}"));
         others.iter().for_each(terminal::result);
     }

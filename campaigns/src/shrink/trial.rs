@@ -43,7 +43,7 @@ pub struct Rated {
     /// True if it fails at least half as often as the plan that is shrunk.
     pub often_enough: bool,
     /// The rate as lines of text.
-    pub in_words: Vec<String>,
+    pub description: Vec<String>,
     /// The last failed attempt, if the rate was measured just now.
     pub last_failed: Option<PlanAttempt>,
 }
@@ -94,7 +94,7 @@ impl<'a> Trial<'a> {
             (None, failed) => format!("failed in {failed} of {}, too seldom", runs(step.attempts)),
             (Some(_), failed) => format!("failed in {failed} of {}, kept", runs(step.attempts)),
         };
-        terminal::note(format_args!("step {}: {}: {came_of_it}", step.number, step.in_words));
+        terminal::note(format_args!("step {}: {}: {came_of_it}", step.number, step.description));
         self.journal.note(step)?;
         Ok(kept)
     }
@@ -141,8 +141,8 @@ impl<'a> Trial<'a> {
         let plan_hash = plan::hash(&plan.to_json()?);
         if let Some(step) = self.journal.tried(&plan_hash, TrialPurpose::Rate) {
             let often_enough = self.is_often(step.failed, step.attempts);
-            let in_words = vec![format!("failed in {} of {}", step.failed, runs(step.attempts))];
-            return Ok(Rated { often_enough, in_words, last_failed: None });
+            let description = vec![format!("failed in {} of {}", step.failed, runs(step.attempts))];
+            return Ok(Rated { often_enough, description, last_failed: None });
         }
         // The search's time may be over, but its result still gets a rate.
         self.until = None;
@@ -160,13 +160,13 @@ impl<'a> Trial<'a> {
         }
         let often_enough = self.is_often(step.failed, step.attempts);
         self.journal.note(step)?;
-        Ok(Rated { often_enough, in_words: rate.in_words(None), last_failed })
+        Ok(Rated { often_enough, description: rate.describe(None), last_failed })
     }
 
     fn begun(&self, plan: &Plan, plan_hash: String, purpose: TrialPurpose) -> ShrinkStep {
         let number = self.journal.len() + 1;
-        let in_words = plan.in_words();
-        ShrinkStep { number, purpose, plan_hash, attempts: 0, failed: 0, seed: None, in_words }
+        let description = plan.describe();
+        ShrinkStep { number, purpose, plan_hash, attempts: 0, failed: 0, seed: None, description }
     }
 
     fn count(&self, step: &mut ShrinkStep, plan: &Plan, attempt: &PlanAttempt) {

@@ -15,7 +15,7 @@ use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE};
 pub(super) fn draw(calls: &[Call], marked: Option<usize>, names: &Names<'_>) -> Vec<String> {
     let drawn = calls.iter().enumerate().map(|(index, call)| Drawn {
         caller: names.caller(call),
-        words: words(call, names),
+        label: label(call, names),
         invoke: call.invoke,
         finish: call.finish,
         is_marked: marked == Some(index),
@@ -24,7 +24,7 @@ pub(super) fn draw(calls: &[Call], marked: Option<usize>, names: &Names<'_>) -> 
 }
 
 /// Describes a call in a few words.
-pub(super) fn words(call: &Call, names: &Names<'_>) -> String {
+pub(super) fn label(call: &Call, names: &Names<'_>) -> String {
     let value = |value| names.value(value);
     match (call.expects, call.writes) {
         (IMPOSSIBLE, _) => "cas with an answer that contradicts itself".to_owned(),

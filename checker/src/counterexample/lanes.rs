@@ -12,7 +12,7 @@ use crate::call::NEVER;
 #[derive(Debug, Clone)]
 pub(crate) struct Drawn {
     pub(crate) caller: String,
-    pub(crate) words: String,
+    pub(crate) label: String,
     pub(crate) invoke: u64,
     /// The time of the return; [`NEVER`] if the outcome is unknown.
     pub(crate) finish: u64,
@@ -48,9 +48,9 @@ pub(crate) fn draw(operations: &[Drawn]) -> Vec<String> {
             let is_unknown = drawn.finish == NEVER;
             let to = if is_unknown { end } else { columns[&(drawn.finish, true)] };
             let room = to - columns[&(drawn.invoke, false)] - 1;
-            let words = format!("├ {} ", drawn.words);
-            line += &words;
-            let dashes = (room + 1).saturating_sub(words.chars().count());
+            let label = format!("├ {} ", drawn.label);
+            line += &label;
+            let dashes = (room + 1).saturating_sub(label.chars().count());
             line.extend(std::iter::repeat_n('─', dashes));
             line.push(if is_unknown { '→' } else { '┤' });
             if drawn.is_marked {
@@ -76,7 +76,7 @@ fn columns(operations: &[Drawn]) -> BTreeMap<(u64, bool), usize> {
         let mut column = next;
         for drawn in returning {
             let from = columns[&(drawn.invoke, false)];
-            column = column.max(from + drawn.words.chars().count() + 3);
+            column = column.max(from + drawn.label.chars().count() + 3);
         }
         columns.insert(moment, column);
         next = column + 2;

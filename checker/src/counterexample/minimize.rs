@@ -210,12 +210,12 @@ mod tests {
             let is_needed = |number| calls.iter().any(|call| call.event == number);
             if is_needed(1) { Decision::NotLinearizable } else { Decision::Linearizable }
         };
-        for (asked_max, whole, is_minimal) in
+        for (checks_max, whole, is_minimal) in
             [(0, 8, false), (1, 8, false), (2, 4, false), (9, 1, true)]
         {
-            left.set(asked_max);
+            left.set(checks_max);
             let (kept, minimal) = minimize(&calls, &calls, &judge);
-            assert_eq!((kept.len(), minimal), (whole, is_minimal), "{asked_max}");
+            assert_eq!((kept.len(), minimal), (whole, is_minimal), "{checks_max}");
         }
     }
 

@@ -68,7 +68,8 @@ pub struct Explained {
     /// The index of the event that invoked the operation.
     pub operation: u64,
     /// The request and its answer, in a few words; for a value that expired, the expiry.
-    pub words: String,
+    #[serde(rename = "words")]
+    pub label: String,
     /// The key's state after the operation.
     pub state: String,
 }
@@ -109,11 +110,11 @@ pub(crate) fn find(
     let names = Names::new(history, key);
     let (sentence, about) = sentence::sentence(&minimal, key, &names);
     // Nobody asked for the value that the history began with.
-    let asked = minimal.iter().filter(|call| call.finish != 0);
+    let invoked = minimal.iter().filter(|call| call.finish != 0);
     Counterexample {
         sentence,
         about: about.map(|index| u64::from(minimal[index].event)),
-        operations: asked.map(|call| u64::from(call.event)).collect(),
+        operations: invoked.map(|call| u64::from(call.event)).collect(),
         may_be_smaller: !is_minimal,
         drawing: drawing::draw(&minimal, about, &names),
         explained: explained(&minimal, &names),
@@ -125,7 +126,7 @@ pub(crate) fn find(
 fn explained(calls: &[Call], names: &Names<'_>) -> Vec<Explained> {
     let step = |(index, after): (usize, u32)| Explained {
         operation: u64::from(calls[index].event),
-        words: drawing::words(&calls[index], names),
+        label: drawing::label(&calls[index], names),
         state: names.value(after),
     };
     explained::longest(calls).into_iter().map(step).collect()

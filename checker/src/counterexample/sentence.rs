@@ -4,7 +4,7 @@
 //! apply, the sentence gives the number of operations that have no common order.
 
 use super::Names;
-use super::drawing::words;
+use super::drawing::label;
 use crate::call::{ABSENT, Call, IMPOSSIBLE};
 use crate::engine::unique;
 use crate::history::KeyHistory;
@@ -128,23 +128,23 @@ fn stale(
         && value(new_first) == value(new_last);
     let (replaced, invoked) = (calls[new_first].finish, calls[read].invoke);
     let ago = lasting(invoked.saturating_sub(replaced));
-    let (read_words, writer) = (long(&calls[read], names), long(&calls[new_last], names));
+    let (read_text, writer) = (long(&calls[read], names), long(&calls[new_last], names));
     let (seen, new) = (value(read), value(new_first));
     is_write_and_read.then(|| match (seen, new) {
         // A call that could have removed the value would be among the operations.
         (ABSENT, _) => format!(
-            "{read_words} found nothing, though {} was there {ago} before that was invoked, and nothing can have \
+            "{read_text} found nothing, though {} was there {ago} before that was invoked, and nothing can have \
              removed it since: {writer}",
             names.value(new)
         ),
         (_, ABSENT) => format!(
-            "{read_words} observed {}, though that had been removed {ago} before that was invoked: {writer} \
+            "{read_text} observed {}, though that had been removed {ago} before that was invoked: {writer} \
              began after {} had returned",
             names.value(seen),
             long(&calls[old_first], names)
         ),
         _ => format!(
-            "{read_words} observed {}, though {} had replaced it {ago} before that was invoked: {writer} began \
+            "{read_text} observed {}, though {} had replaced it {ago} before that was invoked: {writer} began \
              after {} had returned",
             names.value(seen),
             names.value(new),
@@ -188,7 +188,7 @@ pub(super) fn long(call: &Call, names: &Names<'_>) -> String {
     };
     format!(
         "{} ({}, {:.digits$} s {until})",
-        words(call, names),
+        label(call, names),
         names.caller(call),
         seconds(call.invoke)
     )

@@ -142,15 +142,15 @@ fn drop_unobserved_writes(calls: &mut Vec<Call>) {
         }
     }
     // A call that returned before the write was invoked did not see it.
-    let mut asked_until: ByValue<u64> = HashMap::default();
+    let mut needed_until: ByValue<u64> = HashMap::default();
     for call in calls.iter() {
         if let Some(value) = observed(call) {
-            let last = asked_until.entry(value).or_default();
+            let last = needed_until.entry(value).or_default();
             *last = (*last).max(call.finish);
         }
     }
     calls.retain(|call| {
-        let is_asked_for = || asked_until.get(&call.writes).is_some_and(|at| *at >= call.invoke);
-        !call.is_unknown() || (needed.contains(&call.writes) && is_asked_for())
+        let is_needed = || needed_until.get(&call.writes).is_some_and(|at| *at >= call.invoke);
+        !call.is_unknown() || (needed.contains(&call.writes) && is_needed())
     });
 }

@@ -124,11 +124,11 @@ impl<'a> Search<'a> {
         if read.expects == ABSENT {
             return None;
         }
-        let read_words = self.names.long(read);
+        let read_text = self.names.long(read);
         if let Some(writer) = self.writers.get(&read.expects) {
             let writer = writer.filter(|writer| read.finish < writer.invoke)?;
             let sentence = format!(
-                "{read_words}: nobody had written that value by then, {} began only later",
+                "{read_text}: nobody had written that value by then, {} began only later",
                 self.names.long(writer)
             );
             let writer = [(FindingRole::NewerWrite, writer)];
@@ -137,12 +137,12 @@ impl<'a> Search<'a> {
         let failed = self.key.failed.iter().find(|failed| failed.writes == read.expects);
         Some(match failed {
             None => {
-                let sentence = format!("{read_words}: nobody wrote that value");
+                let sentence = format!("{read_text}: nobody wrote that value");
                 self.finding(FindingKind::Phantom, read, &[], sentence)
             }
             Some(failed) => {
                 let sentence = format!(
-                    "{read_words}: the only one to write it, {}, is said to have had no effect",
+                    "{read_text}: the only one to write it, {}, is said to have had no effect",
                     self.names.long(failed)
                 );
                 self.finding(

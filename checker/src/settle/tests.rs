@@ -17,7 +17,7 @@ struct Shape {
     /// The operations of unknown outcome per thousand; half of them take effect, some of them late.
     unknown: u32,
     /// The reads per thousand that answer with an older value.
-    wrong: u32,
+    corrupted: u32,
 }
 
 /// A write of unknown outcome that has not taken effect yet.
@@ -82,7 +82,7 @@ fn events(shape: Shape) -> Vec<Event> {
             }
             Outcome::Info
         } else {
-            let answer = if random.random_range(0..1_000) < shape.wrong
+            let answer = if random.random_range(0..1_000) < shape.corrupted
                 && matches!(operation, Operation::Get { .. })
             {
                 Answer::Got(seen[random.random_range(0..seen.len())].clone())
@@ -135,12 +135,12 @@ fn collected(mut collector: Collector, events: &[Event]) -> History {
 
 fn shape() -> impl Strategy<Value = Shape> {
     (any::<u64>(), 1..5_usize, 1..300_usize, 0..100_u32, prop_oneof![Just(0_u32), 0..20_u32])
-        .prop_map(|(seed, clients, operations, unknown, wrong)| Shape {
+        .prop_map(|(seed, clients, operations, unknown, corrupted)| Shape {
             seed,
             clients,
             operations,
             unknown,
-            wrong,
+            corrupted,
         })
 }
 
@@ -172,7 +172,7 @@ proptest! {
 
 #[test]
 fn what_is_settled_is_forgotten_values_and_all() {
-    let shape = Shape { seed: 7, clients: 3, operations: 20_000, unknown: 5, wrong: 0 };
+    let shape = Shape { seed: 7, clients: 3, operations: 20_000, unknown: 5, corrupted: 0 };
     let history = collected(Collector::settling(500), &events(shape));
     let [key] = history.keys.as_slice() else { panic!("one key") };
     assert!(key.settled.calls > 15_000, "{:?}", key.settled);
@@ -222,12 +222,13 @@ fn calls_that_touch_are_not_cut_apart() {
 
 #[test]
 fn a_violation_is_certain_long_before_the_end() {
-    let mut events = events(Shape { seed: 3, clients: 2, operations: 4_000, unknown: 0, wrong: 0 });
-    let wrong = events.iter_mut().skip(1_000).find_map(|event| match &mut event.what {
+    let mut events =
+        events(Shape { seed: 3, clients: 2, operations: 4_000, unknown: 0, corrupted: 0 });
+    let corrupted = events.iter_mut().skip(1_000).find_map(|event| match &mut event.what {
         What::Complete(_, Outcome::Ok(Answer::Got(value))) => Some(value),
         _ => None,
     });
-    *wrong.expect("a read") = Some(b"1".to_vec());
+    *corrupted.expect("a read") = Some(b"1".to_vec());
     let mut collector = Collector::settling(100);
     let reported = events.iter().position(|event| {
         collector.push(event.clone()).expect("well-formed");
@@ -238,7 +239,7 @@ fn a_violation_is_certain_long_before_the_end() {
 
 #[test]
 fn what_comes_too_late_for_settling_is_said() {
-    let shape = Shape { seed: 5, clients: 2, operations: 1_000, unknown: 0, wrong: 0 };
+    let shape = Shape { seed: 5, clients: 2, operations: 1_000, unknown: 0, corrupted: 0 };
     let scan =
         Operation::Scan { start: Vec::new(), end: None, limit: 9, reverse: false, key_only: true };
     for (late, answer) in [

@@ -43,7 +43,7 @@ pub(super) fn counterexample(
         };
         Drawn {
             caller: format!("client {}", number_in_file(taken.txn.client)),
-            words: format!("{}{note}", steps.join(" · ")),
+            label: format!("{}{note}", steps.join(" · ")),
             invoke: taken.txn.invoke,
             finish: if taken.txn.fate == Fate::Unknown { NEVER } else { taken.txn.finish },
             is_marked: marked == Some(*at as u32),
@@ -63,16 +63,16 @@ pub(super) fn counterexample(
 
 /// The transactions side by side, with their steps; below them if there is no room.
 fn drawing(drawn: &[Drawn]) -> Vec<String> {
-    let named = |words: &dyn Fn(usize, &str) -> String| {
+    let named = |label: &dyn Fn(usize, &str) -> String| {
         let drawn = (1..).zip(drawn);
-        let drawn = drawn.map(|(at, it)| Drawn { words: words(at, &it.words), ..it.clone() });
+        let drawn = drawn.map(|(at, it)| Drawn { label: label(at, &it.label), ..it.clone() });
         lanes::draw(&drawn.collect::<Vec<_>>())
     };
     let whole = named(&|at, steps| format!("T{at}: {steps}"));
     if whole.iter().all(|line| line.chars().count() <= WIDTH_MAX) {
         return whole;
     }
-    let steps = (1..).zip(drawn).map(|(at, it)| format!("T{at}: {}", it.words));
+    let steps = (1..).zip(drawn).map(|(at, it)| format!("T{at}: {}", it.label));
     named(&|at, _| format!("T{at}")).into_iter().chain(steps).collect()
 }
 

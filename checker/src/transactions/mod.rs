@@ -179,20 +179,20 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
         }
         explained
     };
-    let wrong = |part: &Recorded, effort: &Effort| {
+    let find_anomalies = |part: &Recorded, effort: &Effort| {
         let found = find(part, options, effort);
         let anomalies = found.anomalies.clone();
         (found, anomalies)
     };
     let most = options.counterexamples_max as usize;
-    let mut anomalies = explain(&found.anomalies, most, &wrong);
+    let mut anomalies = explain(&found.anomalies, most, &find_anomalies);
     // One wrong read may be noticed in two ways.
     let different: BTreeSet<_> =
         found.anomalies.iter().map(|it| (it.kind, &it.txns, it.key)).collect();
     let more = different.len().saturating_sub(anomalies.len()) as u64;
     // Where only a large part of the history shows it, the timestamps name who missed what.
     if anomalies.iter().all(|it| it.counterexample.may_be_smaller) {
-        anomalies.extend(explain(&found.against_timestamps, most.min(1), &wrong));
+        anomalies.extend(explain(&found.against_timestamps, most.min(1), &find_anomalies));
     }
     let skewed = |part: &Recorded, effort: &Effort| {
         let found = find(part, options, effort);
@@ -271,14 +271,14 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         effort.lend(|budget| order::find(recorded, &found.versions, demands, budget))
     };
     let by_timestamps = match judged {
-        Judged::Wrong(anomalies) => Some(anomalies),
-        Judged::Unclear => wrong(recorded, &found.versions, &order(true, true)),
+        Judged::Violated(anomalies) => Some(anomalies),
+        Judged::Unclear => anomalies_of(recorded, &found.versions, &order(true, true)),
         Judged::Absent | Judged::Right(_) => None,
     };
     let any = order(true, false);
-    let by_any = wrong(recorded, &found.versions, &any).map(|anomalies| {
+    let by_any = anomalies_of(recorded, &found.versions, &any).map(|anomalies| {
         // Anomalies that need no clock say more, unless it takes too much to show them.
-        let clockless = wrong(recorded, &found.versions, &order(false, false));
+        let clockless = anomalies_of(recorded, &found.versions, &order(false, false));
         let is_long = |it: &Anomaly| it.circle.len() > FOLLOWED_MAX;
         match clockless {
             Some(clockless) if !clockless.iter().all(is_long) => clockless,
@@ -297,7 +297,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
     found.timestamps = match (&by_any, &by_timestamps) {
         _ if is_absent => Timestamps::Absent,
         (Some(_), _) => Timestamps::Unused,
-        (None, Some(_)) => Timestamps::Wrong,
+        (None, Some(_)) => Timestamps::Violated,
         (None, None) => Timestamps::Right,
     };
     if matches!(any, Order::Unknown) {
@@ -339,7 +339,7 @@ fn unjudged(versions: &Versions) -> Option<String> {
 }
 
 /// The anomalies of a history that has no order.
-fn wrong(recorded: &Recorded, versions: &Versions, order: &Order) -> Option<Vec<Anomaly>> {
+fn anomalies_of(recorded: &Recorded, versions: &Versions, order: &Order) -> Option<Vec<Anomaly>> {
     match order {
         Order::Found(_) | Order::Unknown => None,
         Order::None(txns, only) => {

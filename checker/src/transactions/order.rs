@@ -325,7 +325,7 @@ impl<'a> Search<'a> {
         graph: &Graph,
         left: &[bool],
         hint: &[u64],
-        to_tell: bool,
+        for_report: bool,
     ) -> Vec<Circle<Why>> {
         // The transaction that missed the youngest version is on a short circle.
         let mut late = vec![u64::MAX; left.len()];
@@ -354,7 +354,7 @@ impl<'a> Search<'a> {
         let missed = |circle: &Circle<Why>| {
             circle.iter().filter(|edge| matches!(edge.why, Why::Missed(_))).count()
         };
-        let least = circles.iter().map(missed).min().filter(|least| to_tell && *least > 1);
+        let least = circles.iter().map(missed).min().filter(|least| for_report && *least > 1);
         if let Some(least) = least {
             let graver = shortest(MISSED).into_iter();
             circles.extend(graver.filter(|circle| missed(circle) < least));

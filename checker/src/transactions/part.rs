@@ -82,12 +82,12 @@ impl Part {
         for taken in &self.0 {
             let Txn { invoke, finish, event, client, .. } = taken.txn;
             let when = When { invoke, finish, event, client };
-            let asked = taken.asked();
+            let request = taken.request();
             match taken.txn.fate {
-                Fate::Unknown => recorded.unknown(when, &asked),
-                Fate::Failed => recorded.failed(when, &asked),
+                Fate::Unknown => recorded.unknown(when, &request),
+                Fate::Failed => recorded.failed(when, &request),
                 // Parts are taken only of transactions that are held whole.
-                _ => recorded.committed(when, &asked, &taken.answer()),
+                _ => recorded.committed(when, &request, &taken.answer()),
             }
         }
         recorded
@@ -95,18 +95,18 @@ impl Part {
 
     /// Makes the part smaller as long as it stays wrong: without any one transaction, or any one
     /// step, it is right. Returns false if it took too many judgements to find that out.
-    pub(super) fn minimize(&mut self, is_wrong: impl Fn(&Self) -> bool) -> bool {
+    pub(super) fn minimize(&mut self, is_anomalous: impl Fn(&Self) -> bool) -> bool {
         const JUDGED_MAX: usize = 20_000;
         let mut judged = 0;
         // Of a large part most can go at once, which spares a judgement of each transaction.
         let mut together = self.0.len() / 2;
         while together >= TOGETHER_MIN {
-            judged += self.leave_out(together, &is_wrong);
+            judged += self.leave_out(together, &is_anomalous);
             together /= 2;
         }
         loop {
             let before = self.size();
-            judged += self.leave_out(1, &is_wrong);
+            judged += self.leave_out(1, &is_anomalous);
             for txn in 0..self.0.len() {
                 let mut step = self.0[txn].steps.len();
                 while step > 0 {
@@ -118,7 +118,7 @@ impl Part {
                     let mut smaller = self.clone();
                     let removed = smaller.0[txn].remove(step);
                     smaller.forget([&removed]);
-                    if is_wrong(&smaller) {
+                    if is_anomalous(&smaller) {
                         *self = smaller;
                     }
                     judged += 1;
@@ -135,7 +135,7 @@ impl Part {
 
     /// Leaves out transactions, so many neighbours at a time, as long as the part stays wrong.
     /// Returns the number of judgements.
-    fn leave_out(&mut self, together: usize, is_wrong: &impl Fn(&Self) -> bool) -> usize {
+    fn leave_out(&mut self, together: usize, is_anomalous: &impl Fn(&Self) -> bool) -> usize {
         let (mut end, mut judged) = (self.0.len(), 0);
         while end > 0 {
             let start = end.saturating_sub(together);
@@ -143,7 +143,7 @@ impl Part {
             let removed: Vec<Taken> = smaller.0.drain(start..end).collect();
             let steps = removed.iter().flat_map(|taken| &taken.steps);
             smaller.forget(steps.map(|(step, _)| step));
-            if is_wrong(&smaller) {
+            if is_anomalous(&smaller) {
                 *self = smaller;
             }
             (end, judged) = (start, judged + 1);
@@ -186,7 +186,7 @@ impl Part {
         let mut events = Vec::new();
         for (place, taken) in (0..).zip(&self.0) {
             let process = Process::Client(taken.txn.client);
-            let operation = Operation::Transaction(Box::new(taken.asked()));
+            let operation = Operation::Transaction(Box::new(taken.request()));
             let (outcome, finish) = match taken.txn.fate {
                 Fate::Failed => (Outcome::Fail, taken.txn.finish),
                 // When it was given up is not known, and does not matter.
@@ -240,7 +240,7 @@ impl Taken {
         removed
     }
 
-    fn asked(&self) -> Transaction {
+    fn request(&self) -> Transaction {
         let mode = match self.txn.stale_ms {
             Some(ms) => Mode::Stale(ms),
             None if self.txn.is_pessimistic => Mode::Pessimistic,

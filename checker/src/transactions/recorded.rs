@@ -102,25 +102,25 @@ pub(crate) struct When {
 
 impl Recorded {
     /// Adds a transaction that committed.
-    pub(crate) fn committed(&mut self, when: When, asked: &Transaction, answer: &Committed) {
-        self.add(when, asked, Fate::Committed, Some(answer));
+    pub(crate) fn committed(&mut self, when: When, request: &Transaction, answer: &Committed) {
+        self.add(when, request, Fate::Committed, Some(answer));
     }
 
     /// Adds a transaction that certainly did not commit.
-    pub(crate) fn failed(&mut self, when: When, asked: &Transaction) {
-        self.add(when, asked, Fate::Failed, None);
+    pub(crate) fn failed(&mut self, when: When, request: &Transaction) {
+        self.add(when, request, Fate::Failed, None);
     }
 
     /// Adds a transaction of unknown outcome.
-    pub(crate) fn unknown(&mut self, when: When, asked: &Transaction) {
-        self.add(When { finish: NEVER, ..when }, asked, Fate::Unknown, None);
+    pub(crate) fn unknown(&mut self, when: When, request: &Transaction) {
+        self.add(When { finish: NEVER, ..when }, request, Fate::Unknown, None);
     }
 
-    fn add(&mut self, when: When, asked: &Transaction, fate: Fate, answer: Option<&Committed>) {
+    fn add(&mut self, when: When, request: &Transaction, fate: Fate, answer: Option<&Committed>) {
         if !self.admits(when.invoke, fate, answer) {
             return;
         }
-        for (step, seen) in asked.steps_seen(answer) {
+        for (step, seen) in request.steps_seen(answer) {
             let key = self.key(step.key());
             let what = match step {
                 Step::Read(_) => What::Read { saw: self.saw(key, seen), locked: false },
@@ -140,8 +140,8 @@ impl Recorded {
             event,
             client,
             fate,
-            is_pessimistic: asked.mode == Mode::Pessimistic,
-            stale_ms: match asked.mode {
+            is_pessimistic: request.mode == Mode::Pessimistic,
+            stale_ms: match request.mode {
                 Mode::Stale(ms) => Some(ms),
                 Mode::Optimistic | Mode::Pessimistic => None,
             },

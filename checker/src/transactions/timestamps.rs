@@ -32,7 +32,7 @@ pub(super) enum Judged {
     /// They explain everything.
     Right(Right),
     /// They explain these transactions wrongly.
-    Wrong(Vec<Anomaly>),
+    Violated(Vec<Anomaly>),
 }
 
 /// The order that explains everything.
@@ -73,13 +73,13 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         return Judged::Absent;
     }
     let judged = judge_complete(recorded, versions, real_time);
-    let mut wrong = if real_time { too_old(recorded) } else { Vec::new() };
+    let mut violations = if real_time { too_old(recorded) } else { Vec::new() };
     match &judged {
-        Judged::Unclear => wrong.extend(committed_twice(recorded, versions)),
-        Judged::Wrong(others) => wrong.extend_from_slice(others),
+        Judged::Unclear => violations.extend(committed_twice(recorded, versions)),
+        Judged::Violated(others) => violations.extend_from_slice(others),
         Judged::Absent | Judged::Right(_) => {}
     }
-    if wrong.is_empty() { judged } else { Judged::Wrong(wrong) }
+    if violations.is_empty() { judged } else { Judged::Violated(violations) }
 }
 
 /// Judges the timestamps if none is missing.
@@ -96,7 +96,7 @@ fn judge_complete(recorded: &Recorded, versions: &Versions, real_time: bool) -> 
     }
     let acknowledged = latest(recorded, |txn, _| Some(times.commits[txn as usize]));
     times.guess(&acknowledged);
-    let mut wrong = if real_time { times.real_time(&acknowledged) } else { Vec::new() };
+    let mut violations = if real_time { times.real_time(&acknowledged) } else { Vec::new() };
     let ordered = times.ordered();
     let mut next = vec![NONE; versions.next.len()];
     for of_key in ordered.chunk_by(|a, b| a.0 == b.0) {
@@ -106,13 +106,13 @@ fn judge_complete(recorded: &Recorded, versions: &Versions, real_time: bool) -> 
             before = *version;
         }
     }
-    wrong.extend(times.backwards());
-    wrong.extend(times.writes(&next));
-    wrong.extend(times.reads(&next, &ordered));
-    match (wrong.is_empty(), times.has_guesses) {
+    violations.extend(times.backwards());
+    violations.extend(times.writes(&next));
+    violations.extend(times.reads(&next, &ordered));
+    match (violations.is_empty(), times.has_guesses) {
         (true, _) => Judged::Right(Right { next, commits: times.commits }),
         (false, true) => Judged::Unclear,
-        (false, false) => Judged::Wrong(wrong),
+        (false, false) => Judged::Violated(violations),
     }
 }
 
@@ -125,12 +125,12 @@ fn too_old(recorded: &Recorded) -> Vec<Anomaly> {
     }
     let given = latest(recorded, |_, txn| txn.commit_ts.or(txn.start_ts));
     let stale = (0..).zip(&recorded.all).filter(|(_, txn)| is_stale(txn));
-    let wrong = stale.filter_map(|(number, txn)| {
+    let violations = stale.filter_map(|(number, txn)| {
         let age = u64::from(txn.stale_ms?) << LOGICAL_BITS;
         let (ts, other) = before(&given, txn)?;
         (ts > txn.start_ts?.saturating_add(age)).then_some([number, other])
     });
-    wrong.map(|both| Anomaly::of_clock(Clock::Acknowledged, None, both)).collect()
+    violations.map(|both| Anomaly::of_clock(Clock::Acknowledged, None, both)).collect()
 }
 
 /// Returns true if a transaction is known to have committed, even if it is judged later.
@@ -316,13 +316,13 @@ impl Times<'_> {
     /// The transactions that committed before they started.
     fn backwards(&self) -> Vec<Anomaly> {
         let all = (0..).zip(self.starts.iter().zip(&self.commits));
-        let wrong = all.filter(|(_, (start, commit))| **start != UNKNOWN && commit < start);
-        wrong.map(|(txn, _)| Anomaly::of_clock(Clock::Backwards, None, [txn])).collect()
+        let violations = all.filter(|(_, (start, commit))| **start != UNKNOWN && commit < start);
+        violations.map(|(txn, _)| Anomaly::of_clock(Clock::Backwards, None, [txn])).collect()
     }
 
     /// The writes whose timestamps are impossible beside those of the version before.
     fn writes(&self, next: &[Version]) -> Vec<Anomaly> {
-        let mut wrong = Vec::new();
+        let mut violations = Vec::new();
         for (before, version) in (0..).zip(next) {
             let Some(txn) = self.versions.writer(*version) else { continue };
             let (start, commit) = (self.starts[txn as usize], self.commits[txn as usize]);
@@ -335,19 +335,19 @@ impl Times<'_> {
             let link = self.versions.next[before as usize];
             let key = self.versions.key(*version);
             if let Some((writer, _)) = replaced.filter(|(_, commit)| is_in_the_way(*commit)) {
-                wrong.push(Anomaly::of_clock(Clock::Write, Some(key), [txn, writer]));
+                violations.push(Anomaly::of_clock(Clock::Write, Some(key), [txn, writer]));
             } else if link != NONE && link != *version {
                 let all = [Some(txn), self.versions.writer(link), self.versions.witness(key)];
                 let all = all.into_iter().flatten();
-                wrong.push(Anomaly::of_clock(Clock::List, Some(key), all));
+                violations.push(Anomaly::of_clock(Clock::List, Some(key), all));
             }
         }
-        wrong
+        violations
     }
 
     /// The reads that saw another version than the newest one.
     fn reads(&self, next: &[Version], ordered: &[(u32, Moment, Version)]) -> Vec<Anomaly> {
-        let mut wrong = Vec::new();
+        let mut violations = Vec::new();
         let versions = self.versions;
         for (read, seen) in versions.accesses.reads.iter().zip(&versions.seen) {
             let commit = self.commits[read.txn as usize];
@@ -376,7 +376,7 @@ impl Times<'_> {
                         .find(|writer| *writer != read.txn);
                     if !is_there || meanwhile.is_some() {
                         let both = std::iter::once(read.txn).chain(meanwhile.or(writer));
-                        wrong.push(Anomaly::of_clock(Clock::Read, Some(read.key), both));
+                        violations.push(Anomaly::of_clock(Clock::Read, Some(read.key), both));
                     }
                 }
                 continue;
@@ -387,9 +387,9 @@ impl Times<'_> {
             let newer = newer.filter(|newer| self.commits[*newer as usize] < until);
             if is_too_early || newer.is_some() {
                 let all = [Some(read.txn), newer, writer].into_iter().flatten();
-                wrong.push(Anomaly::of_clock(Clock::Read, Some(read.key), all));
+                violations.push(Anomaly::of_clock(Clock::Read, Some(read.key), all));
             }
         }
-        wrong
+        violations
     }
 }

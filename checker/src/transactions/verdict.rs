@@ -42,13 +42,13 @@ pub struct TransactionsVerdict {
 impl TransactionsVerdict {
     /// The anomalies as people are told of them: the gravest first, but those that take many
     /// transactions to show last, or more than could be found out.
-    pub fn told(&self) -> Vec<&Anomalous> {
-        let mut told: Vec<&Anomalous> = self.anomalies.iter().collect();
-        told.sort_by_key(|it| {
+    pub fn ranked(&self) -> Vec<&Anomalous> {
+        let mut ranked: Vec<&Anomalous> = self.anomalies.iter().collect();
+        ranked.sort_by_key(|it| {
             let shown = &it.counterexample;
             shown.may_be_smaller || shown.operations.len() > FOLLOWED_MAX
         });
-        told
+        ranked
     }
 
     /// One sentence for each fact that makes the verdict worse than valid.
@@ -56,7 +56,7 @@ impl TransactionsVerdict {
         let said = |it: &Anomalous| format!("{}: {}", it.kind, it.counterexample.sentence);
         let more =
             (self.more > 0).then(|| format!("and {} more anomalies of transactions", self.more));
-        self.told().into_iter().map(said).chain(more).chain(self.undecided.clone()).collect()
+        self.ranked().into_iter().map(said).chain(more).chain(self.undecided.clone()).collect()
     }
 }
 
@@ -80,7 +80,8 @@ pub enum Timestamps {
     /// They explain what was seen.
     Right,
     /// The answers have an order, but not theirs.
-    Wrong,
+    #[serde(rename = "wrong")]
+    Violated,
     /// They were not needed to find what is wrong.
     Unused,
 }

@@ -269,7 +269,7 @@ impl History {
                 None => Mode::Optimistic,
             };
             let steps = made.steps.iter().map(step).collect();
-            let asked = Transaction { mode, steps, ..Transaction::default() };
+            let request = Transaction { mode, steps, ..Transaction::default() };
             let reads =
                 made.steps.iter().filter(|(_, act, _)| matches!(act, Act::Read | Act::Lock));
             let seen = reads.map(|(_, _, saw)| match saw.0.as_slice() {
@@ -286,7 +286,7 @@ impl History {
                 Fate::Unknown => Outcome::Info,
                 Fate::Failed => Outcome::Fail,
             };
-            let operation = Operation::Transaction(Box::new(asked));
+            let operation = Operation::Transaction(Box::new(request));
             events.push((made.invoke, false, client, What::Invoke(operation.clone())));
             events.push((made.finish, true, client, What::Complete(operation, outcome)));
         }

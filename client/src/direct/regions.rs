@@ -238,11 +238,11 @@ mod tests {
         };
         assert_eq!(cache.learn(&requested, &busy), None);
         assert_eq!(id(cache.find(b"q")), Some(3));
-        let wrong = errorpb::Error {
+        let mismatch = errorpb::Error {
             store_not_match: Some(errorpb::StoreNotMatch::default()),
             ..errorpb::Error::default()
         };
-        assert_eq!(cache.learn(&requested, &wrong), Some(1));
+        assert_eq!(cache.learn(&requested, &mismatch), Some(1));
         assert_eq!(cache.find(b"q"), None);
     }
 }

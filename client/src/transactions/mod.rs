@@ -402,12 +402,12 @@ impl Open {
 
 /// Executes a transaction whose steps are all known.
 pub(crate) async fn execute(client: &dyn RawKv, request: &Operation, timeout: Duration) -> Reply {
-    let Operation::Transaction(asked) = request else {
+    let Operation::Transaction(requested) = request else {
         let why = "a client of transactions has no single operations";
         let error = ClientError::new(Cause::RefusedByClient, why);
         return not_applied(error, AttemptLog::default());
     };
-    match client.begin(asked.mode, &asked.steps, timeout).await {
+    match client.begin(requested.mode, &requested.steps, timeout).await {
         Ok(open) => open.commit(Vec::new()).await,
         Err(reply) => reply,
     }

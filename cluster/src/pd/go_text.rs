@@ -141,8 +141,8 @@ mod tests {
             assert_eq!(parse_duration(text), Some(Duration::from_nanos(nanos)), "{text}");
         }
         assert_eq!(parse_duration("1h30m"), Some(Duration::from_mins(90)));
-        for wrong in ["", "5", "5x", "s", "-1s"] {
-            assert_eq!(parse_duration(wrong), None, "{wrong}");
+        for malformed in ["", "5", "5x", "s", "-1s"] {
+            assert_eq!(parse_duration(malformed), None, "{malformed}");
         }
     }
 

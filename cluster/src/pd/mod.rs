@@ -95,7 +95,7 @@ pub enum PdError {
 }
 
 /// The interval between two looks whether a new group has begun.
-const GROUP_ASKED_EVERY: Duration = Duration::from_millis(20);
+const GROUP_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The interval between writes of the region cache, if it changed.
 const REGIONS_SAVED_EVERY: Duration = Duration::from_secs(1);
 
@@ -182,7 +182,7 @@ async fn begin(shell: &Shell) -> u64 {
         }
         // The others wait for the leader.
         let _ = shell.act(|_, _| Ok(()));
-        tokio::time::sleep(GROUP_ASKED_EVERY).await;
+        tokio::time::sleep(GROUP_POLL_INTERVAL).await;
     }
 }
 

@@ -87,18 +87,18 @@ impl SimulatedDisk {
             return Err(Corrupt("its disk cannot be read".into()));
         }
         let bits = self.durable.values().map(|(value, _)| value.len() as u64 * 8).sum::<u64>();
-        let mut wrong = self.flipped.and_then(|bit| bit.checked_rem(bits));
+        let mut flipped = self.flipped.and_then(|bit| bit.checked_rem(bits));
         let mut read = |(key, (value, sum)): (&Vec<u8>, &(Vec<u8>, u32))| {
             let mut value = value.clone();
-            let here = wrong.filter(|bit| *bit < value.len() as u64 * 8);
-            wrong = wrong.filter(|_| here.is_none()).map(|bit| bit - value.len() as u64 * 8);
+            let here = flipped.filter(|bit| *bit < value.len() as u64 * 8);
+            flipped = flipped.filter(|_| here.is_none()).map(|bit| bit - value.len() as u64 * 8);
             if let Some(bit) = here {
                 value[bit as usize / 8] ^= 1 << (bit % 8);
                 self.flips_read += 1;
             }
             let is_right = crc32fast::hash(&value) == *sum;
-            let wrong = || Corrupt(format!("the checksum of key {key:02x?} is wrong"));
-            if is_right { Ok((key.clone(), value)) } else { Err(wrong()) }
+            let corrupt = || Corrupt(format!("the checksum of key {key:02x?} is wrong"));
+            if is_right { Ok((key.clone(), value)) } else { Err(corrupt()) }
         };
         self.durable.iter().map(&mut read).collect()
     }

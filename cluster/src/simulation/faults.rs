@@ -75,9 +75,9 @@ impl Simulation {
     }
 
     /// The number of messages that cuts have ever stopped on these ways.
-    pub fn stopped(&self, ways: &[(NetworkNode, NetworkNode)]) -> u64 {
+    pub fn dropped(&self, ways: &[(NetworkNode, NetworkNode)]) -> u64 {
         let world = self.world();
-        ways.iter().map(|(from, to)| world.network.stopped(*from, *to)).sum()
+        ways.iter().map(|(from, to)| world.network.dropped(*from, *to)).sum()
     }
 
     /// The counts of messages between stores since the beginning.

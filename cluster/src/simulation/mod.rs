@@ -235,7 +235,7 @@ impl Simulation {
         order: impl FnOnce(&mut Core, Now) -> Result<(), Refusal> + Send + 'static,
     ) -> Result<(), String> {
         let (answer, obeyed) = oneshot::channel();
-        let asked = async {
+        let request = async {
             let leader = loop {
                 match self.pd_leader() {
                     Some(leader) => break leader,
@@ -246,7 +246,7 @@ impl Simulation {
             self.change(|world| world.put_in_pd(leader, input));
             obeyed.await
         };
-        match timeout(OBEYED_WITHIN, asked).await {
+        match timeout(OBEYED_WITHIN, request).await {
             Ok(Ok(how)) => how.map_err(|refusal| refusal.to_string()),
             _ => Err("PD does not answer".into()),
         }

@@ -87,7 +87,7 @@ pub struct SimulatedNetwork {
     /// The number of cuts on each way: cuts of several partitions add up.
     cuts: BTreeMap<(NetworkNode, NetworkNode), u32>,
     /// The number of messages that cuts have ever stopped, on each way.
-    stopped: BTreeMap<(NetworkNode, NetworkNode), u64>,
+    dropped: BTreeMap<(NetworkNode, NetworkNode), u64>,
     /// The time at which each way of a slow network is free for another message, microseconds.
     free_at_us: BTreeMap<(NetworkNode, NetworkNode), u64>,
 }
@@ -105,7 +105,7 @@ impl SimulatedNetwork {
             weather: NetworkCondition::FAIR,
             counts: MessageCounts::default(),
             cuts: BTreeMap::new(),
-            stopped: BTreeMap::new(),
+            dropped: BTreeMap::new(),
             free_at_us: BTreeMap::new(),
         }
     }
@@ -129,14 +129,14 @@ impl SimulatedNetwork {
     pub fn carries(&mut self, from: NetworkNode, to: NetworkNode) -> bool {
         let carries = self.cuts.is_empty() || !self.cuts.contains_key(&(from, to));
         if !carries {
-            *self.stopped.entry((from, to)).or_default() += 1;
+            *self.dropped.entry((from, to)).or_default() += 1;
         }
         carries
     }
 
     /// The number of messages that cuts have ever stopped on this way.
-    pub fn stopped(&self, from: NetworkNode, to: NetworkNode) -> u64 {
-        self.stopped.get(&(from, to)).copied().unwrap_or_default()
+    pub fn dropped(&self, from: NetworkNode, to: NetworkNode) -> u64 {
+        self.dropped.get(&(from, to)).copied().unwrap_or_default()
     }
 
     /// Queues a message of this size in a slow network. Returns its wait in microseconds; `None` =

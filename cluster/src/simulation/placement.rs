@@ -47,7 +47,7 @@ pub type PdOrder = Box<dyn FnOnce(&mut Core, Now) -> Result<(), Refusal> + Send>
 /// An input of PD's core.
 pub enum PdInput {
     /// A store's message, and the number by which the store knows an answer; 0 = it awaits none.
-    Told { store: u64, words: Box<PdMessage>, question: u64 },
+    FromStore { store: u64, message: Box<PdMessage>, question: u64 },
     /// A client's call.
     Called { id: u64, call: SimulatedCall },
     /// An administrator's order.
@@ -61,9 +61,9 @@ pub enum PdEffect {
     /// An answer to a client's call.
     Answer { id: u64, answer: Result<Bytes, Broken> },
     /// An input of a store.
-    Tell { store: u64, input: Box<Input> },
+    ToStore { store: u64, input: Box<Input> },
     /// An answer to a store's question.
-    Heard { store: u64, question: u64 },
+    Acknowledged { store: u64, question: u64 },
     /// An answer to an administrator.
     Obeyed { answer: oneshot::Sender<Result<(), Refusal>>, how: Result<(), Refusal> },
     /// A timestamp for its checker.

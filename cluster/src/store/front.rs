@@ -33,7 +33,7 @@ pub fn open(addr: SocketAddr) -> BoxFuture<'static, Result<Front, StoreError>> {
         let (listener, addr) = bind(addr).await?;
         let (events, mut queue) = mpsc::channel(EVENTS_WAITING_MAX);
         let service = Service { events, metrics: Arc::new(Metrics::new("front", 0)?) };
-        let (asked, requests) = mpsc::channel(EVENTS_WAITING_MAX);
+        let (sender, requests) = mpsc::channel(EVENTS_WAITING_MAX);
         let mut tasks = JoinSet::new();
         tasks.spawn(async move {
             if let Err(error) = serve_clients(service, listener).await {
@@ -43,7 +43,7 @@ pub fn open(addr: SocketAddr) -> BoxFuture<'static, Result<Front, StoreError>> {
         tasks.spawn(async move {
             while let Some(event) = queue.recv().await {
                 if let Event::Request(request, answer) = event
-                    && asked.send((request, answer)).await.is_err()
+                    && sender.send((request, answer)).await.is_err()
                 {
                     return;
                 }

@@ -62,7 +62,7 @@ fn halves(calls: &[KeyCall]) -> Vec<Half> {
             next - 1
         };
         last.insert(process, call.finish_ns);
-        let (f, invoked, answered) = words(&call.operation);
+        let (f, invoked, answered) = function_and_values(&call.operation);
         let half = |kind, value, time_ns| Half { process, kind, f, value, time_ns };
         halves.push((false, half("invoke", invoked.clone(), call.invoke_ns)));
         halves.push(match call.fate {
@@ -81,7 +81,7 @@ fn halves(calls: &[KeyCall]) -> Vec<Half> {
 }
 
 /// The call's name, and its value at invoke and at ok.
-fn words(operation: &KeyOperation) -> (&'static str, String, String) {
+fn function_and_values(operation: &KeyOperation) -> (&'static str, String, String) {
     match operation {
         KeyOperation::Read(seen) => ("read", "nil".into(), shown(seen.as_ref())),
         KeyOperation::Write(value) => {

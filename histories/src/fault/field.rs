@@ -128,7 +128,7 @@ fields! {
     /// The missing parts of a cluster, in words.
     MISSING "missing" String = text;
     /// The names of processes that a signal had stopped though no fault sent it.
-    STOPPED "stopped" Vec<String> = |value| list(value, text);
+    PAUSED "stopped" Vec<String> = |value| list(value, text);
 
     /// The milliseconds worked, of a run that ended early.
     AFTER_MS "after_ms" u64 = Json::as_u64;
@@ -146,7 +146,7 @@ fields! {
     /// The path of its log, below the run directory, of a process that ended.
     LOG "log" String = text;
     /// The end of its log, of a process that ended.
-    LAST_WORDS "last_words" String = text;
+    LOG_TAIL "last_words" String = text;
 }
 
 fn text(value: &Json) -> Option<String> {

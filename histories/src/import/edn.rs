@@ -359,10 +359,10 @@ mod tests {
         for torn in ["{:a 1", "[", "\"a", "\"a\\", "", "#inst"] {
             assert_eq!(EdnReader::new(torn).next(), Err(EdnError::Torn), "{torn}");
         }
-        for wrong in ["]", "{:a}", "[)"] {
+        for malformed in ["]", "{:a}", "[)"] {
             assert!(
-                matches!(EdnReader::new(wrong).next(), Err(EdnError::Unexpected(_))),
-                "{wrong}"
+                matches!(EdnReader::new(malformed).next(), Err(EdnError::Unexpected(_))),
+                "{malformed}"
             );
         }
     }

@@ -14,7 +14,7 @@ pub fn read_edn(text: &str, independent: Option<bool>) -> Imported {
     let reading = Reading { nil_is_absence: false, failed_cas_observes: false };
     let mut source = Source { reader: EdnReader::new(text), closing: None, begun: false };
     let mut raws = Vec::new();
-    let wrong = loop {
+    let first_error = loop {
         match source.next() {
             Ok(Some(raw)) => raws.push(raw),
             Ok(None) => break None,
@@ -24,7 +24,7 @@ pub fn read_edn(text: &str, independent: Option<bool>) -> Imported {
     if let Err(error) = settle(&mut raws, independent) {
         return Imported::refused(error);
     }
-    raw::imported(raws, reading, wrong)
+    raw::imported(raws, reading, first_error)
 }
 
 /// Decides on the kind of the values from all events of a file.

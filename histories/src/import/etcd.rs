@@ -44,7 +44,7 @@ pub fn read_etcd(text: &str) -> Imported {
 /// Reads the operations of several files as one history; each has a name if there is more than one.
 pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
     let mut records = Vec::new();
-    let mut wrong = None;
+    let mut first_error = None;
     for (file, text) in files {
         let (values, ended) = json_values(text);
         let read = values.into_iter().try_for_each(|value| {
@@ -56,8 +56,8 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
             records.push((record, place));
             Ok(())
         });
-        wrong = read.err().or(ended);
-        if wrong.is_some() {
+        first_error = read.err().or(ended);
+        if first_error.is_some() {
             break;
         }
     }
@@ -66,8 +66,8 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
         import.take(record, place);
     }
     let mut imported = super::timed::events(import.operations);
-    imported.events.extend(wrong.map(Err));
-    imported.left_out = import.left_out.in_words();
+    imported.events.extend(first_error.map(Err));
+    imported.left_out = import.left_out.describe();
     imported
 }
 
@@ -110,18 +110,18 @@ struct LeftOut {
 }
 
 impl LeftOut {
-    fn in_words(&self) -> Vec<String> {
-        let mut words = Vec::new();
+    fn describe(&self) -> Vec<String> {
+        let mut notes = Vec::new();
         if !self.keys.is_empty() {
-            words.push(format!("{} keys under leases", self.keys.len()));
+            notes.push(format!("{} keys under leases", self.keys.len()));
         }
         if self.old_reads > 0 {
-            words.push(format!("{} reads of old revisions", self.old_reads));
+            notes.push(format!("{} reads of old revisions", self.old_reads));
         }
         if self.counts > 0 {
-            words.push(format!("{} counts of keys", self.counts));
+            notes.push(format!("{} counts of keys", self.counts));
         }
-        words
+        notes
     }
 }
 

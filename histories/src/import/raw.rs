@@ -49,11 +49,11 @@ impl RawEvent {
     }
 }
 
-/// Converts raw events into ours; `wrong` is the error that ended the reading of them.
+/// Converts raw events into ours; `first_error` is the error that ended the reading of them.
 pub(super) fn imported(
     raws: Vec<RawEvent>,
     reading: Reading,
-    mut wrong: Option<ReadError>,
+    mut first_error: Option<ReadError>,
 ) -> Imported {
     let mut order = EventOrder::new();
     let mut imported = Imported::default();
@@ -62,7 +62,7 @@ pub(super) fn imported(
         let time = match time(&raw) {
             Ok(time) => time,
             Err(reason) => {
-                wrong = Some(raw.malformed(reason));
+                first_error = Some(raw.malformed(reason));
                 break;
             }
         };
@@ -70,7 +70,7 @@ pub(super) fn imported(
             Ok(None) => continue,
             Ok(Some(event)) => imported.events.push(Ok(event)),
             Err(reason) => {
-                wrong = Some(raw.malformed(reason));
+                first_error = Some(raw.malformed(reason));
                 break;
             }
         }
@@ -88,7 +88,7 @@ pub(super) fn imported(
             event.time_ns = time_ns;
         }
     }
-    imported.events.extend(wrong.map(Err));
+    imported.events.extend(first_error.map(Err));
     imported
 }
 
@@ -226,9 +226,9 @@ fn outcome(
     raw: &RawEvent,
 ) -> Result<Outcome, MalformedReason> {
     Ok(match (raw.kind.as_str(), operation) {
-        ("ok", Operation::Transaction(asked)) => {
+        ("ok", Operation::Transaction(request)) => {
             let (answered, committed) = elle::transaction(&raw.value)?;
-            if answered != **asked {
+            if answered != **request {
                 return Err(MalformedReason::Shape(format!(
                     "a transaction is answered with other steps than it was invoked with: {}",
                     raw.value

@@ -31,13 +31,13 @@ pub fn read_text_log(text: &str, independent: Option<bool>) -> Imported {
         return read_text_log(&text.replace('\r', "\n"), independent);
     }
     let reading = Reading { nil_is_absence: true, failed_cas_observes: true };
-    let (mut raws, mut wrong) = raw_events(text);
+    let (mut raws, mut first_error) = raw_events(text);
     let last_line = text.lines().count() as u64;
-    if wrong.is_none()
+    if first_error.is_none()
         && !text.ends_with('\n')
         && raws.last().is_some_and(|it| it.line == last_line)
     {
-        wrong = cut_value(&raws);
+        first_error = cut_value(&raws);
         // The column of an error may be missing.
         if let Some(last) = raws.last_mut() {
             last.has_error |= last.kind == "fail";
@@ -46,7 +46,7 @@ pub fn read_text_log(text: &str, independent: Option<bool>) -> Imported {
     if let Err(error) = settle(&mut raws, independent) {
         return Imported::refused(error);
     }
-    raw::imported(raws, reading, wrong)
+    raw::imported(raws, reading, first_error)
 }
 
 /// Returns true if this line of a text is an event.
@@ -59,7 +59,7 @@ fn raw_events(text: &str) -> (Vec<RawEvent>, Option<ReadError>) {
     let mut is_bare = false;
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let is_whole = line.ends_with('\n');
-        let wrong = |reason: MalformedReason| {
+        let malformed = |reason: MalformedReason| {
             Some(if is_whole {
                 ReadError::Malformed { line: number, reason }
             } else {
@@ -71,18 +71,18 @@ fn raw_events(text: &str) -> (Vec<RawEvent>, Option<ReadError>) {
                 is_bare |= raws.is_empty() && columns.is_bare;
                 match columns.event(number) {
                     Ok(raw) => raws.push(raw),
-                    Err(reason) => return (raws, wrong(MalformedReason::Shape(reason))),
+                    Err(reason) => return (raws, malformed(MalformedReason::Shape(reason))),
                 }
             }
             None if line.trim().is_empty() => {}
             None if is_bare && raws.last().is_some_and(|raw| !raw.has_error) => {
                 let reason =
                     format!("no event, which is process, type, f and value: {}", line.trim());
-                return (raws, wrong(MalformedReason::Shape(reason)));
+                return (raws, malformed(MalformedReason::Shape(reason)));
             }
             None => {
                 if let Some(kind) = unknown_kind(line) {
-                    return (raws, wrong(MalformedReason::UnknownType(kind.to_owned())));
+                    return (raws, malformed(MalformedReason::UnknownType(kind.to_owned())));
                 }
             }
         }

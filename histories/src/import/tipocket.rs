@@ -39,14 +39,14 @@ struct Line {
 pub fn read_tipocket(text: &str) -> Imported {
     let reading = Reading { nil_is_absence: true, failed_cas_observes: true };
     let mut import = Tipocket::default();
-    let (values, mut wrong) = json_values(text);
+    let (values, mut first_error) = json_values(text);
     for value in values {
         if let Err(error) = import.take(value) {
-            wrong = Some(error);
+            first_error = Some(error);
             break;
         }
     }
-    raw::imported(import.raws, reading, wrong)
+    raw::imported(import.raws, reading, first_error)
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,7 +79,7 @@ impl Tipocket {
     fn take(&mut self, value: JsonValue<'_>) -> Result<(), ReadError> {
         let number = value.line;
         let line: Line = value.parse("not a line of tipocket")?;
-        let wrong = |reason: String| ReadError::Malformed {
+        let malformed = |reason: String| ReadError::Malformed {
             line: number,
             reason: MalformedReason::Shape(reason),
         };
@@ -97,14 +97,17 @@ impl Tipocket {
         match line.action.as_str() {
             "call" => {
                 let request = request(&line.data)
-                    .ok_or_else(|| wrong(format!("no request of a register: {}", line.data)))?;
+                    .ok_or_else(|| malformed(format!("no request of a register: {}", line.data)))?;
                 match self.model {
                     None => {
                         self.model = Some(request.model);
-                        self.set_first(number, request.model).map_err(wrong)?;
+                        self.set_first(number, request.model).map_err(malformed)?;
                     }
                     Some(model) if model != request.model => {
-                        return Err(wrong(format!("a request of another model: {}", line.data)));
+                        return Err(malformed(format!(
+                            "a request of another model: {}",
+                            line.data
+                        )));
                     }
                     Some(_) => {}
                 }
@@ -116,8 +119,9 @@ impl Tipocket {
                 let model = self.model.unwrap_or(Model::Register);
                 let nothing = || Request { model, f: "read", key: None, value: Edn::Nil };
                 let mut request = self.open.remove(&line.proc).unwrap_or_else(nothing);
-                let kind = response(&mut request, &line.data)
-                    .ok_or_else(|| wrong(format!("no response of a register: {}", line.data)))?;
+                let kind = response(&mut request, &line.data).ok_or_else(|| {
+                    malformed(format!("no response of a register: {}", line.data))
+                })?;
                 self.raws.push(event(line.proc, kind, request));
             }
             "dump" if self.model.is_none() => self.first = Some(line.data),

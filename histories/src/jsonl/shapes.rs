@@ -97,10 +97,10 @@ pub(super) fn answer(
         Operation::Scan { key_only: true, .. } => {
             Answer::ScannedKeys(bytes_of(field(f, "value", value)?))
         }
-        Operation::Transaction(asked) => {
+        Operation::Transaction(request) => {
             let value: TransactionValue = field(f, "value", value)?;
             let (answered, committed) = value.read()?;
-            if answered != **asked {
+            if answered != **request {
                 return Err(MalformedReason::Shape(
                     "a txn is answered with other steps than it was invoked with".to_owned(),
                 ));

@@ -199,8 +199,9 @@ impl Batch {
             *line += 1;
             match parsed {
                 Parsed::Plain(plain) => {
-                    let wrong = |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
-                    let event = plain_event(plain, bytes, order).map_err(wrong)?;
+                    let malformed =
+                        |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
+                    let event = plain_event(plain, bytes, order).map_err(malformed)?;
                     listener(event).map_err(Stop::Listener)?;
                 }
                 Parsed::Other(start, end) => {
@@ -210,8 +211,8 @@ impl Batch {
                     }
                     let whole = text.last() == Some(&b'\n');
                     let event = line::event(text, order);
-                    let wrong = |error| Stop::Line(refusal(*line, whole, error));
-                    let event = event.map_err(wrong)?;
+                    let malformed = |error| Stop::Line(refusal(*line, whole, error));
+                    let event = event.map_err(malformed)?;
                     listener(event.borrowed()).map_err(Stop::Listener)?;
                 }
             }

@@ -15,9 +15,9 @@ use crate::order::EventOrder;
 pub(crate) fn read_values(
     text: &str,
 ) -> Result<(Header, Vec<Result<Event, ReadError>>), ReadError> {
-    let (values, wrong) = json_values(text);
+    let (values, first_error) = json_values(text);
     let mut values = values.into_iter();
-    let header = match (values.next(), wrong.as_ref()) {
+    let header = match (values.next(), first_error.as_ref()) {
         (Some(first), _) => parse_header(first.text.as_bytes())?,
         (None, Some(_)) => Header::default(),
         (None, None) => parse_header(b"")?,
@@ -32,13 +32,13 @@ pub(crate) fn read_values(
         }
         let event = line::event(value.text.as_bytes(), &mut order);
         let event = event.map_err(|error| refusal(value.line, true, error));
-        let is_wrong = event.is_err();
+        let is_malformed = event.is_err();
         events.push(event);
-        if is_wrong {
+        if is_malformed {
             return Ok((header, events));
         }
     }
-    events.extend(wrong.map(Err));
+    events.extend(first_error.map(Err));
     Ok((header, events))
 }
 

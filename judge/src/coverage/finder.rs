@@ -55,7 +55,7 @@ pub struct CoverageFinder {
     away: BTreeSet<(u64, u64)>,
     /// Requests to PD that have not ended, with their faults and regions; no region = all.
     under_way: Vec<(FaultStep, Option<u64>, Vec<u64>)>,
-    asked_by_old_route: bool,
+    used_old_route: bool,
     write_is_unknown: bool,
     snapshot_under_load: Option<bool>,
 }
@@ -101,7 +101,7 @@ impl CoverageFinder {
             }
         } else {
             self.write_is_unknown |= fate == OperationFate::Unknown && !operation.is_read();
-            self.asked_by_old_route |=
+            self.used_old_route |=
                 event.error.is_some_and(|error| OLD_ROUTE.iter().any(|it| error.contains(it)));
         }
         let Some(invoked_ns) = invoked_ns else { return };
@@ -189,8 +189,8 @@ impl CoverageFinder {
         let concerns = |regions: &[u64]| {
             regions.is_empty() || region.is_none_or(|region| regions.contains(&region))
         };
-        let asked = self.under_way.iter().find(|(.., regions)| concerns(regions));
-        match asked.map(|(step, ..)| step) {
+        let pending = self.under_way.iter().find(|(.., regions)| concerns(regions));
+        match pending.map(|(step, ..)| step) {
             Some(FaultStep::Split) => return RegionState::Splitting,
             Some(FaultStep::Merge) => return RegionState::Merging,
             Some(FaultStep::MoveReplica | FaultStep::MaxReplicas) => return RegionState::Members,
@@ -257,7 +257,7 @@ impl CoverageFinder {
                 Sometimes::WriteUnknown => self.write_is_unknown,
                 Sometimes::OldLeaderResumed => any(resumed_an_old_leader),
                 Sometimes::OldLeaderAlone => any(|fault| fault.seen.ran_alone_ns.is_some()),
-                Sometimes::OldRoute => self.asked_by_old_route,
+                Sometimes::OldRoute => self.used_old_route,
                 Sometimes::SnapshotUnderLoad => snapshot_applied.or(self.snapshot_under_load)?,
                 Sometimes::SplitUnderLoad => served(|it| it.step == FaultStep::Split),
                 Sometimes::MergeUnderLoad => served(|it| it.step == FaultStep::Merge),

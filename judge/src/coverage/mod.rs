@@ -22,8 +22,8 @@ use std::collections::BTreeMap;
 
 /// An enumeration whose values have a name in files, and a meaning for a person. Names of other
 /// versions become the last value.
-macro_rules! words {
-    ($(#[$doc:meta])* $type:ident: $($(#[$of:meta])* $word:ident $name:literal $meaning:literal,)+) => {
+macro_rules! named_enum {
+    ($(#[$doc:meta])* $type:ident: $($(#[$of:meta])* $word:ident $name:literal $description:literal,)+) => {
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         #[serde(from = "String", into = "String")]
@@ -41,8 +41,8 @@ macro_rules! words {
             }
 
             /// The meaning, for a person.
-            pub fn meaning(self) -> &'static str {
-                match self { $(Self::$word => $meaning,)+ }
+            pub fn description(self) -> &'static str {
+                match self { $(Self::$word => $description,)+ }
             }
 
             fn named(name: &str) -> Self {
@@ -65,7 +65,7 @@ macro_rules! words {
     };
 }
 
-words! {
+named_enum! {
     /// The part that a fault's victims have in its region.
     VictimRole:
     /// The leader's store.
@@ -82,7 +82,7 @@ words! {
     NotKnown "not-known" "the run's files do not say",
 }
 
-words! {
+named_enum! {
     /// The state of a fault's region just before the fault struck.
     RegionState:
     /// Nothing is under way.
@@ -101,7 +101,7 @@ words! {
     NotKnown "not-known" "the run's files do not say",
 }
 
-words! {
+named_enum! {
     /// The fate of an operation that a fault met.
     OperationFate:
     /// The operation succeeded.
@@ -112,7 +112,7 @@ words! {
     Unknown "unknown" "nobody knows whether it took effect",
 }
 
-words! {
+named_enum! {
     /// A situation that must happen now and then, or the runs test less than they seem to.
     Sometimes:
     /// A write was in flight at a leader that was paused.
@@ -145,7 +145,7 @@ words! {
     Other "other" "a situation that this version does not know",
 }
 
-words! {
+named_enum! {
     /// An event that a store reports in its own log.
     ServerEvent:
     /// A store won an election.

@@ -78,9 +78,12 @@ impl ClusterSamples {
         away: &BTreeSet<u64>,
     ) -> RegionState {
         let Some(sample) = self.at(at_ns) else { return RegionState::NotKnown };
-        let asked = |it: &&RegionSeen| region.is_none_or(|id| id == it.id);
-        let mut states =
-            sample.regions.iter().filter(asked).map(|it| state(it, leader.or(it.leader), away));
+        let is_selected = |it: &&RegionSeen| region.is_none_or(|id| id == it.id);
+        let mut states = sample
+            .regions
+            .iter()
+            .filter(is_selected)
+            .map(|it| state(it, leader.or(it.leader), away));
         let first = states.next().unwrap_or(RegionState::NotKnown);
         if states.all(|other| other == first) { first } else { RegionState::NotKnown }
     }

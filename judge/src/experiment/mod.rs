@@ -134,8 +134,8 @@ impl ExperimentFinder {
         match fault.step {
             FaultStep::Pause => {
                 let stores = fault.stores();
-                let stopped = |store: &StoreSaid| store.state == Some(ProcessWord::Paused);
-                self.confirmed = !stores.is_empty() && stores.iter().all(stopped);
+                let paused = |store: &StoreSaid| store.state == Some(ProcessWord::Paused);
+                self.confirmed = !stores.is_empty() && stores.iter().all(paused);
             }
             FaultStep::Quiet => self.quiet = fault.get(field::WINDOW_NS).map(window),
             FaultStep::LeaderMoved => {
@@ -221,7 +221,7 @@ impl ExperimentFinder {
         finding(Weight::Good, format!("{stores} seen stopped, resumed after {for_s:.1} s"))
     }
 
-    fn moved(&self, stopped_at_ns: u64) -> Vec<ExperimentResult> {
+    fn moved(&self, paused_at_ns: u64) -> Vec<ExperimentResult> {
         if self.moves.is_empty() {
             let waited_s = self.config.patience_ms / 1000;
             let said =
@@ -229,7 +229,7 @@ impl ExperimentFinder {
             return vec![finding(Weight::Unknown, said)];
         }
         let said = |(at_ns, said): &(u64, String)| {
-            let after_s = seconds(at_ns.saturating_sub(stopped_at_ns));
+            let after_s = seconds(at_ns.saturating_sub(paused_at_ns));
             finding(Weight::Good, format!("{said}, {after_s:.1} s after it was paused"))
         };
         self.moves.iter().map(said).collect()
@@ -270,12 +270,12 @@ impl ExperimentFinder {
         let bound_ms = self.config.gap_max_ms;
         let gap = Gap { gap_ms: gap_ms(during), bound_ms, quiet_ms, late_ms };
         let gap_ms = gap.gap_ms;
-        let beside = match quiet_ms {
+        let baseline = match quiet_ms {
             Some(quiet_ms) => format!("; {quiet_ms} ms in as long a time without a fault"),
             None => String::new(),
         };
         let said = format!(
-            "longest time without a success while both were paused: {gap_ms} ms (bound {bound_ms} ms, --gap-max{beside})"
+            "longest time without a success while both were paused: {gap_ms} ms (bound {bound_ms} ms, --gap-max{baseline})"
         );
         match gap.held() {
             Held::Within => finding(Weight::Good, said),

@@ -153,10 +153,10 @@ fn answered(history: &Path, answers: &BTreeSet<(u64, u64)>) -> Vec<Answered> {
     struct Completion {
         time: u64,
         process: u64,
-        attempts: Vec<Asked>,
+        attempts: Vec<RecordedAttempt>,
     }
     #[derive(Deserialize)]
-    struct Asked {
+    struct RecordedAttempt {
         store: Option<u64>,
         region: Option<u64>,
         error: Option<String>,

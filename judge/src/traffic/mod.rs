@@ -50,19 +50,19 @@ pub struct Traffic {
     /// Reads that succeeded and assert nothing, which only imported histories have.
     silent: u64,
     successes: Successes,
-    asked: Asked,
+    work_period: WorkPeriod,
     service: ServiceGaps,
     open: HashMap<u64, Open, FxBuildHasher>,
 }
 
 /// The time in which clients were asked to work; all of it if the history does not say so.
 #[derive(Debug, Clone, Copy, Default)]
-struct Asked {
+struct WorkPeriod {
     from_ns: u64,
     until_ns: Option<u64>,
 }
 
-impl Asked {
+impl WorkPeriod {
     fn observe(&mut self, event: EventRef<'_>) {
         match event.what {
             WhatRef::FaultInvoke(seen) if seen.step == FaultStep::ClientsWork => {
@@ -98,7 +98,7 @@ impl Traffic {
     pub fn observe(&mut self, event: EventRef<'_>) -> Option<u64> {
         let Process::Client(client) = event.process else {
             self.successes.mark(event.time_ns);
-            self.asked.observe(event);
+            self.work_period.observe(event);
             return None;
         };
         match event.what {
@@ -196,13 +196,13 @@ impl Traffic {
     /// the window's begin if nothing succeeded before it, and to its end if nothing did after it.
     /// Time in which clients were not asked to work does not count.
     pub fn longest_gap_ns(&self, window: Window) -> u64 {
-        self.successes.longest_gap_ns(window, self.asked.window())
+        self.successes.longest_gap_ns(window, self.work_period.window())
     }
 
     /// The time when the first operation succeeded that was invoked after a moment, while clients
     /// were asked to work.
     pub fn first_success_invoked_after(&self, moment_ns: u64) -> Option<u64> {
-        let end_ns = self.asked.window().end_ns;
+        let end_ns = self.work_period.window().end_ns;
         self.successes.first_invoked_in(Window { begin_ns: moment_ns, end_ns })
     }
 }
@@ -256,7 +256,7 @@ mod tests {
     #[test]
     fn time_in_which_clients_were_not_asked_to_work_is_in_no_gap() {
         let mut traffic = Traffic::summed_up();
-        let asked = || FaultEvent::new(FaultStep::ClientsWork);
+        let work_period = || FaultEvent::new(FaultStep::ClientsWork);
         let nemesis =
             |time_ns, what| Event { process: Process::Nemesis, ..event(0, time_ns, what) };
         let succeed = |traffic: &mut Traffic, invoked, completed| {
@@ -266,10 +266,10 @@ mod tests {
         };
         // The load, the work, and the count after a minute of waiting.
         succeed(&mut traffic, 1, 2);
-        traffic.observe(nemesis(10, What::FaultInvoke(asked())).borrowed());
+        traffic.observe(nemesis(10, What::FaultInvoke(work_period())).borrowed());
         succeed(&mut traffic, 11, 13);
         succeed(&mut traffic, 14, 18);
-        traffic.observe(nemesis(20, What::FaultComplete(asked())).borrowed());
+        traffic.observe(nemesis(20, What::FaultComplete(work_period())).borrowed());
         succeed(&mut traffic, 80, 81);
         let traffic = traffic.finish();
         let gap_ns = |begin_ns, end_ns| traffic.longest_gap_ns(Window { begin_ns, end_ns });

@@ -15,7 +15,8 @@ const OUTAGE_NS: u64 = 1_000_000_000;
 #[serde(rename_all = "kebab-case")]
 pub struct Served {
     /// Milliseconds in which a client waited for an answer.
-    pub asked_ms: u64,
+    #[serde(rename = "asked-ms")]
+    pub demanded_ms: u64,
     /// Milliseconds of these in which the cluster served.
     pub served_ms: u64,
 }
@@ -23,19 +24,19 @@ pub struct Served {
 impl Served {
     /// The part of the time in which the cluster served, in percent.
     pub fn percent(self) -> u64 {
-        (self.served_ms * 100).checked_div(self.asked_ms).unwrap_or(100)
+        (self.served_ms * 100).checked_div(self.demanded_ms).unwrap_or(100)
     }
 
     /// Returns true if the cluster served for less than a third of the time.
     pub fn is_little(self) -> bool {
-        self.served_ms * 3 < self.asked_ms
+        self.served_ms * 3 < self.demanded_ms
     }
 
     /// The sums of two measurements.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         Self {
-            asked_ms: self.asked_ms + other.asked_ms,
+            demanded_ms: self.demanded_ms + other.demanded_ms,
             served_ms: self.served_ms + other.served_ms,
         }
     }
@@ -48,7 +49,7 @@ pub struct ServiceGaps {
     waiting: u64,
     /// The time since when nothing succeeded though some client waited.
     since_ns: u64,
-    asked_ns: u64,
+    demanded_ns: u64,
     outage_ns: u64,
 }
 
@@ -67,7 +68,7 @@ impl ServiceGaps {
         if is_success || self.waiting == 0 {
             // Completions may be recorded a little out of order.
             let waited_ns = at_ns.saturating_sub(self.since_ns);
-            self.asked_ns += waited_ns;
+            self.demanded_ns += waited_ns;
             if waited_ns > OUTAGE_NS {
                 self.outage_ns += waited_ns;
             }
@@ -77,9 +78,9 @@ impl ServiceGaps {
 
     /// The measurement; none if no client asked.
     pub fn served(self) -> Option<Served> {
-        (self.asked_ns > 0).then(|| Served {
-            asked_ms: self.asked_ns / 1_000_000,
-            served_ms: (self.asked_ns - self.outage_ns) / 1_000_000,
+        (self.demanded_ns > 0).then(|| Served {
+            demanded_ms: self.demanded_ns / 1_000_000,
+            served_ms: (self.demanded_ns - self.outage_ns) / 1_000_000,
         })
     }
 }
@@ -99,7 +100,7 @@ mod tests {
             service.answered(second * S + S / 2, true);
         }
         let served = service.served().expect("somebody asked");
-        assert_eq!(served, Served { asked_ms: 1_500, served_ms: 1_500 });
+        assert_eq!(served, Served { demanded_ms: 1_500, served_ms: 1_500 });
         assert_eq!((served.percent(), served.is_little()), (100, false));
     }
 
@@ -115,7 +116,7 @@ mod tests {
         }
         service.answered(10 * S, true);
         let served = service.served().expect("somebody asked");
-        assert_eq!(served, Served { asked_ms: 10_000, served_ms: 1_000 });
+        assert_eq!(served, Served { demanded_ms: 10_000, served_ms: 1_000 });
         assert!(served.is_little());
         assert_eq!(served.and(served).percent(), 10);
     }

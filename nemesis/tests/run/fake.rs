@@ -58,7 +58,7 @@ pub struct Cluster {
     unknown: BTreeSet<StoreId>,
     leader_lost: Option<Instant>,
     election_runs: bool,
-    replicas_told: Option<Instant>,
+    replicas_set_at: Option<Instant>,
 }
 
 pub struct Fake {
@@ -89,7 +89,7 @@ impl Fake {
             unknown: BTreeSet::new(),
             leader_lost: None,
             election_runs: false,
-            replicas_told: None,
+            replicas_set_at: None,
         };
         Self { cluster: Mutex::new(cluster) }
     }
@@ -153,8 +153,8 @@ impl Cluster {
 
     fn settle(&mut self) {
         let now = Instant::now();
-        if self.replicas_told.is_some_and(|told| now >= told + REPLICA_CHANGE) {
-            self.replicas_told = None;
+        if self.replicas_set_at.is_some_and(|set_at| now >= set_at + REPLICA_CHANGE) {
+            self.replicas_set_at = None;
             let wanted = self.max_replicas as usize;
             let mut spare: Vec<_> = (1..=6).filter(|id| !self.voters.contains(id)).collect();
             while self.voters.len() < wanted {
@@ -284,7 +284,7 @@ impl Target for Fake {
             let mut cluster = self.now();
             cluster.call("max-replicas", format!("max-replicas {replicas}"))?;
             cluster.max_replicas = replicas;
-            cluster.replicas_told = Some(Instant::now());
+            cluster.replicas_set_at = Some(Instant::now());
             Ok(())
         })
     }
@@ -326,7 +326,7 @@ impl Target for Fake {
         stores: Vec<StoreId>,
         errors: DiskErrors,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async move { Ok((self.change("fail-disks", &stores)?, errors.in_words(1))) })
+        Box::pin(async move { Ok((self.change("fail-disks", &stores)?, errors.describe(1))) })
     }
 
     fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
@@ -379,7 +379,7 @@ impl Notes {
     }
 
     /// The events, shortly: `pause`, `pause.` for its completion.
-    pub fn told(&self) -> Vec<String> {
+    pub fn recorded(&self) -> Vec<String> {
         let events = self.events.lock().expect("events");
         let shortly = |event: &What| match event {
             What::FaultInvoke(fault) => fault.step.name().to_owned(),

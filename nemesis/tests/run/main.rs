@@ -39,13 +39,13 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
         run(&fake, &notes, &[pause(1_000, Whom::Leader, 300), pause(5_000, Whom::Leader, 3_000)])
             .await;
     let [short, long] = report.records.try_into().expect("two records");
-    assert_eq!(short.effect_in_words(), "no effect on the cluster");
-    assert_eq!(long.effect_in_words(), "leader of region 2 moved from store-1 to store-2");
+    assert_eq!(short.describe_effect(), "no effect on the cluster");
+    assert_eq!(long.describe_effect(), "leader of region 2 moved from store-1 to store-2");
     assert!(short.confirmed() && long.confirmed() && long.majority_left);
     assert_eq!(short.begun_ns, Some(1_000_000_000));
     assert_eq!(long.ended_ns, Some(8_000_000_000));
     assert_eq!(fake.calls(), ["pause [1]", "resume [1]", "pause [1]", "resume [1]"]);
-    assert_eq!(notes.told()[..4], ["pause", "pause.", "resume", "resume."]);
+    assert_eq!(notes.recorded()[..4], ["pause", "pause.", "resume", "resume."]);
     let events = notes.events.lock().expect("events");
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };
     let whom = &fault.value()["stores"][0];
@@ -63,7 +63,7 @@ async fn a_long_stop_moves_the_leader_and_a_short_one_does_not() {
 async fn an_election_that_ends_just_after_the_fault_is_its_effect() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, pause(0, Whom::Leader, 1_400)).await;
-    assert_eq!(record.effect_in_words(), "leader of region 2 moved from store-1 to store-2");
+    assert_eq!(record.describe_effect(), "leader of region 2 moved from store-1 to store-2");
     assert_eq!(record.regions[0].leader_after, Some(2));
     assert_eq!(record.ended_ns, Some(1_400_000_000), "in force until it was resumed");
 }
@@ -109,7 +109,7 @@ async fn two_followers_of_three_leave_no_majority() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, pause(0, Whom::TwoFollowers, 1_000)).await;
     assert!(!record.majority_left);
-    assert_eq!(record.effect_in_words(), "a region had no majority");
+    assert_eq!(record.describe_effect(), "a region had no majority");
     assert_eq!(record.hurt.len(), 2);
     assert_eq!(fake.calls().len(), 2, "both in one call: {:?}", fake.calls());
 }
@@ -136,7 +136,7 @@ async fn replicas_are_raised_before_two_followers_stop() {
         assert!(record.confirmed() && record.majority_left, "{record:?}");
         assert_eq!((record.hurt.len(), record.regions[0].voters_before), (2, Some(5)));
     }
-    assert_eq!(report.records[0].effect_in_words(), "region 2 went from 3 to 5 voters");
+    assert_eq!(report.records[0].describe_effect(), "region 2 went from 3 to 5 voters");
     assert_eq!(fake.now().voters.len(), 3);
     assert_eq!(fake.calls().first().map(String::as_str), Some("max-replicas 5"));
     assert_eq!(fake.calls().last().map(String::as_str), Some("max-replicas 3"));
@@ -153,7 +153,7 @@ async fn what_depends_on_replicas_is_not_injected_without_them() {
     let report =
         run(&fake, &Arc::new(Notes::new()), &[required, pause(1, Whom::TwoFollowers, 5)]).await;
     assert_eq!(report.records[0].error.as_deref(), Some("max-replicas is broken"));
-    assert_eq!(report.records[1].effect_in_words(), "not injected");
+    assert_eq!(report.records[1].describe_effect(), "not injected");
     assert_eq!(report.records[1].error.as_deref(), Some("replicas before it failed"));
     assert!(fake.calls().is_empty());
     assert!(report.unhealed[0].contains("max-replicas is 9 and could not be set back"));
@@ -184,7 +184,7 @@ async fn an_overlap_without_another_leader_ends_with_the_first_stop() {
 }
 
 /// Overlaps as many as there are voters, and whom each of them stopped first.
-async fn first_stopped_by_overlaps(fake: &Arc<Fake>, notes: &Arc<Notes>) -> Vec<String> {
+async fn first_paused_by_overlaps(fake: &Arc<Fake>, notes: &Arc<Notes>) -> Vec<String> {
     let what =
         Action::PauseOverlap { election_wait_ms_max: 10_000, serve_ms: 500, length_ms: 1_000 };
     let faults = [0, 10_000, 20_000].map(|at| planned(at, FaultKind::PauseOverlap, what));
@@ -198,7 +198,7 @@ async fn first_stopped_by_overlaps(fake: &Arc<Fake>, notes: &Arc<Notes>) -> Vec<
 #[tokio::test(start_paused = true)]
 async fn choreographies_move_leadership_until_every_voter_was_hurt_as_a_leader() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
-    let mut first = first_stopped_by_overlaps(&fake, &notes).await;
+    let mut first = first_paused_by_overlaps(&fake, &notes).await;
     first.sort_unstable();
     assert_eq!(first, ["pause [1]", "pause [2]", "pause [3]"]);
     let events = notes.events.lock().expect("events");
@@ -208,16 +208,17 @@ async fn choreographies_move_leadership_until_every_voter_was_hurt_as_a_leader()
         }
         _ => (None, None),
     };
-    let told: Vec<_> = events.iter().map(begun).filter(|told| told.1.is_some()).collect();
-    assert_eq!(told.len(), 3, "once for each fault: {events:?}");
-    assert!(told.iter().all(|(leader, voters)| leader.is_some() && *voters == Some(3)));
+    let recorded: Vec<_> =
+        events.iter().map(begun).filter(|recorded| recorded.1.is_some()).collect();
+    assert_eq!(recorded.len(), 3, "once for each fault: {events:?}");
+    assert!(recorded.iter().all(|(leader, voters)| leader.is_some() && *voters == Some(3)));
 }
 
 #[tokio::test(start_paused = true)]
 async fn where_leaders_cannot_be_moved_the_choreography_says_so() {
     let (fake, notes) = (Arc::new(Fake::of_six()), Arc::new(Notes::new()));
     fake.now().cannot_schedule = true;
-    first_stopped_by_overlaps(&fake, &notes).await;
+    first_paused_by_overlaps(&fake, &notes).await;
     assert!(!fake.calls().iter().any(|call| call.starts_with("transfer-leader")));
     let events = notes.events.lock().expect("events");
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };
@@ -268,7 +269,7 @@ async fn a_leader_is_moved_on_request() {
     let record =
         run_one(&fake, planned(0, FaultKind::TransferLeader, Action::TransferLeader)).await;
     assert_ne!(fake.now().leader, 1);
-    assert!(record.confirmed() && record.effect_in_words().contains("moved from store-1"));
+    assert!(record.confirmed() && record.describe_effect().contains("moved from store-1"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -315,7 +316,7 @@ async fn the_switch_ends_a_fault_early_and_heals() {
     };
     let (report, ()) = tokio::join!(ended, throw);
     assert!(report.records[1].cut_short && report.records[1].ended_ns.is_some());
-    assert_eq!(report.records[2].effect_in_words(), "not injected");
+    assert_eq!(report.records[2].describe_effect(), "not injected");
     assert!(report.unhealed.is_empty() && fake.now().down.is_empty());
     assert_eq!(fake.now().max_replicas, 3);
     assert_eq!(fake.calls().iter().filter(|call| call.starts_with("start")).count(), 1);
@@ -390,13 +391,13 @@ async fn a_region_is_split_on_request_and_one_that_cannot_be_is_said_so() {
     let fake = Arc::new(Fake::of_six());
     let record = run_one(&fake, planned(0, FaultKind::Split, Action::Split)).await;
     assert_eq!(fake.calls(), ["split 2"]);
-    assert_eq!(record.effect_in_words(), "region 2 was split: 1 regions became 2");
+    assert_eq!(record.describe_effect(), "region 2 was split: 1 regions became 2");
     assert!(record.confirmed());
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
     let record = run_one(&fake, planned(0, FaultKind::Split, Action::Split)).await;
-    assert_eq!(record.effect_in_words(), "no effect on the cluster");
+    assert_eq!(record.describe_effect(), "no effect on the cluster");
     assert!(record.error.is_none() && !record.confirmed());
 }
 
@@ -408,7 +409,7 @@ async fn a_sole_region_is_split_so_that_two_can_merge() {
     assert_eq!(calls[0], "split 2");
     assert!(matches!(&calls[1..], [merge] if merge.starts_with("merge ")), "{calls:?}");
     assert!(record.confirmed(), "{record:?}");
-    assert!(record.effect_in_words().contains(" became part of region "), "{record:?}");
+    assert!(record.describe_effect().contains(" became part of region "), "{record:?}");
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;
@@ -456,7 +457,7 @@ async fn a_merge_is_rolled_back_when_its_target_is_split() {
     let names: Vec<&str> = calls.iter().filter_map(|call| call.split(' ').next()).collect();
     assert_eq!(names, ["transfer-leader", "pause", "merge", "cancel", "split", "resume"]);
     assert!(record.confirmed(), "{record:?}");
-    assert!(record.effect_in_words().contains(" was rolled back"), "{record:?}");
+    assert!(record.describe_effect().contains(" was rolled back"), "{record:?}");
 }
 
 fn partition(length_ms: u64) -> PlannedFault {
@@ -472,7 +473,7 @@ async fn a_partition_is_mended_and_says_what_met_it() {
     assert!(fake.now().disturbed.is_empty());
     let [record] = report.records.try_into().expect("one record");
     assert!(record.confirmed() && record.majority_left, "{record:?}");
-    assert_eq!(record.effect_in_words(), "it was met");
+    assert_eq!(record.describe_effect(), "it was met");
     assert_eq!(record.ended_ns, Some(4_000_000_000));
     let events = notes.events.lock().expect("events");
     let What::FaultInvoke(fault) = &events[0] else { panic!("{events:?}") };

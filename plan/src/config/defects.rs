@@ -100,8 +100,11 @@ mod tests {
         let said = |defect, read| shape(&[defect], read).check().expect_err("refused").to_string();
         let unknown = said("stale-reed", ReadMode::ReadIndex);
         assert!(unknown.contains("(did you mean stale-read?); `jepsen-tikv defects`"), "{unknown}");
-        for wrong in ["stale-read@", "stale-read@0", "stale-read@7", "stale-read@1-3"] {
-            assert!(said(wrong, ReadMode::ReadIndex).contains("as in stale-read@1+3"), "{wrong}");
+        for invalid in ["stale-read@", "stale-read@0", "stale-read@7", "stale-read@1-3"] {
+            assert!(
+                said(invalid, ReadMode::ReadIndex).contains("as in stale-read@1+3"),
+                "{invalid}"
+            );
         }
         assert!(said("long-lease", ReadMode::ReadIndex).contains("add --read lease"));
         shape(&["long-lease@3"], ReadMode::Lease).check().expect("usable");

@@ -411,7 +411,7 @@ impl ClusterShape {
     }
 
     /// The read mode in words for a target's description; empty for the usual one.
-    pub fn reads_in_words(&self) -> &'static str {
+    pub fn describe_reads(&self) -> &'static str {
         match self.read {
             ReadMode::Lease => ", reads under a lease",
             ReadMode::ReadIndex => "",

@@ -268,20 +268,20 @@ mod tests {
 
     #[test]
     fn simpler_operations_are_ever_easier_to_read_and_test_something() {
-        let in_words = |now: Option<&str>| {
+        let describe = |now: Option<&str>| {
             let now = now.map(|text| OperationWeights::new(text.split(',').flat_map(parse_weight)));
             let simpler = OperationWeights::simpler(now.as_ref());
             simpler.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
-        assert!(in_words(Some("get=3,put=1")).is_empty());
+        assert!(describe(Some("get=3,put=1")).is_empty());
         assert_eq!(
-            in_words(Some("get=2,delete=2,cas=9"))[..2],
+            describe(Some("get=2,delete=2,cas=9"))[..2],
             ["get=1,put=1", "get=1,put=1,delete=1"]
         );
         assert_eq!(
-            in_words(Some("get=3,put=5,scan=2")),
+            describe(Some("get=3,put=5,scan=2")),
             ["get=1,put=1", "get=3,put=5", "put=5,scan=2"]
         );
-        assert_eq!(in_words(None)[0], "get=1,put=1");
+        assert_eq!(describe(None)[0], "get=1,put=1");
     }
 }

@@ -9,7 +9,7 @@ use judge::{FaultJudged, Judgement};
 use maud::{Markup, html};
 use pages::parts::{
     self,
-    TableColumn::{Numbers, Words},
+    TableColumn::{Numbers, Prose},
 };
 
 /// The maximal number of rows shown of a table.
@@ -141,7 +141,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         ("Clients at once", text("concurrency")),
         ("Faults asked for", text("nemesis")),
         ("Faults seen in force", format!("{confirmed} of {}", page.judgement.faults.len())),
-        ("Never led when a fault began", page.judgement.leaders.in_words().unwrap_or_default()),
+        ("Never led when a fault began", page.judgement.leaders.describe().unwrap_or_default()),
         ("Seed", text("seed")),
         ("Length", format!("{:.1} s", page.facts.end_s())),
         ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
@@ -167,11 +167,11 @@ fn faults(faults: &[FaultJudged]) -> Markup {
     }
     let columns = [
         Numbers("#"),
-        Words("Fault"),
-        Words("Stores"),
+        Prose("Fault"),
+        Prose("Stores"),
         Numbers("From s"),
         Numbers("For s"),
-        Words("Effect"),
+        Prose("Effect"),
         Numbers("First success after ms"),
         Numbers("Longest gap ms"),
         Numbers("Successes during"),
@@ -219,6 +219,6 @@ fn errors(errors: &[(ErrorKind, u64)]) -> Markup {
         vec![times.to_string(), kind.operation.clone(), fate.to_owned(), text.to_owned()]
     });
     let columns =
-        [Numbers("Times"), Words("Operation"), Words("Fate"), Words("Error (numbers as #)")];
+        [Numbers("Times"), Prose("Operation"), Prose("Fate"), Prose("Error (numbers as #)")];
     html! { h2 { "Errors, and how each was classified" } (parts::cards("Errors", &columns, rows)) }
 }

@@ -17,7 +17,7 @@ pub struct OrderStep {
     /// The earliest moment that it can have had in this order, nanoseconds.
     pub at_ns: u64,
     /// The operation in words, with its client.
-    pub words: String,
+    pub label: String,
     /// The state of the key after the step.
     pub state: String,
 }
@@ -30,11 +30,11 @@ pub fn steps(facts: &Facts, found: &Counterexample) -> Vec<OrderStep> {
         .map(|step| {
             let wanted = facts.wanted.get(&step.operation);
             at_ns = wanted.map_or(at_ns, |it| it.invoked_ns.max(at_ns));
-            let words = match wanted {
-                Some(it) if !step.words.ends_with(" expires") => who(it),
-                _ => neat(&step.words),
+            let label = match wanted {
+                Some(it) if !step.label.ends_with(" expires") => who(it),
+                _ => neat(&step.label),
             };
-            OrderStep { operation: step.operation, at_ns, words, state: neat(&step.state) }
+            OrderStep { operation: step.operation, at_ns, label, state: neat(&step.state) }
         })
         .collect()
 }
@@ -54,7 +54,7 @@ pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> Marku
     html! {
         h3 { "As far as it can be explained" }
         ol { @for step in steps {
-            li { (step.words) ": the key holds " code { (step.state) } " after it" }
+            li { (step.label) ": the key holds " code { (step.state) } " after it" }
         } }
         p {
             "After step " (steps.len()) " the key holds " code { (last.state) } ", so " (this_is) ": "
@@ -64,7 +64,7 @@ pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> Marku
 }
 
 fn who(it: &WholeOperation) -> String {
-    format!("{} by client {}", it.words, it.client)
+    format!("{} by client {}", it.label, it.client)
 }
 
 /// Returns the text without the padding of workloads' values.
@@ -79,11 +79,11 @@ mod tests {
 
     #[test]
     fn the_steps_are_numbered_in_time_and_the_rest_is_named() {
-        let wanted = |client, words: &str, invoked_ns| WholeOperation {
+        let wanted = |client, label: &str, invoked_ns| WholeOperation {
             client,
-            words: words.into(),
+            label: label.into(),
             value: String::new(),
-            is_read: words.starts_with("get"),
+            is_read: label.starts_with("get"),
             invoked_ns,
             completed_ns: Some(invoked_ns + 5),
         };
@@ -96,9 +96,9 @@ mod tests {
             .into(),
             ..Facts::default()
         };
-        let step = |operation, words: &str, state: &str| Explained {
+        let step = |operation, label: &str, state: &str| Explained {
             operation,
-            words: words.into(),
+            label: label.into(),
             state: state.into(),
         };
         let found = Counterexample {

@@ -58,7 +58,7 @@ pub struct WholeOperation {
     /// The client, by its number in the file.
     pub client: i64,
     /// The request and the answer in a few words: `get → "v41"`, `put "v42"`.
-    pub words: String,
+    pub label: String,
     /// The value read or written, as shown.
     pub value: String,
     /// True if the operation changes nothing.
@@ -73,7 +73,7 @@ pub struct WholeOperation {
 impl WholeOperation {
     /// Returns the operation's kind in an everyday word.
     pub fn name(&self) -> &str {
-        match self.words.split(' ').next() {
+        match self.label.split(' ').next() {
             Some("get" | "batch-get") | None => "read",
             Some("put" | "batch-put") => "write",
             Some("cas") => "CAS",
@@ -192,11 +192,11 @@ impl Facts {
                     let operation = operation.to_operation();
                     let value = written(&operation);
                     let is_read = value.is_none();
-                    let words = words(&operation, value.as_deref());
+                    let label = label(&operation, value.as_deref());
                     let value = value.unwrap_or_default();
                     let (invoked_ns, completed_ns) = (event.time_ns, None);
                     let seen =
-                        WholeOperation { client, words, value, is_read, invoked_ns, completed_ns };
+                        WholeOperation { client, label, value, is_read, invoked_ns, completed_ns };
                     self.wanted.insert(event.index, seen);
                 }
             }
@@ -216,7 +216,7 @@ impl Facts {
                     wanted.completed_ns = Some(event.time_ns);
                     if let AnswerRef::Got(value) = answer {
                         wanted.value = value.map_or_else(|| "nothing".to_owned(), shown);
-                        wanted.words = format!("get → {}", wanted.value);
+                        wanted.label = format!("get → {}", wanted.value);
                     }
                 }
                 if !self.keys.is_empty() {
@@ -241,7 +241,7 @@ impl Facts {
                 let Some(last) = self.keys.get_mut(key) else { return };
                 if !matches!(answer, AnswerRef::Cas { swapped: false, .. }) {
                     last.written =
-                        Some((client, words(operation, written(operation).as_deref()), at_ns));
+                        Some((client, label(operation, written(operation).as_deref()), at_ns));
                 }
             }
             Operation::Get { key } => {
@@ -308,7 +308,7 @@ fn written(operation: &Operation) -> Option<String> {
     }
 }
 
-fn words(operation: &Operation, value: Option<&str>) -> String {
+fn label(operation: &Operation, value: Option<&str>) -> String {
     let name = operation.name();
     match (operation, value) {
         (Operation::Cas { expected, new, .. }, _) => {

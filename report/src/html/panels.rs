@@ -100,11 +100,11 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
         };
         Some((scan.finish_ns, word.to_owned()))
     });
-    let mut wrong: Vec<(u64, String)> = findings.chain(unnamed).chain(scans).collect();
-    wrong.sort();
+    let mut violations: Vec<(u64, String)> = findings.chain(unnamed).chain(scans).collect();
+    violations.sort();
     let apart_ns = facts.end_ns / MARKS_APART;
     let mut marks: Vec<(u64, String, usize)> = Vec::new();
-    for (at_ns, word) in wrong {
+    for (at_ns, word) in violations {
         let near = marks.iter_mut().rev().take_while(|(from, ..)| at_ns - *from <= apart_ns);
         match near.into_iter().find(|(_, before, _)| *before == word) {
             Some((.., number)) => *number += 1,
@@ -267,7 +267,7 @@ pub fn processes(facts: &Facts, known: &BTreeSet<u64>) -> (Option<Value>, Option
                 ProcessWord::Paused => (json!(1), false),
                 ProcessWord::Gone => (json!("bad"), false),
             };
-            let label = if runs { "" } else { stretch.in_words() };
+            let label = if runs { "" } else { stretch.describe() };
             segments.push(
                 json!({ "lane": lane, "from": seconds(stretch.from), "to": seconds(stretch.to), "tone": tone,
                 "label": label, "hatched": !runs && stretch.is_confirmed, "faint": runs || !stretch.is_confirmed }),
@@ -302,7 +302,7 @@ pub struct ProcessStretch {
 
 impl ProcessStretch {
     /// Returns the stretch in a word.
-    pub fn in_words(&self) -> &'static str {
+    pub fn describe(&self) -> &'static str {
         match (self.state, self.is_confirmed) {
             (ProcessWord::Running, true) => "running",
             (ProcessWord::Paused, true) => "paused",
@@ -497,7 +497,7 @@ mod tests {
             std::fs::write(&path, lines.join("\n") + "\n").expect("written");
             let facts = Facts::read(&path, Selection::default()).expect("read");
             let found = all_stretches(&facts).remove(&1).unwrap_or_default().into_iter();
-            found.map(|it| (it.from, it.to, it.in_words())).collect::<Vec<_>>()
+            found.map(|it| (it.from, it.to, it.describe())).collect::<Vec<_>>()
         };
         let first = [(0, 3, "running"), (3, 10, "stopping")];
         let of_now = drawn(r#"{"id":1,"state":"running","signalled_ns":24}"#);

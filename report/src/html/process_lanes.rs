@@ -32,7 +32,7 @@ pub fn stores_concerned(facts: &Facts, from: u64, to: u64) -> BTreeMap<u64, Vec<
 
 /// Draws a stretch on the lane of a store's process, whose upper edge is `y`.
 pub fn process_bar(scale: &Scale, y: f64, store: u64, stretch: &ProcessStretch) -> Markup {
-    let (begin, end, word) = (stretch.from, stretch.to, stretch.in_words());
+    let (begin, end, word) = (stretch.from, stretch.to, stretch.describe());
     let (x1, x2) = (scale.x(begin).max(LEFT), scale.x(end).min(WIDTH - RIGHT + 10.0));
     if x2 - x1 < 0.5 {
         return html! {};

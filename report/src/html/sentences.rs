@@ -22,7 +22,7 @@ use std::{collections::BTreeMap, fmt::Write};
 /// Changes of a store are named if they happened this long before the read or later.
 const BEFORE_NS: u64 = 5_000_000_000;
 /// The maximal number of stores and of faults named.
-const TOLD_MAX: usize = 20;
+const LISTED_MAX: usize = 20;
 
 fn s(ns: u64) -> String {
     format!("{:.3} s", ns as f64 / 1e9)
@@ -96,7 +96,7 @@ pub fn paragraph(
                     && it.seen.end_ns >= read.invoked_ns
             })
             .map(|it| it.seen.name.as_str());
-        let named: Vec<&str> = in_force.by_ref().take(TOLD_MAX).collect();
+        let named: Vec<&str> = in_force.by_ref().take(LISTED_MAX).collect();
         if !named.is_empty() {
             let more = in_force.count();
             let more = if more > 0 { format!(" and {more} more") } else { String::new() };
@@ -136,7 +136,7 @@ fn stale(facts: &Facts, clash: &ShownClash<'_>, read: &WholeOperation) -> Option
     let [write, _] = clash.operations.as_slice() else { return None };
     let write = facts.wanted.get(write)?;
     let newer = match write.value.as_str() {
-        "nothing" => format!("client {}'s {}", write.client, write.words),
+        "nothing" => format!("client {}'s {}", write.client, write.label),
         value => format!("client {}'s write of {value}", write.client),
     };
     let acknowledged = match write.completed_ns {
@@ -150,10 +150,10 @@ fn stale(facts: &Facts, clash: &ShownClash<'_>, read: &WholeOperation) -> Option
         "nothing" => ("found nothing".to_owned(), "Nobody deleted the key.".to_owned()),
         value => (format!("read the old value {value}"), format!("Nobody wrote {value} again.")),
     };
-    let [asked, answered] = moments(read.invoked_ns, read.completed_ns.unwrap_or(facts.end_ns));
+    let [invoked, answered] = moments(read.invoked_ns, read.completed_ns.unwrap_or(facts.end_ns));
     Some(format!(
         "Client {} {saw}, {acknowledged}. It asked at {} s and was answered at {} s. The newer value {}{fate}. {again}",
-        read.client, asked, answered, write.value,
+        read.client, invoked, answered, write.value,
     ))
 }
 
@@ -188,9 +188,11 @@ fn stores(facts: &Facts, read: &WholeOperation) -> String {
     // The most recent first.
     let mut last: Vec<(&ProcessChange, String)> = last.into_values().collect();
     last.sort_by_key(|(change, _)| std::cmp::Reverse(change.at_ns));
-    let more = last.len().saturating_sub(TOLD_MAX);
-    let sentences =
-        last.iter().take(TOLD_MAX).map(|(change, what)| format!(" store-{} {what}.", change.store));
+    let more = last.len().saturating_sub(LISTED_MAX);
+    let sentences = last
+        .iter()
+        .take(LISTED_MAX)
+        .map(|(change, what)| format!(" store-{} {what}.", change.store));
     let mut said: String = sentences.collect();
     if more > 0 {
         // Writing into a string cannot fail.
@@ -234,7 +236,7 @@ mod tests {
         };
         let read = WholeOperation {
             client: 12,
-            words: "get → v41".into(),
+            label: "get → v41".into(),
             value: "v41".into(),
             is_read: true,
             invoked_ns: 4_900_000_000,
@@ -262,7 +264,7 @@ mod tests {
         let said = |answered_ms: u64| {
             let read = WholeOperation {
                 client: 12,
-                words: String::new(),
+                label: String::new(),
                 value: String::new(),
                 is_read: true,
                 invoked_ns: 6_900_000_000,
@@ -281,11 +283,11 @@ mod tests {
 
     #[test]
     fn an_old_value_is_told_with_how_long_its_successor_was_acknowledged() {
-        let wanted = |client, words: &str, value: &str, from_ms: u64, to_ms: u64| WholeOperation {
+        let wanted = |client, label: &str, value: &str, from_ms: u64, to_ms: u64| WholeOperation {
             client,
-            words: words.into(),
+            label: label.into(),
             value: value.into(),
-            is_read: words.starts_with("get"),
+            is_read: label.starts_with("get"),
             invoked_ns: from_ms * 1_000_000,
             completed_ns: Some(to_ms * 1_000_000),
         };

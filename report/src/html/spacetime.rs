@@ -95,7 +95,7 @@ pub fn draw(picture: &Picture<'_>) -> Markup {
                 (axis(&scale, y + 6.0))
             }
         } }
-        p.told aria-hidden="true" {
+        p.ranked aria-hidden="true" {
             "Point at a bar, or move to it with Tab: its exact times and what the key holds after it."
         }
     }
@@ -133,17 +133,17 @@ fn lane(
             it.completed_ns.map_or(WIDTH - RIGHT + 12.0, |at| scale.x(at)),
         );
         let marked = picture.clash.contains(index);
-        let words = if marked { format!("✗ {}", it.words) } else { it.words.clone() };
+        let label = if marked { format!("✗ {}", it.label) } else { it.label.clone() };
         // Marked operations have bold words, which are wider.
         let letter = if marked { LETTER * 1.15 } else { LETTER };
-        let wide = words.chars().count() as f64 * letter + 8.0;
+        let wide = label.chars().count() as f64 * letter + 8.0;
         let start = x1.min(WIDTH - wide).max(LEFT);
         let row = rows.iter().position(|end| *end <= start).unwrap_or(rows.len());
         if row == rows.len() {
             rows.push(0.0);
         }
         rows[row] = start + wide;
-        placed.push((*index, *it, x1, x2.max(x1 + 3.0), words, start, row));
+        placed.push((*index, *it, x1, x2.max(x1 + 3.0), label, start, row));
     }
     let bar_y = y + TEXT * rows.len() as f64 + 4.0;
     let client = own.first().map_or(0, |(_, it)| it.client);
@@ -152,10 +152,10 @@ fn lane(
         text x="8" y=(px(bar_y + 12.0)) fill="var(--ink)" font-weight="600" { "client " (client) }
     });
     svg.push(html! { line x1=(LEFT) x2=(WIDTH) y1=(middle) y2=(middle) stroke="var(--line)" {} });
-    for (index, it, x1, x2, words, start, row) in placed {
+    for (index, it, x1, x2, label, start, row) in placed {
         let text_y = y + TEXT * (row as f64 + 0.85);
         bars.insert(index, (x1, x2, bar_y));
-        let bar = Bar { x1, x2, y: bar_y, text_x: start, text_y, words: &words };
+        let bar = Bar { x1, x2, y: bar_y, text_x: start, text_y, label: &label };
         let hover = hover(it, index, picture.steps);
         svg.push(draw_bar(&bar, it, picture.clash.contains(&index), &hover));
     }
@@ -169,7 +169,7 @@ struct Bar<'a> {
     y: f64,
     text_x: f64,
     text_y: f64,
-    words: &'a str,
+    label: &'a str,
 }
 
 fn draw_bar(bar: &Bar<'_>, it: &WholeOperation, marked: bool, hover: &str) -> Markup {
@@ -184,7 +184,7 @@ fn draw_bar(bar: &Bar<'_>, it: &WholeOperation, marked: bool, hover: &str) -> Ma
                 fill=(tone) stroke=(ink) stroke-width=(edge) stroke-dasharray=[dash] {}
             line x1=(px(bar.x1 + 1.5)) x2=(px(bar.x1 + 1.5)) y1=(px(bar.text_y + 2.0))
                 y2=(px(bar.y)) stroke="var(--dim)" stroke-width=".6" {}
-            text x=(px(bar.text_x)) y=(px(bar.text_y)) fill=(ink) font-weight=(weight) { (bar.words) }
+            text x=(px(bar.text_x)) y=(px(bar.text_y)) fill=(ink) font-weight=(weight) { (bar.label) }
         }
     }
 }
@@ -210,7 +210,7 @@ fn hover(it: &WholeOperation, index: u64, steps: &[OrderStep]) -> String {
     format!(
         "client {}: {}, {:.6} s {until}{order}",
         it.client,
-        it.words,
+        it.label,
         it.invoked_ns as f64 / 1e9
     )
 }

@@ -6,7 +6,7 @@
 use super::scale::Scale;
 use judge::servers::{Elected, Servers};
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn::Words};
+use pages::parts::{self, TableColumn::Prose};
 
 /// The maximal number of elections in a picture.
 const MARKS_MAX: usize = 20;
@@ -43,7 +43,7 @@ pub fn table(servers: &Servers) -> Markup {
     html! { @if !lines.is_empty() {
         details {
             summary { "The stores' logs about the regions under fault (" (lines.len()) " lines)" }
-            (parts::table("The stores' logs", &["s", "Store", "Region", "Line"].map(Words), &rows))
+            (parts::table("The stores' logs", &["s", "Store", "Region", "Line"].map(Prose), &rows))
         }
     } }
 }

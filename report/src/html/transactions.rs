@@ -47,7 +47,7 @@ pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
 }
 
 fn anomalies(judgement: &Judgement) -> impl Iterator<Item = &Anomalous> {
-    judgement.checked.transactions.iter().flat_map(TransactionsVerdict::told).take(SHOWN_MAX)
+    judgement.checked.transactions.iter().flat_map(TransactionsVerdict::ranked).take(SHOWN_MAX)
 }
 
 /// The transactions of a counterexample. Its events are in the order of time, as the list of the
@@ -59,26 +59,26 @@ fn operations(found: &Counterexample) -> Vec<(u64, WholeOperation)> {
         let Process::Client(client) = event.process else { continue };
         let client = number_in_file(client);
         match &event.what {
-            What::Invoke(Operation::Transaction(asked)) => {
+            What::Invoke(Operation::Transaction(request)) => {
                 let Some(original) = originals.next() else { break };
                 let drawn = WholeOperation {
                     client,
-                    words: format!("T{}: {}", operations.len() + 1, words(asked, None)),
+                    label: format!("T{}: {}", operations.len() + 1, label(request, None)),
                     value: String::new(),
-                    is_read: asked.steps.iter().all(Step::is_read),
+                    is_read: request.steps.iter().all(Step::is_read),
                     invoked_ns: event.time_ns,
                     completed_ns: None,
                 };
                 operations.push((*original, drawn));
             }
             What::Complete(
-                Operation::Transaction(asked),
+                Operation::Transaction(request),
                 Outcome::Ok(Answer::Committed(answer)),
             ) => {
                 let open = operations.iter_mut().enumerate().rev();
                 let mut own = open.filter(|(_, (_, it))| it.client == client);
                 if let Some((place, (_, it))) = own.next() {
-                    it.words = format!("T{}: {}", place + 1, words(asked, Some(&**answer)));
+                    it.label = format!("T{}: {}", place + 1, label(request, Some(&**answer)));
                     it.completed_ns = Some(event.time_ns);
                 }
             }
@@ -89,8 +89,8 @@ fn operations(found: &Counterexample) -> Vec<(u64, WholeOperation)> {
 }
 
 /// A transaction in a few words: `r a → 1 · w b = 2`.
-fn words(asked: &Transaction, committed: Option<&Committed>) -> String {
-    let steps = asked.steps_seen(committed).map(|(step, seen)| {
+fn label(request: &Transaction, committed: Option<&Committed>) -> String {
+    let steps = request.steps_seen(committed).map(|(step, seen)| {
         let key = shown(step.key());
         match (step, seen) {
             (Step::Write(_, value), _) => format!("w {key} = {}", shown(value)),

@@ -17,7 +17,7 @@ use checker::{Counterexample, Finding, KeyCount, KeyVerdict, Validity};
 use histories::jsonl::Text;
 use judge::{Judgement, counterexamples::size_note};
 use maud::{Markup, html};
-use pages::parts::{self, TableColumn::Words};
+use pages::parts::{self, TableColumn::Prose};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -85,12 +85,12 @@ pub fn causes(judgement: &Judgement) -> Vec<ViolationCause<'_>> {
             alike: others.map(|it| (&it.key, Some(it.sentence.as_str()))).collect(),
         })
     });
-    let mut untold: Vec<&KeyVerdict> = keys
+    let mut unexplained: Vec<&KeyVerdict> = keys
         .iter()
         .filter(|key| key.validity == Validity::Invalid && !explained.contains(&key.key))
         .collect();
-    untold.sort_by_key(|key| key.counterexample.is_none());
-    let rest = untold.split_first().and_then(|(key, others)| {
+    unexplained.sort_by_key(|key| key.counterexample.is_none());
+    let rest = unexplained.split_first().and_then(|(key, others)| {
         Some(ViolationCause {
             title: "not linearizable".to_owned(),
             key,
@@ -196,14 +196,15 @@ fn alike(cause: &ViolationCause<'_>) -> Markup {
 
 /// Returns the scans that missed a key or returned one too many.
 fn key_counts(page: &PageContent<'_>) -> Markup {
-    let wrong = page.judgement.checked.key_counts.iter();
-    let wrong: Vec<&KeyCount> =
-        wrong.filter(|count| !count.missing.is_empty() || !count.unexpected.is_empty()).collect();
-    let more = wrong.len().saturating_sub(SHOWN_MAX);
-    html! { @if !wrong.is_empty() {
+    let violations = page.judgement.checked.key_counts.iter();
+    let violations: Vec<&KeyCount> = violations
+        .filter(|count| !count.missing.is_empty() || !count.unexpected.is_empty())
+        .collect();
+    let more = violations.len().saturating_sub(SHOWN_MAX);
+    html! { @if !violations.is_empty() {
         section {
             h2 { "What went wrong: keys missing or too many" }
-            @for count in wrong.iter().take(SHOWN_MAX) { (scan(page.facts, count)) }
+            @for count in violations.iter().take(SHOWN_MAX) { (scan(page.facts, count)) }
             @if more > 0 { p { (more) " more scans are wrong; they are in verdict.json." } }
         }
     } }
@@ -215,7 +216,7 @@ fn scan(facts: &Facts, count: &KeyCount) -> Markup {
     let missing = count.missing.iter().map(|key| ("missing", key));
     let all = missing.chain(count.unexpected.iter().map(|key| ("too many", key)));
     let more = all.clone().count().saturating_sub(NAMED_MAX);
-    let columns = ["Key", "Is", "Last acknowledged write", "Last read"].map(Words);
+    let columns = ["Key", "Is", "Last acknowledged write", "Last read"].map(Prose);
     let rows = html! { @for (word, key) in all.take(NAMED_MAX) {
         @let last = facts.keys.get(&key.0);
         tr {

@@ -13,7 +13,7 @@ use histories::{Answer, AnswerRef, Operation, OperationRef, OutcomeRef};
 use maud::{Markup, html};
 use pages::parts::{
     self,
-    TableColumn::{Numbers, Words},
+    TableColumn::{Numbers, Prose},
 };
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ pub struct KeyRow {
     /// The client.
     pub client: i64,
     /// The request and the answer in words: `get → v41`, `put v42`.
-    pub words: String,
+    pub label: String,
     /// True if the operation changes nothing.
     pub is_read: bool,
     /// The time of the invocation, nanoseconds.
@@ -63,13 +63,13 @@ impl WholeKey {
         operation: OperationRef<'_>,
         at: (u64, u64),
     ) {
-        let Some((words, is_read)) = words(key, operation) else { return };
+        let Some((label, is_read)) = label(key, operation) else { return };
         let (index, invoked_ns) = at;
         if index > self.around && self.operations.range(self.around + 1..).count() >= KEPT_MAX {
             self.left_out += 1;
             return;
         }
-        let kept = KeyRow { client, words, is_read, invoked_ns, ended: None };
+        let kept = KeyRow { client, label, is_read, invoked_ns, ended: None };
         self.operations.insert(index, kept);
         if index < self.around && self.operations.len() > KEPT_MAX {
             self.operations.pop_first();
@@ -83,9 +83,9 @@ impl WholeKey {
         let ended = match outcome {
             OutcomeRef::Ok(answer) => {
                 match answered(key, answer) {
-                    Some(answered) => kept.words += &answered,
+                    Some(answered) => kept.label += &answered,
                     // A scan that ended before the key's place has no information about the key.
-                    None if kept.words == "scan" => kept.words += " (not among its keys)",
+                    None if kept.label == "scan" => kept.label += " (not among its keys)",
                     None => {}
                 }
                 OperationEnd::Ok
@@ -99,7 +99,7 @@ impl WholeKey {
     /// Returns the operations as rows of a table; those in `clash` and `drawn` are marked.
     pub fn table(&self, clash: &[u64], drawn: &[u64]) -> Markup {
         let numbers = parts::heads(&["Asked at s", "Took ms", "Client"].map(Numbers));
-        let texts = parts::heads(&["Operation", "Outcome"].map(Words));
+        let texts = parts::heads(&["Operation", "Outcome"].map(Prose));
         let dot = html! { span title="in the picture" { "•" span.hidden { "in the picture" } } };
         html! {
             div.scroll.tall tabindex="0" role="region" aria-label="Every operation on the key" {
@@ -140,11 +140,11 @@ impl WholeKey {
                     (true, _) => json!("bad"),
                     (false, is_read) => json!(u8::from(!is_read)),
                 };
-                let words = if clashes { format!("✗ {}", it.words) } else { it.words.clone() };
+                let label = if clashes { format!("✗ {}", it.label) } else { it.label.clone() };
                 let is_sure = matches!(it.ended, Some((OperationEnd::Ok, _)));
                 let to = it.ended.filter(|(ended, _)| *ended != OperationEnd::Info).map_or(end_ns, |(_, at)| at);
                 json!({ "lane": lane, "from": seconds_fine(it.invoked_ns), "to": seconds_fine(to), "tone": tone,
-                    "label": words, "faint": !is_sure })
+                    "label": label, "faint": !is_sure })
             })
             .collect();
         let lanes: Vec<String> = lanes.keys().map(|client| format!("client {client}")).collect();
@@ -178,7 +178,7 @@ impl KeyRow {
         );
         html! {
             td.n { (at) } td.n { (took) } td.n { (self.client) }
-            td { (self.words) } td { (self.outcome()) }
+            td { (self.label) } td { (self.outcome()) }
         }
     }
 
@@ -194,8 +194,8 @@ impl KeyRow {
 
 /// Returns an operation's request in words, reduced to the key, and true if it only reads. Returns
 /// none if it is about other keys.
-fn words(key: &[u8], operation: OperationRef<'_>) -> Option<(String, bool)> {
-    let if_touched = |is_it: bool, words: String, is_read: bool| is_it.then_some((words, is_read));
+fn label(key: &[u8], operation: OperationRef<'_>) -> Option<(String, bool)> {
+    let if_touched = |is_it: bool, label: String, is_read: bool| is_it.then_some((label, is_read));
     let inside = |start: &Vec<u8>, end: &Option<Vec<u8>>| {
         start.as_slice() <= key && end.as_ref().is_none_or(|end| key < end.as_slice())
     };
@@ -304,8 +304,8 @@ mod tests {
             let mut whole = WholeKey::around(7);
             whole.invoked(b"k", 3, operation.borrowed(), (1, 10));
             whole.completed(b"k", 1, OutcomeRef::Ok(answer.borrowed()), 20);
-            let words = whole.operations.get(&1).map(|it| it.words.as_str());
-            assert_eq!(words, expected, "{operation:?}");
+            let label = whole.operations.get(&1).map(|it| it.label.as_str());
+            assert_eq!(label, expected, "{operation:?}");
         }
     }
 

@@ -18,12 +18,12 @@ use plan::scenario::ScenarioName;
 /// Plays the script to its end, or until the run is to end, and heals the faults that are left.
 /// Returns the failures, in sentences.
 pub async fn carry_out(script: &Script) -> Vec<String> {
-    let played = match script.config.name {
+    let result = match script.config.name {
         ScenarioName::OneStore => one_store::carry_out(script).await,
         ScenarioName::TwoStores => two_stores::carry_out(script).await,
     };
     let mut troubles = script.heal().await;
-    match played {
+    match result {
         Ok(()) => {}
         Err(script::ScriptEnd::CutShort) => script.print("the experiment was cut short"),
         Err(script::ScriptEnd::Failed(reason)) => {

@@ -38,7 +38,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     ));
     script.step(format_args!("stop both in one instant: kill -STOP {}", pids.join(" ")));
     let probe = script.pause(1, &region, &two).await?;
-    let stopped = Instant::now();
+    let pause_time = Instant::now();
 
     script.step("load, and the keys, while both are stopped");
     let during = script.measure("stopped").await?;
@@ -56,7 +56,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     }
 
     script.step(format_args!("resume both: kill -CONT {}", pids.join(" ")));
-    let stopped = stopped.elapsed();
+    let pause_time = pause_time.elapsed();
     script.resume(1, probe).await?;
     let took = script.await_whole().await?.as_secs_f64();
     script
@@ -65,9 +65,9 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     if wait {
         script.step(format_args!(
             "load: watched for as long as both were paused, {:.0} s, while nothing is wrong",
-            stopped.as_secs_f64()
+            pause_time.as_secs_f64()
         ));
-        let quiet_ms = script.watch_quiet(stopped).await?.as_secs_f64() * 1000.0;
+        let quiet_ms = script.watch_quiet(pause_time).await?.as_secs_f64() * 1000.0;
         script.print(format_args!("longest time without a success {quiet_ms:.0} ms"));
     }
 

@@ -73,12 +73,12 @@ impl SimulatedCourse<'_> {
     /// Loads, and then lets clients and nemesis work until the time is over. `None` if an interrupt
     /// ended the load.
     async fn work(&self, workers: &Workers) -> Result<Option<NemesisReport>, RunError> {
-        let (stop, stopped) = watch::channel(false);
+        let (stop, stop_signal) = watch::channel(false);
         let time_ms = self.stage.plan.config.time_ms;
         if self.stage.workload.loads() {
             let missing = tokio::select! {
                 biased;
-                missing = workers.load(&stopped) => missing,
+                missing = workers.load(&stop_signal) => missing,
                 () = interrupted_with(self.interrupt, Urgency::Early) => {
                     let early = EndedEarly::now(Duration::ZERO, Some(time_ms), Why::Interrupted);
                     workers.recording.ended_early(early);
@@ -92,7 +92,8 @@ impl SimulatedCourse<'_> {
         }
         let observer = Arc::new(SimulationObserver(Arc::clone(&workers.recording)));
         let target = Arc::clone(&self.stage.cluster);
-        let nemesis = nemesis::run(&self.stage.plan.schedule, target, observer, stopped.clone());
+        let nemesis =
+            nemesis::run(&self.stage.plan.schedule, target, observer, stop_signal.clone());
         let began = Instant::now();
         let until_over = async {
             tokio::select! {
@@ -107,16 +108,17 @@ impl SimulatedCourse<'_> {
             let _ = stop.send(true);
         };
         let simulation = self.stage.cluster.simulation();
-        let asked = async {
+        let polling = async {
             if timestamps::are_hurt(&self.stage.plan.schedule) {
                 let ask = |member| {
                     let oracle = Oracle::Simulated(simulation.clone(), member);
-                    timestamps::ask(&workers.recording, stopped.clone(), oracle)
+                    timestamps::ask(&workers.recording, stop_signal.clone(), oracle)
                 };
                 join_all((1..=self.stage.plan.config.cluster.pds).map(ask)).await;
             }
         };
-        let (report, (), (), ()) = tokio::join!(nemesis, workers.work(&stopped), until_over, asked);
+        let (report, (), (), ()) =
+            tokio::join!(nemesis, workers.work(&stop_signal), until_over, polling);
         Ok(Some(report))
     }
 

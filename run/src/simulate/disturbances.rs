@@ -51,7 +51,7 @@ impl Disturbances {
                 }
             }
             Disturbance::Frozen { store } => simulation.pause(&[*store]),
-            Disturbance::PdStopped(place) => simulation.pause_or_kill_pd(member(*place), false),
+            Disturbance::PdPaused(place) => simulation.pause_or_kill_pd(member(*place), false),
             Disturbance::PdKilled(place) => simulation.pause_or_kill_pd(member(*place), true),
             Disturbance::FlippedBit { store } => simulation.flip_bit(*store),
             _ => {}
@@ -106,7 +106,7 @@ impl Disturbances {
                     simulation.start(&[*store]);
                 }
             }
-            Disturbance::PdStopped(place) | Disturbance::PdKilled(place)
+            Disturbance::PdPaused(place) | Disturbance::PdKilled(place)
                 if !self.has_down(*place) =>
             {
                 simulation.revive_pd(member(*place));
@@ -120,7 +120,7 @@ impl Disturbances {
     /// Returns true if a fault in force has this PD down.
     fn has_down(&self, place: NetworkPlace) -> bool {
         let is_down = |it: &InForce| match it.what {
-            Disturbance::PdStopped(other) | Disturbance::PdKilled(other) => other == place,
+            Disturbance::PdPaused(other) | Disturbance::PdKilled(other) => other == place,
             _ => false,
         };
         self.in_force.values().any(is_down)
@@ -214,7 +214,7 @@ fn nodes(
 fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
     let counts = simulation.message_counts();
     match what {
-        Disturbance::Cut(ways) => simulation.stopped(&nodes(simulation, ways)),
+        Disturbance::Cut(ways) => simulation.dropped(&nodes(simulation, ways)),
         Disturbance::Delay { .. } => counts.sent,
         Disturbance::Lose { .. } => counts.lost + counts.twice + counts.late,
         Disturbance::SlowNetwork { .. } => counts.slowed_bytes,
@@ -228,7 +228,7 @@ fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
         Disturbance::Clock { .. }
         | Disturbance::WallClock { .. }
         | Disturbance::Frozen { .. }
-        | Disturbance::PdStopped(_)
+        | Disturbance::PdPaused(_)
         | Disturbance::PdKilled(_)
         | Disturbance::AbandonTransactions => 0,
     }
@@ -246,7 +246,7 @@ impl InForce {
     /// The effect so far in words, or `None` if there was none.
     fn touched(&self, simulation: &Simulation) -> Option<String> {
         let met = met(simulation, &self.what).saturating_sub(self.met_before);
-        let words = match &self.what {
+        let description = match &self.what {
             Disturbance::Cut(_) => format!("{} cut off", counted(met, "message", "was", "were")),
             Disturbance::Delay { ms_max } => {
                 let messages = counted(met, "message", "took", "took");
@@ -292,8 +292,8 @@ impl InForce {
             }
             Disturbance::Clock { store, wall_offset_ms, .. } => {
                 let gained_ms = clock_ms(simulation, &self.what) - self.clock_before_ms;
-                let wrong = gained_ms != 0 || *wall_offset_ms != 0;
-                return wrong.then(|| {
+                let is_skewed = gained_ms != 0 || *wall_offset_ms != 0;
+                return is_skewed.then(|| {
                     format!(
                         "store-{store}'s clock ended {}, its wall clock was {}",
                         clock_off(gained_ms),
@@ -309,7 +309,7 @@ impl InForce {
                 format!("{} a flipped bit", counted(met, "read", "returned", "returned"))
             }
             Disturbance::AbandonTransactions => return None,
-            Disturbance::PdStopped(place) | Disturbance::PdKilled(place) => {
+            Disturbance::PdPaused(place) | Disturbance::PdKilled(place) => {
                 let how = match simulation.pd_state(member(*place)) {
                     SimulatedProcessState::Running => return None,
                     SimulatedProcessState::Paused => "paused",
@@ -318,7 +318,7 @@ impl InForce {
                 return Some(format!("{place} was {how}{}", leads(simulation)));
             }
         };
-        (met > 0).then_some(words)
+        (met > 0).then_some(description)
     }
 }
 

@@ -90,7 +90,7 @@ impl RecoveryObserver<'_> {
                 Some(key) => !served.contains(&key),
                 None => !self.is_transactional,
             };
-            let mut left: Vec<String> = regions.iter().filter(stuck).map(in_words).collect();
+            let mut left: Vec<String> = regions.iter().filter(stuck).map(describe).collect();
             left.extend(gap(&regions));
             if left.is_empty() || Instant::now() >= until {
                 return left;
@@ -130,7 +130,7 @@ impl RecoveryObserver<'_> {
     }
 }
 
-fn in_words(region: &SimulatedRegion) -> String {
+fn describe(region: &SimulatedRegion) -> String {
     let leader = match region.leader {
         Some(store) => format!("led by store-{store}"),
         None => "without a leader".to_owned(),

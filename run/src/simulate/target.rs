@@ -274,7 +274,7 @@ impl Target for SimulatedTarget {
             }
             let seen = self.seen(&stores);
             let ended = seen.iter().filter(|seen| seen.state == ProcessState::Gone).count();
-            Ok((seen, errors.in_words(ended as u64)))
+            Ok((seen, errors.describe(ended as u64)))
         })
     }
 

@@ -147,15 +147,15 @@ impl Workers {
     /// Works until the switch is thrown and every operation has ended. The history says from when
     /// to when clients were asked to work: other times without a success are no outage.
     pub async fn work(&self, stop: &watch::Receiver<bool>) {
-        let asked = FaultEvent::new(FaultStep::ClientsWork);
-        self.recording.nemesis(What::FaultInvoke(asked.clone()));
-        let mut stopped = stop.clone();
-        let asked_no_more = async {
+        let work_step = FaultEvent::new(FaultStep::ClientsWork);
+        self.recording.nemesis(What::FaultInvoke(work_step.clone()));
+        let mut stop_signal = stop.clone();
+        let work_ended = async {
             // Without its sender nobody asks any more either.
-            let _ = stopped.wait_for(|stop| *stop).await;
-            self.recording.nemesis(What::FaultComplete(asked));
+            let _ = stop_signal.wait_for(|stop| *stop).await;
+            self.recording.nemesis(What::FaultComplete(work_step));
         };
-        tokio::join!(asked_no_more, self.work_to_the_end(stop));
+        tokio::join!(work_ended, self.work_to_the_end(stop));
     }
 
     async fn work_to_the_end(&self, stop: &watch::Receiver<bool>) {

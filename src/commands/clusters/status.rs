@@ -104,7 +104,8 @@ pub enum InstanceState {
     /// The process runs.
     Running,
     /// The process is paused by a signal (SIGSTOP).
-    Stopped,
+    #[serde(rename = "stopped")]
+    Paused,
     /// The process was killed on purpose.
     Killed,
     /// The process ended by itself, or was ended from outside.
@@ -121,7 +122,7 @@ impl InstanceState {
     pub fn name(self) -> &'static str {
         match self {
             Self::Running => "running",
-            Self::Stopped => "stopped",
+            Self::Paused => "stopped",
             Self::Killed => "killed",
             Self::Ended => "ended",
             Self::Down => "down",
@@ -133,7 +134,7 @@ impl InstanceState {
         match (&entry.process, entry.ended.as_deref()) {
             (Some(process), _) => match process.state() {
                 ProcessState::Running => Self::Running,
-                ProcessState::Paused => Self::Stopped,
+                ProcessState::Paused => Self::Paused,
                 ProcessState::Gone => Self::Ended,
             },
             (None, Some("killed")) => Self::Killed,
@@ -257,7 +258,7 @@ impl RegionStatus {
 impl Instance {
     fn of(entry: &ProcessEntry) -> Self {
         let process = InstanceState::of(entry);
-        let lives = matches!(process, InstanceState::Running | InstanceState::Stopped);
+        let lives = matches!(process, InstanceState::Running | InstanceState::Paused);
         Self {
             name: entry.name.clone(),
             component: if entry.store_id.is_some() { "tikv" } else { "pd" },
@@ -282,7 +283,7 @@ impl Instance {
         let Ok(process) = listening::process(&[addr.ip()], addr.port()) else { return };
         self.process = match process.state() {
             ProcessState::Running => InstanceState::Running,
-            ProcessState::Paused => InstanceState::Stopped,
+            ProcessState::Paused => InstanceState::Paused,
             ProcessState::Gone => return,
         };
         self.pid = Some(process.pid);

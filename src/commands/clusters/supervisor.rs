@@ -110,12 +110,12 @@ impl Supervisor<'_> {
     /// Starts every process; if a port is taken meanwhile, starts again with other ports.
     async fn start(&self) -> Result<UnderTest, Failure> {
         let (ClusterOptions { flags, directory, ports }, shape) = (self.options, &self.shape);
-        let wrong = match shape.defects.as_slice() {
+        let defects_note = match shape.defects.as_slice() {
             [] => String::new(),
             defects => format!(", wrong on purpose: {}", defects.join(", ")),
         };
         terminal::result(format_args!(
-            "Starting the embedded cluster {}: {}{} stores, {} replicas, profile {}{wrong}",
+            "Starting the embedded cluster {}: {}{} stores, {} replicas, profile {}{defects_note}",
             directory.tag(),
             if shape.pds > 1 { format!("{} PDs, ", shape.pds) } else { String::new() },
             shape.stores,

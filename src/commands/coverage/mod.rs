@@ -61,8 +61,8 @@ pub fn command(args: &CoverageArgs) -> Result<Exit, Failure> {
 
 impl Shown {
     fn of(map: &CoverageMap, target: Option<&str>) -> Result<Self, Failure> {
-        let asked = |name: &str| target.is_none_or(|it| it == name);
-        let names: Vec<&String> = map.targets.keys().filter(|name| asked(name)).collect();
+        let is_selected = |name: &str| target.is_none_or(|it| it == name);
+        let names: Vec<&String> = map.targets.keys().filter(|name| is_selected(name)).collect();
         if names.is_empty() {
             let all: Vec<&str> = map.targets.keys().map(String::as_str).collect();
             let sentence = format!(
@@ -101,7 +101,7 @@ impl Shown {
         all.sort_unstable();
         let line = |(runs, it): &(u64, Sometimes)| {
             let times = if *runs == 0 { "never".into() } else { format!("{runs} runs") };
-            format!("{times:>10}  {}", it.meaning())
+            format!("{times:>10}  {}", it.description())
         };
         std::iter::once("Situations".to_owned()).chain(all.iter().map(line)).collect()
     }

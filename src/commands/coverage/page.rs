@@ -30,8 +30,8 @@ pub fn html(shown: &Shown) -> String {
             @for fault in faults {
                 details { summary { (fault) } (table(&tables::of_fault(shown, fault), fault)) }
             }
-            h2 { "Words" }
-            dl { (words()) }
+            h2 { "Prose" }
+            dl { (legend()) }
         }
     };
     Page { title: "Coverage", body: &body, draws: false, script: THEME_ONLY, data: None }.html()
@@ -39,7 +39,7 @@ pub fn html(shown: &Shown) -> String {
 
 fn table(table: &Table, label: &str) -> Markup {
     let class = |column: usize, text: &str| {
-        (column >= table.words).then_some(if text == NEVER { "n word-unknown" } else { "n" })
+        (column >= table.text_columns).then_some(if text == NEVER { "n word-unknown" } else { "n" })
     };
     let table = html! {
         table {
@@ -55,10 +55,10 @@ fn table(table: &Table, label: &str) -> Markup {
 }
 
 /// The meaning of every word in the tables.
-fn words() -> Markup {
-    let victims = VictimRole::ALL.iter().map(|it| (it.name(), it.meaning()));
-    let regions = RegionState::ALL.iter().map(|it| (it.name(), it.meaning()));
-    let fates = OperationFate::ALL.iter().map(|it| (it.name(), it.meaning()));
+fn legend() -> Markup {
+    let victims = VictimRole::ALL.iter().map(|it| (it.name(), it.description()));
+    let regions = RegionState::ALL.iter().map(|it| (it.name(), it.description()));
+    let fates = OperationFate::ALL.iter().map(|it| (it.name(), it.description()));
     let all: BTreeSet<_> = victims.chain(regions).chain(fates).collect();
     html! { @for (word, definition) in all { dt { (word) } dd { (definition) } } }
 }

@@ -17,8 +17,8 @@ pub struct Table {
     pub heads: Vec<&'static str>,
     /// The widths of the columns as text. Columns of words come first, and are left-aligned.
     widths: Vec<usize>,
-    /// The number of columns of words.
-    pub words: usize,
+    /// The number of columns of text.
+    pub text_columns: usize,
     /// The cells.
     pub rows: Vec<Vec<String>>,
 }
@@ -28,7 +28,7 @@ impl Table {
     pub fn lines(&self) -> Vec<String> {
         let line = |cells: &mut dyn Iterator<Item = &str>| {
             let cells = cells.zip(&self.widths).enumerate().map(|(column, (cell, width))| {
-                if column < self.words {
+                if column < self.text_columns {
                     format!("{cell:width$}")
                 } else {
                     format!("{cell:>width$}")
@@ -73,7 +73,7 @@ pub fn overview(shown: &Shown) -> Table {
     Table {
         heads: heads.chain(RegionState::ALL.iter().map(|it| it.name())).collect(),
         widths: [20, 9].into_iter().chain([10; RegionState::ALL.len()]).collect(),
-        words: 2,
+        text_columns: 2,
         rows: rows
             .iter()
             .map(|((fault, victim), states)| {
@@ -97,7 +97,7 @@ pub fn server_events(shown: &Shown, fault: Option<&str>) -> Table {
     Table {
         heads: std::iter::once("fault").chain(events().map(|it| it.name())).collect(),
         widths: std::iter::once(29).chain(events().map(|_| 10)).collect(),
-        words: 1,
+        text_columns: 1,
         rows: rows.collect(),
     }
 }
@@ -120,7 +120,7 @@ pub fn of_fault(shown: &Shown, fault: &str) -> Table {
     Table {
         heads: heads.chain(OperationFate::ALL.iter().map(|it| it.name())).collect(),
         widths: vec![11, 12, 14, 10, 10, 10],
-        words: 3,
+        text_columns: 3,
         rows: rows
             .iter()
             .map(|((victim, region, operation), fates)| {

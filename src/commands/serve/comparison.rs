@@ -102,7 +102,7 @@ fn flags(path: &str, value: &Value) -> Vec<(String, String)> {
             })
             .collect(),
         Value::Null => Vec::new(),
-        other => vec![(format!("Plan: {path}"), row::words(other))],
+        other => vec![(format!("Plan: {path}"), row::display_text(other))],
     }
 }
 

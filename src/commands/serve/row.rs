@@ -98,7 +98,7 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
     let (name, began) = id.rsplit_once('/').unwrap_or(("", id));
     let text = |field: &str, way: &str| {
         let found = header.get(field).or_else(|| plan.pointer(way));
-        found.map(words).unwrap_or_default()
+        found.map(display_text).unwrap_or_default()
     };
     let target = verdict.as_ref().map(|it| it.target.clone()).filter(|it| !it.is_empty());
     let operations = verdict
@@ -189,11 +189,11 @@ fn header(history: &Path) -> Option<Value> {
 }
 
 /// Formats a value for people.
-pub fn words(value: &Value) -> String {
+pub fn display_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Array(several) if several.is_empty() => "none".to_owned(),
-        Value::Array(several) => several.iter().map(words).collect::<Vec<_>>().join(", "),
+        Value::Array(several) => several.iter().map(display_text).collect::<Vec<_>>().join(", "),
         Value::Null => String::new(),
         other => other.to_string(),
     }

@@ -6,7 +6,7 @@ use pages::{
     Page, THEME_ONLY,
     parts::{
         self,
-        TableColumn::{Numbers, Words},
+        TableColumn::{Numbers, Prose},
     },
 };
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, PercentEncode, utf8_percent_encode};
@@ -69,7 +69,7 @@ pub fn run(row: &RunRow, files: &[RunFile]) -> String {
                 a href={ "/archive/" (encoded(&row.id)) } { "All files as a .zip" }
             }
             h2 { "Files" }
-            (parts::table("Files", &[Words("File"), Numbers("Bytes")], &files))
+            (parts::table("Files", &[Prose("File"), Numbers("Bytes")], &files))
             p.dim { "The stores' own data (" code { "data/" } ") is left out, here and in the archive." }
         }
     };

@@ -122,10 +122,10 @@ impl Table {
         let row = self.get(record).await?;
         if self.settings.data_integrity {
             let name = self.key_name(record);
-            let wrong = row
+            let corrupted = row
                 .iter()
                 .find(|(id, value)| row::deterministic_value(&name, **id, value.len()) != **value);
-            if let Some((id, _)) = wrong {
+            if let Some((id, _)) = corrupted {
                 self.tally().corrupt += 1;
                 return Err(format!("field{id} of {name} is not the value that was written"));
             }

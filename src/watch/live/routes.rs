@@ -38,7 +38,7 @@ async fn events(State(past): State<Past>) -> Sse<impl Stream<Item = Result<Event
     let first = Event::default().event("past").data(past);
     let updates = BroadcastStream::new(listener).map_while(Result::ok).map(|event| match event {
         ForPages::Update(json) => Event::default().event("sample").data(&*json),
-        ForPages::Phase(words) => Event::default().event("phase").data(&*words),
+        ForPages::Phase(text) => Event::default().event("phase").data(&*text),
         ForPages::End(json) => Event::default().event("end").data(&*json),
     });
     // A page that comes late finds the run ended.

@@ -160,7 +160,7 @@ impl Past {
         show(&mut kept.iter().map(|kept| &kept.update))
     }
 
-    fn tell(&self, update: Update) {
+    fn publish(&self, update: Update) {
         let json: Arc<str> = match serde_json::to_string(&update) {
             Ok(json) => json.into(),
             Err(error) => return tracing::error!(%error, "an update cannot be written"),
@@ -175,8 +175,8 @@ impl Past {
     }
 
     /// Tells pages what goes on after the clients and faults, in words.
-    pub fn phase(&self, words: &str) {
-        let _ = self.0.listeners.send(ForPages::Phase(words.into()));
+    pub fn phase(&self, text: &str) {
+        let _ = self.0.listeners.send(ForPages::Phase(text.into()));
     }
 
     /// Tells pages how the run ended.
@@ -213,6 +213,6 @@ pub async fn watch(mut sampler: Sampler, tester: Option<Arc<dyn Tester>>, past: 
         let events = texts.into_iter().map(|text| Happened { at_ms, text }).collect();
         let tester = tester.as_ref().map(|tester| tester.look());
         before = Some(sample.clone());
-        past.tell(Update { sample, tester, events });
+        past.publish(Update { sample, tester, events });
     }
 }

@@ -208,14 +208,14 @@ mod tests {
     fn alerts_ask_for_what_is_served() {
         let alerts = include_str!("../../../packaging/jepsen-tikv-alerts.yaml");
         let word = |c: char| c.is_ascii_alphanumeric() || c == '_';
-        let asked = alerts.split(|c| !word(c)).filter(|it| it.starts_with("jepsen_tikv_"));
-        let asked: BTreeSet<&str> = asked.collect();
-        assert_eq!(asked.len(), 2, "{asked:?}");
+        let queried = alerts.split(|c| !word(c)).filter(|it| it.starts_with("jepsen_tikv_"));
+        let queried: BTreeSet<&str> = queried.collect();
+        assert_eq!(queried.len(), 2, "{queried:?}");
         let metrics = metrics();
         metrics.completed("get", "ok", Duration::ZERO);
         metrics.judged("valid", 0);
         let text = metrics.text().expect("text");
-        for name in asked {
+        for name in queried {
             assert!(text.contains(&format!("\n{name}{{")), "{name} is not in\n{text}");
         }
     }

@@ -64,8 +64,8 @@ fn in_force(shown: &ScreenContents) -> Line<'_> {
     if shown.in_force.is_empty() {
         return Line::from("no fault in force".dim());
     }
-    let words = format!("in force: {}", shown.in_force.join(", "));
-    Line::from(Span::styled(words, Style::new().fg(Color::Magenta).add_modifier(Modifier::BOLD)))
+    let text = format!("in force: {}", shown.in_force.join(", "));
+    Line::from(Span::styled(text, Style::new().fg(Color::Magenta).add_modifier(Modifier::BOLD)))
 }
 
 fn throughput(frame: &mut Frame<'_>, shown: &ScreenContents, area: Rect) {

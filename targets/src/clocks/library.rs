@@ -67,7 +67,7 @@ pub struct Preloaded {
     library: PathBuf,
     /// The file that the library reads.
     file: PathBuf,
-    asked_us: i64,
+    requested_us: i64,
     pid: Cell<Option<u32>>,
 }
 
@@ -86,9 +86,9 @@ impl Preloaded {
         let library = find_library().ok_or_else(|| {
             UnderTestError::NoMeans("libfaketime is not installed any more".into())
         })?;
-        let asked_us = now_us();
-        write_whole(&file, Course::right(asked_us).line().as_bytes())?;
-        Ok(Self { library, file, asked_us, pid: Cell::new(None) })
+        let requested_us = now_us();
+        write_whole(&file, Course::right(requested_us).line().as_bytes())?;
+        Ok(Self { library, file, requested_us, pid: Cell::new(None) })
     }
 
     /// The beginning of the command line that starts the program. The times of files stay right.
@@ -115,7 +115,8 @@ impl Preloaded {
         // was left by a process of that PID before.
         let [memory, _] = shared_memory(process.pid);
         let made = std::fs::metadata(memory).and_then(|it| it.modified());
-        let start_us = made.map_or(self.asked_us, |it| since_epoch_us(it).max(self.asked_us));
+        let start_us =
+            made.map_or(self.requested_us, |it| since_epoch_us(it).max(self.requested_us));
         WallClock::of(self.file.clone(), Course::right(start_us), process)
     }
 }

@@ -65,7 +65,7 @@ impl ProcessClocks for Orders {
         let order = ClockOrder { order: self.given, clock };
         let mut line = serde_json::to_vec(&order).map_err(|error| error.to_string())?;
         line.push(b'\n');
-        let (asked, at) = (ProcessClock::own().shown(), Instant::now());
+        let (requested, at) = (ProcessClock::own().shown(), Instant::now());
         if let Err(error) = self.pipe.write_all(&line) {
             let gone = self.process.state() == ProcessState::Gone;
             return if gone { Ok(None) } else { Err(format!("{}: {error}", self.process)) };
@@ -79,8 +79,8 @@ impl ProcessClocks for Orders {
                         continue;
                     };
                     let doubt_us = at.elapsed().as_micros() as i64;
-                    let (lead_us, wall_off_us) = leads_us(answer.after, asked);
-                    let (_, wall_off_before_us) = leads_us(answer.before, asked);
+                    let (lead_us, wall_off_us) = leads_us(answer.after, requested);
+                    let (_, wall_off_before_us) = leads_us(answer.before, requested);
                     // Asked before, answered after: half of the time between is the best guess.
                     let half_us = doubt_us / 2;
                     return Ok(Some(Seen {

@@ -142,8 +142,8 @@ fn places(control: Control, mounts: &str, own: &str) -> Vec<Place> {
         }
         let parent = Path::new(at).join(below);
         if controllers.is_empty() {
-            let beside = parent.parent().filter(|it| it.starts_with(at)).map(Path::to_owned);
-            unified.extend([Some(parent), beside].into_iter().flatten());
+            let grandparent = parent.parent().filter(|it| it.starts_with(at)).map(Path::to_owned);
+            unified.extend([Some(parent), grandparent].into_iter().flatten());
         } else {
             of_controller.push(Place { parent, unified: false });
         }

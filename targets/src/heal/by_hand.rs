@@ -94,7 +94,7 @@ fn processes_reported(path: &Path, text: &[u8]) -> Vec<String> {
         (process.start_ticks == start_ticks && process.state() == ProcessState::Paused)
             .then_some(process)
     };
-    let tell = |process: ProcessIdentity| {
+    let report = |process: ProcessIdentity| {
         let pid = process.pid;
         format!(
             "nothing was done because of {}, which an earlier version or somebody else wrote: it says that {process} was \
@@ -102,5 +102,5 @@ fn processes_reported(path: &Path, text: &[u8]) -> Vec<String> {
             path.display()
         )
     };
-    paused.into_iter().filter_map(is_paused).map(tell).collect()
+    paused.into_iter().filter_map(is_paused).map(report).collect()
 }

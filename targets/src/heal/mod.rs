@@ -10,7 +10,7 @@ mod by_hand;
 
 use crate::{
     UnderTestError, groups, small_disks,
-    state::{LeftRecord, Started, StateDirectory, TesterRecord, tell_unreadable},
+    state::{LeftRecord, Started, StateDirectory, TesterRecord, warn_of_unreadable},
     undo::Undo,
     user_commands::{self, KilledStore},
 };
@@ -71,7 +71,7 @@ pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
 /// Heals before something is started; prints only if there was something to heal.
 pub fn before_a_run() -> Result<(), UnderTestError> {
     let Some(state) = StateDirectory::find()? else { return Ok(()) };
-    tell_unreadable(&state);
+    warn_of_unreadable(&state);
     let healed = heal(&state, None)?;
     for sentence in healed.done.iter().chain(&healed.failed) {
         terminal::note(format_args!("{sentence}"));

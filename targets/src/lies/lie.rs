@@ -68,7 +68,7 @@ pub enum Treatment {
 
 impl Treatment {
     /// Returns the lie in words; `None` if it is none.
-    pub fn in_words(&self) -> Option<String> {
+    pub fn describe(&self) -> Option<String> {
         match self {
             Self::Pass => None,
             Self::Answer(answer) => Some(format!("answered without the store: {answer:?}")),

@@ -50,22 +50,22 @@ pub struct Lies {
 /// The fronts of the stores, by the stores' own addresses.
 struct Fronts {
     liar: Arc<Mutex<Liar>>,
-    told: Arc<Mutex<File>>,
+    lie_log: Arc<Mutex<File>>,
     open: tokio::sync::Mutex<HashMap<String, (SocketAddr, JoinSet<()>)>>,
 }
 
 impl Lies {
-    /// Starts a proxy for the cluster of this PD. Its lies are noted in `told`.
+    /// Starts a proxy for the cluster of this PD. Its lies are noted in `lie_log`.
     pub async fn begin(
         pd: &[String],
         lie: Lie,
         seed: u64,
-        told: &Path,
+        lie_log: &Path,
     ) -> Result<Self, UnderTestError> {
-        let told = File::create(told).map_err(UnderTestError::Io)?;
+        let lie_log = File::create(lie_log).map_err(UnderTestError::Io)?;
         let fronts = Fronts {
             liar: Arc::new(Mutex::new(Liar::new(lie, seed))),
-            told: Arc::new(Mutex::new(told)),
+            lie_log: Arc::new(Mutex::new(lie_log)),
             open: tokio::sync::Mutex::default(),
         };
         let mut tasks = JoinSet::new();
@@ -93,19 +93,24 @@ impl Fronts {
         let channel = endpoint.connect_timeout(CONNECT_WITHIN).connect_lazy();
         let front = front::open(ANY_PORT).await.map_err(|error| unavailable(&error))?;
         let (addr, mut tasks) = (front.addr, JoinSet::new());
-        tasks.spawn(serve(front, channel, Arc::clone(&self.liar), Arc::clone(&self.told)));
+        tasks.spawn(serve(front, channel, Arc::clone(&self.liar), Arc::clone(&self.lie_log)));
         open.insert(store.to_owned(), (addr, tasks));
         Ok(addr.to_string())
     }
 }
 
 /// Serves the requests to one store, side by side.
-async fn serve(mut front: Front, store: Channel, liar: Arc<Mutex<Liar>>, told: Arc<Mutex<File>>) {
+async fn serve(
+    mut front: Front,
+    store: Channel,
+    liar: Arc<Mutex<Liar>>,
+    lie_log: Arc<Mutex<File>>,
+) {
     let mut served = JoinSet::new();
     while let Some((request, answer)) = front.requests.recv().await {
         while served.try_join_next().is_some() {}
-        let (store, liar, told) = (store.clone(), Arc::clone(&liar), Arc::clone(&told));
-        served.spawn(carry_out(request, answer, store, liar, told));
+        let (store, liar, lie_log) = (store.clone(), Arc::clone(&liar), Arc::clone(&lie_log));
+        served.spawn(carry_out(request, answer, store, liar, lie_log));
     }
 }
 
@@ -115,13 +120,13 @@ async fn carry_out(
     answer: oneshot::Sender<StoreResponse>,
     store: Channel,
     liar: Arc<Mutex<Liar>>,
-    told: Arc<Mutex<File>>,
+    lie_log: Arc<Mutex<File>>,
 ) {
     let treatment = lock(&liar).treat(&request);
-    if let Some(what) = treatment.in_words() {
+    if let Some(what) = treatment.describe() {
         let line = json!({ "lie": what, "request": format!("{request:?}") });
         // A lie that is not noted is still told; nothing depends on the file.
-        let _ = writeln!(lock(&told), "{line}");
+        let _ = writeln!(lock(&lie_log), "{line}");
     }
     let answered = match treatment {
         Treatment::Answer(false_one) => Ok(false_one),

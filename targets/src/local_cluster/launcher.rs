@@ -10,7 +10,7 @@ use crate::{
     groups::{Group, Places},
     held_port::HeldPort,
     internal::{PdArgs, StoreArgs},
-    network::{Door, Network, ProcessNumber},
+    network::{Network, PortRole, ProcessNumber},
     processes::{ServingProcess, Spawner, StartError, Surroundings},
     small_disks::SmallDisk,
 };
@@ -47,17 +47,17 @@ impl Launcher {
     /// process has a network namespace of its own.
     pub fn admit(
         &self,
-        (number, door): (ProcessNumber, Door),
+        (number, role): (ProcessNumber, PortRole),
         at: SocketAddr,
     ) -> Result<(Option<SocketAddr>, SocketAddr), UnderTestError> {
         let Some(network) = &self.network else { return Ok((None, at)) };
-        let own = network.connect((number, door), at.port()).map_err(UnderTestError::Io)?;
-        if own.is_some() || door == Door::Status {
+        let own = network.connect((number, role), at.port()).map_err(UnderTestError::Io)?;
+        if own.is_some() || role == PortRole::Status {
             return Ok((None, own.unwrap_or(at)));
         }
         let (gate, own) =
             if self.foreign.is_some() { (at, loopback(0)) } else { (loopback(0), at) };
-        let gate = network.admit(number, door, gate).map_err(UnderTestError::Io)?;
+        let gate = network.admit(number, role, gate).map_err(UnderTestError::Io)?;
         Ok((Some(gate), own))
     }
 
@@ -66,10 +66,10 @@ impl Launcher {
         let Some(network) = self.network.as_ref().filter(|_| slot.gate.is_some()) else {
             return Ok(());
         };
-        let peers = slot.peer_addr.map(|addr| (Door::Peers, addr));
-        let doors = [(Door::Service, slot.addr)].into_iter().chain(peers);
-        let open = |(door, addr)| network.open(slot.number, door, addr);
-        doors.into_iter().try_for_each(open).map_err(UnderTestError::Io)
+        let peers = slot.peer_addr.map(|addr| (PortRole::Peers, addr));
+        let ports = [(PortRole::Service, slot.addr)].into_iter().chain(peers);
+        let open = |(role, addr)| network.open(slot.number, role, addr);
+        ports.into_iter().try_for_each(open).map_err(UnderTestError::Io)
     }
 
     /// Closes the gate of a process that ended, and forgets its clock.

@@ -22,7 +22,7 @@ use crate::{
     disks,
     groups::{Group, Places},
     held_port::{HeldPort, held},
-    network::{self, Door, Network},
+    network::{self, Network, PortRole},
     small_disks::{self, SmallDisk},
     state::OwnRecord,
 };
@@ -258,8 +258,8 @@ impl LocalCluster {
         let kind = if self.launcher.foreign.is_some() { "tikv" } else { "store" };
         let name = format!("{kind}-{}", index + 1);
         let number = index as u32 + 1;
-        let (gate, addr) = self.launcher.admit((number, Door::Service), addr)?;
-        let (_, status_addr) = self.launcher.admit((number, Door::Status), status_addr)?;
+        let (gate, addr) = self.launcher.admit((number, PortRole::Service), addr)?;
+        let (_, status_addr) = self.launcher.admit((number, PortRole::Status), status_addr)?;
         let ((addr, port), (status_addr, status_port)) = (held(addr), held(status_addr));
         let group_name = format!("jepsen-tikv-{}-{name}", self.record.id());
         Ok(Slot {
@@ -577,12 +577,12 @@ fn new_pd(
     run_path: &Path,
 ) -> Result<Slot, UnderTestError> {
     let (name, number) = (format!("pd{member}"), network::of_pd(member));
-    let (gate, at) = launcher.admit((number, Door::Service), at)?;
+    let (gate, at) = launcher.admit((number, PortRole::Service), at)?;
     let (addr, port) = held(at);
     let mut ports: Vec<HeldPort> = port.into_iter().collect();
     let mut peer_addr = None;
     if count > 1 {
-        let (gate, at) = launcher.admit((number, Door::Peers), SocketAddr::new(at.ip(), 0))?;
+        let (gate, at) = launcher.admit((number, PortRole::Peers), SocketAddr::new(at.ip(), 0))?;
         let (peer, port) = held(at);
         launcher.members.push(MemberPlace { name: name.clone(), peer: gate.unwrap_or(peer) });
         peer_addr = Some(peer);

@@ -44,10 +44,10 @@ struct LastLook(Mutex<Option<(Instant, Arc<Owners>)>>);
 
 impl LastLook {
     /// Returns the result of a look that began after this moment; looks unless another has done so.
-    fn begun_after(&self, asked: Instant, look: impl FnOnce() -> Owners) -> Arc<Owners> {
+    fn begun_after(&self, requested_at: Instant, look: impl FnOnce() -> Owners) -> Arc<Owners> {
         let mut last = lock(&self.0);
         if let Some((begun, found)) = &*last
-            && *begun > asked
+            && *begun > requested_at
         {
             return Arc::clone(found);
         }
@@ -78,9 +78,9 @@ impl Callers {
     /// most.
     pub(super) fn who(&self, caller: SocketAddr, gate: SocketAddr) -> Caller {
         for _ in 0..LOOKS {
-            let asked = Instant::now();
+            let requested_at = Instant::now();
             let Some(inode) = socket(caller, gate) else { return Caller::Gone };
-            let owners = self.last_look.begun_after(asked, || self.owners());
+            let owners = self.last_look.begun_after(requested_at, || self.owners());
             if let Some(owner) = owners.get(&inode) {
                 return *owner;
             }

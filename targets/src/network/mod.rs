@@ -90,9 +90,9 @@ fn is_pd(number: ProcessNumber) -> bool {
     number == 0 || (CLIENT - PDS_MAX..CLIENT).contains(&number)
 }
 
-/// The addresses of a process.
+/// The role of a port on which a process listens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Door {
+pub enum PortRole {
     /// Where clients and stores call it.
     Service,
     /// Where the other PDs call it.
@@ -109,7 +109,7 @@ pub struct Network {
     switch: Option<Switch>,
     callers: Arc<Callers>,
     ways: Arc<Ways>,
-    gates: Mutex<BTreeMap<(ProcessNumber, Door), Gate>>,
+    gates: Mutex<BTreeMap<(ProcessNumber, PortRole), Gate>>,
     stores: Mutex<BTreeMap<StoreId, ProcessNumber>>,
     /// The stores by the address at which clients call them.
     called: Mutex<BTreeMap<String, ProcessNumber>>,
@@ -165,15 +165,15 @@ impl Network {
     /// `None` = it has none. If `port` is 0 it is TiKV's usual port.
     pub fn connect(
         &self,
-        (number, door): (ProcessNumber, Door),
+        (number, role): (ProcessNumber, PortRole),
         port: u16,
     ) -> io::Result<Option<SocketAddr>> {
         let Some(switch) = &self.switch else { return Ok(None) };
-        let usual = match door {
-            Door::Service if is_pd(number) => 2379,
-            Door::Peers => 2380,
-            Door::Service => 20160,
-            Door::Status => 20180,
+        let usual = match role {
+            PortRole::Service if is_pd(number) => 2379,
+            PortRole::Peers => 2380,
+            PortRole::Service => 20160,
+            PortRole::Status => 20180,
         };
         let port = if port == 0 { usual } else { port };
         Ok(Some(SocketAddr::new(IpAddr::V4(switch.connect(number)?), port)))
@@ -189,24 +189,24 @@ impl Network {
     pub fn admit(
         &self,
         number: ProcessNumber,
-        door: Door,
+        role: PortRole,
         at: SocketAddr,
     ) -> io::Result<SocketAddr> {
         let gate = Gate::reserve(at)?;
         let addr = gate.addr();
-        lock(&self.gates).insert((number, door), gate);
+        lock(&self.gates).insert((number, role), gate);
         Ok(addr)
     }
 
     /// Opens a process's gate: connections are forwarded to `to`.
-    pub fn open(&self, number: ProcessNumber, door: Door, to: SocketAddr) -> io::Result<()> {
+    pub fn open(&self, number: ProcessNumber, role: PortRole, to: SocketAddr) -> io::Result<()> {
         let serve = gate::Serve {
             number,
             to,
             callers: Arc::clone(&self.callers),
             ways: Arc::clone(&self.ways),
         };
-        match lock(&self.gates).get_mut(&(number, door)) {
+        match lock(&self.gates).get_mut(&(number, role)) {
             Some(gate) => gate.open(&self.runtime, serve),
             None => Err(io::Error::other("the process has no gate")),
         }
@@ -216,8 +216,8 @@ impl Network {
     /// without a gate.
     pub fn close(&self, number: ProcessNumber) {
         self.callers.forget(number);
-        for door in [Door::Service, Door::Peers] {
-            if let Some(gate) = lock(&self.gates).get_mut(&(number, door)) {
+        for role in [PortRole::Service, PortRole::Peers] {
+            if let Some(gate) = lock(&self.gates).get_mut(&(number, role)) {
                 gate.close();
             }
         }

@@ -26,9 +26,11 @@ impl Two {
     fn new() -> Self {
         let network = Network::start().expect("a network");
         let served = TcpListener::bind(loopback()).expect("a listener");
-        network.admit(1, Door::Service, loopback()).expect("a gate");
-        let gate = network.admit(2, Door::Service, loopback()).expect("a gate");
-        network.open(2, Door::Service, served.local_addr().expect("an address")).expect("opened");
+        network.admit(1, PortRole::Service, loopback()).expect("a gate");
+        let gate = network.admit(2, PortRole::Service, loopback()).expect("a gate");
+        network
+            .open(2, PortRole::Service, served.local_addr().expect("an address"))
+            .expect("opened");
         network.name(1, 11);
         network.name(2, 12);
         Self { network, gate, served }
@@ -59,12 +61,12 @@ impl Two {
 
 /// Returns the text that arrives within this time; `None` if nothing arrives, an empty text at the
 /// end of the stream.
-fn heard(stream: &mut TcpStream, within: Duration) -> Option<String> {
+fn receive(stream: &mut TcpStream, within: Duration) -> Option<String> {
     stream.set_read_timeout(Some(within)).expect("set");
     let mut bytes = [0; 1 << 10];
     match stream.read(&mut bytes) {
         // Other tests of this process end children, which is signalled.
-        Err(error) if error.kind() == ErrorKind::Interrupted => heard(stream, within),
+        Err(error) if error.kind() == ErrorKind::Interrupted => receive(stream, within),
         Ok(read) => Some(String::from_utf8_lossy(&bytes[..read]).into_owned()),
         Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => None,
         Err(error) => panic!("{error}"),
@@ -76,17 +78,17 @@ fn bytes_pass_and_a_cut_holds_them_until_it_is_mended() {
     let two = Two::new().whose_caller_is_a_store();
     let (mut here, mut there) = two.connected();
     here.write_all(b"one").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("one"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("one"));
     two.cut(0, &[(11, 12), (12, 11)]);
     here.write_all(b"two").expect("written");
     there.write_all(b"three").expect("written");
-    assert_eq!(heard(&mut there, NOW), None);
-    assert_eq!(heard(&mut here, NOW), None);
+    assert_eq!(receive(&mut there, NOW), None);
+    assert_eq!(receive(&mut here, NOW), None);
     let touched = two.end(0).expect("an effect");
     assert!(touched.starts_with("held back 8 bytes:"), "{touched}");
     assert!(touched.contains("store-11 to store-12, store-12 to store-11"), "{touched}");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("two"));
-    assert_eq!(heard(&mut here, SOON).as_deref(), Some("three"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("two"));
+    assert_eq!(receive(&mut here, SOON).as_deref(), Some("three"));
 }
 
 #[test]
@@ -96,8 +98,8 @@ fn a_cut_in_one_direction_passes_the_other_and_no_new_connection() {
     two.cut(0, &[(11, 12)]);
     here.write_all(b"request").expect("written");
     there.write_all(b"answer").expect("written");
-    assert_eq!(heard(&mut here, SOON).as_deref(), Some("answer"));
-    assert_eq!(heard(&mut there, NOW), None);
+    assert_eq!(receive(&mut here, SOON).as_deref(), Some("answer"));
+    assert_eq!(receive(&mut there, NOW), None);
     let mut late = TcpStream::connect(two.gate).expect("the system completes it");
     late.write_all(b"late").expect("written");
     two.served.set_nonblocking(true).expect("set");
@@ -105,10 +107,10 @@ fn a_cut_in_one_direction_passes_the_other_and_no_new_connection() {
     assert!(two.served.accept().is_err(), "its handshake needs both directions");
     let touched = two.end(0).expect("an effect");
     assert!(touched.starts_with("held back 7 bytes and 1 connection:"), "{touched}");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("request"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("request"));
     two.served.set_nonblocking(false).expect("set");
     let (mut there, _) = two.served.accept().expect("the connection that waited");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("late"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("late"));
 }
 
 #[test]
@@ -120,7 +122,7 @@ fn who_gave_up_while_it_was_cut_never_had_a_connection() {
     two.end(0);
     let (mut here, mut there) = two.connected();
     here.write_all(b"new").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("new"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("new"));
 }
 
 #[test]
@@ -131,9 +133,9 @@ fn cuts_of_two_faults_add_up_and_the_end_of_a_stream_is_held_too() {
     two.cut(1, &[(11, 12)]);
     drop(here);
     assert_eq!(two.end(0), None, "nothing was sent");
-    assert_eq!(heard(&mut there, NOW), None);
+    assert_eq!(receive(&mut there, NOW), None);
     two.end(1);
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some(""));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some(""));
 }
 
 #[test]
@@ -142,7 +144,7 @@ fn clients_are_never_cut_off() {
     two.cut(0, &[(11, 12), (12, 11)]);
     let (mut here, mut there) = two.connected();
     here.write_all(b"get").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("get"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("get"));
     assert_eq!(two.end(0), None);
 }
 
@@ -159,7 +161,7 @@ fn a_closed_gate_refuses_and_opens_again_at_its_address() {
         std::thread::sleep(Duration::from_millis(10));
     }
     let to = two.served.local_addr().expect("an address");
-    two.network.open(2, Door::Service, to).expect("opened");
+    two.network.open(2, PortRole::Service, to).expect("opened");
     drop(two.connected());
 }
 
@@ -182,7 +184,7 @@ fn delayed_and_lost_messages_arrive_later_and_in_order() {
     assert!(two.network.disturb(0, &Disturbance::Delay { ms_max: 400 }).expect("applied"));
     let began = Instant::now();
     here.write_all(b"slow").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("slow"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("slow"));
     assert!(began.elapsed() >= Duration::from_millis(40), "{:?}", began.elapsed());
     assert_eq!(two.end(0).as_deref(), Some("1 messages took 40 to 400 ms"));
     let loss = |lost_per_mille, twice_per_mille| Disturbance::Lose {
@@ -194,7 +196,7 @@ fn delayed_and_lost_messages_arrive_later_and_in_order() {
     assert!(two.network.disturb(1, &loss(1_000, 0)).expect("applied"));
     let began = Instant::now();
     here.write_all(b"lost").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("lost"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("lost"));
     assert!(began.elapsed() >= Duration::from_millis(200), "{:?}", began.elapsed());
     let touched = two.end(1).expect("an effect");
     assert!(touched.starts_with("of 1 messages 1 were lost and sent again"), "{touched}");
@@ -207,12 +209,12 @@ fn a_slow_network_had_an_effect_only_if_bytes_waited_for_a_while() {
     let slow = |kib_per_s| Disturbance::SlowNetwork { kib_per_s };
     assert!(two.network.disturb(0, &slow(128)).expect("applied"));
     here.write_all(b"few").expect("written");
-    assert_eq!(heard(&mut there, SOON).as_deref(), Some("few"));
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("few"));
     assert_eq!(two.end(0), None, "three bytes pass in no time");
     assert!(two.network.disturb(1, &slow(4)).expect("applied"));
     let many = "many".repeat(50);
     here.write_all(many.as_bytes()).expect("written");
-    assert_eq!(heard(&mut there, SOON), Some(many));
+    assert_eq!(receive(&mut there, SOON), Some(many));
     let touched = two.end(1).expect("an effect");
     assert_eq!(touched, "200 bytes waited 10 ms or longer at 4 KiB/s at most");
 }

@@ -207,7 +207,7 @@ pub(super) async fn carry<R: AsyncRead + Unpin, W: AsyncWrite + Unpin>(
             let passed = pass(&mut from, &mut to, &mut buffer, way, reset, disturbed).await;
             match passed {
                 Passed::Disturbed => {}
-                Passed::Stopped { read } => {
+                Passed::Held { read } => {
                     ended = read == 0;
                     line.take(&buffer[..read], &conditions.borrow_and_update());
                 }
@@ -263,7 +263,7 @@ enum Passed {
     /// The condition of the network changed, or the connection was reset.
     Disturbed,
     /// So many bytes were read under another condition and not passed; 0 = the stream's end.
-    Stopped { read: usize },
+    Held { read: usize },
     /// The receiver is gone.
     NobodyReads,
 }
@@ -288,7 +288,7 @@ async fn pass<R: AsyncRead + Unpin, W: AsyncWrite + Unpin>(
         };
         let is_fair = way.condition.borrow().is_fair() && !reset.is_reset.load(Relaxed);
         if read == 0 || !is_fair {
-            return Passed::Stopped { read };
+            return Passed::Held { read };
         }
         if to.write_all(&buffer[..read]).await.is_err() {
             return Passed::NobodyReads;

@@ -56,8 +56,8 @@ async fn serve(listener: TcpListener, acceptor: TlsAcceptor) {
             let Ok(mut stream) = acceptor.accept(stream).await else { return };
             let mut buffer = [0; 4096];
             let length = stream.read(&mut buffer).await.unwrap_or(0);
-            let asked = String::from_utf8_lossy(&buffer[..length]).into_owned();
-            let body = match asked.split(' ').nth(1).unwrap_or_default() {
+            let request = String::from_utf8_lossy(&buffer[..length]).into_owned();
+            let body = match request.split(' ').nth(1).unwrap_or_default() {
                 "/pd/api/v1/stores" => stores,
                 "/metrics" => "tikv_raftstore_region_count 3\n".to_owned(),
                 _ => r#"{"count":0,"regions":[]}"#.to_owned(),

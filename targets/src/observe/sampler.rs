@@ -136,17 +136,17 @@ impl Sampler {
 
     /// The `/metrics` of every store that answers; all are asked at once.
     async fn ask_stores(&self, stores: &[StoreSeen]) -> Vec<(u64, Instant, String)> {
-        let mut asked = JoinSet::new();
+        let mut requests = JoinSet::new();
         for store in stores.iter().filter(|store| !store.status_address.is_empty()) {
             let request =
                 self.http.get(format!("{}://{}/metrics", self.scheme, store.status_address));
             let id = store.id;
-            asked.spawn(async move {
+            requests.spawn(async move {
                 let page = request.send().await.ok()?.error_for_status().ok()?.text().await.ok()?;
                 Some((id, Instant::now(), page))
             });
         }
-        asked.join_all().await.into_iter().flatten().collect()
+        requests.join_all().await.into_iter().flatten().collect()
     }
 }
 

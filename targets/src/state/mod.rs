@@ -20,14 +20,14 @@ use std::{path::Path, sync::Once};
 /// The record of this directory, the newest if there are several; `None` = there is none.
 pub fn of_directory(directory: &Path) -> Option<LeftRecord> {
     let state = StateDirectory::find().ok()??;
-    tell_unreadable(&state);
+    warn_of_unreadable(&state);
     state.records().ok()?.into_iter().rfind(|it| it.record.is_of(directory))
 }
 
 /// Names the records that cannot be read, once in the life of this process.
-pub(crate) fn tell_unreadable(state: &StateDirectory) {
-    static TOLD: Once = Once::new();
-    TOLD.call_once(|| state.unreadable().iter().for_each(terminal::note));
+pub(crate) fn warn_of_unreadable(state: &StateDirectory) {
+    static WARNED: Once = Once::new();
+    WARNED.call_once(|| state.unreadable().iter().for_each(terminal::note));
 }
 
 /// Removes the settled record of a removed directory. If that fails, `heal` does it later.
@@ -271,7 +271,10 @@ mod tests {
     fn a_record_that_cannot_be_read_is_told_of() {
         let place = Place::new();
         std::fs::create_dir(place.state.path().join("x")).expect("made");
-        let told = place.state.unreadable();
-        assert!(told[0].contains("x is no record: there is no record.json in it"), "{told:?}");
+        let warnings = place.state.unreadable();
+        assert!(
+            warnings[0].contains("x is no record: there is no record.json in it"),
+            "{warnings:?}"
+        );
     }
 }

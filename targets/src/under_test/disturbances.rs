@@ -67,7 +67,7 @@ impl UnderTest {
         what: Disturbance,
     ) -> Result<(), TargetError> {
         let (place, killed) = match what {
-            Disturbance::PdStopped(place) => (place, false),
+            Disturbance::PdPaused(place) => (place, false),
             Disturbance::PdKilled(place) => (place, true),
             of_clock if of_clock.clock_of().is_some() => {
                 let unsupported = TargetError::Unsupported("bend the clocks of its processes");
@@ -115,8 +115,8 @@ impl UnderTest {
             ProcessState::Gone
         } else {
             let (paused, process) = (Arc::clone(&self.paused), process.clone());
-            let stopped = spawn_blocking(move || paused.pause(&[process])).await;
-            stopped.map_err(failed)?.map_err(failed)?;
+            let pause_result = spawn_blocking(move || paused.pause(&[process])).await;
+            pause_result.map_err(failed)?.map_err(failed)?;
             ProcessState::Paused
         };
         match process.state() {

@@ -151,7 +151,7 @@ impl Target for UnderTest {
                 Ok(())
             })
             .await?;
-            let lost = disks::in_words(&lock(&lost));
+            let lost = disks::describe(&lock(&lost));
             Ok((seen(stores, before, ProcessState::Gone), lost))
         })
     }
@@ -172,8 +172,8 @@ impl Target for UnderTest {
                 Ok(())
             })
             .await?;
-            let words = errors.in_words(failed.load(Ordering::Relaxed));
-            Ok((seen(stores, before, ProcessState::Gone), words))
+            let description = errors.describe(failed.load(Ordering::Relaxed));
+            Ok((seen(stores, before, ProcessState::Gone), description))
         })
     }
 

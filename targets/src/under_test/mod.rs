@@ -104,7 +104,7 @@ pub struct UnderTest {
 struct Ended {
     all: Vec<EndedProcess>,
     /// The number of them already returned.
-    told: usize,
+    reported: usize,
 }
 
 impl UnderTest {
@@ -198,8 +198,8 @@ impl UnderTest {
                     "--lie: the proxy speaks no TLS: leave it out here".into(),
                 ));
             }
-            let told = self.record.directory().join("lies.jsonl");
-            let lies = Lies::begin(&self.pd_endpoints, lie, seed, &told).await?;
+            let lie_log = self.record.directory().join("lies.jsonl");
+            let lies = Lies::begin(&self.pd_endpoints, lie, seed, &lie_log).await?;
             let _ = self.lies.set(lies);
             Ok(())
         }
@@ -333,8 +333,8 @@ impl UnderTest {
     pub fn newly_ended(&self) -> Vec<EndedProcess> {
         self.look_for_ended();
         let mut ended = lock(&self.ended);
-        let newly = ended.all[ended.told..].to_vec();
-        ended.told = ended.all.len();
+        let newly = ended.all[ended.reported..].to_vec();
+        ended.reported = ended.all.len();
         newly
     }
 
@@ -351,12 +351,12 @@ impl UnderTest {
     }
 
     /// The names of processes that a signal has stopped. Nobody here does that between faults.
-    pub async fn stopped(&self) -> Vec<String> {
+    pub async fn paused(&self) -> Vec<String> {
         let cluster = Arc::clone(&self.cluster);
         let look = move || {
             let running = lock(&cluster).running().into_iter();
-            let stopped = running.filter(|(_, it)| it.state() == ProcessState::Paused);
-            stopped.map(|(name, _)| name).collect()
+            let paused = running.filter(|(_, it)| it.state() == ProcessState::Paused);
+            paused.map(|(name, _)| name).collect()
         };
         spawn_blocking(look).await.unwrap_or_default()
     }
@@ -391,11 +391,11 @@ impl UnderTest {
     pub fn terminate(&self) -> BoxFuture<'_, ()> {
         async move {
             let (cluster, paused) = (Arc::clone(&self.cluster), Arc::clone(&self.paused));
-            let stopped = spawn_blocking(move || {
+            let terminated = spawn_blocking(move || {
                 paused.resume_all();
                 lock(&cluster).terminate();
             });
-            if let Err(error) = stopped.await {
+            if let Err(error) = terminated.await {
                 tracing::error!(%error, "not every process of the cluster was left in order");
             }
             if let Some((run, undo)) = &self.undo {

@@ -147,11 +147,11 @@ impl Transactions {
 
     /// Takes a client's answer: the lengths of lists, and inserted keys.
     pub(crate) fn observe(&mut self, operation: &Operation, answer: &Answer) {
-        let (Operation::Transaction(asked), Answer::Committed(committed)) = (operation, answer)
+        let (Operation::Transaction(request), Answer::Committed(committed)) = (operation, answer)
         else {
             return;
         };
-        for (step, seen) in asked.steps_seen(Some(&**committed)) {
+        for (step, seen) in request.steps_seen(Some(&**committed)) {
             match (step, seen) {
                 (Step::Read(key), Some(Seen::List(list))) if list.len() >= LIST_MAX => {
                     let Some((slot, generation)) = self.slot(key) else { continue };

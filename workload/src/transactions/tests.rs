@@ -36,9 +36,9 @@ impl Store {
             self.step(step, lists, &mut seen);
         }
         steps.extend(writes);
-        let asked = Transaction { mode: draft.mode, steps, ..Transaction::default() };
+        let request = Transaction { mode: draft.mode, steps, ..Transaction::default() };
         let committed = Committed { seen, ..Committed::default() };
-        (Operation::Transaction(Box::new(asked)), Answer::Committed(Box::new(committed)))
+        (Operation::Transaction(Box::new(request)), Answer::Committed(Box::new(committed)))
     }
 
     fn step(&mut self, step: &Step, lists: bool, seen: &mut Vec<Seen>) {
@@ -80,8 +80,8 @@ fn values_are_unique_and_keys_lie_in_the_range_as_regions_have_it() {
         let (start, end) = workload.range();
         let (mut values, mut reads) = (HashSet::new(), 0);
         for (operation, _) in &done {
-            let Operation::Transaction(asked) = operation else { panic!("a transaction") };
-            for step in &asked.steps {
+            let Operation::Transaction(request) = operation else { panic!("a transaction") };
+            for step in &request.steps {
                 let key = proto::keys::encoded(step.key());
                 assert!(start <= key && key < end, "{step:?}");
                 reads += usize::from(step.is_read());

@@ -210,7 +210,7 @@ pub fn of_lie(lie: Lie) -> Accepted {
             |judgement| {
                 let unseen =
                     |it: &Older<'_>| !it.state.newer_seen_before && !it.state.newer_seen_afterwards;
-                older(judgement).find(unseen).map(|it| it.in_words())
+                older(judgement).find(unseen).map(|it| it.describe())
             },
         ),
         Lie::DenyWrite => (
@@ -233,7 +233,7 @@ pub fn of_lie(lie: Lie) -> Accepted {
             |judgement| {
                 let seen =
                     |it: &Older<'_>| it.state.newer_seen_before || it.state.newer_seen_afterwards;
-                older(judgement).find(seen).map(|it| it.in_words())
+                older(judgement).find(seen).map(|it| it.describe())
             },
         ),
     };
@@ -256,12 +256,12 @@ struct Older<'a> {
 }
 
 impl Older<'_> {
-    fn in_words(&self) -> String {
-        in_words(self.finding)
+    fn describe(&self) -> String {
+        describe(self.finding)
     }
 }
 
-fn in_words(finding: &Finding) -> String {
+fn describe(finding: &Finding) -> String {
     format!("{}: {}", finding.kind, finding.sentence)
 }
 
@@ -296,7 +296,7 @@ fn served_alone(judgement: &JudgedTask, accepts: fn(&Older<'_>) -> bool) -> Opti
                 && older.newer.finish_ns.is_some_and(|finish_ns| finish_ns >= fault.begin_ns)
         })
     };
-    older(judgement).find(|it| alone(it) && accepts(it)).map(|it| it.in_words())
+    older(judgement).find(|it| alone(it) && accepts(it)).map(|it| it.describe())
 }
 
 fn never_committed(
@@ -316,7 +316,7 @@ fn never_committed(
             (begin_ns..=end_ns + DEPOSED_WITHIN_NS).contains(&finish_ns) && accepts(older, fault)
         })
     };
-    older(judgement).find(|it| unseen(it) && during(it)).map(|it| it.in_words())
+    older(judgement).find(|it| unseen(it) && during(it)).map(|it| it.describe())
 }
 
 fn undone_by(
@@ -332,7 +332,7 @@ fn undone_by(
                 && accepts(older, it)
         })
     };
-    older(judgement).find(undone).map(|it| it.in_words())
+    older(judgement).find(undone).map(|it| it.describe())
 }
 
 fn acknowledged_by_deposition(judgement: &JudgedTask) -> Option<String> {
@@ -373,7 +373,7 @@ fn torn(judgement: &JudgedTask) -> Option<String> {
                 faults(judgement, "move-replica").any(before)
             })
     };
-    older(judgement).find(gone).map(|it| it.in_words())
+    older(judgement).find(gone).map(|it| it.describe())
 }
 
 fn absent_after(judgement: &JudgedTask, fault: &str) -> Option<String> {
@@ -384,7 +384,7 @@ fn absent_after(judgement: &JudgedTask, fault: &str) -> Option<String> {
             && older.observer.finish_ns.is_some_and(begun)
     };
     if let Some(older) = older(judgement).find(absent) {
-        return Some(older.in_words());
+        return Some(older.describe());
     }
     let mut counts = judgement.checked.key_counts.iter();
     let lacking = counts.find(|count| !count.missing.is_empty() && begun(count.finish_ns))?;
@@ -431,7 +431,7 @@ fn dirty(judgement: &JudgedTask, call: CallKind) -> Option<String> {
         finding.kind == FindingKind::Dirty
             && finding.participant(FindingRole::FailedWrite).is_some_and(|it| it.call == call)
     };
-    judgement.checked.findings.iter().find(failed).map(in_words)
+    judgement.checked.findings.iter().find(failed).map(describe)
 }
 
 fn two_winners(judgement: &JudgedTask) -> Option<String> {
@@ -453,7 +453,7 @@ fn two_winners(judgement: &JudgedTask) -> Option<String> {
         })
     };
     let of_kind = |it: &&Finding| it.kind == FindingKind::LostUpdate;
-    judgement.checked.findings.iter().filter(of_kind).find(raced).map(in_words)
+    judgement.checked.findings.iter().filter(of_kind).find(raced).map(describe)
 }
 
 #[cfg(test)]

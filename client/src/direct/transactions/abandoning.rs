@@ -84,15 +84,15 @@ mod tests {
     #[test]
     fn every_other_commit_stops_while_a_fault_is_in_force() {
         let abandoning = Abandoning::default();
-        let stopped = || (0..10).filter_map(|_| abandoning.stop_next()).count();
-        assert_eq!(stopped(), 0);
+        let abandoned = || (0..10).filter_map(|_| abandoning.stop_next()).count();
+        assert_eq!(abandoned(), 0);
         abandoning.begin(3);
-        assert_eq!(stopped(), 5);
+        assert_eq!(abandoned(), 5);
         abandoning.begin(4);
         assert!(abandoning.has(3) && !abandoning.has(2));
         let effect = abandoning.end(3).expect("it had one");
         assert_eq!(effect, "5 transactions were left between their phases");
         assert_eq!(abandoning.end(4), None, "nobody committed meanwhile");
-        assert_eq!(stopped(), 0);
+        assert_eq!(abandoned(), 0);
     }
 }

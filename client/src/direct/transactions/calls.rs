@@ -179,8 +179,8 @@ impl DirectTransactions {
         let refusal = |answer: &mut C::Answer| {
             C::region_error(answer).map(|error| Refusal::Region(Box::new(error)))
         };
-        let asked = self.client.attempt_at(peer, false, route, log, ask, refusal);
-        if let Ok(answered) = timeout(self.options.rpc_timeout, asked).await {
+        let attempt = self.client.attempt_at(peer, false, route, log, ask, refusal);
+        if let Ok(answered) = timeout(self.options.rpc_timeout, attempt).await {
             return answered.ok();
         }
         // A store that does not answer may no longer be the leader.

@@ -132,9 +132,9 @@ impl Open {
                 let one_phase = options.one_phase && part.len() == keys.len();
                 self.prewrite(part, (keys, primary), min_commit_ts, (is_retry, one_phase))
             };
-            let asked = std::mem::take(&mut waiting);
+            let pending = std::mem::take(&mut waiting);
             let (mut locks, mut is_unanswered) = (Vec::new(), false);
-            for (part, answer) in self.client.ask_once(&asked, &self.log, request).await {
+            for (part, answer) in self.client.ask_once(&pending, &self.log, request).await {
                 let is_whole = part.len() == keys.len();
                 if may_be_done && !is_whole {
                     let why = "the region was split while it committed in one phase";

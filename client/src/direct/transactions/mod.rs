@@ -105,14 +105,14 @@ impl DirectTransactions {
         let (mut found, mut passed) = (BTreeMap::new(), Vec::new());
         let mut backoff = Backoff::default();
         while !waiting.is_empty() {
-            let asked = std::mem::take(&mut waiting);
+            let pending = std::mem::take(&mut waiting);
             let (mut locks, mut is_free) = (Vec::new(), true);
             let context = Context {
                 resolved_locks: passed.clone(),
                 stale_read: std::mem::take(&mut is_stale),
                 ..Default::default()
             };
-            for (part, pairs) in self.read_once(&asked, ts, context, log).await {
+            for (part, pairs) in self.read_once(&pending, ts, context, log).await {
                 let Some(pairs) = pairs else {
                     (is_free, waiting) = (false, [waiting, part].concat());
                     continue;

@@ -16,7 +16,7 @@ pub struct FakeStore {
 /// Answers that can be region errors.
 trait Answer: Default {
     fn refuse(&mut self, error: errorpb::Error);
-    fn complain(&mut self, words: &str);
+    fn complain(&mut self, message: &str);
 }
 
 macro_rules! answers {
@@ -25,8 +25,8 @@ macro_rules! answers {
             fn refuse(&mut self, error: errorpb::Error) {
                 self.region_error = Some(error);
             }
-            fn complain(&mut self, words: &str) {
-                self.error = words.into();
+            fn complain(&mut self, message: &str) {
+                self.error = message.into();
             }
         }
     )*};
@@ -47,8 +47,8 @@ macro_rules! answers_of_pairs {
             fn refuse(&mut self, error: errorpb::Error) {
                 self.region_error = Some(error);
             }
-            fn complain(&mut self, words: &str) {
-                let error = Some(KeyError { abort: words.into(), ..Default::default() });
+            fn complain(&mut self, message: &str) {
+                let error = Some(KeyError { abort: message.into(), ..Default::default() });
                 self.$pairs.push(KvPair { error, ..Default::default() });
             }
         }
@@ -89,8 +89,8 @@ impl FakeStore {
                 answer.refuse(error.clone());
                 return Ok((answer, false));
             }
-            Some(Step::Complain(words)) => {
-                answer.complain(words);
+            Some(Step::Complain(message)) => {
+                answer.complain(message);
                 return Ok((answer, false));
             }
             _ => answer = apply(&mut state),

@@ -47,7 +47,7 @@ impl Core {
     /// Returns true if a region may be touched for balance.
     fn is_free(&self, now: Now, region: &Region) -> bool {
         let id = region.meta.id;
-        region.heard.is_some()
+        region.heartbeat_at.is_some()
             && self.operator(id).is_none()
             && !self.scheduling.hold_until.contains_key(&id)
             && region.meta.peers.iter().all(|peer| self.is_well(now, region, peer))

@@ -29,7 +29,7 @@ pub struct Region {
     /// Size, keys and traffic as last reported.
     pub flow: Flow,
     /// The time of the last heartbeat.
-    pub heard: Option<Now>,
+    pub heartbeat_at: Option<Now>,
 }
 
 /// A leader's report of a region's size and traffic since its last heartbeat.
@@ -86,7 +86,7 @@ impl Region {
                 approximate_keys: beat.approximate_keys,
                 cpu_usage: beat.cpu_usage,
             },
-            heard: Some(now),
+            heartbeat_at: Some(now),
         }
     }
 

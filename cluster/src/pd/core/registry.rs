@@ -81,7 +81,7 @@ impl Core {
             return Err(Refusal::StoreTombstone);
         }
         store.stats = stats;
-        store.heard = Some(now);
+        store.heartbeat_at = Some(now);
         store.meta.last_heartbeat = now.as_nanos() as i64;
         Ok(())
     }

@@ -115,7 +115,7 @@ impl SavedStore {
     /// Restores the store for a PD that started at `now`.
     pub fn restore(self, now: Now) -> Store {
         let label = |(key, value)| metapb::StoreLabel { key, value };
-        let heard = self.last_heartbeat_ns;
+        let heartbeat_ns = self.last_heartbeat_ns;
         let state = metapb::StoreState::try_from(self.state).unwrap_or_default();
         let node_state = match state {
             metapb::StoreState::Up => metapb::NodeState::Serving,
@@ -134,11 +134,11 @@ impl SavedStore {
                 git_hash: self.git_hash,
                 deploy_path: self.deploy_path,
                 start_timestamp: self.start_timestamp_s,
-                last_heartbeat: heard,
+                last_heartbeat: heartbeat_ns,
                 physically_destroyed: self.physically_destroyed,
                 node_state: node_state.into(),
             },
-            heard: (heard > 0).then(|| Duration::from_nanos(heard as u64)),
+            heartbeat_at: (heartbeat_ns > 0).then(|| Duration::from_nanos(heartbeat_ns as u64)),
             known_since: Some(now),
             leader_weight: self.leader_weight,
             region_weight: self.region_weight,

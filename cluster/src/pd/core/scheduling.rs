@@ -279,7 +279,7 @@ impl Core {
         }
         let Some(region) = self.regions.get(id) else { return false };
         // Only a leader can act, and only one that was heard from since PD started.
-        if region.heard.is_none() || !self.serves(now, region.leader_store()) {
+        if region.heartbeat_at.is_none() || !self.serves(now, region.leader_store()) {
             return false;
         }
         let inside = |bound: &&[u8; 9]| {
@@ -333,9 +333,9 @@ impl Core {
 
     /// Returns true if a store is heard from, though it may be leaving.
     pub(super) fn serves(&self, now: Now, store: u64) -> bool {
-        let heard = self.store(store).and_then(|store| store.heard);
+        let heartbeat_at = self.store(store).and_then(|store| store.heartbeat_at);
         let lately = |at| now.saturating_sub(at) <= self.patience().disconnected;
-        self.condition(now, store) != Some(Condition::Tombstone) && heard.is_some_and(lately)
+        self.condition(now, store) != Some(Condition::Tombstone) && heartbeat_at.is_some_and(lately)
     }
 
     pub(super) fn is_up(&self, now: Now, store: u64) -> bool {

@@ -15,7 +15,7 @@ pub struct Store {
     /// The statistics in its last heartbeat.
     pub stats: pdpb::StoreStats,
     /// The time of its last heartbeat since PD started, or of the one saved on PD's disk.
-    pub heard: Option<Now>,
+    pub heartbeat_at: Option<Now>,
     /// The time since which this PD knows the store: silence while PD itself slept is not held
     /// against a store.
     pub known_since: Option<Now>,
@@ -76,14 +76,14 @@ impl Store {
             StoreState::Tombstone => Condition::Tombstone,
             StoreState::Up => {
                 let silent = |since: Option<Now>| since.map(|at| now.saturating_sub(at));
-                let unheard = silent(self.heard);
-                let down_for = match (unheard, silent(self.known_since)) {
-                    (Some(unheard), Some(known)) => Some(unheard.min(known)),
-                    (unheard, known) => unheard.or(known),
+                let silent_for = silent(self.heartbeat_at);
+                let down_for = match (silent_for, silent(self.known_since)) {
+                    (Some(silent_for), Some(known)) => Some(silent_for.min(known)),
+                    (silent_for, known) => silent_for.or(known),
                 };
                 if down_for.is_none_or(|silence| silence > patience.down) {
                     Condition::Down
-                } else if unheard.is_none_or(|silence| silence > patience.disconnected) {
+                } else if silent_for.is_none_or(|silence| silence > patience.disconnected) {
                     Condition::Disconnected
                 } else {
                     Condition::Up
@@ -101,9 +101,9 @@ mod tests {
     fn a_store_is_what_its_silence_makes_it() {
         let patience =
             Patience { disconnected: Duration::from_secs(2), down: Duration::from_mins(1) };
-        let at = |heard: Option<u64>, known: Option<u64>, now: u64| {
+        let at = |heartbeat_at: Option<u64>, known: Option<u64>, now: u64| {
             let mut store = Store::new(metapb::Store::default());
-            store.heard = heard.map(Duration::from_secs);
+            store.heartbeat_at = heartbeat_at.map(Duration::from_secs);
             store.known_since = known.map(Duration::from_secs);
             store.condition(Duration::from_secs(now), patience).name()
         };

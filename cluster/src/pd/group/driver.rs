@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{pd::disk::Disk, process_clock::ProcessClock};
 use proto::pd_peer::{
-    Heard, Words,
+    Ack, Batch,
     peer_client::PeerClient,
     peer_server::{Peer, PeerServer},
 };
@@ -36,7 +36,7 @@ use tonic::{
 };
 
 /// The longest wait for a member's answer; later messages say the same anew.
-const TELL_WITHIN: Duration = Duration::from_secs(1);
+const SEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// The longest silence between two members.
 const GREETED_EVERY: Duration = Duration::from_millis(500);
 /// The most messages that wait for one member.
@@ -91,7 +91,7 @@ pub(super) fn start(
     })?;
     let others: Vec<MemberPlace> = members.iter().filter(|it| it.id() != own).cloned().collect();
     let clock = clock.clone();
-    let hello = Words { from: own, client_url: place.client_url.into(), ..Words::default() };
+    let hello = Batch { from: own, client_url: place.client_url.into(), ..Batch::default() };
     let serve = async move {
         let listener = match TcpListener::from_std(listener) {
             Ok(listener) => listener,
@@ -101,7 +101,7 @@ pub(super) fn start(
         let server = Server::builder()
             .add_service(service.max_decoding_message_size(BYTES_MAX))
             .serve_with_incoming(TcpIncoming::from(listener).with_nodelay(Some(true)));
-        let queues = others.iter().map(|other| (other.id(), speak_to(other, &hello))).collect();
+        let queues = others.iter().map(|other| (other.id(), spawn_sender(other, &hello))).collect();
         let driver = Driver { member, disk, clock, seen, queues, waiting: BTreeMap::new() };
         tokio::select! {
             _ = ended => {}
@@ -126,7 +126,7 @@ struct Driver {
     disk: Disk,
     clock: ProcessClock,
     seen: Arc<Mutex<Seen>>,
-    queues: BTreeMap<u64, mpsc::Sender<Words>>,
+    queues: BTreeMap<u64, mpsc::Sender<Batch>>,
     waiting: BTreeMap<u64, SyncSender<bool>>,
 }
 
@@ -151,9 +151,9 @@ impl Driver {
                         inputs.push(Input::Save { ticket: tickets, term, state });
                     }
                     Order::Regions(regions) => {
-                        let words = Words { regions, ..Words::default() };
+                        let batch = Batch { regions, ..Batch::default() };
                         for queue in self.queues.values() {
-                            let _ = queue.try_send(words.clone());
+                            let _ = queue.try_send(batch.clone());
                         }
                     }
                 }
@@ -173,7 +173,7 @@ impl Driver {
             let Some(queue) = self.queues.get(&message.to) else { continue };
             let written = message.write_to_bytes().map_err(io::Error::other)?;
             // Raft tolerates loss.
-            let _ = queue.try_send(Words { raft: vec![written], ..Words::default() });
+            let _ = queue.try_send(Batch { raft: vec![written], ..Batch::default() });
         }
         let leadership = self.member.leadership();
         let mut seen = lock(&self.seen);
@@ -196,12 +196,12 @@ impl Driver {
 }
 
 /// Sends one member's messages, for ever, each with a greeting. Returns their queue.
-fn speak_to(other: &MemberPlace, hello: &Words) -> mpsc::Sender<Words> {
-    let (queue, mut words) = mpsc::channel::<Words>(MESSAGES_WAITING_MAX);
+fn spawn_sender(other: &MemberPlace, hello: &Batch) -> mpsc::Sender<Batch> {
+    let (queue, mut queued) = mpsc::channel::<Batch>(MESSAGES_WAITING_MAX);
     let endpoint = Endpoint::from_shared(format!("http://{}", other.peer))
         .expect("a socket's address makes a URL")
-        .connect_timeout(TELL_WITHIN)
-        .timeout(TELL_WITHIN)
+        .connect_timeout(SEND_TIMEOUT)
+        .timeout(SEND_TIMEOUT)
         .tcp_nodelay(true);
     let hello = hello.clone();
     tokio::spawn(async move {
@@ -210,16 +210,16 @@ fn speak_to(other: &MemberPlace, hello: &Words) -> mpsc::Sender<Words> {
         let mut together = Vec::new();
         // Members that do not lead have nothing to say to each other, but greet.
         loop {
-            let received = words.recv_many(&mut together, MESSAGES_WAITING_MAX);
+            let received = queued.recv_many(&mut together, MESSAGES_WAITING_MAX);
             if let Ok(0) = time::timeout(GREETED_EVERY, received).await {
                 return;
             }
-            let regions = together.iter_mut().rev().find(|words| !words.regions.is_empty());
-            let regions = regions.map(|words| std::mem::take(&mut words.regions));
-            let raft = together.drain(..).flat_map(|words| words.raft).collect();
+            let regions = together.iter_mut().rev().find(|batch| !batch.regions.is_empty());
+            let regions = regions.map(|batch| std::mem::take(&mut batch.regions));
+            let raft = together.drain(..).flat_map(|batch| batch.raft).collect();
             let regions = regions.unwrap_or_default();
-            let words = Words { raft, regions, ..hello.clone() };
-            if let Err(error) = client.tell(words).await {
+            let batch = Batch { raft, regions, ..hello.clone() };
+            if let Err(error) = client.tell(batch).await {
                 tracing::debug!(%error, "another PD does not hear this one");
             }
         }
@@ -235,8 +235,8 @@ struct Ears {
 
 #[tonic::async_trait]
 impl Peer for Ears {
-    async fn tell(&self, request: Request<Words>) -> Result<Response<Heard>, Status> {
-        let Words { raft, regions, from, client_url } = request.into_inner();
+    async fn tell(&self, request: Request<Batch>) -> Result<Response<Ack>, Status> {
+        let Batch { raft, regions, from, client_url } = request.into_inner();
         lock(&self.seen).client_urls.insert(from, client_url);
         for bytes in raft {
             let message = Message::parse_from_bytes(&bytes);
@@ -248,6 +248,6 @@ impl Peer for Ears {
             let regions = regions.map_err(|error| Status::invalid_argument(error.to_string()))?;
             lock(&self.seen).regions = Some(regions);
         }
-        Ok(Response::new(Heard {}))
+        Ok(Response::new(Ack {}))
     }
 }

@@ -245,8 +245,8 @@ impl Member {
         out.messages.extend(ready.take_persisted_messages());
         let committed = ready.take_committed_entries();
         for read in ready.take_read_states() {
-            let asked_ms = read.request_ctx.try_into().map_or(0, u64::from_be_bytes);
-            let until_ms = asked_ms + LEASE_TICKS * self.tick_ms;
+            let requested_ms = read.request_ctx.try_into().map_or(0, u64::from_be_bytes);
+            let until_ms = requested_ms + LEASE_TICKS * self.tick_ms;
             if self.lease_term != self.raw.raft.term || self.lease_until_ms < until_ms {
                 (self.lease_term, self.lease_until_ms) = (self.raw.raft.term, until_ms);
             }

@@ -202,7 +202,7 @@ impl pdpb::pd_server::Pd for PdService {
         request: Request<Streaming<pdpb::RegionHeartbeatRequest>>,
     ) -> Answer<BoxStream<pdpb::RegionHeartbeatResponse>> {
         let (steps, receive) = mpsc::channel(STEPS_QUEUED_MAX);
-        tokio::spawn(self.clone().hear_regions(request.into_inner(), steps));
+        tokio::spawn(self.clone().receive_region_heartbeats(request.into_inner(), steps));
         Ok(Response::new(Box::pin(ReceiverStream::new(receive))))
     }
 

@@ -12,7 +12,7 @@ use tokio::{sync::mpsc, time};
 use tonic::{Status, Streaming};
 
 /// The interval between two looks whether this PD still leads.
-const LEADERSHIP_ASKED_EVERY: Duration = Duration::from_millis(100);
+const LEADERSHIP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl PdService {
     /// Gives timestamps until the client's stream ends.
@@ -48,7 +48,7 @@ impl PdService {
     }
 
     /// Serves one store's heartbeats until its stream ends.
-    pub(super) async fn hear_regions(
+    pub(super) async fn receive_region_heartbeats(
         self,
         mut beats: Streaming<pdpb::RegionHeartbeatRequest>,
         steps: StepSender,
@@ -92,7 +92,7 @@ impl PdService {
             std::future::pending::<()>().await;
         }
         while self.shell.leads() {
-            time::sleep(LEADERSHIP_ASKED_EVERY).await;
+            time::sleep(LEADERSHIP_POLL_INTERVAL).await;
         }
     }
 }

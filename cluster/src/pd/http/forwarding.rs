@@ -27,7 +27,7 @@ const OWN: [&str; 6] = ["/members", "/leader", "/health", "/ping", "/version", "
 const OF_CONNECTION: [header::HeaderName; 5] =
     [header::CONNECTION, header::HOST, header::TE, header::TRANSFER_ENCODING, header::UPGRADE];
 const LEADER_WITHIN: Duration = Duration::from_secs(3);
-const ASKED_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const ANSWERED_WITHIN: Duration = Duration::from_secs(3);
 
 /// Answers here if this PD leads, and otherwise asks the leader.
@@ -77,7 +77,7 @@ async fn await_leader(context: &Context) -> Option<pdpb::Member> {
             if let Some(leader) = leader.filter(is_sure) {
                 return leader;
             }
-            time::sleep(ASKED_EVERY).await;
+            time::sleep(POLL_INTERVAL).await;
         }
     };
     time::timeout(LEADER_WITHIN, look).await.ok()

@@ -243,8 +243,9 @@ fn status_json(core: &Core, store: &Store) -> Value {
     let load = core.regions().load(store.meta.id);
     let weighted = |count: u64, weight: f64| number(count as f64 / weight.max(1e-6));
     let started = Duration::from_secs(store.meta.start_timestamp.max(0) as u64);
-    let heard = store.heard.unwrap_or_default();
-    let when_heard = |text: String| if store.heard.is_some() { text } else { String::new() };
+    let heartbeat_at = store.heartbeat_at.unwrap_or_default();
+    let if_reported =
+        |text: String| if store.heartbeat_at.is_some() { text } else { String::new() };
     without_empty(
         json!({
             "capacity": go_text::size(stats.capacity),
@@ -268,8 +269,8 @@ fn status_json(core: &Core, store: &Store) -> Value {
                 "cause_value": 0, "cause_rate": 0, "result_value": 0, "result_rate": 0
             },
             "start_ts": go_text::rfc3339(started),
-            "last_heartbeat_ts": when_heard(go_text::rfc3339(heard)),
-            "uptime": when_heard(go_text::duration(heard.saturating_sub(started))),
+            "last_heartbeat_ts": if_reported(go_text::rfc3339(heartbeat_at)),
+            "uptime": if_reported(go_text::duration(heartbeat_at.saturating_sub(started))),
         }),
         &[
             "sending_snap_count",

@@ -124,8 +124,8 @@ pub(super) async fn two_replicas(pd: &Running) -> mpsc::Sender<pdpb::RegionHeart
         let store = Some(metapb::Store { id, address, ..Default::default() });
         client.put_store(pdpb::PutStoreRequest { header, store }).await.expect("registers");
         let stats = Some(pdpb::StoreStats { store_id: id, ..Default::default() });
-        let heard = client.store_heartbeat(pdpb::StoreHeartbeatRequest { header, stats }).await;
-        heard.expect("heard");
+        let response = client.store_heartbeat(pdpb::StoreHeartbeatRequest { header, stats }).await;
+        response.expect("heard");
     }
     region.peers.push(metapb::Peer { id: 4, store_id: 2, ..Default::default() });
     region.region_epoch = Some(metapb::RegionEpoch { conf_ver: 3, version: 1 });
@@ -148,7 +148,7 @@ pub(super) async fn two_replicas(pd: &Running) -> mpsc::Sender<pdpb::RegionHeart
 
 /// One request of `posts.txt` with real PD's answer.
 #[derive(Debug)]
-struct Asked {
+struct RecordedRequest {
     method: String,
     path: String,
     body: String,
@@ -156,7 +156,7 @@ struct Asked {
     code: u16,
 }
 
-fn requested(posts: &str) -> Vec<Asked> {
+fn requested(posts: &str) -> Vec<RecordedRequest> {
     let mut all = Vec::new();
     let mut lines = posts.lines();
     while let (Some(request), Some(answer), Some(code)) = (lines.next(), lines.next(), lines.next())
@@ -165,7 +165,7 @@ fn requested(posts: &str) -> Vec<Asked> {
         let mut word = || words.next().unwrap_or_default().to_owned();
         let (method, path, body) = (word(), word(), word());
         let code = code.trim().strip_prefix("-> HTTP ").expect("a code").parse().expect("a number");
-        all.push(Asked { method, path, body, answer: answer.to_owned(), code });
+        all.push(RecordedRequest { method, path, body, answer: answer.to_owned(), code });
     }
     all
 }

@@ -171,7 +171,7 @@ fn a_leader_that_is_cut_off_is_replaced_and_a_partition_heals() {
         let moved = async || simulation.regions()[0].leader.is_some_and(|now| now != leader);
         eventually("another leads", moved).await;
         eventually("a put succeeds", async || put(simulation, "k", "1").await).await;
-        assert!(simulation.stopped(&ways) > 0, "the cut met messages");
+        assert!(simulation.dropped(&ways) > 0, "the cut met messages");
         for (from, to) in &ways {
             simulation.undo_cut(*from, *to);
         }

@@ -95,14 +95,14 @@ impl World {
         }
     }
 
-    pub(super) fn send_to_pd(&mut self, store: u64, words: PdMessage) {
+    pub(super) fn send_to_pd(&mut self, store: u64, message: PdMessage) {
         // Heartbeats of regions are a stream, and nobody waits for their answers.
-        let is_question = !matches!(words, PdMessage::Region(_));
+        let is_question = !matches!(message, PdMessage::Region(_));
         let question = if is_question { self.await_answer(store) } else { 0 };
         let member = self.store(store).pd;
         if self.network.carries(NetworkNode::Store(store), NetworkNode::Pd(member)) {
             let at_us = self.now_us + self.network.call_delay_us(&mut self.random);
-            let input = PdInput::Told { store, words: Box::new(words), question };
+            let input = PdInput::FromStore { store, message: Box::new(message), question };
             self.queue.plan(at_us, Event::ForPd { member, input });
         }
     }
@@ -128,9 +128,9 @@ impl World {
     pub(super) fn take_up(&mut self, member: u32, input: PdInput) -> Vec<PdEffect> {
         let now_us = self.now_us;
         match input {
-            PdInput::Told { store, words, question } => {
-                let mut effects = self.hear_store(member, store, *words);
-                effects.push(PdEffect::Heard { store, question });
+            PdInput::FromStore { store, message, question } => {
+                let mut effects = self.receive_from_store(member, store, *message);
+                effects.push(PdEffect::Acknowledged { store, question });
                 effects
             }
             PdInput::Called { id, call } => {
@@ -156,12 +156,12 @@ impl World {
         }
     }
 
-    fn hear_store(&mut self, member: u32, store: u64, words: PdMessage) -> Vec<PdEffect> {
+    fn receive_from_store(&mut self, member: u32, store: u64, message: PdMessage) -> Vec<PdEffect> {
         let now_us = self.now_us;
-        let is_of_store = matches!(words, PdMessage::Store(_));
+        let is_of_store = matches!(message, PdMessage::Store(_));
         let pd = self.pd(member);
-        let tell = |input| PdEffect::Tell { store, input: Box::new(input) };
-        let (heard, messages) = match words {
+        let to_store = |input| PdEffect::ToStore { store, input: Box::new(input) };
+        let (accepted, messages) = match message {
             PdMessage::Region(beat) => pd.act(now_us, |core, now| core.region_heartbeat(now, beat)),
             PdMessage::Store(stats) => pd.act(now_us, |core, now| core.store_heartbeat(now, stats)),
             PdMessage::AskSplit(region, keys) => {
@@ -174,28 +174,28 @@ impl World {
                         region_id: ids.new_region_id,
                         peer_ids: ids.new_peer_ids,
                     });
-                    effects.push(tell(Input::SplitIds { region, parts: parts.collect() }));
+                    effects.push(to_store(Input::SplitIds { region, parts: parts.collect() }));
                 }
                 return effects;
             }
             PdMessage::AskTimestamp(question) => {
                 let given = pd.timestamp(now_us);
                 let input = |given| Input::Timestamp { question, ts: keys::composed(&given) };
-                return given.map(|given| tell(input(given))).into_iter().collect();
+                return given.map(|given| to_store(input(given))).into_iter().collect();
             }
             PdMessage::AskRegion(id) => {
                 let region = pd.core().regions().get(id).map(|region| region.meta.clone());
                 let input = |region| Input::RegionFromPd { region };
-                return region.map(|region| tell(input(region))).into_iter().collect();
+                return region.map(|region| to_store(input(region))).into_iter().collect();
             }
         };
         let safe_point = pd.core().gc_safe_point();
-        if let Err(refusal) = heard {
+        if let Err(refusal) = accepted {
             self.notes.push((now_us, store, None, format!("heartbeat refused: {refusal}")));
         }
         let mut effects = steps(messages);
         if is_of_store && safe_point != 0 {
-            effects.push(tell(Input::SafePoint(safe_point)));
+            effects.push(to_store(Input::SafePoint(safe_point)));
         }
         effects
     }
@@ -216,9 +216,9 @@ impl World {
 
 /// PD's steps for leaders, as effects.
 pub(super) fn steps(messages: Vec<Message>) -> Vec<PdEffect> {
-    let tell = |Message { store, step }| {
+    let to_store = |Message { store, step }| {
         let input = Box::new(Input::Operator(Box::new(step)));
-        PdEffect::Tell { store, input }
+        PdEffect::ToStore { store, input }
     };
-    messages.into_iter().map(tell).collect()
+    messages.into_iter().map(to_store).collect()
 }

@@ -41,7 +41,7 @@ pub(super) enum PdEvent {
     /// A member's timer has ended.
     Wakes { member: u32, incarnation: u64 },
     /// A message has arrived at a member.
-    Heard { from: u32, to: u32, words: Box<PeerWords> },
+    Received { from: u32, to: u32, message: Box<PeerMessage> },
     /// Leaders tell the others of the regions.
     RegionsShared,
     /// A store learns that a member does not lead, or does not run.
@@ -52,7 +52,7 @@ pub(super) enum PdEvent {
 
 /// A message between members.
 #[derive(Clone)]
-pub(super) enum PeerWords {
+pub(super) enum PeerMessage {
     Raft(raft::eraftpb::Message),
     Regions(Arc<SavedRegions>),
 }
@@ -110,13 +110,13 @@ impl World {
                     self.step_member(member);
                 }
             }
-            PdEvent::Heard { from, to, words } => self.hear_member(from, to, *words),
+            PdEvent::Received { from, to, message } => self.receive_from_member(from, to, *message),
             PdEvent::RegionsShared => {
                 self.plan_for_pds(REGIONS_SHARED_US, PdEvent::RegionsShared);
                 if let Some(leader) = self.leading_pd() {
                     let regions = Arc::new(SavedRegions::from(self.pd(leader).core().regions()));
                     for to in self.members().filter(|to| *to != leader) {
-                        self.tell_member(leader, to, PeerWords::Regions(Arc::clone(&regions)));
+                        self.send_to_member(leader, to, PeerMessage::Regions(Arc::clone(&regions)));
                     }
                 }
             }
@@ -197,7 +197,7 @@ impl World {
             PdInput::Called { id, .. } => {
                 self.answer(id, NetworkNode::Pd(member), Err(Broken::Refused));
             }
-            PdInput::Told { store, .. } => self.refuse_store(store, member),
+            PdInput::FromStore { store, .. } => self.refuse_store(store, member),
             // Whoever asked sees that nobody answers.
             PdInput::Ordered { .. } | PdInput::Checked { .. } => {}
         }
@@ -227,7 +227,7 @@ impl World {
                 PdEffect::Answer { id, answer: Ok(self.answer_members(member)) }
             }
             PdInput::Called { id, .. } => PdEffect::Answer { id, answer: Err(not_leader()) },
-            PdInput::Told { store, .. } => return self.refuse_store(store, member),
+            PdInput::FromStore { store, .. } => return self.refuse_store(store, member),
             PdInput::Ordered { answer, .. } => {
                 PdEffect::Obeyed { answer, how: Err(Refusal::NotLeader) }
             }
@@ -336,9 +336,9 @@ impl World {
                 PdEffect::Answer { id, .. } => {
                     self.answer(id, NetworkNode::Pd(member), Err(not_leader()));
                 }
-                PdEffect::Heard { store, .. } => self.refuse_store(store, member),
+                PdEffect::Acknowledged { store, .. } => self.refuse_store(store, member),
                 PdEffect::Obeyed { answer, .. } => _ = answer.send(Err(Refusal::NotLeader)),
-                PdEffect::Tell { .. } | PdEffect::Given { .. } => {}
+                PdEffect::ToStore { .. } | PdEffect::Given { .. } => {}
             }
         }
     }
@@ -348,9 +348,9 @@ impl World {
         for effect in effects {
             match effect {
                 PdEffect::Answer { id, answer } => self.answer(id, own, answer),
-                PdEffect::Tell { store, input } => self.arrive_from_pd(member, store, *input),
-                PdEffect::Heard { question: 0, .. } => {}
-                PdEffect::Heard { store, question } => {
+                PdEffect::ToStore { store, input } => self.arrive_from_pd(member, store, *input),
+                PdEffect::Acknowledged { question: 0, .. } => {}
+                PdEffect::Acknowledged { store, question } => {
                     if self.network.carries(own, NetworkNode::Store(store)) {
                         self.store(store).unanswered.remove(&question);
                     }
@@ -394,7 +394,7 @@ impl World {
 
     fn carry_out_member(&mut self, member: u32, outputs: Outputs) {
         for message in outputs.messages {
-            self.tell_member(member, message.to as u32, PeerWords::Raft(message));
+            self.send_to_member(member, message.to as u32, PeerMessage::Raft(message));
         }
         let Some(part) = &mut self.pd(member).part else { return };
         part.leadership = part.member.leadership();
@@ -407,24 +407,24 @@ impl World {
         }
     }
 
-    fn tell_member(&mut self, from: u32, to: u32, words: PeerWords) {
+    fn send_to_member(&mut self, from: u32, to: u32, message: PeerMessage) {
         if self.network.carries(NetworkNode::Pd(from), NetworkNode::Pd(to)) {
             let after_us = self.network.call_delay_us(&mut self.random);
-            self.plan_for_pds(after_us, PdEvent::Heard { from, to, words: Box::new(words) });
+            self.plan_for_pds(after_us, PdEvent::Received { from, to, message: Box::new(message) });
         }
     }
 
-    fn hear_member(&mut self, from: u32, to: u32, words: PeerWords) {
+    fn receive_from_member(&mut self, from: u32, to: u32, received: PeerMessage) {
         let pd = self.pd(to);
         let is_dead = pd.state == SimulatedProcessState::Dead;
         let Some(part) = pd.part.as_mut().filter(|_| !is_dead) else { return };
-        match words {
-            PeerWords::Raft(message) => {
+        match received {
+            PeerMessage::Raft(message) => {
                 if self.network.carries(NetworkNode::Pd(from), NetworkNode::Pd(to)) {
                     self.put_in_member(to, member::Input::Message(message));
                 }
             }
-            PeerWords::Regions(regions) => part.regions = Some((*regions).clone()),
+            PeerMessage::Regions(regions) => part.regions = Some((*regions).clone()),
         }
     }
 }

@@ -53,39 +53,39 @@ struct Checked<'a> {
 
 /// The answer to a request that speaks another API than the store; `None` if it speaks the same.
 pub fn refusal(request: &StoreRequest, (api, has_ttl): (StoreApi, bool)) -> Option<StoreResponse> {
-    let asked = request.context().map_or(ApiVersion::V1, kvrpcpb::Context::api_version);
-    if api == StoreApi::V1 && asked != ApiVersion::V2 {
+    let requested = request.context().map_or(ApiVersion::V1, kvrpcpb::Context::api_version);
+    if api == StoreApi::V1 && requested != ApiVersion::V2 {
         return None;
     }
-    let mismatch = mismatch(&checked(request)?, (api, has_ttl), asked)?;
+    let mismatch = mismatch(&checked(request)?, (api, has_ttl), requested)?;
     Some(refused(request.kind(), &mismatch))
 }
 
 fn mismatch(
     checked: &Checked<'_>,
     (api, has_ttl): (StoreApi, bool),
-    asked: ApiVersion,
+    requested: ApiVersion,
 ) -> Option<Mismatch> {
     let cmd = Name(checked.command);
     let storage_api_version = match api {
         StoreApi::V1 if has_ttl => ApiVersion::V1ttl,
         api => api.into(),
     };
-    let is_right = |first: Option<u8>| match asked {
+    let is_right = |first: Option<u8>| match requested {
         ApiVersion::V2 => first == Some(checked.mode.first_byte()),
         // TiDB's keys are as they were.
         ApiVersion::V1 | ApiVersion::V1ttl => matches!(first, Some(b'm' | b't')),
     };
-    if api == StoreApi::V1 || asked != ApiVersion::V2 && checked.mode == KeyMode::Raw {
-        let req_api_version = asked;
+    if api == StoreApi::V1 || requested != ApiVersion::V2 && checked.mode == KeyMode::Raw {
+        let req_api_version = requested;
         return Some(Mismatch::ApiVersionNotMatched { cmd, storage_api_version, req_api_version });
     }
     if let Some(key) = checked.keys.iter().find(|key| !is_right(key.first().copied())) {
         let key = hexadecimal(key);
         return Some(Mismatch::InvalidKeyMode { cmd, storage_api_version, key });
     }
-    let is_wrong = |range: &&(&[u8], &[u8])| !is_right(first_of_range(**range));
-    let (start, end) = checked.ranges.iter().find(is_wrong)?;
+    let is_invalid = |range: &&(&[u8], &[u8])| !is_right(first_of_range(**range));
+    let (start, end) = checked.ranges.iter().find(is_invalid)?;
     let range = (Some(hexadecimal(start)), Some(hexadecimal(end)));
     Some(Mismatch::InvalidKeyRangeMode { cmd, storage_api_version, range })
 }

@@ -221,7 +221,7 @@ impl Peer {
         let parent = storage.region.clone();
         shared.out.note(parent.id, format!("execute BatchSplit into {} regions", parts.len() + 1));
         shared.effects.push(Effect::Split { parts, leads, parent });
-        self.tell_pd |= leads;
+        self.heartbeat_due |= leads;
         Applied::Done
     }
 
@@ -268,11 +268,11 @@ impl Peer {
         }
         storage.note_region(&mut shared.batch);
         if leads {
-            self.heard_ms.insert(peer.id, shared.now.monotonic_ms);
-            self.tell_pd = true;
+            self.last_contact_ms.insert(peer.id, shared.now.monotonic_ms);
+            self.heartbeat_due = true;
         }
         if removed {
-            self.heard_ms.remove(&peer.id);
+            self.last_contact_ms.remove(&peer.id);
             if leads {
                 // The removed peer gets no more messages from the group, so it would never learn of
                 // its removal.

@@ -255,7 +255,7 @@ pub struct Shared {
     /// The largest timestamp at which a transaction may have read on this store.
     pub max_ts: u64,
     /// The number of the last question to PD for a timestamp.
-    pub timestamps_asked: u64,
+    pub timestamps_requested: u64,
     /// The time at which it is taken for lost.
     pub ask_again_ms: u64,
     /// True if a region needs another one.

@@ -31,19 +31,19 @@ const TOO_LONG: u64 = 10;
 pub(super) struct Lease {
     term: u64,
     until_ms: u64,
-    asked_ms: u64,
+    requested_ms: u64,
     forfeited_term: u64,
 }
 
 impl Peer {
-    /// Renews the lease after a majority has confirmed this leader in this term; `asked_ms` is the
+    /// Renews the lease after a majority confirmed this leader in this term; `requested_ms` is the
     /// time of the request.
-    pub(super) fn renew_lease(&mut self, term: u64, asked_ms: u64, shared: &Shared) {
-        let until_ms = asked_ms + lease_ms(shared);
+    pub(super) fn renew_lease(&mut self, term: u64, requested_ms: u64, shared: &Shared) {
+        let until_ms = requested_ms + lease_ms(shared);
         if self.lease.term != term || self.lease.until_ms < until_ms {
             self.lease.term = term;
             self.lease.until_ms = until_ms;
-            self.lease.asked_ms = asked_ms;
+            self.lease.requested_ms = requested_ms;
         }
     }
 
@@ -60,7 +60,7 @@ impl Peer {
     /// Returns true if it is time to renew, so that reads need not wait when the lease ends.
     pub(super) fn lease_is_half_over(&self, shared: &Shared) -> bool {
         let half_ms = shared.config.timing.leader_lease_ms / 2;
-        shared.now.monotonic_ms >= self.lease.asked_ms + half_ms
+        shared.now.monotonic_ms >= self.lease.requested_ms + half_ms
     }
 
     /// Asks another peer to lead. That peer may be elected against any lease.

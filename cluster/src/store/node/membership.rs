@@ -93,7 +93,7 @@ impl Node {
             // timeout for this one's.
             peer.campaign(&self.shared);
         } else {
-            peer.tell_pd = true;
+            peer.heartbeat_due = true;
         }
         if let Some(vote) = self.early_votes.remove(&region_id) {
             self.receive(&vote, None);
@@ -131,14 +131,14 @@ impl Node {
             return;
         }
         if let Some(target) = &message.merge_target {
-            self.hear_of_merge(message.region_id, &to, target);
+            self.on_merge_notice(message.region_id, &to, target);
             return;
         }
         if let Some(extra) = &message.extra_msg {
             if extra.r#type() == ExtraMessageType::MsgWantRollbackMerge
                 && let Some(peer) = self.peers.get_mut(&message.region_id)
             {
-                peer.hear_rollback_wanted(&from, extra.index);
+                peer.on_rollback_wanted(&from, extra.index);
             }
             return;
         }
@@ -196,7 +196,7 @@ impl Node {
         let region_id = message.region_id;
         if let Some(tombstone) = self.tombstones.get(&region_id) {
             if let (Some(source), Some(target)) = (&tombstone.region, &tombstone.merged_into) {
-                Self::tell_of_merge(message, source, target, &mut self.shared);
+                Self::send_merge_notice(message, source, target, &mut self.shared);
                 return false;
             }
             let left = tombstone.region.as_ref().and_then(|region| region.region_epoch);
@@ -266,7 +266,7 @@ impl Node {
         }
     }
 
-    pub(super) fn hear_of_region(&mut self, region: &Region) {
+    pub(super) fn on_region_from_pd(&mut self, region: &Region) {
         let Some(peer) = self.peers.get(&region.id) else { return };
         let epoch = |region: &Region| region.region_epoch.unwrap_or_default().conf_ver;
         let member = region.peers.iter().any(|member| member.id == peer.peer_id());

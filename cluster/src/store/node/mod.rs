@@ -69,7 +69,7 @@ pub struct Node {
     next_sync_ms: u64,
     /// The inputs that the defects stale-read and long-lease hold back, and the time until which
     /// they do.
-    unheard: Vec<Input>,
+    deferred: Vec<Input>,
     deaf_until_ms: u64,
     shared: Shared,
 }
@@ -99,7 +99,7 @@ impl Node {
             next_tick_ms: now.monotonic_ms + config.timing.raft_tick_ms,
             unsynced: Batch::default(),
             next_sync_ms: 0,
-            unheard: Vec::new(),
+            deferred: Vec::new(),
             deaf_until_ms: 0,
             shared: Shared {
                 config,
@@ -112,7 +112,7 @@ impl Node {
                 effects: Vec::new(),
                 disk_full: false,
                 max_ts: 0,
-                timestamps_asked: 0,
+                timestamps_requested: 0,
                 ask_again_ms: 0,
                 wants_timestamp: false,
                 waits_for: BTreeMap::new(),
@@ -214,9 +214,9 @@ impl Node {
         }
         let (messages, mut others): (Vec<Input>, Vec<Input>) =
             inputs.into_iter().partition(|input| matches!(input, Input::Raft { .. }));
-        self.unheard.extend(messages);
+        self.deferred.extend(messages);
         if now_ms >= self.deaf_until_ms {
-            others.append(&mut self.unheard);
+            others.append(&mut self.deferred);
         }
         others
     }
@@ -280,13 +280,13 @@ impl Node {
                     peer.split(&region, parts, &mut self.shared);
                 }
             }
-            Input::RegionFromPd { region } => self.hear_of_region(&region),
+            Input::RegionFromPd { region } => self.on_region_from_pd(&region),
             Input::Timestamp { question, ts } => self.take_timestamp(question, ts),
             Input::SafePoint(ts) => self.take_safe_point(ts),
             Input::DiskFull(full) => self.shared.disk_full = full,
             Input::PdConnected => {
                 for (region_id, peer) in &mut self.peers {
-                    peer.tell_pd = true;
+                    peer.heartbeat_due = true;
                     self.touched.insert(*region_id);
                 }
             }
@@ -367,12 +367,12 @@ impl Node {
     /// A region and its neighbours on this store: after a split the client learns both halves at
     /// once.
     fn with_neighbours(&self, region: &Region) -> Vec<Region> {
-        let beside = |other: &&Region| {
+        let is_adjacent = |other: &&Region| {
             !other.end_key.is_empty() && other.end_key == region.start_key
                 || !region.end_key.is_empty() && other.start_key == region.end_key
         };
         let others = self.peers.values().filter(|peer| peer.is_initialized()).map(Peer::region);
-        std::iter::once(region).chain(others.filter(beside)).cloned().collect()
+        std::iter::once(region).chain(others.filter(is_adjacent)).cloned().collect()
     }
 
     fn persisted(&mut self, seq: u64) {

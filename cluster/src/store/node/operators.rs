@@ -30,7 +30,7 @@ impl Peer {
     /// changed.
     pub fn heartbeat_if_due(&mut self, shared: &mut Shared) {
         if !self.is_leader() || !self.is_initialized() {
-            self.tell_pd = false;
+            self.heartbeat_due = false;
             return;
         }
         let now_ms = shared.now.monotonic_ms;
@@ -41,14 +41,14 @@ impl Peer {
             .map(|peer| peer.id)
             .filter(|id| *id != self.peer_id() && self.needs_snapshot(*id))
             .collect();
-        if pending != self.pending_told {
-            self.pending_told.clone_from(&pending);
-            self.tell_pd = true;
+        if pending != self.pending_reported {
+            self.pending_reported.clone_from(&pending);
+            self.heartbeat_due = true;
         }
-        if !self.tell_pd && now_ms < self.next_heartbeat_ms {
+        if !self.heartbeat_due && now_ms < self.next_heartbeat_ms {
             return;
         }
-        self.tell_pd = false;
+        self.heartbeat_due = false;
         self.next_heartbeat_ms = now_ms + shared.config.timing.region_heartbeat_ms;
         let heartbeat = self.heartbeat(&pending, shared);
         shared.out.heartbeats.push(heartbeat);
@@ -58,8 +58,8 @@ impl Peer {
         let timing = &shared.config.timing;
         let down_after_ms = timing.raft_tick_ms * timing.election_ticks_max as u64 * DOWN_ELECTIONS;
         let silent_ms = |peer: &metapb::Peer| {
-            let heard = self.heard_ms.get(&peer.id).copied().unwrap_or_default();
-            shared.now.monotonic_ms.saturating_sub(heard)
+            let contact_ms = self.last_contact_ms.get(&peer.id).copied().unwrap_or_default();
+            shared.now.monotonic_ms.saturating_sub(contact_ms)
         };
         let region = self.region();
         let others = || region.peers.iter().filter(|peer| peer.id != self.peer_id());

@@ -56,15 +56,15 @@ pub struct Peer {
     /// The index of the newest snapshot that this peer has sent.
     pub(super) snapshot_sent_index: u64,
     /// The time at which each other peer was last heard from.
-    pub(super) heard_ms: BTreeMap<u64, u64>,
+    pub(super) last_contact_ms: BTreeMap<u64, u64>,
     /// Peers that sent messages before they were known from the region.
     strangers: BTreeMap<u64, metapb::Peer>,
     pub(super) next_heartbeat_ms: u64,
     pub(super) next_split_check_ms: u64,
     /// The peers waiting for a snapshot that PD was told of.
-    pub(super) pending_told: Vec<u64>,
+    pub(super) pending_reported: Vec<u64>,
     /// True if PD shall get a heartbeat for the region at the end of this step.
-    pub(super) tell_pd: bool,
+    pub(super) heartbeat_due: bool,
     /// The time at which a leader was last known.
     pub(super) leader_seen_ms: u64,
     /// The last batch with changes of this peer that must be synced.
@@ -118,12 +118,12 @@ impl Peer {
             rollback_wanted_by: BTreeSet::new(),
             next_merge_check_ms: 0,
             snapshot_sent_index: 0,
-            heard_ms: BTreeMap::new(),
+            last_contact_ms: BTreeMap::new(),
             strangers: BTreeMap::new(),
             next_heartbeat_ms: 0,
             next_split_check_ms: 0,
-            pending_told: Vec::new(),
-            tell_pd: false,
+            pending_reported: Vec::new(),
+            heartbeat_due: false,
             leader_seen_ms: shared.now.monotonic_ms,
             unsynced_seq: 0,
             unsynced_term_seq: 0,
@@ -224,7 +224,7 @@ impl Peer {
             // Raft would notice that acknowledged entries are gone, and end the process.
             message.commit = message.commit.min(self.raw.raft.raft_log.last_index());
         }
-        self.heard_ms.insert(from.id, shared.now.monotonic_ms);
+        self.last_contact_ms.insert(from.id, shared.now.monotonic_ms);
         if !self.region().peers.contains(&from) {
             self.strangers.insert(from.id, from);
         }
@@ -386,10 +386,10 @@ impl Peer {
         }
         if role == StateRole::Leader {
             self.forget_reads(shared);
-            self.tell_pd = true;
-            self.heard_ms.clear();
+            self.heartbeat_due = true;
+            self.last_contact_ms.clear();
             for peer in &self.raw.store().region.peers {
-                self.heard_ms.insert(peer.id, shared.now.monotonic_ms);
+                self.last_contact_ms.insert(peer.id, shared.now.monotonic_ms);
             }
         }
         if matches!(role, StateRole::PreCandidate | StateRole::Candidate) {

@@ -37,7 +37,7 @@ pub struct Read {
 struct Round {
     name: Vec<u8>,
     term: u64,
-    asked_ms: u64,
+    requested_ms: u64,
     /// True if this peer led when it asked.
     led: bool,
     reads: Vec<Read>,
@@ -140,7 +140,7 @@ impl Peer {
         let repeat_ms = ASK_AGAIN_TICKS * shared.config.timing.raft_tick_ms;
         let now_ms = shared.now.monotonic_ms;
         let is_over = |round: &Round| {
-            let is_late = !leads && now_ms >= round.asked_ms + repeat_ms;
+            let is_late = !leads && now_ms >= round.requested_ms + repeat_ms;
             round.term != term || round.led != leads || is_late
         };
         let queue = &mut self.reads;
@@ -175,8 +175,8 @@ impl Peer {
             name.extend(ts.to_be_bytes());
         }
         let (term, led) = (self.term(), self.is_leader());
-        let asked_ms = shared.now.monotonic_ms;
-        let round = Round { name: name.clone(), term, asked_ms, led, reads, safe_ts };
+        let requested_ms = shared.now.monotonic_ms;
+        let round = Round { name: name.clone(), term, requested_ms, led, reads, safe_ts };
         self.reads.confirming.push_back(round);
         self.raw.read_index(name);
     }
@@ -212,7 +212,7 @@ impl Peer {
             if let Some(round) = position.and_then(|at| queue.confirming.remove(at)) {
                 queue.confirm(state.index, round.reads, round.safe_ts);
                 if round.led {
-                    self.renew_lease(round.term, round.asked_ms, shared);
+                    self.renew_lease(round.term, round.requested_ms, shared);
                 }
             }
         }

@@ -35,10 +35,10 @@ impl Script {
             .with(field::REGION, region.id)
             .with(field::VOTER_COUNT, region.voters.len() as u64)
             .with(field::STORES, whom.collect::<Vec<_>>());
-        let asked = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
+        let request = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
         let probe = ThroughputProbe::measure(Arc::clone(&self.parts.recording));
         let seen = self.parts.target.pause(ids).await;
-        self.complete(fault, asked.seen(FaultStep::Pause, &seen));
+        self.complete(fault, request.seen(FaultStep::Pause, &seen));
         for seen in seen? {
             self.print(format_args!("store-{} seen {}", seen.store, seen.state.name()));
             if seen.state != ProcessState::Paused {
@@ -62,9 +62,9 @@ impl Script {
         let step = FaultEvent::new(FaultStep::Resume)
             .with(field::STORES, down.iter().copied().map(StoreSaid::id).collect::<Vec<_>>())
             .with(field::MEASURED, measured);
-        let asked = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
+        let request = StepRequest { at_ns: self.begin(fault, step), at: Instant::now() };
         let seen = self.parts.target.resume(down.clone()).await;
-        self.complete(fault, asked.seen(FaultStep::Resume, &seen));
+        self.complete(fault, request.seen(FaultStep::Resume, &seen));
         for seen in seen? {
             self.print(format_args!("store-{} seen {}", seen.store, seen.state.name()));
         }

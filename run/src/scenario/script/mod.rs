@@ -42,7 +42,7 @@ pub struct ScriptParts {
     /// The output for the steps.
     pub progress: Progress,
     /// Turns true when the run is to end.
-    pub stopped: watch::Receiver<bool>,
+    pub stop_signal: watch::Receiver<bool>,
     /// The range of keys to count.
     pub range: CountedRange,
     /// The client that counts.
@@ -89,8 +89,11 @@ impl From<TargetError> for ScriptEnd {
 impl Script {
     /// A script before its first step.
     pub fn new(config: ScenarioConfig, parts: ScriptParts) -> Self {
-        let faults =
-            SharedState::new(parts.target.clone(), parts.observer.clone(), parts.stopped.clone());
+        let faults = SharedState::new(
+            parts.target.clone(),
+            parts.observer.clone(),
+            parts.stop_signal.clone(),
+        );
         Self { config, parts, faults, changes: Mutex::default() }
     }
 
@@ -115,10 +118,10 @@ impl Script {
 
     /// Awaits `something` unless the run is to end first.
     pub async fn unless_over<T>(&self, something: impl Future<Output = T>) -> Result<T, ScriptEnd> {
-        let mut stopped = self.parts.stopped.clone();
+        let mut stop_signal = self.parts.stop_signal.clone();
         tokio::select! {
             done = something => Ok(done),
-            _ = stopped.wait_for(|stopped| *stopped) => Err(ScriptEnd::CutShort),
+            _ = stop_signal.wait_for(|stop_signal| *stop_signal) => Err(ScriptEnd::CutShort),
         }
     }
 

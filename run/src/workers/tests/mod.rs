@@ -270,8 +270,8 @@ async fn the_history_says_from_when_to_when_clients_were_asked_to_work() {
     let of_load = invoked(&events[..begun]).count();
     assert_eq!(of_load, invoked(&events).count() - invoked(&events[begun..ended]).count());
     assert!(of_load > 0 && invoked(&events[begun..ended]).count() > of_load);
-    let asked_ns = events[ended].time_ns - events[begun].time_ns;
-    assert!((1_000_000_000..1_010_000_000).contains(&asked_ns), "{asked_ns}");
+    let work_ns = events[ended].time_ns - events[begun].time_ns;
+    assert!((1_000_000_000..1_010_000_000).contains(&work_ns), "{work_ns}");
 }
 
 #[tokio::test(start_paused = true)]

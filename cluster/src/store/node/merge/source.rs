@@ -158,7 +158,7 @@ impl Peer {
     }
 
     /// Notes that another peer wants the end of the merge.
-    pub(in super::super) fn hear_rollback_wanted(&mut self, from: &metapb::Peer, commit: u64) {
+    pub(in super::super) fn on_rollback_wanted(&mut self, from: &metapb::Peer, commit: u64) {
         if self.raw.store().merging.as_ref().is_some_and(|merging| merging.commit == commit) {
             self.rollback_wanted_by.insert(from.id);
         }
@@ -181,7 +181,7 @@ impl Peer {
         storage.region.region_epoch.get_or_insert_default().version += 1;
         storage.note_region(&mut shared.batch);
         self.rollback_wanted_by.clear();
-        self.tell_pd |= self.is_leader();
+        self.heartbeat_due |= self.is_leader();
         let undone = format!("the merge of {} is rolled back", rollback.commit);
         shared.out.note(self.region().id, undone);
         true

@@ -17,7 +17,7 @@ use proto::{
 impl Node {
     /// Answers a message to a region that was merged. A sender that was no member any more at that
     /// time is told to go.
-    pub(in super::super) fn tell_of_merge(
+    pub(in super::super) fn send_merge_notice(
         message: &RaftMessage,
         source: &Region,
         target: &Region,
@@ -38,7 +38,7 @@ impl Node {
 
     /// Takes in the news that our peer's region was merged into a target, which is given as it was
     /// just before.
-    pub(in super::super) fn hear_of_merge(&mut self, source_id: u64, to: &Peer, target: &Region) {
+    pub(in super::super) fn on_merge_notice(&mut self, source_id: u64, to: &Peer, target: &Region) {
         let Some(peer) = self.peers.get(&source_id).filter(|peer| peer.peer_id() == to.id) else {
             return;
         };

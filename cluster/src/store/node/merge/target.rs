@@ -92,7 +92,7 @@ impl Peer {
         storage.data.append(data);
         storage.note_region(&mut shared.batch);
         shared.out.note(source.id, format!("is taken in by region {}", storage.region.id));
-        self.tell_pd |= self.is_leader();
+        self.heartbeat_due |= self.is_leader();
         self.forget_reads(shared);
         self.apply_committed(shared);
     }

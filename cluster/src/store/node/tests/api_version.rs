@@ -14,7 +14,7 @@ fn refusal(reply: &StoreResponse) -> &str {
 #[test]
 fn a_request_of_another_api_or_with_keys_of_another_mode_is_refused_in_tikvs_words() {
     let mut stores = Stores::new(1, 1, &[]);
-    for (storage, asked, key, of_put, of_get) in [
+    for (storage, requested, key, of_put, of_get) in [
         (ApiVersion::V1, kv::ApiVersion::V1, "k", "", ""),
         (
             ApiVersion::V1,
@@ -45,30 +45,30 @@ fn a_request_of_another_api_or_with_keys_of_another_mode_is_refused_in_tikvs_wor
             "",
         ),
     ] {
-        stores.speak(storage);
+        stores.set_api_version(storage);
         let asking = |context: Option<kv::Context>| {
-            context.map(|it| kv::Context { api_version: asked.into(), ..it })
+            context.map(|it| kv::Context { api_version: requested.into(), ..it })
         };
         let put = stores.ask(REGION, |context| kv::RawPutRequest {
             context: asking(context),
             key: key.into(),
             ..Default::default()
         });
-        assert_eq!(refusal(&put), of_put, "{storage:?} {asked:?}");
+        assert_eq!(refusal(&put), of_put, "{storage:?} {requested:?}");
         let version = stores.ts();
         let get = stores.ask(REGION, |context| kv::GetRequest {
             context: asking(context),
             key: key.into(),
             version,
         });
-        assert_eq!(refusal(&get), of_get, "{storage:?} {asked:?}");
+        assert_eq!(refusal(&get), of_get, "{storage:?} {requested:?}");
     }
 }
 
 #[test]
 fn raw_keys_of_api_v2_lie_between_encoded_bounds_and_come_back_as_they_were() {
     let mut stores = Stores::new(1, 1, &[]);
-    stores.speak(ApiVersion::V2);
+    stores.set_api_version(ApiVersion::V2);
     let asking = |context: Option<kv::Context>| {
         context.map(|it| kv::Context { api_version: kv::ApiVersion::V2.into(), ..it })
     };

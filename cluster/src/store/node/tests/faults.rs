@@ -2,10 +2,10 @@
 
 use super::*;
 
-fn stop_leader_until_another_writes(stores: &mut Stores) -> u64 {
+fn pause_leader_until_another_writes(stores: &mut Stores) -> u64 {
     stores.put(REGION, "k", "old");
     let old = stores.leader(REGION).expect("a leader");
-    stores.stopped.insert(old);
+    stores.paused.insert(old);
     let new = stores.await_leader(REGION);
     assert_ne!(new, old);
     stores.put(REGION, "k", "new");
@@ -15,8 +15,8 @@ fn stop_leader_until_another_writes(stores: &mut Stores) -> u64 {
 #[test]
 fn a_stopped_leader_is_replaced_and_catches_up() {
     let mut stores = Stores::new(3, 3, &[]);
-    let old = stop_leader_until_another_writes(&mut stores);
-    stores.stopped.remove(&old);
+    let old = pause_leader_until_another_writes(&mut stores);
+    stores.paused.remove(&old);
     stores.run_ms(1_000);
     assert_eq!(stores.copy(old, REGION, "k").as_deref(), Some("new"));
     assert_eq!(stores.get(REGION, "k").as_deref(), Some("new"));
@@ -26,12 +26,12 @@ fn a_stopped_leader_is_replaced_and_catches_up() {
 /// deposed.
 fn read_at_a_leader_that_was_deposed_unawares(defects: &[Defect]) -> Option<StoreResponse> {
     let mut stores = Stores::new(3, 3, defects);
-    let old = stop_leader_until_another_writes(&mut stores);
+    let old = pause_leader_until_another_writes(&mut stores);
     let others: Vec<u64> = (1..=3).filter(|id| *id != old).collect();
-    stores.stopped.extend(&others);
+    stores.paused.extend(&others);
     // Messages sent before their pause must not arrive either.
     stores.inputs.get_mut(&old).expect("it exists").clear();
-    stores.stopped.remove(&old);
+    stores.paused.remove(&old);
     let id = stores.ask_get_at(old, REGION, "k");
     stores.run_ms(3_000);
     stores.reply(id)
@@ -57,7 +57,7 @@ fn first_read_of_a_new_leader(defects: &[Defect]) -> Option<String> {
     stores.run_ms(1_000);
     let old = stores.leader(REGION).expect("a leader");
     stores.put(REGION, "k", "new");
-    stores.stopped.insert(old);
+    stores.paused.insert(old);
     let elected = |stores: &Stores| {
         let leads = |id: &u64| *id != old && stores.nodes[id].peers[&REGION].is_leader();
         (1..=3).find(leads)
@@ -84,11 +84,11 @@ fn a_read_that_came_before_the_stop_is_confirmed_after_it() {
     stores.put(REGION, "k", "old");
     let old = stores.leader(REGION).expect("a leader");
     // The request is in the paused process's queue while the others elect and write.
-    stores.stopped.insert(old);
+    stores.paused.insert(old);
     let id = stores.ask_get_at(old, REGION, "k");
     stores.await_leader(REGION);
     stores.put(REGION, "k", "new");
-    stores.stopped.remove(&old);
+    stores.paused.remove(&old);
     stores.run_ms(3_000);
     let reply = stores.reply(id).expect("an answer");
     assert!(
@@ -158,7 +158,7 @@ fn reads_do_not_wait_for_the_disk() {
 fn a_store_that_was_away_too_long_for_the_log_gets_a_snapshot() {
     let mut stores = Stores::new(3, 3, &[]);
     stores.put(REGION, "gone", "x");
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     stores.run_ms(100);
     stores.inputs.get_mut(&3).expect("it exists").clear();
     for round in 0..4 * LOG_ENTRIES_KEPT {
@@ -182,8 +182,8 @@ fn a_store_that_was_away_too_long_for_the_log_gets_a_snapshot() {
 fn the_same_inputs_give_the_same_run() {
     let run = || {
         let mut stores = Stores::new(3, 3, &[]);
-        let old = stop_leader_until_another_writes(&mut stores);
-        stores.stopped.remove(&old);
+        let old = pause_leader_until_another_writes(&mut stores);
+        stores.paused.remove(&old);
         stores.run_ms(2_000);
         (stores.leader(REGION), stores.disks)
     };

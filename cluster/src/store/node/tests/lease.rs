@@ -42,17 +42,17 @@ fn without_leases_a_read_asks_even_when_it_was_just_confirmed() {
 }
 
 /// Returns true if a leader that slept through an election reads the old value.
-fn is_stale_after_a_stop(defects: &[Defect]) -> bool {
+fn is_stale_after_a_pause(defects: &[Defect]) -> bool {
     let mut stores = three_with_leases(defects);
     stores.put(REGION, "k", "old");
     assert_eq!(stores.get(REGION, "k").as_deref(), Some("old"));
     let old = stores.leader(REGION).expect("a leader");
-    stores.stopped.insert(old);
+    stores.paused.insert(old);
     stores.await_leader(REGION);
     stores.put(REGION, "k", "new");
-    stores.stopped.extend((1..=3).filter(|id| *id != old));
+    stores.paused.extend((1..=3).filter(|id| *id != old));
     stores.inputs.get_mut(&old).expect("it exists").clear();
-    stores.stopped.remove(&old);
+    stores.paused.remove(&old);
     let read = stores.ask_get_at(old, REGION, "k");
     stores.run_ms(50);
     stores.reply(read).is_some_and(|reply| value_of(&reply).as_deref() == Some("old"))
@@ -60,8 +60,8 @@ fn is_stale_after_a_stop(defects: &[Defect]) -> bool {
 
 #[test]
 fn a_lease_that_outlives_elections_answers_from_old_state() {
-    assert!(!is_stale_after_a_stop(&[]));
-    assert!(is_stale_after_a_stop(&[Defect::LongLease]));
+    assert!(!is_stale_after_a_pause(&[]));
+    assert!(is_stale_after_a_pause(&[Defect::LongLease]));
 }
 
 /// Tests two followers, one of which was cut off from all before; the other one restarts while the

@@ -47,7 +47,7 @@ fn a_leader_is_not_removed_but_hands_over() {
 #[test]
 fn a_change_that_would_leave_no_healthy_quorum_is_refused() {
     let mut stores = Stores::new(3, 3, &[]);
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     stores.run_ms(2_500);
     stores.change(REGION, RemoveNode, peer(2));
     assert_eq!(voters(&stores.region(REGION)), [1, 2, 3]);
@@ -58,7 +58,7 @@ fn a_change_that_would_leave_no_healthy_quorum_is_refused() {
 #[test]
 fn a_peer_removed_while_it_was_down_learns_of_it_and_goes() {
     let mut stores = Stores::new(3, 3, &[]);
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     stores.run_ms(2_500);
     stores.change(REGION, RemoveNode, peer(3));
     stores.run_ms(500);
@@ -84,7 +84,7 @@ fn a_peer_that_nobody_speaks_to_asks_pd() {
         stores.cut.extend([(3, other), (other, 3)]);
     }
     stores.run_ms(10_000);
-    assert!(stores.asked_regions.contains(&REGION));
+    assert!(stores.requested_regions.contains(&REGION));
     let mut region = stores.region(REGION);
     stores.put_in(3, Input::RegionFromPd { region: region.clone() });
     stores.run_ms(100);
@@ -197,7 +197,7 @@ fn a_follower_that_sleeps_through_a_split_applies_it_when_it_wakes() {
     let mut stores = Stores::new(3, 3, &[]);
     stores.put(REGION, "a", "1");
     stores.put(REGION, "z", "1");
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     split(&mut stores, &["m"]);
     let left = stores.splits_done[0][0].id;
     stores.put(left, "a", "2");
@@ -209,7 +209,7 @@ fn a_follower_that_sleeps_through_a_split_applies_it_when_it_wakes() {
     );
     inputs.extend(new);
     inputs.extend(old);
-    stores.stopped.remove(&3);
+    stores.paused.remove(&3);
     stores.run_ms(2_000);
     assert_eq!(stores.copy(3, left, "a").as_deref(), Some("2"));
     assert_eq!(stores.copy(3, REGION, "z").as_deref(), Some("1"));

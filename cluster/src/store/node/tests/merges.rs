@@ -122,7 +122,7 @@ fn a_store_that_was_away_gets_the_sources_last_writes_with_the_merge() {
 #[test]
 fn a_snapshot_brings_the_merge_to_a_store_that_was_away_for_long() {
     let (mut stores, left) = halves(&[]);
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     stores.put(left, "a", "new");
     merge(&mut stores, left, REGION);
     for round in 0..4 * LOG_ENTRIES_KEPT {
@@ -142,7 +142,7 @@ fn what_is_left_of_a_merged_region_goes_with_the_target() {
     for region in [REGION, left] {
         lead(&mut stores, region, 1);
     }
-    stores.stopped.insert(3);
+    stores.paused.insert(3);
     merge(&mut stores, left, REGION);
     stores.run_ms(2_500);
     let member = stores.region(REGION).peers.iter().find(|it| it.store_id == 3).copied();

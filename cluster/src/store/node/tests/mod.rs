@@ -43,13 +43,13 @@ pub struct Stores {
     pub nodes: BTreeMap<u64, Node>,
     pub disks: BTreeMap<u64, BTreeMap<Vec<u8>, Vec<u8>>>,
     pub now: Now,
-    pub stopped: BTreeSet<u64>,
+    pub paused: BTreeSet<u64>,
     /// Disks that take writes but never report them done; these writes are lost at a restart.
     pub hung: BTreeSet<u64>,
     pub cut: BTreeSet<(u64, u64)>,
     /// The latest heartbeats of leaders, by region.
     pub regions: BTreeMap<u64, pdpb::RegionHeartbeatRequest>,
-    pub asked_regions: BTreeSet<u64>,
+    pub requested_regions: BTreeSet<u64>,
     pub splits_done: Vec<Vec<Region>>,
     pub notes: Vec<String>,
     /// Parcels on their way to a store, or to its disk, by the moment of arrival; used if `weather`
@@ -91,11 +91,11 @@ impl Stores {
             nodes: BTreeMap::new(),
             disks: BTreeMap::new(),
             now: Now { monotonic_ms: 0, unix_ms: 1_000_000 },
-            stopped: BTreeSet::new(),
+            paused: BTreeSet::new(),
             hung: BTreeSet::new(),
             cut: BTreeSet::new(),
             regions: BTreeMap::new(),
-            asked_regions: BTreeSet::new(),
+            requested_regions: BTreeSet::new(),
             splits_done: Vec::new(),
             notes: Vec::new(),
             on_the_way: BTreeMap::new(),
@@ -162,7 +162,7 @@ impl Stores {
     }
 
     /// Restarts every store with this version of the API.
-    pub fn speak(&mut self, api_version: ApiVersion) {
+    pub fn set_api_version(&mut self, api_version: ApiVersion) {
         self.config.api_version = api_version;
         for store_id in self.nodes.keys().copied().collect::<Vec<_>>() {
             self.restart(store_id);
@@ -173,7 +173,7 @@ impl Stores {
     /// Kills and restarts a store.
     pub fn restart(&mut self, store_id: u64) {
         self.hung.remove(&store_id);
-        self.stopped.remove(&store_id);
+        self.paused.remove(&store_id);
         self.start(store_id);
     }
 
@@ -203,7 +203,7 @@ impl Stores {
                 self.arrive(parcel);
             }
             for store_id in self.nodes.keys().copied().collect::<Vec<_>>() {
-                if self.stopped.contains(&store_id) {
+                if self.paused.contains(&store_id) {
                     continue;
                 }
                 let inputs = std::mem::take(self.inputs.get_mut(&store_id).expect("it exists"));
@@ -265,7 +265,7 @@ impl Stores {
             self.put_in(store_id, Input::Timestamp { question, ts });
         }
         self.splits_done.extend(outputs.splits_done);
-        self.asked_regions.extend(outputs.ask_region);
+        self.requested_regions.extend(outputs.ask_region);
         self.notes.extend(outputs.notes.into_iter().map(|note| note.text));
         self.replies.extend(outputs.replies);
     }
@@ -343,7 +343,7 @@ impl Stores {
         for _ in 0..100 {
             self.run_ms(100);
             if let Some(leader) = self.leader(region_id)
-                && !self.stopped.contains(&leader)
+                && !self.paused.contains(&leader)
                 && self.get_at(leader, region_id, "any").is_some_and(|r| error_of(&r).is_none())
             {
                 return leader;

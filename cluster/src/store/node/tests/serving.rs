@@ -147,8 +147,8 @@ fn a_time_to_live_is_refused_in_tikvs_words_where_it_is_not_enabled() {
         Some(StoreResponse::KeyTtl(r)) => r.error,
         other => panic!("{other:?}"),
     });
-    let words = "ttl is not enabled, but get put request with ttl";
-    assert_eq!(errors, [words, words, words, "get ttl on non-ttl store"]);
+    let message = "ttl is not enabled, but get put request with ttl";
+    assert_eq!(errors, [message, message, message, "get ttl on non-ttl store"]);
     assert_eq!(stores.get(REGION, "k"), None, "nothing was written");
     stores.put(REGION, "k", "without");
     assert_eq!(stores.get(REGION, "k").as_deref(), Some("without"));

@@ -19,9 +19,9 @@ impl Node {
     pub(in super::super) fn ask_for_timestamp(&mut self) {
         let shared = &mut self.shared;
         if std::mem::take(&mut shared.wants_timestamp) {
-            shared.timestamps_asked += 1;
+            shared.timestamps_requested += 1;
             shared.ask_again_ms = shared.now.monotonic_ms + ASK_AGAIN_MS;
-            shared.out.ask_timestamp = Some(shared.timestamps_asked);
+            shared.out.ask_timestamp = Some(shared.timestamps_requested);
         }
     }
 

@@ -179,7 +179,7 @@ impl Peer {
     /// Demands a timestamp from PD before the store chooses any commit timestamp for this region:
     /// other stores may have served reads that this one does not know of.
     pub(in super::super) fn forget_reads(&mut self, shared: &mut Shared) {
-        self.transactions.awaits_timestamp = Some(shared.timestamps_asked + 1);
+        self.transactions.awaits_timestamp = Some(shared.timestamps_requested + 1);
         // A cluster without transactions needs none.
         if Records(&self.raw.store().data).locks().next().is_some() {
             self.want_timestamp(shared);
@@ -188,7 +188,7 @@ impl Peer {
 
     fn want_timestamp(&self, shared: &mut Shared) {
         let due = self.transactions.awaits_timestamp.unwrap_or_default();
-        if due > shared.timestamps_asked || shared.now.monotonic_ms >= shared.ask_again_ms {
+        if due > shared.timestamps_requested || shared.now.monotonic_ms >= shared.ask_again_ms {
             shared.wants_timestamp = true;
         }
     }

@@ -320,7 +320,7 @@ fn run(seed: u64, defects: &[Defect]) -> (u64, u64) {
     }
     {
         let mut bank = world.borrow_mut();
-        bank.chaos.stores.stopped.clear();
+        bank.chaos.stores.paused.clear();
         bank.chaos.stores.cut.clear();
         bank.chaos.stores.weather = None;
         bank.is_over = true;
@@ -362,7 +362,12 @@ fn defects_make_or_lose_money() {
         Defect::GarbageTooEarly,
         Defect::SafeTsIgnored,
     ] {
-        let is_wrong = |seed| std::panic::catch_unwind(|| run(seed, &[defect])).is_err();
-        assert!((0..seeds()).any(is_wrong), "{} seeds show nothing of {}", seeds(), defect.name());
+        let is_invalid = |seed| std::panic::catch_unwind(|| run(seed, &[defect])).is_err();
+        assert!(
+            (0..seeds()).any(is_invalid),
+            "{} seeds show nothing of {}",
+            seeds(),
+            defect.name()
+        );
     }
 }

@@ -75,7 +75,7 @@ impl Chaos {
             self.stores.run_ms(ROUND_MS);
             self.one_leader_a_term();
         }
-        self.stores.stopped.clear();
+        self.stores.paused.clear();
         self.stores.cut.clear();
         self.stores.weather = None;
         self.stores.run_ms(5_000);
@@ -90,11 +90,11 @@ impl Chaos {
     fn hurt(&mut self) {
         let store = 1 + self.dice.below(STORES);
         match self.dice.below(100) {
-            0..3 if self.stores.stopped.len() < 2 => {
-                self.stores.stopped.insert(store);
+            0..3 if self.stores.paused.len() < 2 => {
+                self.stores.paused.insert(store);
             }
             3..8 => {
-                self.stores.stopped.pop_first();
+                self.stores.paused.pop_first();
             }
             8..9 => self.stores.restart(store),
             9..11 => {
