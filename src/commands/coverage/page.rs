@@ -30,7 +30,7 @@ pub fn html(shown: &Shown) -> String {
             @for fault in faults {
                 details { summary { (fault) } (table(&tables::of_fault(shown, fault), fault)) }
             }
-            h2 { "Prose" }
+            h2 { "Words" }
             dl { (legend()) }
         }
     };

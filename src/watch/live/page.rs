@@ -5,29 +5,29 @@ use pages::{
     Page,
     parts::{
         self,
-        TableColumn::{self, Numbers, Words},
+        TableColumn::{self, Numbers, Prose},
     },
 };
 
 const STORES: &[TableColumn<'_>] = &[
-    Words("Store"),
-    Words("Process"),
-    Words("PD says"),
+    Prose("Store"),
+    Prose("Process"),
+    Prose("PD says"),
     Numbers("Leaders"),
     Numbers("Regions"),
-    Words("Address"),
-    Words("Status port"),
+    Prose("Address"),
+    Prose("Status port"),
     Numbers("PID"),
 ];
 const REGIONS: &[TableColumn<'_>] = &[
     Numbers("Region"),
-    Words("Leader"),
+    Prose("Leader"),
     Numbers("Keys, about"),
-    Words("From, up to but not including"),
-    Words("Replicas"),
+    Prose("From, up to but not including"),
+    Prose("Replicas"),
 ];
 const OPERATIONS: &[TableColumn<'_>] = &[
-    Words("Operation"),
+    Prose("Operation"),
     Numbers("A second"),
     Numbers("Mean ms"),
     Numbers("Median ms"),
