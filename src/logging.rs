@@ -9,6 +9,10 @@ use terminal::Log;
 use tracing::Level;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
+/// The crates of this workspace that log.
+const OUR_CRATES: [&str; 8] =
+    ["campaigns", "client", "cluster", "jepsen_tikv", "nemesis", "pages", "run", "targets"];
+
 /// Starts logging, once in a process.
 pub fn begin(verbosity: &Verbosity) {
     terminal::silence_notes(verbosity.quiet);
@@ -24,7 +28,6 @@ pub fn begin(verbosity: &Verbosity) {
     };
     // Libraries log only with more than one -v: their messages are another program's log.
     let others = if level > Level::INFO { level } else { Level::ERROR };
-    let ours = ["jepsen_tikv", "checker", "client", "cluster", "histories", "nemesis"];
     // A client's operations have their errors; tikv-client also says each failed connection aloud,
     // and fuser each request of a disk that its process no longer waits for.
     let client =
@@ -33,7 +36,7 @@ pub fn begin(verbosity: &Verbosity) {
         .with_default(LevelFilter::from_level(others))
         .with_target("tikv_client", client)
         .with_target("fuser", client)
-        .with_targets(ours.map(|target| (target, level)));
+        .with_targets(OUR_CRATES.map(|target| (target, level)));
     let log = Log { json: verbosity.log_format == LogFormat::Json };
     // Without colours, so that an event contains nothing that a terminal obeys.
     let builder =
@@ -55,4 +58,22 @@ where
 {
     use tracing_subscriber::{layer::SubscriberExt as _, util::SubscriberInitExt as _};
     subscriber.with(filter).try_init()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    #[test]
+    fn the_warnings_of_every_crate_of_ours_are_shown() {
+        let folders = fs::read_dir(env!("CARGO_MANIFEST_DIR")).expect("the repository").flatten();
+        let logging = folders.filter(|folder| {
+            let manifest = fs::read_to_string(folder.path().join("Cargo.toml"));
+            manifest.is_ok_and(|it| it.contains("tracing.workspace"))
+        });
+        let names = logging.map(|folder| folder.file_name().to_string_lossy().replace('-', "_"));
+        let mut names: Vec<String> = names.chain(["jepsen_tikv".into()]).collect();
+        names.sort();
+        assert_eq!(names, super::OUR_CRATES);
+    }
 }
