@@ -32,7 +32,7 @@ fn both_clients_speak_it_with_single_operations_and_with_transactions() {
 #[test]
 fn real_programs_are_started_with_it() {
     let place = Place::new();
-    let flags = format!("test {SMALL} --api-version 2 {}", place.programs());
+    let flags = format!("test {SMALL} --keys 300 --api-version 2 {}", place.programs());
     let (code, said) = place.run(&flags);
     assert_eq!(code, Some(0), "{said}");
     let config = std::fs::read_to_string(place.latest().join("config/tikv.toml")).expect("text");

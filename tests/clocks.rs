@@ -8,18 +8,8 @@ use std::{
     io::{BufRead, BufReader, Write},
     net::TcpStream,
     path::Path,
-    sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
-
-/// Clusters side by side take each other's time, and these tests want theirs served.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
-/// A place, once no other test of clocks is at work.
-fn alone() -> (Place, MutexGuard<'static, ()>) {
-    let turn = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
-    (Place::new(), turn)
-}
 
 fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
     json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": begin_ms > 2_000,
@@ -28,7 +18,7 @@ fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
 
 #[test]
 fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
-    let (place, _turn) = alone();
+    let place = Place::new();
     let (code, said) = place.run(
         "test --nemesis clock-skew,clock-jump --read lease --stores 3 --time 40 --keys 20 \
          --rate 100 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 --nemesis-interval 1 \
@@ -47,7 +37,7 @@ fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
 /// meanwhile, so that it wakes with an old lease while another one leads.
 #[test]
 fn a_slow_leader_that_was_paused_serves_nothing_stale() {
-    let (place, _turn) = alone();
+    let place = Place::new();
     let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -40_000,
                       "wall_offset_ms": -60_000, "length_ms": 9_000});
     let pause = json!({"action": "pause", "whom": "leader", "length_ms": 3_000});
@@ -67,7 +57,7 @@ fn a_slow_leader_that_was_paused_serves_nothing_stale() {
 /// PD's wall clock jumps back and forth, and a store that is killed meanwhile serves again.
 #[test]
 fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
-    let (place, _turn) = alone();
+    let place = Place::new();
     let jump = |ms: i64| json!({"action": "clock-jump", "wall_offset_ms": ms, "length_ms": 2_000});
     let of_store = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": 7_000_000,
                           "length_ms": 7_000});
@@ -119,7 +109,7 @@ fn only_one_is_behind(leads_s: &[i64]) -> bool {
 /// It runs at half its rate, so that it is behind by more than the seconds that pages tell.
 #[test]
 fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester_ends() {
-    let (place, _turn) = alone();
+    let place = Place::new();
     let programs = place.programs();
     let nothing = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
     if let (Some(64), said) = place.run(&format!("test --nemesis clock-skew {nothing}")) {
@@ -159,7 +149,7 @@ fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester
 /// The programs end at once, so nothing is tested but what comes before.
 #[test]
 fn of_other_programs_only_wall_clocks_are_bent_and_only_by_a_library() {
-    let (place, _turn) = alone();
+    let place = Place::new();
     let with = |nemesis: &str| {
         format!(
             "--target binaries --tikv-server /bin/false --pd-server /bin/false --nemesis {nemesis}"

@@ -16,7 +16,6 @@ use std::{
     os::unix::fs::symlink,
     path::{Path, PathBuf},
     process::{Child, Command},
-    sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tempfile::TempDir;
@@ -86,14 +85,10 @@ const OF_DISKS: &[&str] = &[
     "flip-bit",
 ];
 
-/// Clusters side by side take each other's time, and these tests want theirs served.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
-/// A place with programs for the target `binaries`, once no other test here is at work.
+/// A place with programs for the target `binaries`.
 struct Trial {
     place: Place,
     programs: TempDir,
-    _turn: MutexGuard<'static, ()>,
 }
 
 impl Deref for Trial {
@@ -106,12 +101,11 @@ impl Deref for Trial {
 
 impl Trial {
     fn new() -> Self {
-        let turn = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
         let programs = tempfile::tempdir().expect("a directory");
         for name in ["tikv-server", "pd-server"] {
             symlink(STAND_IN, programs.path().join(name)).expect("a link");
         }
-        Self { place: Place::new(), programs, _turn: turn }
+        Self { place: Place::new(), programs }
     }
 
     fn path(&self) -> &Path {

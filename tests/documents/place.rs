@@ -72,12 +72,12 @@ impl Place {
         }
         let mut place = Self { folder, run: String::new(), pd: String::new() };
         // `coverage` counts only runs on correct clusters.
-        let valid =
-            "jepsen-tikv simulate --nemesis pause-leader --keys 20 --time 8 --seed 1 --stores 3";
+        let valid = "jepsen-tikv simulate --nemesis pause-leader --keys 20 --time 8 --rate 200 \
+                     --seed 1 --stores 3";
         let ended = place.run(valid);
         assert_eq!(ended.code, Some(0), "{}", ended.said);
         let failing = "jepsen-tikv simulate --workload register --defect failed-cas-writes --seed 1 --keys 2 --time 3 \
-                       --stores 3 --nemesis none";
+                       --rate 200 --stores 3 --nemesis none";
         let ended = place.run(failing);
         assert_eq!(ended.code, Some(1), "{}", ended.said);
         let latest = fs::canonicalize(place.path().join("runs/latest")).expect("it was made");
@@ -126,7 +126,8 @@ impl Place {
     }
 
     fn up(&mut self) {
-        let up = self.run("jepsen-tikv cluster up --kv 3 --detach");
+        // No other test takes the port of a store that is killed here.
+        let up = self.run("jepsen-tikv cluster up --kv 3 --detach --port-offset 12300");
         let line = up.said.lines().find(|line| line.starts_with("PD client endpoints:"));
         let pd = line.and_then(|line| line.split(['[', ']']).nth(1));
         pd.unwrap_or_else(|| panic!("{}", up.said)).clone_into(&mut self.pd);

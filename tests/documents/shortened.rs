@@ -68,6 +68,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             if !given("--keys") {
                 add("--keys 50");
             }
+            if !given("--rate") {
+                add("--rate 200");
+            }
             if given("attach") {
                 add(&format!("--allow-faults --prefix docs-{number}/"));
             } else if !given("--stores") {

@@ -25,6 +25,8 @@ use tokio::runtime::Runtime;
 const PYTHON_LIBRARIES: [&str; 2] = ["tikv-client==0.0.4", "tikv-python==0.1.1"];
 /// The number of acknowledged puts that show a client's progress.
 const PROGRESS: usize = 20;
+/// Held while a client is installed or built: the tests share a venv and Go's cache.
+static BUILDING: Mutex<()> = Mutex::new(());
 
 fn programs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stock_clients")
@@ -54,6 +56,7 @@ fn succeed(command: &mut Command) -> Result<Output, String> {
 
 /// Returns a Python with both libraries, or the reason why there is none.
 fn python() -> Result<PathBuf, String> {
+    let _turn = BUILDING.lock();
     let venv = folder("venv");
     let python = venv.join("bin/python");
     let has_both =
@@ -70,6 +73,7 @@ fn python() -> Result<PathBuf, String> {
 /// Returns the Go program of this source, or the reason why there is none. A program that does not
 /// compile is a failure.
 fn go(source: &Path) -> Result<PathBuf, String> {
+    let _turn = BUILDING.lock();
     let folder = folder("go");
     let name = if source.starts_with(workers()) { "worker" } else { "stock-client" };
     let program = folder.join(name);
@@ -81,7 +85,9 @@ fn go(source: &Path) -> Result<PathBuf, String> {
         succeed(&mut go)
     };
     go(&["mod", "download"])?;
-    let built = go(&["build", "-o", &program.display().to_string(), "."]);
+    // Without optimisation and debug information, which cost more than these short runs.
+    let out = program.display().to_string();
+    let built = go(&["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-w", "-o", &out, "."]);
     built.expect("the Go program compiles");
     Ok(program)
 }

@@ -185,7 +185,7 @@ fn an_interrupted_run_says_how_much_of_it_there_was() {
 #[test]
 fn what_an_interrupted_search_did_is_said() {
     let dir = tempfile::tempdir().expect("a directory");
-    let line = "fuzz --simulate --seed 1 --runs 1000";
+    let line = "fuzz --simulate --seed 1 --runs 1000 --time-max 5";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
     tester.await_output(": valid\n");
     tester.interrupt();
@@ -195,7 +195,9 @@ fn what_an_interrupted_search_did_is_said() {
     assert!(last.contains("interrupted after ") && last.contains(" of 1000 plans: "), "{last}");
     assert!(last.contains(" valid"), "{last}");
 
-    let draw = words("plan draw --workload register --keys 3 --seed 1 --nemesis none --time 20");
+    let draw = words(
+        "plan draw --workload register --keys 3 --seed 1 --nemesis none --time 20 --rate 100",
+    );
     let plan = Command::new(PROGRAM).args(draw).output().expect("it runs").stdout;
     std::fs::write(dir.path().join("plan.json"), plan).expect("written");
     let line = "replay plan.json --simulate --times 1000";
