@@ -33,7 +33,7 @@ impl Runs {
         // process. All ports are below those that the system hands out by itself.
         static TESTS: AtomicU32 = AtomicU32::new(0);
         let test = TESTS.fetch_add(1, Ordering::Relaxed) % 10;
-        let offset = 1_000 + (std::process::id() % 10) * 1_000 + test * 100;
+        let offset = 5_000 + (std::process::id() % 7) * 1_000 + test * 100;
         let directory = tempfile::tempdir().expect("a directory");
         Self { directory, offset: offset.to_string() }
     }
