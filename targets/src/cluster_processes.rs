@@ -104,8 +104,13 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
         Vec::new()
     }
 
-    /// Kills a member of PD, counted from 1 (SIGKILL); it is gone when this returns.
-    fn kill_pd(&mut self, _member: u32) -> Result<(), UnderTestError> {
+    /// Kills members of PD, counted from 1, and stores in the same instant (SIGKILL); they are gone
+    /// when this returns.
+    fn kill_with_pds(
+        &mut self,
+        _stores: &[StoreId],
+        _members: &[u32],
+    ) -> Result<(), UnderTestError> {
         Err(UnderTestError::Unsuited("a PD that somebody else started is not killed".into()))
     }
 

@@ -281,7 +281,7 @@ fn bars_are_read_by_keyboard_and_names_stay_in_a_narrow_window() {
         }
         browser.wait_for("document.activeElement.hasAttribute('data-bar')");
         browser.wait_for(
-            "/^client [0-9]+: .* s to .* s/.test(document.querySelector('.told').textContent)",
+            "/^client [0-9]+: .* s to .* s/.test(document.querySelector('.caption').textContent)",
         );
         let names = "(() => { const box = document.querySelector('.picture').getBoundingClientRect(), \
              names = [...document.querySelectorAll('.names text')].map(it => it.getBoundingClientRect()); \

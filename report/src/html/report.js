@@ -19,9 +19,9 @@
     if (!key) continue;
     fold.addEventListener("toggle", () => {
       if (!fold.open || host.firstChild) return;
-      const told = cursor.textContent;
+      const caption = cursor.textContent;
       const whole = Panels(host, { label: "Every operation on " + key.name, from: 0, to: DATA.end,
-        cursor: (x, clock) => { cursor.textContent = x === null ? told : clock; } });
+        cursor: (x, clock) => { cursor.textContent = x === null ? caption : clock; } });
       zoomBar(fold.querySelector(".zoom"), () => whole);
       whole.show([key.panel], DATA.bands);
       if (key.view) whole.zoomTo(...key.view);
@@ -34,12 +34,12 @@
     /* The clash is at the end of the picture, which may be wider than the window. */
     picture.scrollLeft = picture.scrollWidth;
     /* What a bar says is read beneath, by those who point at it and by those who come by keyboard. */
-    const says = picture.nextElementSibling, told = says.textContent;
+    const says = picture.nextElementSibling, caption = says.textContent;
     const bar = event => event.target.closest && event.target.closest("[aria-label][data-bar]");
     const show = event => { const found = bar(event); if (found) says.textContent = found.getAttribute("aria-label"); };
     picture.addEventListener("focusin", show);
     picture.addEventListener("mouseover", show);
-    picture.addEventListener("focusout", () => { says.textContent = told; });
+    picture.addEventListener("focusout", () => { says.textContent = caption; });
   }
   window.panels = panels;
 })();

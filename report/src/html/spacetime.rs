@@ -95,7 +95,7 @@ pub fn draw(picture: &Picture<'_>) -> Markup {
                 (axis(&scale, y + 6.0))
             }
         } }
-        p.ranked aria-hidden="true" {
+        p.caption aria-hidden="true" {
             "Point at a bar, or move to it with Tab: its exact times and what the key holds after it."
         }
     }

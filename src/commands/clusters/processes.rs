@@ -56,8 +56,7 @@ impl Request {
         let done = match self.act {
             Act::Kill => {
                 let processes = running(&chosen, "it cannot be killed")?;
-                cluster.kill_stores(&stores)?;
-                members.iter().try_for_each(|member| cluster.kill_pd(*member))?;
+                cluster.kill_with_pds(&stores, &members)?;
                 // A process that was paused is no longer.
                 paused.resume(&processes).map_err(Failure::target_or_disk)?;
                 "killed"

@@ -689,8 +689,8 @@ impl ClusterProcesses for LocalCluster {
         self.pds.iter().map(process).collect()
     }
 
-    fn kill_pd(&mut self, member: u32) -> Result<(), UnderTestError> {
-        self.kill(&[], &[member])
+    fn kill_with_pds(&mut self, stores: &[StoreId], members: &[u32]) -> Result<(), UnderTestError> {
+        self.kill(stores, members)
     }
 
     fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {

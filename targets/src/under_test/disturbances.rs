@@ -111,7 +111,7 @@ impl UnderTest {
         // Noted first: what was half done must be undone too.
         lock(&self.disturbances.down).insert(fault, down);
         let wanted = if killed {
-            self.change(move |cluster| cluster.kill_pd(member)).await?;
+            self.change(move |cluster| cluster.kill_with_pds(&[], &[member])).await?;
             ProcessState::Gone
         } else {
             let (paused, process) = (Arc::clone(&self.paused), process.clone());
