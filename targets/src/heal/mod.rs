@@ -290,6 +290,11 @@ impl Healed {
                 _ => Some("it ran in another container".into()),
             };
             if let Some(doubt) = doubt {
+                // A process that is ending with its tester has no program any more.
+                let is_gone = |state| state == ProcessState::Gone;
+                if process.doubt().is_some() && is_gone(process.await_state(is_gone, GONE_WITHIN)) {
+                    continue;
+                }
                 let pid = process.pid;
                 self.doubtful.push(format!(
                     "{name} ({process}) was not ended, since {doubt}; if it is the one that the run of {place} started: \
