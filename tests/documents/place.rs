@@ -72,7 +72,7 @@ impl Place {
         }
         let mut place = Self { folder, run: String::new(), pd: String::new() };
         // `coverage` counts only runs on correct clusters.
-        let valid = "jepsen-tikv simulate --nemesis pause-leader --keys 20 --time 8 --rate 200 \
+        let valid = "jepsen-tikv simulate --nemesis pause-leader --keys 20 --time 16 --rate 200 \
                      --seed 1 --stores 3";
         let ended = place.run(valid);
         assert_eq!(ended.code, Some(0), "{}", ended.said);
