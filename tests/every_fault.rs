@@ -164,7 +164,7 @@ impl Trial {
         std::thread::sleep(Duration::from_secs(4));
     }
 
-    /// Asserts that each fault was seen in force. What disturbs something says so only once it is
+    /// Asserts that each fault was seen in force. A disturbance reports its effect only when it is
     /// healed.
     fn assert_confirmed(&self, kinds: &[String]) {
         for kind in kinds {

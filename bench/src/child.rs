@@ -1,7 +1,7 @@
 //! Runs one measurement as a process of its own, within bounds of time and memory. The bound on
 //! time is on processor time, so that other programs on the machine do not exhaust it.
 //!
-//! In: a command that prints one line of JSON. Out: what it measured, or the bound that it broke.
+//! In: a command that prints one line of JSON. Out: its measurements, or the bound that it broke.
 
 use std::fmt;
 use std::io::Read;

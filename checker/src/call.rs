@@ -1,4 +1,4 @@
-//! A call on one key: what every operation on a store becomes once it is split by key.
+//! A call on one key. Every operation on a store is split by key into calls.
 //!
 //! Six kinds of calls, as one conditional transition of a register, `expects → writes`:
 //!

@@ -1,7 +1,7 @@
 //! The key count: at every scan, `certainly present ≤ count ≤ possibly present`, by name.
 //!
 //! In: a history. Out: one [`KeyCount`] per scan. It looks at presence alone and at each scan
-//! alone, so it is weaker than linearizability; what it says is what a person counts.
+//! alone, so it is weaker than linearizability; its result matches a count by hand.
 //!
 //! The bounds over the scan's interval are defined in [`presence`](crate::presence).
 

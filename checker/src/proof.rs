@@ -1,4 +1,4 @@
-//! Proofs: what a verdict on a key rests on, so that a small program can check it.
+//! Proofs: the evidence for a key's verdict, so that a small program can check it.
 //!
 //! In: a history that was judged without forgetting anything, and its verdict. Out: for a valid key
 //! an order of its operations that explains all their answers, for an invalid one the operations of

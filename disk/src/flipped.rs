@@ -1,6 +1,6 @@
 //! A disk that returns one bit flipped, always the same one, while the file itself stays right.
 //!
-//! In: what was read of a file. Out: the same bytes, or all but one bit of them. The bit lies where
+//! In: bytes read from a file. Out: the same bytes, or all but one bit of them. The bit lies where
 //! the first read of such a file happens to look, so that the fault is met. It lies in the file's
 //! first half: sorted files of a storage engine begin with their data and end with indexes.
 

@@ -1,8 +1,8 @@
 //! The file system as a process sees it: what RocksDB, fjall and etcd need of a file system, each
 //! condition of the disk, and power failures.
 //!
-//! The checks run inside the mount, in processes of their own: this program starts itself. Where
-//! nothing can be mounted it says so and passes.
+//! The checks run inside the mount, in processes of their own: this program starts itself. If
+//! mounting is impossible, the test says so and passes.
 
 use disk::{Disk, DiskCondition, DiskOperation, Failing};
 use rand::SeedableRng;

@@ -18,7 +18,7 @@ use crate::error::MalformedReason;
 use crate::event::{ClientId, Event, Process, What};
 use crate::open_operation::OpenOperation;
 
-/// The largest time of an event: what a signed number of 64 bits holds, as other tools write times.
+/// The largest time of an event: the maximum of a signed 64-bit number, as other tools write times.
 pub const TIME_NS_MAX: u64 = i64::MAX as u64;
 
 /// Refuses a time that is too large.

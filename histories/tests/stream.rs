@@ -87,7 +87,7 @@ fn file(steps: &[Step]) -> Vec<u8> {
     writer.finish().expect("memory")
 }
 
-/// Reads twice; what was read, and the refusal in words.
+/// Reads twice. Returns the data read and the text of the refusal.
 fn both(file: &[u8]) -> Result<(usize, Option<String>), TestCaseError> {
     let said = |error: ReadError| format!("{error:?}");
     let (Ok(plain), Ok(fast)) = (Reader::new(file), Reader::new(file)) else {

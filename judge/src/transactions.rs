@@ -4,7 +4,7 @@
 //! In: a history's events. Out: [`TransactionsSeen`]. The checker judges all transactions together;
 //! this file only adds up what people know of their workload:
 //!
-//! - `bank`: whoever looks at all accounts sees the total of the beginning.
+//! - `bank`: a read of all accounts sees the initial total.
 //! - `counter`: a counter stands at the number of its acknowledged increments, or higher by some of
 //!   unknown outcome.
 //! - `set`: every acknowledged element is there at the end.

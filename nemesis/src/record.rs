@@ -65,7 +65,7 @@ pub struct FaultRecord {
     /// The workload's regions before it and late in it.
     pub regions: Vec<RegionChange>,
     /// True if every region of the workload kept a majority of running voters while the fault was
-    /// in force. Only then may progress be demanded.
+    /// in force. Progress may be demanded only in that case.
     pub majority_left: bool,
     /// The observed changes of the cluster, in words; empty = no change was seen.
     pub effects: Vec<String>,

@@ -169,7 +169,7 @@ const Panels = (() => {
       return { type: "group", children };
     };
 
-    /* What went wrong, as a line across every panel; named above the first one, as far as names have room. */
+    /* Draws each finding as a line across all panels, labelled above the first if there is room. */
     function markLine(index) {
       const wide = canvas.clientWidth - left() - right(), from = options.from ?? 0, to = options.to ?? 1;
       /* A mark without room for its name is counted with the one before. */

@@ -2,7 +2,7 @@
 //! it.
 //!
 //! The `.proto` files under `proto/proto` keep TiKV's message names and field numbers, so that
-//! stock clients understand us and we understand a real cluster. What a subset leaves out is
+//! stock clients understand us and we understand a real cluster. Anything outside the subset is
 //! skipped when read (fields) or answered with `UNIMPLEMENTED` (calls). Beside them are [`keys`] as
 //! transactions and regions have them. This crate knows nothing of who speaks the wire.
 #![allow(missing_docs, clippy::all, clippy::pedantic, rustdoc::all, reason = "generated code")]

@@ -142,8 +142,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         Duration::from_millis(self.plan.config.workload.op_timeout_ms.max(beyond_pause_ms))
     }
 
-    /// Counts the keys; puts one more and counts again unless that was done. What transactions
-    /// wrote is read again instead.
+    /// Counts the keys; puts one more and counts again unless that was done. Keys written by
+    /// transactions are read again instead.
     pub async fn count(&self, recording: &Arc<Recording>, one_more_is_put: bool, within: Duration) {
         if self.workload.is_transactional() {
             let op_timeout = self.count_op_timeout();

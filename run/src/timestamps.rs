@@ -28,7 +28,7 @@ pub fn are_hurt(schedule: &[PlannedFault]) -> bool {
     schedule.iter().any(|fault| fault.kind.hurts_timestamps())
 }
 
-/// Whoever gives timestamps.
+/// The source of timestamps.
 pub enum Oracle {
     /// A member of PD.
     Member(Box<TimestampClient>),

@@ -1,6 +1,6 @@
 //! A list of checks with their results: `doctor` checks this machine, `target-check` a target.
 //!
-//! In: what was checked, and what was seen. Out: a line for each check, and the failed ones.
+//! In: the checks and their results. Out: a line for each check, and the failed ones.
 
 use serde::Serialize;
 

@@ -251,7 +251,7 @@ impl ClusterProcesses for AttachedCluster {
                 )));
             }
         }
-        // Noted first: what was half done must be undone too.
+        // The fault is noted first, so that a half-applied one is undone too.
         if let Some(record) = &self.record {
             record.note_killing(commands.iter().map(|(it, _)| it.clone()).collect())?;
         }

@@ -132,7 +132,8 @@ pub fn is_mounted(directory: &Path) -> bool {
     device(directory).is_some_and(|here| above.is_some_and(|above| here != above))
 }
 
-/// Unmounts such a disk, if it is there. What still uses it keeps it until it ends.
+/// Unmounts such a disk, if it is there. A process that still uses the disk keeps it until the
+/// process ends.
 pub fn unmount(directory: &Path) -> io::Result<()> {
     if !is_mounted(directory) {
         return Ok(());
@@ -167,7 +168,7 @@ impl SmallDisks {
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> Option<io::Result<()>> {
         let Disturbance::DiskFull { store } = *what else { return None };
         let disk = self.disks.get(&store)?;
-        // Noted first: what was half done must be undone too.
+        // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.in_force).insert(fault, InForce { store, is_over: false, touched: None });
         Some(disk.fill())
     }

@@ -1,8 +1,8 @@
 //! Surveys a target before anything is done to it.
 //!
 //! In: a configuration. Out: the configuration with the facts found. Only a cluster that somebody
-//! else started is surveyed; all others will be as configured. What a killed tester left is healed
-//! first; otherwise nothing is changed.
+//! else started is surveyed; all others will be as configured. Leftovers of a killed tester are
+//! healed first; otherwise nothing is changed.
 
 use super::{
     attached::AttachedCluster, clocks::refuse_without_library, groups::refuse_without_groups,

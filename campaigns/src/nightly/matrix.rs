@@ -292,7 +292,8 @@ fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(),
     let defaults = NightSettings::default();
     for (axis, (flag, values)) in settings.axes().into_iter().enumerate() {
         let used = |at: usize| matrix.cells.iter().any(|cell| cell.place[axis] == at);
-        // Nobody asked for all of the defaults: what the targets cannot suffer is left out.
+        // The user did not choose the defaults, so those that the targets do not support are left
+        // out.
         if values == defaults.axes()[axis].1 && !matrix.cells.is_empty() {
             continue;
         }

@@ -51,8 +51,8 @@ pub struct Counterexample {
     /// The operations as lanes over time, a line for each client; not to scale. The operation that
     /// the sentence is about is marked (✗).
     pub drawing: Vec<String>,
-    /// The longest beginning that can be explained: these operations, in this order. What is not in
-    /// it has no place after it. Empty if there is none, or if the counterexample is too large to
+    /// The longest beginning that can be explained: these operations, in this order. No other
+    /// operation can follow them. Empty if there is none, or if the counterexample is too large to
     /// look for it.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub explained: Vec<Explained>,

@@ -7,8 +7,8 @@
 //! # Why it is right
 //!
 //! An operation of unknown outcome that nobody observed may as well not have happened: leaving it
-//! out keeps every linearization legal. What remains writes unique values, so whatever reads a
-//! value stands between its writer and the next write, and a CAS stands directly behind the value
+//! out keeps every linearization legal. The remaining calls write unique values, so every reader of
+//! a value stands between its writer and the next write, and a CAS stands directly behind the value
 //! that it expected. Writer, readers and the chain of CAS behind them are therefore contiguous: a
 //! *block*. Inside a block the order of its parts is forced (w, reads, CAS, reads, …); it is
 //! feasible iff no part must return before something of an earlier part is invoked ([`block`]).

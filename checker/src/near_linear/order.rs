@@ -3,7 +3,7 @@
 //! Each block goes to a moment at which it can stand: a forward zone to its beginning, a backward
 //! one to a moment of its own that lies strictly inside no forward zone. Where absence matters, the
 //! sweep that places deletes places the blocks, too. Inside a block a writer comes before its
-//! readers, and these in the order of invocation: whoever was invoked later can wait longer.
+//! readers, and these in the order of invocation: a call invoked later can wait longer.
 
 use super::{
     Block, Blocks, KeyEffect, NEVER, OperationSource, ValueId, absence, block, written,

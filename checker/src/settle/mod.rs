@@ -27,8 +27,8 @@
 //! - In all other cases nothing is settled and the calls stay, to be judged with what follows.
 //!
 //! So w, as a plain write, stands for P; after a delete nothing does. A value of P that is read
-//! later reads as one that nobody wrote, which is as wrong. Who names the anomaly has to read the
-//! history again, without settling.
+//! later reads as one that nobody wrote, which is as wrong. To name the anomaly, the caller has to
+//! read the history again, without settling.
 
 mod round;
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// An anomaly, by the name that Adya, Elle and the literature on snapshot isolation have for it.
-/// The gravest come first: what comes later is only looked for where nothing earlier was found, or
+/// The gravest come first: a later anomaly is only looked for where nothing earlier was found, or
 /// only lost updates, which leave the order of the other versions certain.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Default,

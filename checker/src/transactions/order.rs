@@ -129,7 +129,7 @@ pub(super) fn find(
 }
 
 /// The circles that forbid every order, whatever the order of unread writes is. Of the keys in
-/// `lost` an update was lost: what nobody read there has no certain place.
+/// `lost` an update was lost: an unread version there has no certain place.
 pub(super) fn certain_circles(
     recorded: &Recorded,
     versions: &Versions,

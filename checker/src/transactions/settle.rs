@@ -8,7 +8,7 @@
 //! # Why it is right
 //!
 //! The *cut* is the latest timestamp of those who had ended by that time, less the age that stale
-//! reads may have. Whoever comes later starts at the cut or after it, or breaks a promise; then the
+//! reads may have. A later transaction starts at the cut or after it, or breaks a promise; then the
 //! history is read again. So whatever has a timestamp before the cut is known, and what was judged
 //! of it is final:
 //!

@@ -36,7 +36,7 @@ pub(super) fn find(recorded: &Recorded, versions: &Versions) -> Option<Anomaly> 
     let missed = |(number, seen): (u32, &Version)| {
         let read = versions.accesses.reads[number as usize];
         let Txn { invoke: begin, stale_ms, .. } = recorded.all[read.txn as usize];
-        // Whoever asked for the past may miss what was known.
+        // A read of the past may miss writes that were already known.
         if *seen == NONE || stale_ms.is_some() {
             return None;
         }

@@ -252,8 +252,8 @@ impl Times<'_> {
                 first_seen[txn as usize] = first_seen[txn as usize].min(later);
             }
         }
-        // For the keys that they wrote, all views and commits. Who appends replaces nothing, so the
-        // order of a list is known from those who read it.
+        // For the keys that they wrote, all views and commits. An append replaces nothing, so the
+        // reads of a list show its order.
         let mut keys = vec![false; self.recorded.key_count as usize];
         for txn in &guessed {
             for write in versions.accesses.writes_of(*txn) {

@@ -27,7 +27,7 @@ pub enum Act {
     Delete,
 }
 
-/// A transaction. What a read saw is only meaningful if it committed.
+/// A transaction. A read's result is only meaningful if its transaction committed.
 #[derive(Debug, Clone)]
 pub struct Made {
     pub invoke: u64,

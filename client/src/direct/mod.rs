@@ -1,10 +1,10 @@
 //! The direct client: one RPC an operation and region, so that every answer can be accounted for.
 //!
 //! It routes by a region cache of its own (`regions`), filled from PD (`pd`) and corrected by
-//! region errors. A write is sent at most once. What needs several regions is split (`batch`) or
-//! paged (`scan`, whose pages, being reads, are asked again until the deadline). Everything before
-//! the first attempt is certainly without effect. `transactions` are carried out over the same
-//! routes.
+//! region errors. A write is sent at most once. An operation that needs several regions is split
+//! (`batch`) or paged (`scan`, whose pages, being reads, are asked again until the deadline).
+//! Everything before the first attempt is certainly without effect. `transactions` are carried out
+//! over the same routes.
 
 mod batch;
 mod connection;

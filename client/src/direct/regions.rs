@@ -1,7 +1,7 @@
 //! The region cache: the region of each key, and the peer that leads it, as last reported.
 //!
 //! Pure data. In: regions and leaders from PD and from region errors. Out: a [`Route`] for a key.
-//! Invariant: no two cached regions overlap. What it holds may be old; stores check the epoch, and
+//! Invariant: no two cached regions overlap. Cached entries may be old; stores check the epoch, and
 //! their errors correct the cache.
 
 use proto::{errorpb, metapb};
@@ -68,7 +68,7 @@ impl RegionCache {
         candidate.map(|(_, route)| route.clone()).filter(|route| route.reaches_up_to(end))
     }
 
-    /// Learns a region; what overlaps with it is forgotten.
+    /// Caches a region and drops the regions that overlap it.
     pub(crate) fn insert(&mut self, route: Route) {
         let overlaps = |old: &Route| {
             old.region.id == route.region.id

@@ -1,7 +1,7 @@
 //! The shapes of PD's answers, and the types that the program makes of them.
 //!
 //! PD leaves out fields that are zero or empty, so everything but an id may be missing. Keys are
-//! hexadecimal on the wire. What a raw cluster stores is not encoded, so they are compared with
+//! hexadecimal on the wire. The keys of a raw cluster are not encoded, so they are compared with
 //! clients' keys as they are.
 
 use serde::Deserialize;

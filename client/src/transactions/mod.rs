@@ -2,7 +2,7 @@
 //!
 //! In: the steps of a transaction. Out: what its reads saw, its timestamps, and its fate, which
 //! [`fate()`] decides. The crate sends requests again by itself; each of them may come twice
-//! without harm, unlike raw writes. What it does otherwise than one may expect, in version 0.4.0:
+//! without harm, unlike raw writes. Version 0.4.0 of the crate has these surprises:
 //!
 //! - It calls the outcome undetermined only if a connection broke.
 //! - A rollback after a commit of unknown outcome may remove the locks of keys whose transaction is
@@ -304,7 +304,7 @@ impl Open {
         let Some(remover) = self.lock_remover.clone().filter(|_| may_be_locks) else { return };
         let met: Vec<Key> = self.met.keys().cloned().collect();
         tokio::spawn(async move {
-            // Whoever comes while another one is at work meets the same locks again soon.
+            // A caller that comes while another one is at work meets the same locks again soon.
             if let Ok(_alone) = remover.at_work.try_acquire() {
                 let _ = timeout(REMOVAL_WITHIN, remover.direct.end_left_locks(met)).await;
             }

@@ -206,7 +206,7 @@ impl Shell {
     /// Queries the core.
     pub fn view<T>(&self, question: impl FnOnce(&Core, Now) -> T) -> T {
         let mut inner = self.lock();
-        // Whoever does not lead shows what it knew last.
+        // A member that does not lead shows its last known state.
         let _ = self.lead(&mut inner);
         question(&inner.core, self.clock.now())
     }

@@ -1,4 +1,4 @@
-//! A store's gRPC without a store behind it: whoever opens it answers the clients' requests.
+//! A store's gRPC without a store behind it: the caller answers the clients' requests.
 //!
 //! In: an address. Out: each request of TiKV's raw API, alone or out of a command stream, with the
 //! sender of its answer. Streams of other stores are not served.

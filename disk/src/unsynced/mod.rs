@@ -1,4 +1,4 @@
-//! The backing directory, and how to undo all that nobody has synced: what a power failure takes.
+//! The backing directory, and the undoing of unsynced changes at a power failure.
 //!
 //! In: every change of a file or a name, and every sync. Out: the directory as a disk would have it
 //! after a power failure. It knows neither FUSE nor processes. The model (argued in README.md):

@@ -6,8 +6,8 @@
 //!
 //! A cell counts operations that were in flight while a step of a fault was in force, if they were
 //! about a key of the fault's region. The history says the fault, its victims, the region's bounds
-//! and the requests to PD under way. The samples say the rest of the region's state. What neither
-//! says is *not known*. A fault without an effect was none, so it has no cells.
+//! and the requests to PD under way. The samples say the rest of the region's state. A state found
+//! in neither is *not known*. A fault without an effect was none, so it has no cells.
 
 mod finder;
 mod lease;

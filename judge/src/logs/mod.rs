@@ -55,7 +55,7 @@ impl WallClock {
         clock
     }
 
-    /// Returns a time on the run's clock, by the sample before it. What was before the run counts
+    /// Returns a time on the run's clock, by the sample before it. A time before the run counts
     /// as its beginning. Returns none without samples.
     fn run_ns(&self, at_ms: u64) -> Option<u64> {
         let before = self.0.range(..=at_ms).next_back();

@@ -2,7 +2,7 @@
 //! under fault, and which store answered where the client recorded it.
 //!
 //! In: a run directory and its judgement. Out: [`Servers`], a part of `verdict.json`. It explains
-//! and decides nothing: the verdict rests on the history alone. What is not known is left out: logs
+//! and decides nothing: the verdict rests on the history alone. Unknown facts are left out: logs
 //! of other machines, and all times while a fault bends the stores' clocks.
 
 use crate::{

@@ -33,7 +33,7 @@
   for (const picture of document.querySelectorAll(".picture")) {
     /* The clash is at the end of the picture, which may be wider than the window. */
     picture.scrollLeft = picture.scrollWidth;
-    /* What a bar says is read beneath, by those who point at it and by those who come by keyboard. */
+    /* A bar's text appears below on hover and on keyboard focus. */
     const says = picture.nextElementSibling, caption = says.textContent;
     const bar = event => event.target.closest && event.target.closest("[aria-label][data-bar]");
     const show = event => { const found = bar(event); if (found) says.textContent = found.getAttribute("aria-label"); };

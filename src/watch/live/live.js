@@ -175,7 +175,7 @@
     byId("link").textContent = "live"; byId("link").className = "word-valid";
   });
   source.addEventListener("sample", event => { take(JSON.parse(event.data, visible)); soon(); });
-  /* What the page shows of the cluster is past from now on. */
+  /* The cluster state on the page is out of date from now on. */
   function over(progress) {
     if (waiting) all();
     byId("progress").textContent = progress;

@@ -82,7 +82,7 @@ impl Clocks {
         let mut inner = lock(&self.0);
         let number = inner.number(place).ok_or_else(|| format!("{place} has no clock here"))?;
         let it = InForce { what: what.clone(), place, lead_us: None, jumped_ms: 0 };
-        // Noted first: what was half done must be undone too.
+        // The fault is noted first, so that a half-applied one is undone too.
         inner.in_force.insert(fault, it);
         let error = inner.error(place);
         let seen = inner.set(number, error)?;

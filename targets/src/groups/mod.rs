@@ -370,7 +370,7 @@ impl Groups {
         };
         let group = self.groups.get(&store).ok_or("the store has no control group")?;
         let (begun, before) = (Instant::now(), group.met(what));
-        // Noted first: what was half done must be undone too.
+        // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.in_force).insert(fault, InForce { what: what.clone(), store, begun, before });
         group.hurt(what)
     }

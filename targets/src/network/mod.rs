@@ -93,11 +93,11 @@ fn is_pd(number: ProcessNumber) -> bool {
 /// The role of a port on which a process listens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PortRole {
-    /// Where clients and stores call it.
+    /// The port for clients and stores.
     Service,
-    /// Where the other PDs call it.
+    /// The port for the other PDs.
     Peers,
-    /// Where the tester and people ask a store for its status; it has no gate.
+    /// A store's status port, for the tester and for people; it has no gate.
     Status,
 }
 

@@ -108,7 +108,7 @@ impl UnderTest {
         let process = lock(&self.pd_processes).get(member as usize - 1).cloned().flatten();
         let process = process.ok_or_else(|| failed(format_args!("{name} does not run")))?;
         let down = PdDown { process: process.clone(), killed, name: name.clone(), _turn: turn };
-        // Noted first: what was half done must be undone too.
+        // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.disturbances.down).insert(fault, down);
         let wanted = if killed {
             self.change(move |cluster| cluster.kill_with_pds(&[], &[member])).await?;

@@ -215,7 +215,7 @@ impl Target for UnderTest {
 
     fn merge(&self, source: RegionId, target: RegionId) -> Pending<'_, ()> {
         Box::pin(async move {
-            // Whoever merges asks again himself.
+            // The caller retries the merge.
             self.pd.merge_regions(source, target).await.map_err(failed)?;
             *lock(&self.merges) += 1;
             Ok(())

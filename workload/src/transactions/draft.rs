@@ -55,7 +55,7 @@ impl Draft {
     }
 
     /// The writes that follow, for these answers to the reads. There are none if a balance is too
-    /// low, or if something was read that is no number: whoever checks the answers finds that.
+    /// low, or if something was read that is no number: the check of the answers reports that.
     pub fn writes(&self, seen: &[Seen]) -> Vec<Step> {
         let number = |at: usize| match seen.get(at)? {
             Seen::Value(Some(value)) => number_of(value),

@@ -25,7 +25,8 @@ pub(super) trait Call: Send + 'static {
     /// The answer to it.
     type Answer: Send + 'static;
 
-    /// Sends the request to a store. What its own context says beside the region stays.
+    /// Sends the request to a store. The request's context keeps the fields that are not about the
+    /// region.
     fn send(
         self,
         store: StoreClient<Connection>,

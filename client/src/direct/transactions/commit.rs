@@ -1,6 +1,6 @@
 //! The commit of a transaction, in two phases or fewer, and its rollback.
 //!
-//! In: what a transaction changes. Out: its commit timestamp, or the reason that there is none.
+//! In: a transaction's changes. Out: its commit timestamp, or the reason that there is none.
 //! Locks come first. Then the commit of the primary key decides; with an asynchronous or one-phase
 //! commit the last lock did, at a timestamp that the stores chose. The rest needs nobody to wait.
 

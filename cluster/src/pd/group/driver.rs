@@ -187,7 +187,7 @@ impl Driver {
         drop(seen);
         for (ticket, is_saved) in outputs.decided {
             if let Some(waiting) = self.waiting.remove(&ticket) {
-                // Whoever asked may have given up.
+                // The caller may have given up.
                 let _ = waiting.try_send(is_saved);
             }
         }

@@ -62,7 +62,7 @@ impl World {
         self.disks.extend(out.log.map(|log| (id, log)));
         self.decided.extend(out.decided);
         self.newest.extend(member.take_new_state().map(|state| (id, state)));
-        // Whoever is cut off is not heard.
+        // Messages from a member that is cut off are dropped.
         if !self.away.contains_key(&id) {
             self.travelling.extend(out.messages);
         }

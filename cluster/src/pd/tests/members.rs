@@ -216,7 +216,7 @@ async fn nothing_is_given_twice_and_nothing_forgotten_over_changes_of_the_leader
                     break;
                 }
                 let addr = three.running[leader].as_ref().expect("it runs").addr;
-                // Refused if the leader changed since: who leads is asked again.
+                // Refused if the leader changed since: the test looks the leader up again.
                 http().post(format!("http://{addr}/{path}")).send().await.expect("answers");
             }
         }

@@ -198,7 +198,7 @@ impl World {
                 self.answer(id, NetworkNode::Pd(member), Err(Broken::Refused));
             }
             PdInput::FromStore { store, .. } => self.refuse_store(store, member),
-            // Whoever asked sees that nobody answers.
+            // The caller gets no answer.
             PdInput::Ordered { .. } | PdInput::Checked { .. } => {}
         }
     }
@@ -355,7 +355,7 @@ impl World {
                         self.store(store).unanswered.remove(&question);
                     }
                 }
-                // Whoever asked may have given up.
+                // The caller may have given up.
                 PdEffect::Obeyed { answer, how } => _ = answer.send(how),
                 PdEffect::Given { answer, timestamp } => _ = answer.send(timestamp),
             }

@@ -24,7 +24,7 @@ impl World {
         self.set_timer(id);
     }
 
-    /// Kills a store's process as a power failure does: what its disk had not synced may be gone.
+    /// Kills a store's process as a power failure does: unsynced data may be gone.
     pub fn kill(&mut self, id: u64) {
         let Some(store) = self.stores.get_mut(&id) else { return };
         if store.state == SimulatedProcessState::Dead {

@@ -165,7 +165,8 @@ pub struct Outputs {
     pub notes: Vec<Note>,
 }
 
-/// A line for the log. What TiKV logs too has its words, so that both are read alike.
+/// A line for the log. Events that TiKV also logs use TiKV's wording, so one parser reads both
+/// logs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Note {
     /// The region that it is about.

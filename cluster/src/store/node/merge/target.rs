@@ -121,7 +121,7 @@ impl Node {
         self.touched.insert(target_id);
     }
 
-    /// Removes the source's peer. What it had is the target's from now on.
+    /// Removes the source's peer. Its data belongs to the target from now on.
     fn take_out(&mut self, source: &Region, target: &Region) -> Option<RegionData> {
         // In the same batch the keys are deleted here and written there.
         self.destroy(source.id, source.clone(), Some(target.clone()))

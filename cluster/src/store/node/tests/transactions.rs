@@ -198,7 +198,7 @@ fn a_transaction_ends_once_on_each_key() {
     assert!(!ask!(stores, REGION, BatchRollback, request).error.expect("refused").abort.is_empty());
     let now = stores.ts();
     assert_eq!(stores.status("a", start_ts, now).commit_version, commit_ts);
-    // Whoever finds the other lock resolves it, without knowing which keys there are.
+    // A client that finds the other lock resolves it, without knowing which keys there are.
     let (start_version, commit_version) = (start_ts, commit_ts);
     let request = kv::ResolveLockRequest { start_version, commit_version, ..Default::default() };
     assert_eq!(ask!(stores, REGION, ResolveLock, request).error, None);

@@ -133,7 +133,7 @@ impl SnapshotReader<'_> {
     /// Returns true if the lock's transaction may still be committed at or before the timestamp.
     fn is_in_the_way(&self, lock: &LockRecord, ts: u64) -> bool {
         let info = &lock.info;
-        // Whoever reads the newest value of a primary key may read the one before it: the
+        // A client that reads the newest value of a primary key may read the one before it: the
         // transaction has not been committed yet.
         let is_primary = ts == u64::MAX && info.key == info.primary_lock && !info.use_async_commit;
         matches!(info.lock_type(), Op::Put | Op::Del)

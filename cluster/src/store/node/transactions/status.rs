@@ -1,4 +1,4 @@
-//! Questions about a transaction by others that met its locks: is it alive, committed, rolled back?
+//! The status of a transaction (alive, committed or rolled back), for clients that met its locks.
 //!
 //! In: the primary key, or the secondary ones of an asynchronous commit. Out: the answer, which
 //! holds from then on: a transaction that has no lock where it should is rolled back by the

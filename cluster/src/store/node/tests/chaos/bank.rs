@@ -1,10 +1,10 @@
 //! Transactions under the same faults: transfers between accounts, in every mode, by clients that
 //! sometimes go away before they commit.
 //!
-//! An account holds a balance and the number of its transfers. Whoever reads all accounts at one
-//! timestamp finds balances whose sum is zero, and at least the transfers that were acknowledged
-//! before it asked for the timestamp. At the end there are no more than were begun. Half of
-//! the readers read some time after they asked, from any store.
+//! An account holds a balance and the number of its transfers. A client that reads all accounts at
+//! one timestamp finds balances whose sum is zero, and at least the transfers that were
+//! acknowledged before it asked for the timestamp. At the end there are no more than were begun.
+//! Half of the readers read some time after they asked, from any store.
 
 use super::*;
 use kv::{KeyError, LockInfo, Op};
