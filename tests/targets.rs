@@ -151,7 +151,7 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
         ("attaching to the cluster", true),
         ("detaching from the cluster", true),
         ("starting the cluster", false),
-        ("stopping the cluster", false),
+        ("terminating the cluster", false),
     ] {
         assert_eq!(said(&hurt).contains(phase), is_said, "{phase}: {}", said(&hurt));
     }

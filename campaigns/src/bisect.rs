@@ -10,7 +10,10 @@
 use crate::{CampaignError, attempts::Attempts};
 use checker::Validity;
 use judge::RunVerdict;
-use plan::{Plan, config::TargetConfig};
+use plan::{
+    Plan,
+    config::{DefectSpec, TargetConfig},
+};
 use std::path::Path;
 use targets::heal;
 
@@ -27,7 +30,7 @@ pub struct Version {
     /// The cluster to start.
     pub target: TargetConfig,
     /// The embedded cluster's defects.
-    pub defects: Vec<String>,
+    pub defects: Vec<DefectSpec>,
 }
 
 /// The result of a search.

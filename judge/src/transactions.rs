@@ -16,7 +16,10 @@ use histories::{
     Answer, AnswerRef, Committed, EventRef, Header, Key, Mode, Operation, OperationRef, OutcomeRef,
     Process, Seen, Step, Transaction, WhatRef,
 };
-use plan::numbered::{BALANCE, number_of};
+use plan::{
+    config::WorkloadName,
+    numbered::{BALANCE, number_of},
+};
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
@@ -55,7 +58,7 @@ pub struct WorkloadPromise {
 /// Finds the transactions of a run.
 #[derive(Debug)]
 pub struct PromiseFinder {
-    workload: String,
+    workload: Option<WorkloadName>,
     accounts: u64,
     seen: TransactionsSeen,
     invoked: HashMap<u64, u64, FxBuildHasher>,
@@ -84,7 +87,7 @@ impl PromiseFinder {
         let field = |name| header.fields.get(name);
         field("transactions")?;
         Some(Self {
-            workload: field("workload").and_then(|it| it.as_str()).unwrap_or_default().to_owned(),
+            workload: field("workload").and_then(|it| WorkloadName::deserialize(it).ok()),
             accounts: field("keys").and_then(serde_json::Value::as_u64).unwrap_or(0),
             seen: TransactionsSeen::default(),
             invoked: HashMap::default(),
@@ -155,7 +158,10 @@ impl PromiseFinder {
         if is_too_early {
             return;
         }
-        if self.workload == "bank" && is_reader && committed.seen.len() as u64 == self.accounts {
+        if self.workload == Some(WorkloadName::Bank)
+            && is_reader
+            && committed.seen.len() as u64 == self.accounts
+        {
             self.looks += 1;
             let total: i64 = committed.seen.iter().filter_map(number).fold(0, i64::saturating_add);
             let wanted = BALANCE.saturating_mul(self.accounts.cast_signed());
@@ -184,14 +190,14 @@ impl PromiseFinder {
                 continue;
             }
             let name = String::from_utf8_lossy(name);
-            if self.workload == "set" {
+            if self.workload == Some(WorkloadName::Set) {
                 self.looks += 1;
                 if !key.is_there {
                     self.broken
                         .push(format!("{name} was acknowledged, and is not there at the end"));
                 }
             }
-            if self.workload == "counter" {
+            if self.workload == Some(WorkloadName::Counter) {
                 // Its first write was no increment.
                 let least = key.acknowledged - 1;
                 let most = least + key.unknown;
@@ -205,17 +211,21 @@ impl PromiseFinder {
                 }
             }
         }
-        let kept = match &*self.workload {
-            "bank" => {
+        let kept = match self.workload {
+            Some(WorkloadName::Bank) => {
                 let total = BALANCE.saturating_mul(self.accounts.cast_signed());
                 format!("{} looks at all accounts, each with the total {total}", self.looks)
             }
-            "counter" => format!("{} counters count every acknowledged increment", self.looks),
-            "set" => format!("{} acknowledged elements, all there at the end", self.looks),
+            Some(WorkloadName::Counter) => {
+                format!("{} counters count every acknowledged increment", self.looks)
+            }
+            Some(WorkloadName::Set) => {
+                format!("{} acknowledged elements, all there at the end", self.looks)
+            }
             _ => return self.seen,
         };
         self.seen.promise = Some(WorkloadPromise {
-            workload: self.workload,
+            workload: self.workload.map_or("", WorkloadName::name).to_owned(),
             looks: self.looks,
             broken: self.broken.len() as u64,
             said: self.broken.into_iter().next().unwrap_or(kept),

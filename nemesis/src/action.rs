@@ -132,13 +132,13 @@ pub enum Action {
     /// Kill a store that follows in two neighbouring regions, merge them, start it again and let it
     /// lead.
     MergeLagging,
-    /// Stop the leader of a region, begin to merge its neighbour into it, and split it before it
+    /// Pause the leader of a region, begin to merge its neighbour into it, and split it before it
     /// can take the neighbour in.
     MergeRollback {
         /// The longest wait for another leader and the end of the merge, milliseconds.
         election_wait_ms_max: u64,
     },
-    /// Stop the leader, wait for acknowledged writes of another leader, stop the others and resume
+    /// Pause the leader, wait for acknowledged writes of a new leader, pause the others and resume
     /// the first leader.
     PauseOverlap {
         /// The longest wait for writes of another leader, milliseconds.
@@ -297,7 +297,7 @@ pub enum Action {
         /// The length of the fault, milliseconds.
         length_ms: u64,
     },
-    /// Stop PD or one of its members, wait, resume it.
+    /// Pause PD or one of its members, wait, resume it.
     PausePd {
         /// True for the leader of several members; otherwise any.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -19,6 +19,7 @@ pub mod scenario;
 pub mod times;
 
 pub use error::PlanError;
+pub use nemesis::FaultKind;
 
 use crate::{
     config::{
@@ -29,8 +30,8 @@ use crate::{
 };
 use cluster::read_mode::ReadMode;
 use nemesis::{
-    Action, BendableClocks, Capabilities, DisksToHurt, FAULTS_MAX, FaultKind, Faults, PlannedFault,
-    Possible, ScheduleConfig, schedule,
+    Action, BendableClocks, Capabilities, DisksToHurt, FAULTS_MAX, Faults, PlannedFault, Possible,
+    ScheduleConfig, schedule,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

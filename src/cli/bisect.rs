@@ -65,7 +65,7 @@ fn version(line: &str) -> Result<Version, Failure> {
     let (first, others) = line.split_once(' ').unwrap_or((line, ""));
     if first == "embedded" {
         let defects = others.split([',', ' ']).filter(|name| !name.is_empty());
-        return Ok(of(TargetConfig::Embedded, defects.map(str::to_owned).collect()));
+        return Ok(of(TargetConfig::Embedded, defects.map(str::parse).collect::<Result<_, _>>()?));
     }
     let folder = Path::new(line);
     if folder.is_dir() {

@@ -1,8 +1,10 @@
 //! The flags of `cluster` and its subcommands, named as those of `tiup playground` where it has
 //! them.
 
-use super::PdFlags;
-use super::suggested::{Suggested, defect_names};
+use super::{
+    PdFlags,
+    suggested::{Suggested, defect_names},
+};
 use crate::failure::Exit;
 use clap::{Args, Subcommand};
 use cluster::{profile::Profile, read_mode::ReadMode};
@@ -30,7 +32,7 @@ pub enum ClusterCommand {
     Kill(ChosenArgs),
     /// Start killed stores again: same address, same data
     Start(ChosenArgs),
-    /// Stop the processes of stores (SIGSTOP); `resume` lets them run again
+    /// Pause the processes of stores (SIGSTOP); `resume` lets them run again
     Pause(ChosenArgs),
     /// Let paused stores run again (SIGCONT)
     Resume(ChosenArgs),

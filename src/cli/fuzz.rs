@@ -11,7 +11,7 @@ use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
 use nemesis::Faults;
-use plan::config::{ApiVersion, ClientName, Config, TargetConfig};
+use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig};
 use std::{path::PathBuf, time::Duration};
 use targets::survey::surveyed;
 
@@ -141,7 +141,7 @@ impl FuzzArgs {
             api_version: self.api_version,
             target: config.target,
             prefix: config.workload.prefix,
-            defects: self.defect.clone(),
+            defects: config.cluster.defects,
             profile,
         };
         // A comparison searches for each defect by itself.
@@ -155,9 +155,9 @@ impl FuzzArgs {
         config.target =
             if self.simulate { TargetConfig::Simulated } else { self.target.target()? };
         config.workload.prefix = self.target.prefix()?;
-        config.cluster.defects.clone_from(&self.defect);
+        config.cluster.defects = DefectSpec::parse_all(&self.defect)?;
         config.cluster.api_version = self.api_version.unwrap_or_default();
-        let read = self.read(&config).or(Space::read_needed_by(&self.defect));
+        let read = self.read(&config).or(Space::read_needed_by(&config.cluster.defects));
         config.cluster.read = read.unwrap_or_default();
         config.check()?;
         Ok(surveyed(config)?)

@@ -19,7 +19,7 @@ pub struct ScenarioArgs {
     /// The experiment
     #[arg(value_enum)]
     pub scenario: ScenarioName,
-    /// two-stores: stop the stores without waiting for the new replicas, a race on purpose
+    /// two-stores: pause the stores without waiting for the new replicas, a race on purpose
     #[arg(long)]
     pub no_wait: bool,
     /// two-stores: the longest time without a success that is allowed

@@ -3,7 +3,10 @@
 use super::suggested::{Suggested, defect_names};
 use clap::Args;
 use cluster::{profile::Profile, read_mode::ReadMode};
-use plan::config::{ApiVersion, ClusterShape, DiskMode, GroupsNeeded, NetworkMode};
+use plan::{
+    PlanError,
+    config::{ApiVersion, ClusterShape, DefectSpec, DiskMode, GroupsNeeded, NetworkMode},
+};
 
 /// The flags of the embedded cluster's shape.
 #[derive(Debug, Args)]
@@ -69,8 +72,8 @@ pub struct ShapeArgs {
 
 impl ShapeArgs {
     /// Returns the unchecked shape.
-    pub fn shape(&self) -> ClusterShape {
-        ClusterShape {
+    pub fn shape(&self) -> Result<ClusterShape, PlanError> {
+        Ok(ClusterShape {
             stores: self.stores,
             replicas: self.replicas,
             // Its flag is that of the target, which may be PD's addresses.
@@ -88,7 +91,7 @@ impl ShapeArgs {
             groups: GroupsNeeded::default(),
             wall_clocks: false,
             read: self.read,
-            defects: self.defect.clone(),
-        }
+            defects: DefectSpec::parse_all(&self.defect)?,
+        })
     }
 }

@@ -27,7 +27,7 @@ impl TargetCheckArgs {
         let mut config = Config { name: "target-check".into(), ..Config::default() };
         config.seed = u64::from(rand::random::<u32>());
         config.target = self.target.target()?;
-        config.cluster = self.shape.shape();
+        config.cluster = self.shape.shape()?;
         config.cluster.pds = self.target.pds()?;
         config.workload.prefix = match self.target.prefix()? {
             none if none.is_empty() => "target-check/".into(),

@@ -171,7 +171,7 @@ impl TestArgs {
             name: self.name.clone().unwrap_or_else(|| default_name(self.workload, &faults)),
             seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
             target: self.target.target()?,
-            cluster: ClusterShape { pds: self.target.pds()?, ..self.shape.shape() },
+            cluster: ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? },
             workload: WorkloadConfig {
                 name: self.workload,
                 operations: OperationWeights::given(&self.operations),

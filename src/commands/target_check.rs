@@ -16,7 +16,7 @@ use crate::{
     },
     failure::{Exit, Failure},
 };
-use client::{Answer, Operation, RawKv, RequestOutcome, TikvClientOptions};
+use client::{Answer, Cause, Operation, RawKv, RequestOutcome, TikvClientOptions};
 use cluster::api_version::ApiVersion;
 use nemesis::{ProcessState, Region, StoreId, Target};
 use plan::{
@@ -241,7 +241,7 @@ async fn ask(client: &dyn RawKv, request: &Operation) -> Result<Answer, String> 
         if is_unknown && let Operation::Cas { key, expected: None, .. } = request {
             client.execute(&Operation::Delete { key: key.clone() }, OP_TIMEOUT).await;
         }
-        let has_no_leader = error.message.contains("region error");
+        let has_no_leader = matches!(error.cause, Cause::Region(_));
         let tries_max = if has_no_leader { TRIES_WITHOUT_LEADER } else { TRIES };
         if tries >= tries_max {
             return Err(error.message);

@@ -7,6 +7,7 @@
 use crate::{UnderTestError, server_log::TikvLogFormat, small_disks};
 use clap::Args;
 use cluster::{
+    defects::Defect,
     pd::{GroupConfig, MemberPlace, PdConfig},
     process_clock::refuse_before_1970,
     profile::Profile,
@@ -49,8 +50,8 @@ pub struct PdArgs {
     #[arg(long)]
     pub member: Vec<MemberPlace>,
     /// The defects that the cluster has on purpose.
-    #[arg(long)]
-    pub defect: Vec<String>,
+    #[arg(long, value_parser = plan::config::defect_named)]
+    pub defect: Vec<Defect>,
 }
 
 /// The flags of `internal-store`.
@@ -96,8 +97,8 @@ pub struct StoreArgs {
     #[arg(long)]
     pub loses_power: bool,
     /// The defects that the store has on purpose.
-    #[arg(long)]
-    pub defect: Vec<String>,
+    #[arg(long, value_parser = plan::config::defect_named)]
+    pub defect: Vec<Defect>,
 }
 
 /// The flags of `internal-exec`.
@@ -180,7 +181,7 @@ impl PdArgs {
         ];
         arguments.extend(self.peer_addr.map(|addr| format!("--peer-addr={addr}")));
         arguments.extend(self.member.iter().map(|member| format!("--member={member}")));
-        arguments.extend(self.defect.iter().map(|name| format!("--defect={name}")));
+        arguments.extend(self.defect.iter().map(|it| format!("--defect={}", it.name())));
         arguments
     }
 
@@ -195,7 +196,7 @@ impl PdArgs {
             profile: self.profile,
             max_replicas: self.max_replicas,
             group: self.peer_addr.map(|peer_addr| GroupConfig { peer_addr, members: self.member }),
-            defects: plan::config::defects_named(&self.defect)?,
+            defects: self.defect.into_iter().collect(),
         };
         cluster::pd::run(config).map_err(|error| ended("PD", error))
     }
@@ -223,7 +224,7 @@ impl StoreArgs {
         arguments.extend(self.enable_ttl.then(|| "--enable-ttl".to_owned()));
         arguments.push(format!("--api-version={}", self.api_version.number()));
         arguments.extend(self.loses_power.then(|| "--loses-power".to_owned()));
-        arguments.extend(self.defect.iter().map(|name| format!("--defect={name}")));
+        arguments.extend(self.defect.iter().map(|it| format!("--defect={}", it.name())));
         arguments
     }
 
@@ -244,7 +245,7 @@ impl StoreArgs {
             api_version: self.api_version,
             read: self.read,
             loses_power: self.loses_power,
-            defects: plan::config::defects_named(&self.defect)?,
+            defects: self.defect.into_iter().collect(),
         };
         cluster::store::run(config).map_err(|error| ended("the store", error))
     }

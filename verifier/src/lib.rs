@@ -84,35 +84,54 @@ pub enum Kind {
     Unproved,
 }
 
-/// Checks the lines of a proof, one for each key. The error is a sentence.
+/// The reason why a proof is not accepted.
+#[derive(Debug, thiserror::Error)]
+pub enum ProofError {
+    /// A line cannot be read.
+    #[error("the proof cannot be read: {0}")]
+    Unreadable(#[from] std::io::Error),
+    /// A line breaks the format.
+    #[error("a line of the proof is malformed: {0}")]
+    Malformed(#[from] serde_json::Error),
+    /// The proof does not hold for the history; the text names the step that fails.
+    #[error("{0}")]
+    Rejected(String),
+}
+
+/// Checks the lines of a proof, one for each key.
 pub fn verify(
     calls: Calls,
     lines: impl Iterator<Item = std::io::Result<String>>,
-) -> Result<Proved, String> {
+) -> Result<Proved, ProofError> {
+    use ProofError::Rejected;
     let contradictions = calls.contradictions().to_vec();
-    let (mut keys, transactions) = calls.apart()?;
+    let (mut keys, transactions) = calls.apart().map_err(Rejected)?;
     let mut transactions = Some(transactions);
     let mut proved = Proved::default();
     for line in lines {
-        let line = line.map_err(|error| format!("the proof cannot be read: {error}"))?;
-        let line = serde_json::from_str(&line)
-            .map_err(|error| format!("a line of the proof is malformed: {error}"))?;
+        let line = serde_json::from_str(&line?)?;
         let KeyProof { key, proof } = match line {
             Line::Key(proof) => proof,
             Line::Contradiction { contradiction: event } if contradictions.contains(&event) => {
                 return Ok(Proved { contradiction: Some(event), ..Proved::default() });
             }
             Line::Contradiction { contradiction: event } => {
-                return Err(format!("the answer to event {event} does not contradict its request"));
+                return Err(Rejected(format!(
+                    "the answer to event {event} does not contradict its request"
+                )));
             }
             Line::Transactions { transactions: proof } => {
-                let all = transactions.take().ok_or("the transactions come twice")?;
-                proved.transactions = Some(of_transactions(&all, &proof)?);
+                let all = transactions
+                    .take()
+                    .ok_or_else(|| Rejected("the transactions come twice".into()))?;
+                proved.transactions = Some(of_transactions(&all, &proof).map_err(Rejected)?);
                 continue;
             }
         };
-        let calls = keys.remove(&key.0).ok_or_else(|| format!("key {key} has nothing to prove"))?;
-        let rejection = |why: String| format!("key {key}: {why}");
+        let calls = keys
+            .remove(&key.0)
+            .ok_or_else(|| Rejected(format!("key {key} has nothing to prove")))?;
+        let rejection = |why: String| Rejected(format!("key {key}: {why}"));
         match proof {
             Proof::Order(order) => {
                 walk(&calls, &order).map_err(rejection)?;
@@ -130,13 +149,15 @@ pub fn verify(
         }
     }
     if let Some(event) = contradictions.first() {
-        return Err(format!("event {event}: the answer to a scan contradicts its request"));
+        return Err(Rejected(format!(
+            "event {event}: the answer to a scan contradicts its request"
+        )));
     }
     if transactions.is_some_and(|all| !all.is_empty()) {
-        return Err("the transactions are not in the proof".to_owned());
+        return Err(Rejected("the transactions are not in the proof".to_owned()));
     }
     match keys.keys().next() {
-        Some(key) => Err(format!("key {} is not in the proof", Text(key.clone()))),
+        Some(key) => Err(Rejected(format!("key {} is not in the proof", Text(key.clone())))),
         None => Ok(proved),
     }
 }

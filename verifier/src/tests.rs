@@ -28,7 +28,7 @@ fn calls(first: &str, second: &str) -> Calls {
 }
 
 fn said(calls: Calls, proof: &str) -> Result<Proved, String> {
-    verify(calls, [Ok(proof.to_owned())].into_iter())
+    verify(calls, [Ok(proof.to_owned())].into_iter()).map_err(|error| error.to_string())
 }
 
 #[test]
@@ -48,7 +48,12 @@ fn an_order_proves_a_valid_key_and_no_other_order_does() {
         let refused = said(good(), invalid).expect_err(invalid);
         assert!(refused.contains(why), "{invalid}: {refused}");
     }
-    assert!(verify(good(), std::iter::empty()).expect_err("nothing").contains("not in the proof"));
+    assert!(
+        verify(good(), std::iter::empty())
+            .expect_err("nothing")
+            .to_string()
+            .contains("not in the proof")
+    );
 }
 
 #[test]
@@ -83,5 +88,5 @@ fn a_scan_that_contradicts_its_request_is_wrong_without_its_keys() {
     assert_eq!(said(scan(outside), proof), Ok(proved));
     assert!(said(scan(inside), proof).expect_err("it fits").contains("does not contradict"));
     let nothing = verify(scan(outside), std::iter::empty());
-    assert!(nothing.expect_err("it is not proved").contains("contradicts its request"));
+    assert!(nothing.expect_err("it is not proved").to_string().contains("contradicts its request"));
 }

@@ -12,7 +12,10 @@ pub mod ycsb;
 use histories::{Answer, ClientId, Key, Operation, Value};
 use keys::Chooser;
 use plan::{
-    config::{ApiVersion, ClientName, Config, TargetConfig, WorkloadConfig, WorkloadName},
+    config::{
+        ApiVersion, ClientName, Config, TargetConfig, WorkloadConfig, WorkloadName,
+        WorkloadName::{Append, Bank, Counter, Set, TxnRegister},
+    },
     key_range::{CountedRange, ONE_MORE},
 };
 use proto::keys::KeyMode;
@@ -82,7 +85,7 @@ impl Workload {
         let key = |number| match config.name {
             WorkloadName::YcsbA => ycsb::key(number),
             WorkloadName::Register => register::key(number),
-            name => transactions::key(name, number),
+            name @ (Bank | Append | TxnRegister | Counter | Set) => transactions::key(name, number),
         };
         let prefixed = |number| [config.prefix.as_bytes(), &key(number)].concat();
         let keys = (0..config.keys).map(prefixed).collect();
@@ -132,7 +135,7 @@ impl Workload {
         let prefix = match self.config.name {
             WorkloadName::YcsbA => ycsb::PREFIX.to_vec(),
             WorkloadName::Register => register::PREFIX.to_vec(),
-            name => transactions::prefix(name),
+            name @ (Bank | Append | TxnRegister | Counter | Set) => transactions::prefix(name),
         };
         let start = [self.config.prefix.as_bytes(), &prefix].concat();
         let mut end = start.clone();
@@ -204,13 +207,15 @@ impl Workload {
                     self.has_wide_scans,
                 ))
             }
-            name => Kind::Transactions(Transactions::new(
-                name,
-                self.config.transactions.clone(),
-                rng,
-                chooser,
-                self.keys.to_vec(),
-            )),
+            name @ (Bank | Append | TxnRegister | Counter | Set) => {
+                Kind::Transactions(Transactions::new(
+                    name,
+                    self.config.transactions.clone(),
+                    rng,
+                    chooser,
+                    self.keys.to_vec(),
+                ))
+            }
         };
         // A list is read as a whole, so its elements are short.
         let is_list = self.config.name == WorkloadName::Append;

@@ -265,7 +265,7 @@ mod tests {
     fn wrong_clusters_are_not_counted_and_foreign_files_stay() {
         let runs_dir = tempfile::tempdir().expect("a directory");
         let mut plan = Plan::draw(Config::default()).expect("can be drawn");
-        plan.config.cluster.defects = vec!["stale-read".into()];
+        plan.config.cluster.defects = vec!["stale-read".parse().expect("a defect")];
         count(runs_dir.path(), &plan, &run());
         assert_eq!(CoverageMap::read(runs_dir.path()).expect("reads"), None);
         for text in ["{}", "[", r#"{"format":"jepsen-tikv coverage","version":2,"targets":{}}"#] {

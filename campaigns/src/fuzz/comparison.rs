@@ -48,7 +48,7 @@ pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignErro
             }
             pairs.push([by_chance?, guided?]);
         }
-        terminal::result(row(defect, &pairs));
+        terminal::result(row(&defect.to_string(), &pairs));
     }
     Ok(RunVerdict::Valid)
 }

@@ -272,7 +272,7 @@ mod tests {
 
     #[test]
     fn the_seed_decides_the_plans_and_the_defect_does_not() {
-        let defective = Space { defects: vec!["vote-twice".into()], ..space() };
+        let defective = Space { defects: vec!["vote-twice".parse().expect("a defect")], ..space() };
         let mut plans = first(&defective, 1, 30);
         for plan in &mut plans {
             plan.config.cluster.defects.clear();

@@ -130,7 +130,7 @@ mod tests {
     use crate::fuzz::FuzzProfile;
 
     fn space(defects: &[&str]) -> Space {
-        let defects = defects.iter().map(|it| (*it).to_owned()).collect();
+        let defects = defects.iter().map(|it| it.parse().expect("a defect")).collect();
         let (target, prefix, read) = (TargetConfig::Simulated, String::new(), None);
         Space { target, prefix, defects, read, api_version: None, profile: FuzzProfile::default() }
     }

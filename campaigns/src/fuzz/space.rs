@@ -10,7 +10,7 @@ use crate::CampaignError;
 use cluster::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
 use plan::{
     can_suffer,
-    config::{ClientName, OperationName, TargetConfig, WorkloadName},
+    config::{ClientName, DefectSpec, OperationName, TargetConfig, WorkloadName},
 };
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named_to_string};
 use serde::{Deserialize, Serialize};
@@ -28,7 +28,7 @@ pub struct Space {
     /// The prefix of every key.
     pub prefix: String,
     /// The defects of the cluster.
-    pub defects: Vec<String>,
+    pub defects: Vec<DefectSpec>,
     /// The read mode; `None` = drawn.
     pub read: Option<ReadMode>,
     /// The version of TiKV's API; `None` = drawn, but for a cluster that runs already.
@@ -46,7 +46,7 @@ impl Space {
         use WorkloadName::{Append, Bank, Counter, Set, TxnRegister};
         self.read = self.read.or(Self::read_needed_by(&self.defects));
         // The defects of transactions come last.
-        let first = self.defects.iter().filter_map(|text| defect(text)).min();
+        let first = self.defects.iter().map(|spec| spec.defect).min();
         if self.profile.workloads.is_empty() && first >= Some(Defect::ReadSkipsLock) {
             self.profile.workloads = vec![Bank, Append, TxnRegister, Counter, Set];
         }
@@ -54,17 +54,9 @@ impl Space {
     }
 
     /// Returns the read mode that one of these defects needs.
-    pub fn read_needed_by(defects: &[String]) -> Option<ReadMode> {
-        defects
-            .iter()
-            .any(|text| defect(text) == Some(Defect::LongLease))
-            .then_some(ReadMode::Lease)
+    pub fn read_needed_by(defects: &[DefectSpec]) -> Option<ReadMode> {
+        defects.iter().any(|spec| spec.defect == Defect::LongLease).then_some(ReadMode::Lease)
     }
-}
-
-/// Returns the defect that a value of `--defect` names.
-fn defect(text: &str) -> Option<Defect> {
-    Defect::from_name(text.split('@').next()?)
 }
 
 /// The ranges and lists that a plan's parts are drawn from.

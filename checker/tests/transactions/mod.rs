@@ -7,8 +7,9 @@ mod made;
 mod oracle;
 mod settled;
 
-use checker::{Collector, Options, ProofLine, TransactionsProof, TransactionsVerdict, Validity};
-use checker::{check, prove};
+use checker::{
+    Collector, Options, ProofLine, TransactionsProof, TransactionsVerdict, Validity, check, prove,
+};
 use histories::{Event, What};
 use made::{History, Kind};
 use oracle::{Demands, has_an_order};
@@ -107,7 +108,9 @@ fn verified(history: &History, proof: TransactionsProof) -> Result<Option<Proved
     history.events().iter().for_each(|event| calls.push(event.borrowed()));
     let line = ProofLine::Transactions { transactions: proof };
     let line = serde_json::to_string(&line).expect("JSON");
-    verify(calls, std::iter::once(Ok(line))).map(|proved| proved.transactions)
+    verify(calls, std::iter::once(Ok(line)))
+        .map(|proved| proved.transactions)
+        .map_err(|error| error.to_string())
 }
 
 #[test]

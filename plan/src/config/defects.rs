@@ -7,58 +7,96 @@
 
 use super::ClusterShape;
 use crate::PlanError;
-use cluster::{
-    defects::{Defect, Defects},
-    read_mode::ReadMode,
-};
+use cluster::{defects::Defect, read_mode::ReadMode};
 use nemesis::did_you_mean;
+use serde::{Deserialize, Serialize};
+use std::{fmt, str::FromStr};
 
-/// One defect, and the stores that have it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct Spec {
-    defect: Defect,
+/// One defect, and the stores that have it. Flags and files write it as `stale-read@1+3`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct DefectSpec {
+    /// The defect.
+    pub defect: Defect,
     /// The stores' numbers from 1; empty = every store.
-    stores: Vec<u32>,
+    pub stores: Vec<u32>,
 }
 
-impl Spec {
-    fn parse(text: &str, stores: u32) -> Result<Self, PlanError> {
-        let (name, numbers) = match text.split_once('@') {
-            Some((name, numbers)) => (name, Some(numbers)),
-            None => (text, None),
-        };
-        let defect = of_name(name)?;
-        let number = |number: &str| match number.trim_start_matches("store-").parse::<u32>() {
-            Ok(number) if (1..=stores).contains(&number) => Ok(number),
-            _ => Err(PlanError::Config(format!(
-                "--defect {text}: {number:?} is no store; write their numbers, 1 to {stores}, as in {name}@1+3"
-            ))),
-        };
-        let stores = numbers.map_or(Ok(Vec::new()), |all| all.split('+').map(number).collect())?;
-        Ok(Self { defect, stores })
+impl DefectSpec {
+    /// Parses the values of `--defect`.
+    pub fn parse_all(texts: &[impl AsRef<str>]) -> Result<Vec<Self>, PlanError> {
+        texts.iter().map(|text| text.as_ref().parse()).collect()
     }
+}
+
+impl FromStr for DefectSpec {
+    type Err = PlanError;
+
+    fn from_str(text: &str) -> Result<Self, PlanError> {
+        let (name, numbers) = text.split_once('@').unzip();
+        let defect = of_name(name.unwrap_or(text))?;
+        let stores = numbers.into_iter().flat_map(|all| all.split('+')).map(|number| {
+            let parsed = number.trim_start_matches("store-").parse();
+            parsed.map_err(|_| no_store(text, number, "from 1", defect))
+        });
+        Ok(Self { defect, stores: stores.collect::<Result<_, _>>()? })
+    }
+}
+
+impl fmt::Display for DefectSpec {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.defect.name())?;
+        let mut stores = self.stores.iter().enumerate();
+        stores.try_for_each(|(at, store)| write!(f, "{}{store}", if at == 0 { '@' } else { '+' }))
+    }
+}
+
+impl TryFrom<String> for DefectSpec {
+    type Error = PlanError;
+
+    fn try_from(text: String) -> Result<Self, PlanError> {
+        text.parse()
+    }
+}
+
+impl From<DefectSpec> for String {
+    fn from(spec: DefectSpec) -> Self {
+        spec.to_string()
+    }
+}
+
+fn no_store(text: &str, number: &str, range: &str, defect: Defect) -> PlanError {
+    let name = defect.name();
+    PlanError::Config(format!(
+        "--defect {text}: {number:?} is no store; write their numbers, {range}, as in {name}@1+3"
+    ))
 }
 
 impl ClusterShape {
-    fn specs(&self) -> Result<Vec<Spec>, PlanError> {
-        self.defects.iter().map(|text| Spec::parse(text, self.stores)).collect()
-    }
-
     pub(super) fn check_defects(&self) -> Result<(), PlanError> {
-        let long_lease = |spec: &Spec| spec.defect == Defect::LongLease;
-        if self.specs()?.iter().any(long_lease) && self.read != ReadMode::Lease {
-            return Err(PlanError::Config(
-                "--defect long-lease does nothing without leases: add --read lease".into(),
-            ));
+        for spec in &self.defects {
+            if let Some(number) = spec.stores.iter().find(|it| !(1..=self.stores).contains(it)) {
+                let range = format!("1 to {}", self.stores);
+                return Err(no_store(&spec.to_string(), &number.to_string(), &range, spec.defect));
+            }
+            if spec.defect == Defect::LongLease && self.read != ReadMode::Lease {
+                return Err(PlanError::Config(
+                    "--defect long-lease does nothing without leases: add --read lease".into(),
+                ));
+            }
         }
         Ok(())
     }
 
-    /// The defects of the store with this number, by name.
-    pub fn defects_of(&self, number: u32) -> Result<Vec<String>, PlanError> {
-        let has = |spec: &Spec| spec.stores.is_empty() || spec.stores.contains(&number);
-        let specs = self.specs()?.into_iter().filter(has);
-        Ok(specs.map(|spec| spec.defect.name().to_owned()).collect())
+    /// Returns the defects of the store with this number.
+    pub fn defects_of(&self, number: u32) -> Vec<Defect> {
+        let has = |spec: &&DefectSpec| spec.stores.is_empty() || spec.stores.contains(&number);
+        self.defects.iter().filter(has).map(|spec| spec.defect).collect()
+    }
+
+    /// Returns the defects as one text.
+    pub(super) fn defects_joined(&self, separator: &str) -> String {
+        self.defects.iter().map(ToString::to_string).collect::<Vec<_>>().join(separator)
     }
 }
 
@@ -72,32 +110,29 @@ pub fn of_name(name: &str) -> Result<Defect, PlanError> {
     })
 }
 
-/// The defects of these names, for one store.
-pub fn named(names: &[String]) -> Result<Defects, PlanError> {
-    names.iter().map(|name| Spec::parse(name, 0).map(|spec| spec.defect)).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn shape(defects: &[&str], read: ReadMode) -> ClusterShape {
-        let defects = defects.iter().map(|text| (*text).to_owned()).collect();
-        ClusterShape { read, defects, ..ClusterShape::default() }
+    fn shape(defects: &[&str], read: ReadMode) -> Result<ClusterShape, PlanError> {
+        let defects = DefectSpec::parse_all(defects)?;
+        let shape = ClusterShape { read, defects, ..ClusterShape::default() };
+        shape.check().map(|()| shape)
     }
 
     #[test]
     fn a_defect_is_every_stores_or_that_of_those_named() {
-        let shape = shape(&["stale-read@1+3", "cas-race"], ReadMode::ReadIndex);
-        shape.check().expect("usable");
-        assert_eq!(shape.defects_of(1).expect("known"), ["stale-read", "cas-race"]);
-        assert_eq!(shape.defects_of(2).expect("known"), ["cas-race"]);
-        assert_eq!(shape.defects_of(3).expect("known"), ["stale-read", "cas-race"]);
+        let texts = ["stale-read@1+3", "cas-race"];
+        let shape = shape(&texts, ReadMode::ReadIndex).expect("usable");
+        assert_eq!(shape.defects_of(1), [Defect::StaleRead, Defect::CasRace]);
+        assert_eq!(shape.defects_of(2), [Defect::CasRace]);
+        assert_eq!(shape.defects_of(3), [Defect::StaleRead, Defect::CasRace]);
+        assert_eq!(serde_json::json!(shape.defects), serde_json::json!(texts));
     }
 
     #[test]
     fn what_cannot_be_is_said_in_one_sentence() {
-        let said = |defect, read| shape(&[defect], read).check().expect_err("refused").to_string();
+        let said = |defect, read| shape(&[defect], read).expect_err("refused").to_string();
         let unknown = said("stale-reed", ReadMode::ReadIndex);
         assert!(unknown.contains("(did you mean stale-read?); `jepsen-tikv defects`"), "{unknown}");
         for invalid in ["stale-read@", "stale-read@0", "stale-read@7", "stale-read@1-3"] {
@@ -107,6 +142,6 @@ mod tests {
             );
         }
         assert!(said("long-lease", ReadMode::ReadIndex).contains("add --read lease"));
-        shape(&["long-lease@3"], ReadMode::Lease).check().expect("usable");
+        shape(&["long-lease@3"], ReadMode::Lease).expect("usable");
     }
 }

@@ -46,7 +46,7 @@ impl Config {
         flag("network", value_name(&shape.network), value_name(&other.network));
         flag("disk-faults", value_name(&shape.disk_faults), value_name(&other.disk_faults));
         flag("read", shape.read.name().to_owned(), other.read.name().to_owned());
-        flag("defect", shape.defects.join(","), other.defects.join(","));
+        flag("defect", shape.defects_joined(","), other.defects_joined(","));
         let (work, other) = (&self.workload, &defaults.workload);
         flag("workload", value_name(&work.name), value_name(&other.name));
         let operations = work.operations.as_ref().map(ToString::to_string);

@@ -13,7 +13,7 @@ mod target;
 mod transactions;
 
 pub use defaults::{FaultTimes, default_name};
-pub use defects::{named as defects_named, of_name as defect_named};
+pub use defects::{DefectSpec, of_name as defect_named};
 pub use flags::{shell_word, value_name};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use target::{
@@ -107,7 +107,8 @@ pub struct ClusterShape {
     pub read: ReadMode,
     /// The deliberate defects of the cluster: `NAME` or `NAME@STORE+STORE`, stores by their number
     /// from 1.
-    pub defects: Vec<String>,
+    #[schemars(with = "Vec<String>")]
+    pub defects: Vec<DefectSpec>,
 }
 
 fn one() -> u32 {
@@ -422,7 +423,7 @@ impl ClusterShape {
     pub fn defects_shown(&self) -> String {
         match self.defects.as_slice() {
             [] => String::new(),
-            defects => format!(", wrong on purpose: {}", defects.join(", ")),
+            _ => format!(", wrong on purpose: {}", self.defects_joined(", ")),
         }
     }
 

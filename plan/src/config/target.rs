@@ -181,7 +181,7 @@ impl TargetConfig {
     pub fn ending(&self) -> &'static str {
         match self {
             Self::Attach(_) => "detaching from the cluster",
-            _ => "stopping the cluster",
+            _ => "terminating the cluster",
         }
     }
 

@@ -18,7 +18,7 @@ use crate::{
 };
 use cluster::simulation::{Simulation, SimulationConfig};
 use course::SimulatedCourse;
-use plan::{Plan, config::defects_named};
+use plan::Plan;
 use run_directory::RunDirectory;
 use std::{sync::Arc, task::Poll};
 use target::SimulatedTarget;
@@ -41,7 +41,7 @@ pub fn record(
         .build()
         .map_err(RunError::System)?;
     runtime.block_on(async {
-        let simulation = Simulation::new(config(plan)?);
+        let simulation = Simulation::new(config(plan));
         let workload = Workload::of(&plan.config);
         let cluster = Arc::new(SimulatedTarget::new(simulation.clone(), &workload));
         let stage = Stage { plan, plan_hash: &plan_hash, workload, cluster };
@@ -56,13 +56,13 @@ pub fn record(
     })
 }
 
-fn config(plan: &Plan) -> Result<SimulationConfig, RunError> {
+fn config(plan: &Plan) -> SimulationConfig {
     let shape = &plan.config.cluster;
     // A simulated store's id is its number.
     let defects = (1..=shape.stores)
-        .map(|number| Ok((u64::from(number), defects_named(&shape.defects_of(number)?)?)))
-        .collect::<Result<_, RunError>>()?;
-    Ok(SimulationConfig {
+        .map(|number| (u64::from(number), shape.defects_of(number).into_iter().collect()))
+        .collect();
+    SimulationConfig {
         stores: shape.stores,
         replicas: shape.replicas,
         pds: shape.pds,
@@ -73,7 +73,7 @@ fn config(plan: &Plan) -> Result<SimulationConfig, RunError> {
         log_entries_kept: LOG_ENTRIES_KEPT,
         region_max_keys: shape.region_max_keys,
         api_version: shape.api_version,
-    })
+    }
 }
 
 /// Ready once somebody asked for an end. It has no timer, since a timer would take part in virtual

@@ -8,7 +8,7 @@ use super::{
     ports::FirstPorts,
 };
 use crate::{cli::UpArgs, failure::Failure};
-use plan::config::ClusterShape;
+use plan::config::{ClusterShape, DefectSpec};
 use serde::{Deserialize, Serialize};
 
 /// The default ports of PD, a store and its status, as TiKV's; the dashboard's is the playground's
@@ -96,7 +96,7 @@ impl ClusterOptions {
             api_version: flags.api_version.unwrap_or(base.api_version),
             profile: flags.profile.unwrap_or(base.profile),
             read: flags.read.unwrap_or(base.read),
-            defects: flags.defect.clone(),
+            defects: DefectSpec::parse_all(&flags.defect)?,
             ..base
         };
         if let Some(earlier) = earlier {

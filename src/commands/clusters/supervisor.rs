@@ -110,10 +110,7 @@ impl Supervisor<'_> {
     /// Starts every process; if a port is taken meanwhile, starts again with other ports.
     async fn start(&self) -> Result<UnderTest, Failure> {
         let (ClusterOptions { flags, directory, ports }, shape) = (self.options, &self.shape);
-        let defects_note = match shape.defects.as_slice() {
-            [] => String::new(),
-            defects => format!(", wrong on purpose: {}", defects.join(", ")),
-        };
+        let defects_note = shape.defects_shown();
         terminal::result(format_args!(
             "Starting the embedded cluster {}: {}{} stores, {} replicas, profile {}{defects_note}",
             directory.tag(),

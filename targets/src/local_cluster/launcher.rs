@@ -239,7 +239,7 @@ fn start_pd(launcher: &Launcher, slot: &mut Slot) -> Result<(), UnderTestError> 
         peer_addr: slot.peer_addr,
         member: launcher.members.clone(),
         // Those that no single store has.
-        defect: shape.defects_of(0)?,
+        defect: shape.defects_of(0),
     };
     let arguments = arguments.to_arguments();
     let born = |pid| launcher.born(slot.number, pid);
@@ -303,7 +303,7 @@ pub fn start_store(
         api_version: shape.api_version,
         read: shape.read,
         loses_power: slot.disk.is_some(),
-        defect: shape.defects_of(slot.number)?,
+        defect: shape.defects_of(slot.number),
     };
     let arguments = arguments.to_arguments();
     let born = |pid| launcher.born(slot.number, pid);
