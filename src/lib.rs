@@ -55,7 +55,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
-            commands::test::recording_cost(&plan::Plan::draw(args.config()?)?, &args.runs_dir)
+            commands::run_steps::recording_cost(&plan::Plan::draw(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),

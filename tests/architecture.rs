@@ -247,6 +247,16 @@ fn names_in_a_list_of_imports_are_found() {
 }
 
 #[test]
+fn the_flow_of_a_run_fits_one_screen() {
+    let file = include_str!("../src/commands/test.rs");
+    let mut flow = &file[file.find("pub fn command").expect("the command")..];
+    assert!(flow.lines().count() <= 45, "move details to run_steps.rs");
+    for stage in [".config(", "Plan::draw(", "record(", "judge::of_run(", "report::conclude("] {
+        flow = flow.split_once(stage).unwrap_or_else(|| panic!("{stage} is not in its place")).1;
+    }
+}
+
+#[test]
 fn the_checker_has_no_runtime_and_no_clock() {
     let edges = edges(&metadata());
     for banned in ["tokio", "rand", "rand_chacha", "nix", "jiff"] {

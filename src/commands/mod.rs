@@ -19,6 +19,7 @@ pub mod nemeses;
 mod parquet_file;
 pub mod pd_endpoints;
 pub mod report;
+pub mod run_steps;
 pub mod serve;
 pub mod target_check;
 pub mod test;

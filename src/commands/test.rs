@@ -3,27 +3,17 @@
 //! The whole flow: flags → configuration → plan.json → history.jsonl → verdict.json → what a person
 //! reads. Each stage gets the values and files of the one before, and asks nobody else.
 
+use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
     cli::{RunOptions, TestArgs},
     failure::{Exit, Failure, ending},
-    watch::{
-        audience::Watching,
-        ended_page::{Conclusion, EndedPage},
-        tui::Tui,
-    },
+    watch::ended_page::Conclusion,
 };
 use campaigns::{coverage, parts};
-use plan::{Plan, config::TargetConfig};
-use run::{
-    Purpose, Run, RunSettings, audience::Nobody, interrupt::SignalListener, open_files, simulate,
-};
-use run_directory::{RunDirectory, shown, write_whole};
-use std::{path::Path, time::Duration};
-use targets::{
-    consent, heal,
-    survey::{refuse_place, surveyed},
-};
-use terminal::progress::Progress;
+use plan::Plan;
+use run_directory::RunDirectory;
+use std::path::Path;
+use targets::{consent, survey::surveyed};
 
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
@@ -41,16 +31,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
 /// cluster that somebody else started.
 pub fn carry_out(plan: &Plan, runs_dir: &Path, options: RunOptions) -> Result<Exit, Failure> {
-    let name = if is_simulated(plan) {
-        format!("simulated-{}", plan.config.name)
-    } else {
-        consent::ask(plan)?;
-        heal::before_a_run()?;
-        refuse_place(&plan.started(), runs_dir)?;
-        plan.config.name.clone()
-    };
-    let files = RunDirectory::create(runs_dir, &name)?;
-    write_whole(&files.plan(), &plan.to_json()?)?;
+    let files = create_directory(plan, runs_dir)?; // → plan.json
     carry_out_in(plan, &files, options, Some(runs_dir))
 }
 
@@ -62,107 +43,17 @@ pub fn carry_out_in(
     options: RunOptions,
     counted_in: Option<&Path>,
 ) -> Result<Exit, Failure> {
-    terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
-    let mut page = EndedPage::default();
-    let recorded = if is_simulated(plan) {
-        simulated(plan, files)
-    } else {
-        real(plan, files, &options, &mut page)
-    };
-    let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
-    let shown_run = shown(files);
-    let quits = quits_at_once(format!(
-        "interrupted before the verdict; the history is whole: jepsen-tikv check {shown_run}"
-    ))?;
-    terminal::note("judging the history");
-    page.phase("judging");
+    let (troubles, mut page) = record(plan, files, &options)?; // → history.jsonl
+    let quits = begin_judging(files, &page)?;
     let judged = judge::of_run(files, &options.judging());
     if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {
         coverage::count(runs_dir, plan, &judgement.coverage);
     }
     let conclusion = Conclusion::of(&judged);
+    // → verdict.json, report.html, the terminal
     let verdict =
         report::conclude(files, judged, &troubles, &repeated_by(plan, files), options.output);
     drop(quits);
     page.end(conclusion, files);
     ending(verdict)
-}
-
-/// Quits the process at the next signal, with the sentence, for as long as the value lives: for
-/// work that no longer has anything to heal, which tokio's handlers would let nobody interrupt.
-fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
-    let listener = SignalListener::start()?;
-    let failure = Failure::new(Exit::Interrupted, sentence);
-    listener.at_first_signal(move || std::process::exit(failure.report().into()));
-    Ok(listener)
-}
-
-fn is_simulated(plan: &Plan) -> bool {
-    plan.config.target == TargetConfig::Simulated
-}
-
-/// Writes the history of a run in virtual time. Returns the faults that could not be healed, in
-/// sentences.
-fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> {
-    let listener = SignalListener::start()?;
-    Ok(simulate::record(plan, files, &listener.interrupt())?)
-}
-
-/// Writes the history of a run on real processes, and leaves its live page, which waits for the
-/// verdict. Returns the target's own troubles, in sentences.
-fn real(
-    plan: &Plan,
-    files: &RunDirectory,
-    options: &RunOptions,
-    page: &mut EndedPage,
-) -> Result<Vec<String>, Failure> {
-    for warning in plan.warnings()?.into_iter().chain(open_files::too_few_for(&plan.config)) {
-        terminal::note(format_args!("note: {warning}"));
-    }
-    let progress = if options.tui { Progress::on_screen() } else { Progress::new() };
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
-    let tui = options.tui.then(|| Tui::start(&plan.config.name, &progress)).transpose()?;
-    let seen = tui.as_ref().map(Tui::seen);
-    let addresses = (options.live, options.metrics);
-    let watching = runtime.block_on(Watching::begin(plan, addresses, seen, &progress))?;
-    let run = Run {
-        plan,
-        directory: files,
-        options: options.options(),
-        progress: &progress,
-        audience: &watching,
-    };
-    let troubles = runtime.block_on(run.carry_out(Purpose::Test));
-    *page = watching.ended_page();
-    runtime.shutdown_timeout(Duration::from_secs(5));
-    drop(tui);
-    progress.finish();
-    Ok(troubles?)
-}
-
-/// The command that repeats a run. The target's measure may have changed the plan in its file.
-fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
-    let read = Plan::read(&files.plan());
-    let repeated = read.as_ref().unwrap_or(plan).repeated_by(&files.plan());
-    repeated.unwrap_or_else(|_| format!("jepsen-tikv replay {}", shown(files)))
-}
-
-/// Measures the cost of recording: windows of work with and without it in turn, in one run.
-pub fn recording_cost(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
-    let run = RunDirectory::create(runs_dir, "recording-cost")?;
-    let progress = Progress::new();
-    let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
-    let measured = Run {
-        plan,
-        directory: &run,
-        options: RunSettings::default(),
-        progress: &progress,
-        audience: &Nobody,
-    };
-    let lines = runtime.block_on(measured.carry_out(Purpose::RecordingCost))?;
-    progress.finish();
-    for line in lines {
-        terminal::result(line);
-    }
-    Ok(Exit::Valid)
 }
