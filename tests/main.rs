@@ -37,5 +37,6 @@ mod proofs;
 mod simulation;
 mod style;
 mod targets;
+mod tiup;
 mod walkthrough;
 mod ways_out;

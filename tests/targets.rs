@@ -1,10 +1,10 @@
-//! Every kind of target, on the built binary: embedded, stand-ins for real binaries and for tiup,
-//! and a cluster that somebody else started, here and behind ssh.
+//! Every kind of target, on the built binary: embedded, stand-ins for real binaries, and a cluster
+//! that somebody else started, here and behind ssh. `tiup.rs` has the targets that need tiup.
 
 use crate::place::STAND_IN;
 use std::{
     fs,
-    os::unix::fs::{PermissionsExt, symlink},
+    os::unix::fs::symlink,
     path::{Path, PathBuf},
     process::{Child, Command, Output, Stdio},
     time::{Duration, Instant},
@@ -160,37 +160,6 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     // The keys are deleted, so the same prefix is free again.
     let again = test(&["--prefix", "other/", "--nemesis", "none", "--time", "1"]);
     assert!(matches!(code(&again), 0 | 2), "{}", said(&again));
-}
-
-#[test]
-fn a_playground_without_tiup_is_refused_with_the_way_to_install_it() {
-    let runs = tempfile::tempdir().expect("a directory");
-    let mut command = Command::new(BINARY);
-    command.args(["test", "--target", "playground", "--runs-dir"]).arg(runs.path());
-    let output = command.env("PATH", "").stdin(Stdio::null()).output().expect("it starts");
-    assert_eq!(code(&output), 64);
-    assert!(said(&output).contains("install"), "{}", said(&output));
-}
-
-/// A stand-in for `tiup` that starts a PD and stores like the real playground, and ends them at
-/// Ctrl-C.
-const TIUP: &str = include_str!("stand_ins/tiup");
-
-#[test]
-fn what_tiup_starts_is_a_target_too() {
-    let (runs, programs) = (tempfile::tempdir().expect("a directory"), stand_ins());
-    let tiup = programs.path().join("tiup");
-    fs::write(&tiup, TIUP).expect("written");
-    fs::set_permissions(&tiup, fs::Permissions::from_mode(0o755)).expect("executable");
-    let inherited = std::env::var("PATH").unwrap_or_default();
-    let mut command = Command::new(BINARY);
-    command.args(["target-check", "--target", "playground", "--version", "v8.5.4"]);
-    command.args(["--stores", "3", "--runs-dir"]).arg(runs.path()).stdin(Stdio::null());
-    command.env("PATH", format!("{}:{inherited}", programs.path().display()));
-    let output = command.env("BIN", programs.path()).output().expect("it starts");
-    let text = said(&output);
-    assert_eq!(code(&output), 0, "{text}");
-    assert!(text.contains("kill and start a store") && text.contains("not offered"), "{text}");
 }
 
 /// An sshd of the test's own on a free port, with keys of its own.

@@ -5,7 +5,7 @@
 //! values, or one sentence that names the missing flag. At a terminal the user is asked instead.
 //! Starts nothing, and contacts nobody.
 
-use super::target::{on_path, program};
+use super::target::{on_path, program, servers};
 use crate::failure::Failure;
 use clap::Args;
 use plan::{
@@ -27,7 +27,7 @@ pub struct NamedArgs {
     /// binaries: the program pd-server [default: the plan's, if it is the one on PATH]
     #[arg(long, value_name = "PATH")]
     pub pd_server: Option<PathBuf>,
-    /// playground: TiKV's version, which tiup downloads if it is not there
+    /// binaries, playground: version of TiKV and PD, which tiup installs if needed
     #[arg(long, value_name = "VERSION")]
     pub version: Option<String>,
     /// attach: PD's members, HOST:PORT; one of them is enough
@@ -67,6 +67,11 @@ pub struct NamedArgs {
     /// attach: allow faults without asking; otherwise they need your confirmation at the terminal
     #[arg(long)]
     pub allow_faults: bool,
+    /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
+    /// this can make the other data unreadable
+    #[arg(long)]
+    #[arg(hide_short_help = true)]
+    pub allow_mixed_apis: bool,
 }
 
 /// The values that only the plan names, as flags, one string each.
@@ -130,6 +135,11 @@ impl NamedArgs {
     }
 
     fn programs(&self, binaries: &mut BinariesConfig) -> Result<Missing, Failure> {
+        if let Some(version) = &self.version {
+            let (tikv, pd) = (self.tikv_server.as_deref(), self.pd_server.as_deref());
+            (binaries.tikv_server, binaries.pd_server) = servers(tikv, pd, Some(version))?;
+            return Ok(Vec::new());
+        }
         let mut missing = Vec::new();
         let named = [
             (&mut binaries.tikv_server, &self.tikv_server, "tikv-server"),
@@ -194,6 +204,7 @@ impl NamedArgs {
             }
         }
         attach.allow_faults = self.allow_faults;
+        attach.allow_mixed_apis = self.allow_mixed_apis;
         Ok(missing)
     }
 
@@ -201,7 +212,7 @@ impl NamedArgs {
         let given = [
             ("--tikv-server", self.tikv_server.is_some(), "binaries"),
             ("--pd-server", self.pd_server.is_some(), "binaries"),
-            ("--version", self.version.is_some(), "playground"),
+            ("--version", self.version.is_some(), "binaries or playground"),
             ("--pd", !self.pd.is_empty(), "attach"),
             ("--ssh", !self.ssh.is_empty(), "attach"),
             ("--ssh-command", self.ssh_command != "ssh", "attach"),
@@ -211,8 +222,12 @@ impl NamedArgs {
             ("--cert", self.cert.is_some(), "attach"),
             ("--key", self.key.is_some(), "attach"),
             ("--allow-faults", self.allow_faults, "attach"),
+            ("--allow-mixed-apis", self.allow_mixed_apis, "attach"),
         ];
-        match given.into_iter().find(|(_, given, of)| *given && *of != kind) {
+        match given
+            .into_iter()
+            .find(|(_, given, of)| *given && !of.split(" or ").any(|it| it == kind))
+        {
             None => Ok(()),
             Some((flag, _, of)) => Err(Failure::usage(format!(
                 "{flag} is about a plan of --target {of}, and this one's target is {kind}"

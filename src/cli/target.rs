@@ -6,6 +6,7 @@ use plan::config::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, PlaygroundConfig, SecurityConfig, TargetConfig,
 };
 use std::path::{Path, PathBuf};
+use targets::tiup::{self, Component};
 
 /// The kind of cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -39,7 +40,8 @@ pub struct TargetArgs {
     #[arg(long, value_name = "SIZE")]
     #[arg(hide_short_help = true)]
     pub region_split_size: Option<String>,
-    /// playground: TiKV's version, e.g. v8.5.4 [default: tiup's latest]
+    /// binaries, playground: version of TiKV and PD, which tiup installs if needed: v8.5.4, latest
+    /// or nightly
     #[arg(long, value_name = "VERSION")]
     #[arg(hide_short_help = true)]
     pub version: Option<String>,
@@ -79,6 +81,11 @@ pub struct TargetArgs {
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub allow_faults: bool,
+    /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
+    /// this can make the other data unreadable
+    #[arg(long)]
+    #[arg(hide_short_help = true)]
+    pub allow_mixed_apis: bool,
     /// Prefix of every key [default: none; attach: jepsen-tikv/]
     #[arg(long)]
     #[arg(hide_short_help = true)]
@@ -96,25 +103,20 @@ impl TargetArgs {
         self.refuse_foreign_flags()?;
         match self.target {
             TargetName::Embedded => Ok(TargetConfig::Embedded),
-            TargetName::Binaries => Ok(TargetConfig::Binaries(BinariesConfig {
-                tikv_server: program(self.tikv_server.as_deref(), "tikv-server", "--tikv-server")?,
-                pd_server: program(self.pd_server.as_deref(), "pd-server", "--pd-server")?,
-                region_split_size: self.region_split_size.clone(),
-            })),
-            TargetName::Playground => {
-                let tiup = on_path("tiup").ok_or_else(|| {
-                    Failure::usage(
-                        "--target playground needs tiup, which is not on PATH: install it as https://tiup.io says \
-                         (curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh), \
-                         or use --target binaries",
-                    )
-                })?;
-                Ok(TargetConfig::Playground(PlaygroundConfig {
-                    tiup,
-                    version: self.version.clone(),
+            TargetName::Binaries => {
+                let (tikv, pd) = (self.tikv_server.as_deref(), self.pd_server.as_deref());
+                let (tikv_server, pd_server) = servers(tikv, pd, self.version.as_deref())?;
+                Ok(TargetConfig::Binaries(BinariesConfig {
+                    tikv_server,
+                    pd_server,
                     region_split_size: self.region_split_size.clone(),
                 }))
             }
+            TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
+                tiup: tiup_for("--target playground")?,
+                version: self.version.clone(),
+                region_split_size: self.region_split_size.clone(),
+            })),
             TargetName::Attach => self.attach().map(TargetConfig::Attach),
         }
     }
@@ -164,6 +166,7 @@ impl TargetArgs {
             kill_command: self.kill_command.clone(),
             start_command: self.start_command.clone(),
             allow_faults: self.allow_faults,
+            allow_mixed_apis: self.allow_mixed_apis,
             keep_keys: self.keep_keys,
             security,
             found: None,
@@ -190,11 +193,11 @@ impl TargetArgs {
     fn refuse_foreign_flags(&self) -> Result<(), Failure> {
         let (binaries, playground) = (TargetName::Binaries, TargetName::Playground);
         let attach = TargetName::Attach;
-        let given: [(&str, bool, &[TargetName]); 14] = [
+        let given: [(&str, bool, &[TargetName]); 15] = [
             ("--tikv-server", self.tikv_server.is_some(), &[binaries]),
             ("--pd-server", self.pd_server.is_some(), &[binaries]),
             ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),
-            ("--version", self.version.is_some(), &[playground]),
+            ("--version", self.version.is_some(), &[binaries, playground]),
             ("--pd", self.pds().is_err(), &[attach]),
             ("--ssh", !self.ssh.is_empty(), &[attach]),
             ("--ssh-command", self.ssh_command != "ssh", &[attach]),
@@ -204,6 +207,7 @@ impl TargetArgs {
             ("--cert", self.cert.is_some(), &[attach]),
             ("--key", self.key.is_some(), &[attach]),
             ("--allow-faults", self.allow_faults, &[attach]),
+            ("--allow-mixed-apis", self.allow_mixed_apis, &[attach]),
             ("--keep-keys", self.keep_keys, &[attach]),
         ];
         let foreign = given.iter().find(|(_, given, of)| *given && !of.contains(&self.target));
@@ -219,13 +223,42 @@ impl TargetArgs {
     }
 }
 
+/// Returns the paths of tikv-server and pd-server. With a version, tiup supplies those not given.
+pub(super) fn servers(
+    tikv: Option<&Path>,
+    pd: Option<&Path>,
+    version: Option<&str>,
+) -> Result<(PathBuf, PathBuf), Failure> {
+    if tikv.is_some() && pd.is_some() && version.is_some() {
+        return Err(Failure::usage(
+            "--version has no effect with both --tikv-server and --pd-server: leave one out",
+        ));
+    }
+    let server = |given, component, name| match (given, version) {
+        (None, Some(version)) => Ok(tiup::server(&tiup_for("--version")?, component, version)?),
+        _ => program(given, name, &format!("--{name}")),
+    };
+    Ok((server(tikv, Component::Tikv, "tikv-server")?, server(pd, Component::Pd, "pd-server")?))
+}
+
+/// Returns the path of tiup, which a flag needs.
+fn tiup_for(flag: &str) -> Result<PathBuf, Failure> {
+    on_path("tiup").ok_or_else(|| {
+        Failure::usage(format!(
+            "{flag} needs tiup, which is not on PATH: install it as https://tiup.io says \
+             (curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh), \
+             or use --target binaries --tikv-server PATH --pd-server PATH"
+        ))
+    })
+}
+
 /// Returns the given program, or the one on PATH, as an absolute path that is valid in any
 /// directory.
 pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<PathBuf, Failure> {
     let path = match given {
         Some(path) => path.to_owned(),
         None => on_path(name).ok_or_else(|| {
-            Failure::usage(format!("{name} is not on PATH: say where it is with {flag} PATH"))
+            Failure::usage(format!("{name} is not on PATH: say where it is with {flag} PATH, or let tiup install it with --version v8.5.4"))
         })?,
     };
     if !path.is_file() {

@@ -30,6 +30,7 @@ pub mod server_log;
 mod small_disks;
 pub mod state;
 pub mod survey;
+pub mod tiup;
 pub mod under_test;
 pub mod undo;
 mod user_commands;

@@ -1,9 +1,9 @@
 //! A cluster that `tiup playground` starts, and which ends with it.
 //!
 //! In: the shape, and tiup. Out: PD's address, read from tiup's output, and the stores as on any
-//! cluster that others started: named by PD, their processes found by their ports. At the end tiup
-//! gets SIGINT, like Ctrl-C, and ends them all. Remaining processes are killed, tiup's data is
-//! removed, and the logs are kept.
+//! cluster that others started: named by PD, their processes found by their ports. At the end the
+//! playground gets SIGINT and stops them all. Remaining processes are killed, tiup's data is
+//! removed, and the logs are kept. The same happens if the start fails or is interrupted.
 
 use super::{
     attached::{self, AttachedCluster},
@@ -13,6 +13,10 @@ use super::{
 use crate::{
     UnderTestError,
     state::{OwnRecord, Started},
+    tiup::{
+        self,
+        process::{TiupProcess, last_line},
+    },
 };
 use client::PdHttp;
 use nemesis::{ProcessIdentity, ProcessState, StoreId};
@@ -21,18 +25,14 @@ use plan::config::{AttachConfig, ClusterShape, PlaygroundConfig};
 use run_directory::write_whole;
 use std::{
     collections::BTreeMap,
-    fs::{self, File},
-    os::unix::process::CommandExt,
+    fs,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
     sync::Arc,
     time::{Duration, Instant},
 };
 
 /// The time for tiup to start the cluster, with downloads.
 const UP_WITHIN: Duration = Duration::from_mins(10);
-/// The time for tiup to end its processes.
-const END_WITHIN: Duration = Duration::from_secs(30);
 const GONE_WITHIN: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(300);
 const PD_PATIENCE: Duration = Duration::from_secs(2);
@@ -40,25 +40,53 @@ const PD_PATIENCE: Duration = Duration::from_secs(2);
 /// A running playground.
 #[derive(Debug)]
 pub struct Playground {
-    tiup: PathBuf,
-    tag: String,
-    child: Option<Child>,
+    /// `None` once it is terminated.
+    instance: Option<Instance>,
+    /// True once an unexpected exit of tiup was reported.
+    exit_reported: bool,
     cluster: AttachedCluster,
     pd: Vec<ProcessIdentity>,
-    logs: PathBuf,
     output: PathBuf,
+}
+
+/// The processes and data of one tag. Dropping it stops the processes and removes the data.
+#[derive(Debug)]
+struct Instance {
+    tiup: PathBuf,
+    tag: String,
+    process: TiupProcess,
+    /// PD and the stores, once they are known.
+    servers: Vec<ProcessIdentity>,
+    logs: PathBuf,
     record: Arc<OwnRecord>,
 }
 
-/// Ends tiup if the start fails.
-struct Starting {
-    child: Option<Child>,
+impl Instance {
+    /// Records the running processes for `heal`: tiup dies with the tester, but the others do not.
+    fn note_running(&self) -> Result<(), UnderTestError> {
+        let leader = |it| Started { leads_group: true, ..Started::new("tiup".into(), it) };
+        let servers = self.servers.iter().filter(|it| it.state() != ProcessState::Gone);
+        let running = servers.cloned().map(named).chain(self.process.identity().map(leader));
+        self.record.note_started(running.collect())
+    }
 }
 
-impl Drop for Starting {
+impl Drop for Instance {
     fn drop(&mut self) {
-        if let Some(mut child) = self.child.take() {
-            end(&mut child);
+        self.process.stop();
+        for process in self.servers.iter().filter(|it| it.state() != ProcessState::Gone) {
+            // Our tiup started it and is gone: no other process will end it.
+            if process.signal(Signal::SIGKILL).is_err() {
+                tracing::error!(%process, "could not be ended");
+            }
+            process.await_state(|state| state == ProcessState::Gone, GONE_WITHIN);
+        }
+        if let Err(failure) = self.note_running() {
+            tracing::warn!(%failure, "what was ended is still noted as running");
+        }
+        keep_logs(&self.tag, &self.logs);
+        if let Err(error) = tiup::run(&self.tiup, &["clean", &self.tag]) {
+            tracing::warn!(%error, "the playground's data is left");
         }
     }
 }
@@ -78,41 +106,22 @@ impl Playground {
         let size = config.region_split_size.as_deref();
         write_whole(&kv, configuration_files::tikv(shape, size).as_bytes())?;
         let tag = format!("jepsen-tikv-{}", std::process::id());
-        let output = run_path.join("logs").join("tiup.log");
-        let mut command = Command::new(std::env::current_exe().map_err(UnderTestError::System)?);
-        command.arg("internal-exec").arg(format!("--parent-pid={}", std::process::id()));
-        command.arg("--").args(arguments(config, shape, &tag, (&absolute(&pd)?, &absolute(&kv)?)));
-        let file = File::create(&output).map_err(UnderTestError::Io)?;
-        command.stdin(Stdio::null()).stdout(file.try_clone().map_err(UnderTestError::Io)?);
-        command.stderr(file).process_group(0);
-        let child = command.spawn().map_err(UnderTestError::Io)?;
-        let tiup = ProcessIdentity::of(child.id())
-            .map(|process| Started { leads_group: true, ..Started::new("tiup".into(), process) });
-        let mut starting = Starting { child: Some(child) };
-        // tiup ends with this process, but the processes that it started do not.
-        record.note_started(tiup.iter().cloned().collect())?;
-        let (endpoint, cluster) = await_up(&mut starting, shape, &output).await?;
+        let logs = run_path.join("logs");
+        let output = logs.join("tiup.log");
+        let arguments = arguments(config, shape, &tag, (&absolute(&pd)?, &absolute(&kv)?));
+        let process = TiupProcess::spawn(&config.tiup, &arguments, &output, &output)?;
+        let tiup = config.tiup.clone();
+        let mut instance = Instance { tiup, tag, process, servers: Vec::new(), logs, record };
+        instance.note_running()?;
+        let (endpoint, cluster) = await_up(&mut instance.process, shape, &output).await?;
         let pd = endpoint.rsplit_once(':').and_then(|(host, port)| {
             listening::process(&attached::addresses(host), port.parse().ok()?).ok()
         });
-        let started = Self {
-            tiup: config.tiup.clone(),
-            tag,
-            child: starting.child.take(),
-            cluster,
-            pd: pd.into_iter().collect(),
-            logs: run_path.join("logs"),
-            output,
-            record,
-        };
-        let noted = started.processes().into_iter().map(named).chain(tiup);
-        started.record.note_started(noted.collect())?;
-        Ok(started)
-    }
-
-    fn processes(&self) -> Vec<ProcessIdentity> {
-        let stores = self.cluster.stores().into_values().filter_map(|place| place.process);
-        stores.chain(self.pd.iter().cloned()).collect()
+        let stores = cluster.stores().into_values().filter_map(|place| place.process);
+        instance.servers = stores.chain(pd.clone()).collect();
+        instance.note_running()?;
+        let pd = pd.into_iter().collect();
+        Ok(Self { instance: Some(instance), exit_reported: false, cluster, pd, output })
     }
 }
 
@@ -125,14 +134,14 @@ fn absolute(path: &Path) -> Result<PathBuf, UnderTestError> {
     std::path::absolute(path).map_err(UnderTestError::System)
 }
 
-/// tiup's command line.
+/// tiup's arguments.
 fn arguments(
     config: &PlaygroundConfig,
     shape: &ClusterShape,
     tag: &str,
     (pd_config, kv_config): (&Path, &Path),
 ) -> Vec<String> {
-    let mut arguments = vec![config.tiup.display().to_string(), "playground".into()];
+    let mut arguments = vec!["playground".to_owned()];
     arguments.extend(config.version.clone());
     arguments.extend(["--mode", "tikv-slim", "--without-monitor"].map(str::to_owned));
     arguments.extend(["--tag".into(), tag.to_owned(), "--host".into(), "127.0.0.1".into()]);
@@ -147,7 +156,7 @@ fn arguments(
 }
 
 async fn await_up(
-    starting: &mut Starting,
+    tiup: &mut TiupProcess,
     shape: &ClusterShape,
     output: &Path,
 ) -> Result<(String, AttachedCluster), UnderTestError> {
@@ -165,20 +174,30 @@ async fn await_up(
                 return Ok((endpoint, cluster));
             }
         }
-        let ended = starting
-            .child
-            .as_mut()
-            .is_none_or(|child| child.try_wait().is_ok_and(|status| status.is_some()));
-        if ended || Instant::now() >= deadline {
-            let last = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("nothing");
-            let why = if ended { "ended" } else { "did not start a cluster in time" };
-            let place = output.display();
-            return Err(UnderTestError::Process(format!(
-                "tiup {why}; it said last: {last} ({place})"
-            )));
-        }
-        tokio::time::sleep(POLL).await;
+        let failure = if let Some(line) = exited_server(&text) {
+            line
+        } else if tiup.wait(Duration::ZERO).is_some() {
+            last_line(&said())
+        } else if Instant::now() >= deadline {
+            format!("timed out after: {}", last_line(&text))
+        } else {
+            tokio::time::sleep(POLL).await;
+            continue;
+        };
+        let place = output.display();
+        return Err(UnderTestError::Process(format!(
+            "tiup did not start a cluster: {failure} ({place})"
+        )));
     }
+}
+
+/// The line that reports the exit of a server: `tikv-0 quit: exit status 1`. The playground itself
+/// keeps running as long as any other server does.
+fn exited_server(text: &str) -> Option<String> {
+    text.lines().map(without_colours).find(|line| {
+        let name = line.split_once(" quit: ").and_then(|(name, _)| name.split('-').next());
+        matches!(name, Some("tikv" | "pd"))
+    })
 }
 
 /// PD's address in tiup's output: `PD client endpoints: [127.0.0.1:2379]`, or in newer versions `PD
@@ -211,23 +230,6 @@ fn without_colours(text: &str) -> String {
         !was_sequence && !is_sequence
     };
     text.chars().filter(|c| shown(c)).collect()
-}
-
-/// Sends SIGINT to tiup, waits, and kills it if needed.
-fn end(child: &mut Child) {
-    let Some(process) = ProcessIdentity::of(child.id()) else { return };
-    if let Err(error) = process.signal(Signal::SIGINT) {
-        tracing::debug!(%error, "tiup could not be asked to end");
-    }
-    let deadline = Instant::now() + END_WITHIN;
-    while matches!(child.try_wait(), Ok(None)) {
-        if Instant::now() >= deadline {
-            let _ = child.kill();
-            let _ = child.wait();
-            return;
-        }
-        std::thread::sleep(POLL);
-    }
 }
 
 impl ClusterProcesses for Playground {
@@ -265,42 +267,16 @@ impl ClusterProcesses for Playground {
             }
             !is_gone
         });
-        if let Some(Ok(Some(status))) = self.child.as_mut().map(Child::try_wait) {
-            self.child = None;
+        let instance = self.instance.as_mut().filter(|_| !self.exit_reported);
+        if let Some(status) = instance.and_then(|it| it.process.wait(Duration::ZERO)) {
+            self.exit_reported = true;
             say("tiup", status.to_string());
         }
         ended
     }
 
     fn terminate(&mut self) {
-        let processes = self.processes();
-        if let Some(mut child) = self.child.take() {
-            end(&mut child);
-        }
-        for process in processes.iter().filter(|it| it.state() != ProcessState::Gone) {
-            // Our tiup started it and is gone: no other process will end it.
-            if process.signal(Signal::SIGKILL).is_err() {
-                tracing::error!(%process, "could not be ended");
-            }
-            process.await_state(|state| state == ProcessState::Gone, GONE_WITHIN);
-        }
-        let left = processes.into_iter().filter(|it| it.state() != ProcessState::Gone);
-        if let Err(failure) = self.record.note_started(left.map(named).collect()) {
-            tracing::warn!(%failure, "what was ended is still noted as running");
-        }
-        keep_logs(&self.tag, &self.logs);
-        let cleaned = Command::new(&self.tiup).args(["clean", &self.tag]).output();
-        if let Err(error) = cleaned {
-            tracing::warn!(%error, tag = self.tag, "tiup clean");
-        }
-    }
-}
-
-impl Drop for Playground {
-    fn drop(&mut self) {
-        if self.child.is_some() {
-            self.terminate();
-        }
+        self.instance = None;
     }
 }
 
@@ -347,7 +323,7 @@ mod tests {
         let line = arguments(&config, &shape, "t", (Path::new("/p"), Path::new("/k"))).join(" ");
         assert_eq!(
             line,
-            "/bin/tiup playground v8.5.4 --mode tikv-slim --without-monitor --tag t --host 127.0.0.1 --pd 1 --kv 6 \
+            "playground v8.5.4 --mode tikv-slim --without-monitor --tag t --host 127.0.0.1 --pd 1 --kv 6 \
              --pd.config /p --kv.config /k --port-offset 10000"
         );
     }

@@ -115,11 +115,12 @@ impl Regressions {
     }
 }
 
-/// Returns a space as the file stores it: the permission for faults is not stored.
+/// Returns a space as the file stores it: permissions are not stored.
 fn remembered(space: &Space) -> Space {
     let mut space = space.clone();
     if let TargetConfig::Attach(attach) = &mut space.target {
         attach.allow_faults = false;
+        attach.allow_mixed_apis = false;
     }
     space
 }

@@ -80,6 +80,10 @@ pub struct AttachConfig {
     /// True if the command line allowed faults; a file cannot allow them.
     #[serde(default, skip_serializing, deserialize_with = "not_allowed")]
     pub allow_faults: bool,
+    /// True if the command line allowed raw and transactional data on one API v1 cluster; a file
+    /// cannot allow it.
+    #[serde(default, skip_serializing, deserialize_with = "not_allowed")]
+    pub allow_mixed_apis: bool,
     /// True if the keys are kept after the run.
     pub keep_keys: bool,
     /// The certificates of a cluster with TLS.
@@ -90,7 +94,7 @@ pub struct AttachConfig {
     pub found: Option<Found>,
 }
 
-/// Reads `allow-faults` as false, since a file must not give this permission.
+/// Reads a permission as false, since a file must not give it.
 fn not_allowed<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
     bool::deserialize(deserializer).map(|_| false)
 }
@@ -161,6 +165,7 @@ impl AttachConfig {
             kill_command: None,
             start_command: None,
             allow_faults: false,
+            allow_mixed_apis: false,
             keep_keys: false,
             security: None,
             found: None,
@@ -300,20 +305,13 @@ impl TargetConfig {
             Self::Binaries(it) => (it.region_split_size.as_ref(), None),
             Self::Playground(it) => (it.region_split_size.as_ref(), it.version.as_ref()),
         };
-        let is_plain = |text: &String| {
-            let plain = |c: char| c.is_ascii_alphanumeric() || ".-+_".contains(c);
-            text.starts_with(|c: char| c.is_ascii_alphanumeric()) && text.chars().all(plain)
-        };
-        for (flag, value, example) in
-            [("--region-split-size", size, "1MB"), ("--version", version, "v8.5.4")]
-        {
-            if let Some(value) = value.filter(|it| !is_plain(it)) {
-                return Err(PlanError::Config(format!(
-                    "{flag} {value:?} is none: give one such as {example}"
-                )));
-            }
-        }
-        Ok(())
+        size.map_or(Ok(()), |size| check_plain("--region-split-size", size, "1MB"))?;
+        version.map_or(Ok(()), |version| Self::check_version(version))
+    }
+
+    /// Rejects a version that tiup would read as more than a version.
+    pub fn check_version(version: &str) -> Result<(), PlanError> {
+        check_plain("--version", version, "v8.5.4")
     }
 
     /// The flags with a value that name programs, versions of them, hosts and certificates.
@@ -344,16 +342,19 @@ impl TargetConfig {
         }
     }
 
-    /// The flag that allows faults without asking, if it was given.
-    fn allows_faults(&self) -> Option<String> {
-        matches!(self, Self::Attach(it) if it.allow_faults).then(|| "--allow-faults".to_owned())
+    /// The flags of the permissions that were given.
+    fn permissions(&self) -> Vec<String> {
+        let Self::Attach(it) = self else { return Vec::new() };
+        let flags =
+            [("--allow-faults", it.allow_faults), ("--allow-mixed-apis", it.allow_mixed_apis)];
+        flags.into_iter().filter(|(_, given)| *given).map(|(flag, _)| flag.to_owned()).collect()
     }
 
     /// The target's flags that `replay` and `shrink` need again, as words.
     pub fn named_words(&self) -> Vec<String> {
         let names = self.names().into_iter();
         let words = names.flat_map(|(name, value)| [format!("--{name}"), value]);
-        words.chain(self.allows_faults()).collect()
+        words.chain(self.permissions()).collect()
     }
 
     /// The flags that name the target again, one string each.
@@ -369,12 +370,40 @@ impl TargetConfig {
             Self::Binaries(it) => it.region_split_size.as_ref(),
             Self::Playground(it) => it.region_split_size.as_ref(),
             Self::Attach(it) => {
-                flags.extend(self.allows_faults());
+                flags.extend(self.permissions());
                 flags.extend(it.keep_keys.then(|| "--keep-keys".to_owned()));
                 None
             }
         };
         flags.extend(size.map(|size| format!("--region-split-size {size}")));
         flags
+    }
+}
+
+fn check_plain(flag: &str, value: &str, example: &str) -> Result<(), PlanError> {
+    let plain = |c: char| c.is_ascii_alphanumeric() || ".-+_".contains(c);
+    if value.starts_with(|c: char| c.is_ascii_alphanumeric()) && value.chars().all(plain) {
+        return Ok(());
+    }
+    Err(PlanError::Config(format!("{flag} {value:?} is none: give one such as {example}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn permissions_are_passed_on_as_flags_and_never_through_a_file() {
+        let plain = AttachConfig::local("127.0.0.1:1");
+        let allowed = AttachConfig { allow_faults: true, allow_mixed_apis: true, ..plain.clone() };
+        let target = TargetConfig::Attach(allowed);
+        let mut file = serde_json::to_value(&target).expect("JSON");
+        for name in ["allow-faults", "allow-mixed-apis"] {
+            let flag = format!("--{name}");
+            assert!(target.flags().contains(&flag) && target.named_words().contains(&flag));
+            assert!(file.get(name).is_none(), "{file}");
+            file[name] = true.into();
+        }
+        assert_eq!(TargetConfig::deserialize(file).expect("a target"), TargetConfig::Attach(plain));
     }
 }

@@ -1,0 +1,95 @@
+//! tiup, the package manager of TiKV and PD: [`server`] takes a binary from it, and `process` runs
+//! one of its commands.
+//!
+//! In: the path of tiup and a version. Out: the path of an installed binary. The mirror and the
+//! home directory are whatever the user configured for tiup.
+
+pub(crate) mod process;
+
+use crate::{UnderTestError, locks::lock};
+use process::{TiupProcess, last_line};
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+    sync::Mutex,
+    time::Duration,
+};
+
+/// The deadline of one command, which may download several hundred megabytes.
+const COMMAND_WITHIN: Duration = Duration::from_mins(30);
+
+/// The binaries found so far, by tiup and package. `nightly` asks for each cell of its matrix.
+static FOUND: Mutex<BTreeMap<(PathBuf, String), PathBuf>> = Mutex::new(BTreeMap::new());
+
+/// A server that tiup distributes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Component {
+    /// `tikv-server`.
+    Tikv,
+    /// `pd-server`.
+    Pd,
+}
+
+/// Returns the binary of a version (`v8.5.4`, `nightly` or `latest`), and installs it if needed. An
+/// installed release needs no network; `nightly` and `latest` are updated if the mirror responds.
+pub fn server(tiup: &Path, component: Component, version: &str) -> Result<PathBuf, UnderTestError> {
+    plan::config::TargetConfig::check_version(version)?;
+    let name = match component {
+        Component::Tikv => "tikv",
+        Component::Pd => "pd",
+    };
+    let package = match version {
+        "latest" => name.to_owned(),
+        _ if version.starts_with(|c: char| c.is_ascii_digit()) => format!("{name}:v{version}"),
+        _ => format!("{name}:{version}"),
+    };
+    let key = (tiup.to_owned(), package);
+    let mut found = lock(&FOUND);
+    if let Some(path) = found.get(&key) {
+        return Ok(path.clone());
+    }
+    let path = install(tiup, &key.1, matches!(version, "latest" | "nightly"))?;
+    found.insert(key, path.clone());
+    Ok(path)
+}
+
+fn install(tiup: &Path, package: &str, updates: bool) -> Result<PathBuf, UnderTestError> {
+    let locate = || run(tiup, &["--binary", package]).map(PathBuf::from);
+    match locate() {
+        Ok(path) if path.is_file() && !updates => return Ok(path),
+        Ok(path) if path.is_file() => {
+            if let Err(error) = run(tiup, &["install", package]) {
+                terminal::note(format_args!("{error}; using {}", path.display()));
+            }
+        }
+        _ => {
+            terminal::note(format_args!("installing {package} with tiup"));
+            // Without --force tiup takes the directory of an interrupted download for installed.
+            run(tiup, &["install", "--force", package])?;
+        }
+    }
+    let path = locate()?;
+    if !path.is_file() {
+        let path = path.display();
+        return Err(UnderTestError::Process(format!(
+            "tiup installed {package}, but {path} is missing"
+        )));
+    }
+    Ok(path)
+}
+
+/// Runs a command of tiup to its end. Returns the last line of its standard output.
+pub(crate) fn run(tiup: &Path, arguments: &[&str]) -> Result<String, UnderTestError> {
+    let folder = tempfile::tempdir().map_err(UnderTestError::Io)?;
+    let (stdout, stderr) = (folder.path().join("stdout"), folder.path().join("stderr"));
+    let mut process = TiupProcess::spawn(tiup, arguments, &stdout, &stderr)?;
+    let last = |file| last_line(&fs::read_to_string(file).unwrap_or_default());
+    let outcome = match process.wait(COMMAND_WITHIN) {
+        Some(status) if status.success() => return Ok(last(&stdout)),
+        Some(_) => "failed",
+        None => "timed out",
+    };
+    let command = arguments.join(" ");
+    Err(UnderTestError::Process(format!("`tiup {command}` {outcome}: {}", last(&stderr))))
+}

@@ -1,0 +1,125 @@
+//! The targets that use tiup, on the built binary and a stand-in for tiup: `playground`, and
+//! `binaries` with a version.
+
+use crate::place::Place;
+use std::{
+    fs,
+    os::unix::fs::{PermissionsExt, symlink},
+    path::PathBuf,
+};
+
+/// A place with stand-ins for tiup and the servers.
+struct WithTiup(Place);
+
+impl WithTiup {
+    fn new() -> Self {
+        let it = Self(Place::new());
+        it.0.programs();
+        fs::create_dir(it.at("bin")).expect("made");
+        let tiup = it.at("bin/tiup");
+        fs::write(&tiup, include_str!("stand_ins/tiup")).expect("written");
+        fs::set_permissions(tiup, fs::Permissions::from_mode(0o755)).expect("executable");
+        it
+    }
+
+    fn at(&self, name: &str) -> PathBuf {
+        self.0.0.path().join(name)
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.at(name)).unwrap_or_default()
+    }
+
+    /// Runs a command, asserts its exit code, and returns its output.
+    fn run(&self, arguments: &str, code: i32) -> String {
+        let inherited = std::env::var("PATH").unwrap_or_default();
+        let mut command = self.0.command(arguments);
+        command.env("PATH", format!("{}:{inherited}", self.at("bin").display()));
+        command.env("BIN", self.at("")).env("TIUP_HOME", self.at("home"));
+        let output = command.output().expect("it runs");
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        assert_eq!(output.status.code(), Some(code), "{arguments}: {text}");
+        text
+    }
+
+    fn installations(&self) -> usize {
+        self.read("home/commands").lines().filter(|line| line.starts_with("install")).count()
+    }
+
+    fn assert_torn_down(&self) {
+        let output = self.read("runs/latest/logs/tiup.log");
+        assert!(output.contains("playground interrupted"), "{output}");
+        assert_eq!(self.0.servers(), Vec::<String>::new());
+        assert!(self.at("runs/latest/logs/pd-0.log").is_file());
+        assert_eq!(fs::read_dir(self.at("home/data")).expect("a folder").count(), 0);
+        assert_eq!(self.run("heal", 0), "nothing to heal\n");
+    }
+}
+
+#[test]
+fn a_missing_tiup_is_reported_with_the_way_to_install_it() {
+    for target in ["playground", "binaries --version v8.5.4"] {
+        let place = Place::new();
+        let output = place.command(&format!("test --target {target}")).env("PATH", "").output();
+        let output = output.expect("it runs");
+        assert_eq!(output.status.code(), Some(64));
+        assert!(String::from_utf8_lossy(&output.stderr).contains("install it"), "{output:?}");
+    }
+}
+
+#[test]
+fn a_playground_is_a_target_and_gets_sigint_at_the_end() {
+    let tiup = WithTiup::new();
+    let text = tiup.run("target-check --target playground --version v8.5.4 --stores 3", 0);
+    assert!(text.contains("kill and start a store") && text.contains("not offered"), "{text}");
+    tiup.assert_torn_down();
+}
+
+#[test]
+fn a_playground_whose_stores_cannot_start_is_torn_down() {
+    let tiup = WithTiup::new();
+    fs::remove_file(tiup.at("tikv-server")).expect("removed");
+    symlink("/bin/false", tiup.at("tikv-server")).expect("a link");
+    let text = tiup.run("test --target playground --stores 3 --nemesis none", 74);
+    assert!(text.contains("tikv-0 quit: exit status 1"), "{text}");
+    tiup.assert_torn_down();
+}
+
+#[test]
+fn a_release_is_installed_once_and_then_works_offline() {
+    let tiup = WithTiup::new();
+    // An interrupted download leaves this.
+    fs::create_dir_all(tiup.at("home/components/pd/v8.5.4")).expect("made");
+    let flags = "--nemesis none --stores 1 --replicas 1 --keys 10 --time 2";
+    tiup.run(&format!("test --target binaries --version v8.5.4 {flags}"), 0);
+    assert!(tiup.read("runs/latest/plan.json").contains("components/tikv/v8.5.4/tikv-server"));
+    fs::write(tiup.at("home/offline"), "").expect("written");
+    tiup.run("replay runs/latest", 64);
+    tiup.run("replay runs/latest --version 8.5.4", 0);
+    assert_eq!(tiup.installations(), 2);
+}
+
+#[test]
+fn moving_versions_are_updated_if_the_mirror_responds() {
+    for version in ["latest", "nightly"] {
+        let tiup = WithTiup::new();
+        let draw = format!("plan draw --target binaries --version {version}");
+        tiup.run(&draw, 0);
+        tiup.run(&draw, 0);
+        assert_eq!(tiup.installations(), 4);
+        fs::write(tiup.at("home/offline"), "").expect("written");
+        assert!(tiup.run(&draw, 0).contains("unreachable; using "));
+    }
+}
+
+#[test]
+fn a_version_supplies_only_the_missing_binary_and_must_exist() {
+    let tiup = WithTiup::new();
+    let draw = "plan draw --target binaries --tikv-server tikv-server";
+    tiup.run(&format!("{draw} --version=--force"), 64);
+    tiup.run(&format!("{draw} --pd-server pd-server --version v8.5.4"), 64);
+    assert_eq!(tiup.read("home/commands"), "");
+    let plan = tiup.run(&format!("{draw} --version v8.5.4"), 0);
+    assert!(plan.contains("components/pd/") && !plan.contains("components/tikv/"), "{plan}");
+    assert!(tiup.run(&format!("{draw} --version v0.0.1"), 74).contains("unknown version v0.0.1"));
+}
