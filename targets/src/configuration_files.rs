@@ -5,70 +5,98 @@
 //! hibernating regions: with hibernation a short tick alone does not make failover fast.
 
 use cluster::profile::Profile;
-use plan::config::{ApiVersion, ClusterShape};
-use std::fmt::Write;
+use plan::config::{ApiVersion, ClusterShape, DiskMode};
+use toml::{Table, Value};
 
-/// Settings for several stores on one small machine: few files, little memory, no reserved space. A
-/// terminated store moves its leaders away first, for 20 s by default, though all the others end
-/// with it; here it has 1 s. Versions without that setting do not wait, and ignore it.
-const SMALL: &str = r#"# Written by jepsen-tikv; a new one is written at every start.
-memory-usage-limit = "1GB"
-
-[server]
-graceful-shutdown-timeout = "1s"
-
-[storage]
-reserve-space = "0KB"
-reserve-raft-space = "0KB"
-
-[storage.block-cache]
-capacity = "64MB"
-
-[rocksdb]
-max-open-files = 256
-
-[raftdb]
-max-open-files = 256
-
-[raftstore]
-capacity = "4GB"
-"#;
-
-/// Settings for elections after 1–2 s.
-const FAST: &str = r#"raft-base-tick-interval = "100ms"
-raft-election-timeout-ticks = 10
-raft-heartbeat-ticks = 2
-raft-store-max-leader-lease = "900ms"
-hibernate-regions = false
-pd-heartbeat-tick-interval = "2s"
-pd-store-heartbeat-tick-interval = "1s"
-"#;
+/// A dotted key and its value.
+type Setting = (&'static str, Value);
 
 /// TiKV's configuration file.
 pub fn tikv(shape: &ClusterShape, region_split_size: Option<&str>) -> String {
-    let mut storage = "[storage]".to_owned();
+    let mut settings = small();
+    if shape.profile == Profile::Fast {
+        settings.extend(fast());
+    }
+    if shape.disk_faults == DiskMode::Fuse || shape.small_disks {
+        settings.extend(reserved_space());
+    }
     if shape.api_version == ApiVersion::V2 {
-        storage.push_str("\napi-version = 2");
+        settings.push(("storage.api-version", 2.into()));
     }
     // TiKV refuses to start with version 2 of its API and without this.
     if shape.has_ttl() {
-        storage.push_str("\nenable-ttl = true");
+        settings.push(("storage.enable-ttl", true.into()));
     }
-    // The keys of `fast` follow those of `[raftstore]`, which is the last section of `SMALL`.
-    let mut text = SMALL.replacen("[storage]", &storage, 1);
-    if shape.profile == Profile::Fast {
-        text.push_str(FAST);
-    }
-    if let Some(size) = region_split_size {
-        // Writing to a string cannot fail.
-        let _ = write!(text, "\n[coprocessor]\nregion-split-size = {size:?}\n");
-    }
-    text
+    settings.extend(region_split_size.map(|size| ("coprocessor.region-split-size", size.into())));
+    file(settings)
 }
 
 /// PD's configuration file.
 pub fn pd(max_replicas: u32) -> String {
-    format!("# Written by jepsen-tikv.\n[replication]\nmax-replicas = {max_replicas}\n")
+    file(vec![("replication.max-replicas", max_replicas.into())])
+}
+
+/// Settings for several stores on one small machine: few files, little memory, no reserved space. A
+/// terminated store moves its leaders away first, for 20 s by default, though all the others end
+/// with it; here it has 1 s. Versions without that setting do not wait, and ignore it.
+fn small() -> Vec<Setting> {
+    vec![
+        ("memory-usage-limit", "1GB".into()),
+        ("server.graceful-shutdown-timeout", "1s".into()),
+        ("storage.reserve-space", "0KB".into()),
+        ("storage.reserve-raft-space", "0KB".into()),
+        ("storage.block-cache.capacity", "64MB".into()),
+        ("rocksdb.max-open-files", 256.into()),
+        ("raftdb.max-open-files", 256.into()),
+        ("raftstore.capacity", "4GB".into()),
+    ]
+}
+
+/// Settings for elections after 1–2 s.
+fn fast() -> Vec<Setting> {
+    vec![
+        ("raftstore.raft-base-tick-interval", "100ms".into()),
+        ("raftstore.raft-election-timeout-ticks", 10.into()),
+        ("raftstore.raft-heartbeat-ticks", 2.into()),
+        ("raftstore.raft-store-max-leader-lease", "900ms".into()),
+        ("raftstore.hibernate-regions", false.into()),
+        ("raftstore.pd-heartbeat-tick-interval", "2s".into()),
+        ("raftstore.pd-store-heartbeat-tick-interval", "1s".into()),
+        // By default a busy region does not prepare a merge while one of its peers is down.
+        ("raftstore.merge-max-log-gap", 1_000.into()),
+        // A replica serves stale reads only up to the resolved timestamp.
+        ("resolved-ts.advance-ts-interval", "200ms".into()),
+    ]
+}
+
+/// Settings that enable TiKV's handling of an almost full disk. With the capacity they give the
+/// threshold that `cluster::store::disk_reserve_bytes` computes.
+fn reserved_space() -> Vec<Setting> {
+    vec![
+        ("storage.reserve-space", "32MB".into()),
+        // The capacity is enforced from now on, and by default the Raft log may outgrow it.
+        ("raft-engine.purge-threshold", "1GB".into()),
+    ]
+}
+
+/// Renders settings. The last value of a key wins.
+fn file(settings: Vec<Setting>) -> String {
+    let mut root = Table::new();
+    for (key, value) in settings {
+        insert(&mut root, key, value);
+    }
+    format!("# Written by jepsen-tikv; a new one is written at every start.\n{root}")
+}
+
+fn insert(table: &mut Table, key: &str, value: Value) {
+    let Some((section, rest)) = key.split_once('.') else {
+        table.insert(key.to_owned(), value);
+        return;
+    };
+    match table.entry(section).or_insert_with(|| Table::new().into()) {
+        Value::Table(inner) => insert(inner, rest, value),
+        _ => unreachable!("{section} is both a setting and a section"),
+    }
 }
 
 #[cfg(test)]
@@ -81,6 +109,19 @@ mod tests {
 
     fn shape(profile: Profile, enable_ttl: bool) -> ClusterShape {
         ClusterShape { profile, enable_ttl, ..ClusterShape::default() }
+    }
+
+    #[test]
+    fn space_is_reserved_only_where_disks_can_fill() {
+        for (disk_faults, small_disks, reserved) in [
+            (DiskMode::Off, false, "0KB"),
+            (DiskMode::Fuse, false, "32MB"),
+            (DiskMode::System, true, "32MB"),
+        ] {
+            let shape = ClusterShape { disk_faults, small_disks, ..ClusterShape::default() };
+            let file = parsed(&tikv(&shape, None));
+            assert_eq!(file["storage"]["reserve-space"].as_str(), Some(reserved));
+        }
     }
 
     #[test]
@@ -100,6 +141,7 @@ mod tests {
         assert_eq!(raftstore["raft-election-timeout-ticks"].as_integer(), Some(10));
         assert_eq!(raftstore["hibernate-regions"].as_bool(), Some(false));
         assert_eq!(raftstore["capacity"].as_str(), Some("4GB"));
+        assert_eq!(fast["resolved-ts"]["advance-ts-interval"].as_str(), Some("200ms"));
         assert_eq!(fast["storage"]["enable-ttl"].as_bool(), Some(true));
         assert_eq!(fast["coprocessor"]["region-split-size"].as_str(), Some("1MB"));
     }

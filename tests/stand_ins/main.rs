@@ -22,7 +22,7 @@ use std::{
 };
 
 /// The known keys of TiKV's configuration; any other is taken for a mistake.
-const TIKV_KEYS: [&str; 19] = [
+const TIKV_KEYS: &[&str] = &[
     "memory-usage-limit",
     "server.graceful-shutdown-timeout",
     "storage.api-version",
@@ -40,6 +40,9 @@ const TIKV_KEYS: [&str; 19] = [
     "raftstore.hibernate-regions",
     "raftstore.pd-heartbeat-tick-interval",
     "raftstore.pd-store-heartbeat-tick-interval",
+    "raftstore.merge-max-log-gap",
+    "raft-engine.purge-threshold",
+    "resolved-ts.advance-ts-interval",
     "coprocessor.region-split-size",
     "coprocessor.region-max-size",
 ];
@@ -134,7 +137,7 @@ fn address_of(url: &str) -> Result<SocketAddr, String> {
 }
 
 fn serve_store(flags: TikvFlags) -> Result<(), String> {
-    let settings = settings(flags.config.as_deref(), &TIKV_KEYS)?;
+    let settings = settings(flags.config.as_deref(), TIKV_KEYS)?;
     log_to(flags.log_file.as_deref())?;
     let enable_ttl =
         settings.get("storage.enable-ttl").and_then(toml::Value::as_bool) == Some(true);
