@@ -8,7 +8,7 @@ inputs:
   targets:
     description: >-
       What is tested, one target a line, as after `--target` of `jepsen-tikv test`: `embedded`,
-      `playground --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster.
+      `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster.
     default: ""
   time:
     description: How long each run lasts. Empty = the settings' own

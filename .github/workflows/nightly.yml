@@ -75,6 +75,12 @@ jobs:
         run: |
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$HOME/.tiup/bin" >> "$GITHUB_PATH"
+      - name: Prerequisites of clock and disk faults
+        if: matrix.target != 'embedded'
+        run: |
+          sudo apt-get update && sudo apt-get install -y faketime
+          # Disk faults mount FUSE in a user namespace, which Ubuntu restricts by default.
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       - name: What this machine can do
         run: |
           jepsen-tikv --version

@@ -4,8 +4,8 @@
 //! that begins with `jepsen-tikv` is parsed. An abbreviation with `…` is left out; a shell's
 //! variables are replaced by their values.
 
-use super::parse_from;
-use campaigns::nightly::NightSettings;
+use super::{nightly::read_test_flags, parse_from};
+use campaigns::nightly::{NightSettings, matrix};
 use std::path::{Path, PathBuf};
 use yaml_rust2::{Yaml, YamlLoader};
 
@@ -76,7 +76,8 @@ fn assert_parses(line: &str, place: &Path) {
     let number = |word: String| if word == "N" { "1".to_owned() } else { word };
     let words: Vec<String> = shell_words(&line).into_iter().map(number).collect();
     // Help and version end the program during parsing.
-    if words.iter().any(|word| matches!(word.as_str(), "help" | "--help" | "--version")) {
+    let is_help = words.iter().any(|word| matches!(word.as_str(), "help" | "--help"));
+    if is_help || words.last().is_some_and(|word| word == "--version") {
         return;
     }
     // A command that is only named, without its required arguments, is not a command line.
@@ -206,6 +207,11 @@ fn the_settings_of_the_workflows_are_usable() {
     for path in settings {
         let settings = NightSettings::read(&path).expect("readable");
         settings.check().expect("usable");
+        assert!(settings.targets.iter().all(|target| !target.starts_with("playground")));
+        // Named binaries have the same faults as a version, and need no tiup.
+        let targets = vec!["binaries --tikv-server /bin/false --pd-server /bin/false".to_owned()];
+        let on_binaries = NightSettings { targets, ..settings.clone() };
+        matrix::of(&on_binaries, 1, read_test_flags).expect("every value has a cell");
         let workflow = read(&root().join(".github/workflows/nightly.yml"));
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         assert!(workflow.contains(&name), "nobody uses {name}");
@@ -240,6 +246,10 @@ fn the_container_and_the_timer_call_what_exists() {
         let commands: Vec<String> = read(&unit).lines().filter_map(command).collect();
         assert_eq!(commands.len(), 1);
         assert_parses(&commands[0], &unit);
+        let text = read(&unit);
+        let value = |key| text.lines().find_map(|line| line.strip_prefix(key)).expect(key);
+        let writable = Path::new("/var/lib").join(value("StateDirectory="));
+        assert!(Path::new(value("Environment=XDG_STATE_HOME=")).starts_with(writable), "{name}");
     }
     let dockerfile = read(&root().join("Dockerfile"));
     assert!(dockerfile.contains("ENTRYPOINT [\"jepsen-tikv\"]"), "{dockerfile}");
