@@ -17,7 +17,7 @@ const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1000 --p
 const LARGE_VALUES: &str = "--value-bytes 20000 --workload register";
 /// One fault that lasts until somebody ends the run.
 const LONG: &str = "--keys 20 --rate 200 --pause-ms-min 60000 --pause-ms-max 90000 \
-                    --nemesis-interval 1 --time 120 --stores 3";
+                    --nemesis-interval 1 --time 120 --stores 3 --seed 1";
 
 /// A place, or nothing where no file system can be mounted.
 fn with_mounts() -> Option<Place> {
@@ -64,6 +64,21 @@ fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
         assert!(said.contains(line), "{line}: {said}");
     }
     assert_nothing_left(&place, "after the run");
+}
+
+#[test]
+fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
+    for (mode, place) in [("fuse", with_mounts()), ("system", with_disks_in_memory())] {
+        let Some(place) = place else { continue };
+        // With an even seed the first disk is almost full.
+        let (target, small) = (place.programs(), SMALL.replace("--seed 1", "--seed 2"));
+        let faults = format!("--nemesis disk-full --disk-faults {mode} --time 8");
+        let (code, said) = place.run(&format!("test {target} {faults} {small}"));
+        assert_eq!(code, Some(0), "{said}");
+        let effects = place.confirmed("disk-full").remove(0);
+        assert!(effects.contains("usage AlmostFull") && !effects.contains("no space"), "{said}");
+        assert!(said.contains(" is almost full"), "{said}");
+    }
 }
 
 #[test]

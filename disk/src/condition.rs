@@ -42,6 +42,8 @@ pub struct DiskCondition {
     pub hung: bool,
     /// Nothing that needs space succeeds.
     pub full: bool,
+    /// The disk reports no more free space than this. No operation fails because of it.
+    pub free_bytes_max: u64,
     /// The operations that fail.
     pub failing: Option<Failing>,
     /// One bit is wrong in what is read of a file with one of these words in its path.
@@ -50,8 +52,14 @@ pub struct DiskCondition {
 
 impl DiskCondition {
     /// A healthy disk.
-    pub const HEALTHY: Self =
-        Self { times: 1, hung: false, full: false, failing: None, flips_in: &[] };
+    pub const HEALTHY: Self = Self {
+        times: 1,
+        hung: false,
+        full: false,
+        free_bytes_max: u64::MAX,
+        failing: None,
+        flips_in: &[],
+    };
 
     /// Returns true if operations may fail, or return something wrong.
     pub(crate) fn gives_errors(&self) -> bool {

@@ -242,6 +242,10 @@ pub enum Action {
     DiskFull {
         /// The affected store.
         whom: Whom,
+        /// True if writes still succeed, but less space is free than the store reserves. A
+        /// simulated disk is always completely full.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        almost: bool,
         /// The length of the fault, milliseconds.
         length_ms: u64,
     },

@@ -106,6 +106,11 @@ impl Injection {
                 Action::HungDisk { whom, .. } => {
                     Disturbance::HungDisk { place: owner(whom, &mut about, pds, random)? }
                 }
+                Action::DiskFull { almost: true, .. }
+                    if !shared.target.capabilities().simulated =>
+                {
+                    Disturbance::DiskAlmostFull { store: *about.first()? }
+                }
                 Action::DiskFull { .. } => Disturbance::DiskFull { store: *about.first()? },
                 Action::FlipBit { .. } => Disturbance::FlippedBit { store: *about.first()? },
                 Action::Freeze { .. } => Disturbance::Frozen { store: *about.first()? },

@@ -101,6 +101,11 @@ pub enum Disturbance {
         /// The store.
         store: StoreId,
     },
+    /// A store's disk has less free space than the store reserves.
+    DiskAlmostFull {
+        /// The store.
+        store: StoreId,
+    },
     /// A store was started anew, and reads its data with a bit flipped.
     FlippedBit {
         /// The store.
@@ -159,7 +164,9 @@ impl Disturbance {
             Self::SlowNetwork { .. } => (FaultStep::StartSlowNetwork, FaultStep::StopSlowNetwork),
             Self::SlowDisk { .. } => (FaultStep::StartSlowDisk, FaultStep::StopSlowDisk),
             Self::HungDisk { .. } => (FaultStep::StartHungDisk, FaultStep::StopHungDisk),
-            Self::DiskFull { .. } => (FaultStep::StartDiskFull, FaultStep::StopDiskFull),
+            Self::DiskFull { .. } | Self::DiskAlmostFull { .. } => {
+                (FaultStep::StartDiskFull, FaultStep::StopDiskFull)
+            }
             Self::FlippedBit { .. } => (FaultStep::StartFlipBit, FaultStep::StopFlipBit),
             Self::Clock { .. } => (FaultStep::StartClockSkew, FaultStep::StopClockSkew),
             Self::WallClock { .. } => (FaultStep::StartClockJump, FaultStep::StopClockJump),
@@ -201,6 +208,7 @@ impl Disturbance {
                 of_member(step, place)
             }
             Self::CpuPressure { percent, .. } => step.with(field::PERCENT, percent),
+            Self::DiskAlmostFull { .. } => step.with(field::ALMOST, true),
             Self::DiskFull { .. }
             | Self::FlippedBit { .. }
             | Self::Frozen { .. }
@@ -232,6 +240,7 @@ impl Disturbance {
         match self {
             Self::HungDisk { place: NetworkPlace::Store(store) }
             | Self::DiskFull { store }
+            | Self::DiskAlmostFull { store }
             | Self::FlippedBit { store }
             | Self::Frozen { store }
             | Self::MemoryPressure { store } => Some(*store),
@@ -245,6 +254,7 @@ impl Disturbance {
         match self {
             Self::Frozen { store }
             | Self::MemoryPressure { store }
+            | Self::DiskAlmostFull { store }
             | Self::FlippedBit { store } => Some(*store),
             _ => None,
         }

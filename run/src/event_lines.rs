@@ -112,6 +112,9 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::StopSlowDisk => ended(&format!("the disk of {affected} is fast again"), seen),
         FaultStep::StartHungDisk => format!("the disk of {} hangs", of(invoked)),
         FaultStep::StopHungDisk => ended(&format!("the disk of {affected} answers again"), seen),
+        FaultStep::StartDiskFull if invoked.get(field::ALMOST) == Some(true) => {
+            format!("the disk of {} is almost full", hurt(invoked))
+        }
         FaultStep::StartDiskFull => format!("the disk of {} is full", hurt(invoked)),
         FaultStep::StopDiskFull => ended(&format!("the disk of {affected} has space again"), seen),
         FaultStep::StartFlipBit => format!("flipped a bit in what {} reads", hurt(invoked)),

@@ -38,6 +38,12 @@ pub fn new(run_path: &Path, name: &str) -> Result<Arc<Disk>, UnderTestError> {
     disk.map_err(UnderTestError::Io)
 }
 
+/// The free space of an almost full disk of this size. TiKV considers a disk almost full between
+/// its reserve and half of it.
+pub fn almost_full_bytes(disk_bytes: u64) -> u64 {
+    cluster::store::disk_reserve_bytes(disk_bytes) / 8 * 7
+}
+
 /// The operations of a disk that fail with these errors.
 pub fn failing(errors: DiskErrors) -> Failing {
     let which = match errors.operation {
@@ -101,9 +107,9 @@ impl Disks {
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> bool {
         let place = match *what {
             Disturbance::SlowDisk { place, .. } | Disturbance::HungDisk { place } => place,
-            Disturbance::DiskFull { store } | Disturbance::FlippedBit { store } => {
-                NetworkPlace::Store(store)
-            }
+            Disturbance::DiskFull { store }
+            | Disturbance::DiskAlmostFull { store }
+            | Disturbance::FlippedBit { store } => NetworkPlace::Store(store),
             _ => return false,
         };
         let Some(disk) = self.disks.get(&place) else { return false };
@@ -134,6 +140,8 @@ impl Disks {
             Disturbance::FlippedBit { .. } => {
                 (now.flipped - it.before.flipped, "returned a flipped bit".to_owned())
             }
+            // No operation fails: the effect is in the store's log.
+            Disturbance::DiskAlmostFull { .. } => (0, String::new()),
             _ => (now.refused - it.before.refused, "found no space".to_owned()),
         };
         let operations = if count == 1 { "operation" } else { "operations" };
@@ -151,18 +159,21 @@ impl Disks {
 
     /// Sets a disk to the sum of the disturbances in force.
     fn apply(&self, in_force: &BTreeMap<usize, InForce>, place: NetworkPlace) {
+        let Some(disk) = self.disks.get(&place) else { return };
         let mut sum = DiskCondition::HEALTHY;
         for it in in_force.values().filter(|it| it.place == place && !it.is_over) {
             match it.what {
                 Disturbance::SlowDisk { times, .. } => sum.times = sum.times.max(times),
                 Disturbance::HungDisk { .. } => sum.hung = true,
                 Disturbance::FlippedBit { .. } => sum.flips_in = SORTED_FILES,
+                Disturbance::DiskAlmostFull { .. } => {
+                    let size = rustix::fs::statvfs(disk.root()).map(|it| it.f_blocks * it.f_frsize);
+                    sum.free_bytes_max = almost_full_bytes(size.unwrap_or(u64::MAX));
+                }
                 _ => sum.full = true,
             }
         }
-        if let Some(disk) = self.disks.get(&place) {
-            disk.change(|it| *it = DiskCondition { failing: it.failing, ..sum });
-        }
+        disk.change(|it| *it = DiskCondition { failing: it.failing, ..sum });
     }
 }
 

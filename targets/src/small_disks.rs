@@ -7,7 +7,10 @@
 //! **A full disk** is one that was made as small as its contents. Nothing has to be written for
 //! that, and space that a store gives back can be used again, as on a real disk.
 
-use crate::{disks::EndedDisturbance, locks::lock};
+use crate::{
+    disks::{EndedDisturbance, almost_full_bytes},
+    locks::lock,
+};
 use nemesis::{Disturbance, StoreId};
 use rustix::{
     io::Errno,
@@ -77,14 +80,15 @@ impl SmallDisk {
         }
     }
 
-    /// Takes all free space away.
-    fn fill(&self) -> io::Result<()> {
+    /// Takes the free space away: all of it, or almost all. The store may then use up the rest.
+    fn fill(&self, almost: bool) -> io::Result<()> {
         *lock(&self.space) = Space::None;
         for doubled in 0..SIZES_TRIED_MAX {
             let known = rustix::fs::statvfs(&self.directory)?;
             let used = (known.f_blocks - known.f_bfree) * known.f_frsize;
             let room = if doubled == 0 { 0 } else { PAGE_BYTES << doubled };
-            match self.resize(used.max(PAGE_BYTES) + room) {
+            let free = if almost { almost_full_bytes(used) } else { 0 };
+            match self.resize(used.max(PAGE_BYTES) + room + free) {
                 Err(Errno::INVAL) => {}
                 done => return Ok(done?),
             }
@@ -166,11 +170,14 @@ impl SmallDisks {
 
     /// Begins a fault's disturbance; `None` = it is none of these disks.
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> Option<io::Result<()>> {
-        let Disturbance::DiskFull { store } = *what else { return None };
+        let (Disturbance::DiskFull { store } | Disturbance::DiskAlmostFull { store }) = *what
+        else {
+            return None;
+        };
         let disk = self.disks.get(&store)?;
         // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.in_force).insert(fault, InForce { store, is_over: false, touched: None });
-        Some(disk.fill())
+        Some(disk.fill(matches!(what, Disturbance::DiskAlmostFull { .. })))
     }
 
     /// Ends a fault's disturbance; `None` = it was none of these disks. Says the same again until

@@ -36,8 +36,6 @@ use tokio::{
 pub const EVENTS_WAITING_MAX: usize = 16_384;
 /// The largest number of events of one step.
 const EVENTS_TOGETHER_MAX: usize = 1_024;
-/// The free space on the disk below which writes are refused.
-const DISK_RESERVE_BYTES: u64 = 32 << 20;
 
 /// An event for the node.
 #[derive(Debug)]
@@ -190,6 +188,12 @@ impl Drop for Driver {
     }
 }
 
+/// The free space below which a store rejects writes, on a disk of this size. It is TiKV's
+/// threshold with `reserve-space = "32MB"` and `capacity = "4GB"`: at least 5 % of the capacity.
+pub fn disk_reserve_bytes(disk_bytes: u64) -> u64 {
+    (disk_bytes.min(4 << 30) / 20).max(32 << 20)
+}
+
 /// Watches the free space on the disk, and tells the node when it runs out and when there is some
 /// again.
 pub async fn watch_disk(path: PathBuf, events: mpsc::Sender<Event>) {
@@ -197,9 +201,13 @@ pub async fn watch_disk(path: PathBuf, events: mpsc::Sender<Event>) {
     loop {
         time::sleep(Duration::from_secs(1)).await;
         let Ok(room) = nix::sys::statvfs::statvfs(&path) else { continue };
-        let now_full = room.blocks_available() * room.fragment_size() < DISK_RESERVE_BYTES;
+        let reserve = disk_reserve_bytes(room.blocks() * room.fragment_size());
+        let now_full = room.blocks_available() * room.fragment_size() < reserve;
         if now_full != full {
             full = now_full;
+            // TiKV's wording, by which the tester confirms an almost full disk.
+            let change = if full { "Normal->AlmostFull" } else { "AlmostFull->Normal" };
+            tracing::warn!("disk usage {change}");
             if events.send(Event::Input(Input::DiskFull(full))).await.is_err() {
                 return;
             }

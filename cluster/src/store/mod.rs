@@ -47,6 +47,7 @@ mod writer;
 use crate::{api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode};
 use std::{net::SocketAddr, path::PathBuf};
 
+pub use driver::disk_reserve_bytes;
 pub use node::requests::{StoreRequest, StoreResponse};
 pub use startup::run;
 

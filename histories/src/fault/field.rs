@@ -73,6 +73,8 @@ fields! {
     INTO "into" u64 = Json::as_u64;
     /// True if the step waited until every region had its replicas.
     WAITED "waited" bool = Json::as_bool;
+    /// True if a disk is only almost full.
+    ALMOST "almost" bool = Json::as_bool;
 
     /// The cut connections, sender first.
     CUTS "cuts" Vec<Cut> = |value| list(value, |cut| Some(Cut::read(cut)));

@@ -75,6 +75,7 @@ pub fn schedule(config: &ScheduleConfig) -> Vec<PlannedFault> {
         deck: Vec::new(),
         replicas_raised: false,
         disk_errors: config.seed as usize,
+        almost_full: config.seed.is_multiple_of(2),
     };
     dealer.deal()
 }
@@ -87,6 +88,8 @@ struct Dealer<'a> {
     /// The number of the next kind of disk errors: each has its turn, and the seed says which is
     /// the first.
     disk_errors: usize,
+    /// True if the next full disk is only almost full: the two kinds alternate.
+    almost_full: bool,
 }
 
 impl Dealer<'_> {
@@ -263,7 +266,7 @@ impl Dealer<'_> {
             FaultKind::HungDisk => Action::HungDisk { whom: Some(self.leader_or_one()), length_ms },
             FaultKind::HungPdDisk => Action::HungDisk { whom: None, length_ms },
             FaultKind::FlipBit => Action::FlipBit { whom: self.leader_or_one(), length_ms },
-            FaultKind::DiskFull => Action::DiskFull { whom: self.leader_or_one(), length_ms },
+            FaultKind::DiskFull => self.disk_full(length_ms),
             FaultKind::PartitionClient => Action::Partition { shape: Shape::Client, length_ms },
             FaultKind::Freeze => Action::Freeze { whom: self.leader_or_one(), length_ms },
             FaultKind::CpuPressure => {
@@ -287,6 +290,12 @@ impl Dealer<'_> {
                 Action::SlowNetwork { kib_per_s: self.between(4, KIB_PER_S_MAX), length_ms }
             }
         }
+    }
+
+    fn disk_full(&mut self, length_ms: u64) -> Action {
+        let almost = self.almost_full;
+        self.almost_full = !almost;
+        Action::DiskFull { whom: self.leader_or_one(), almost, length_ms }
     }
 
     fn clock_skew(&mut self, length_ms: u64) -> Action {

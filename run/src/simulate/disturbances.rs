@@ -220,7 +220,9 @@ fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
         Disturbance::SlowNetwork { .. } => counts.slowed_bytes,
         Disturbance::SlowDisk { place, .. } => simulation.slow_writes(node(*place)),
         Disturbance::HungDisk { place } => simulation.hung_writes(node(*place)),
-        Disturbance::DiskFull { store } => simulation.refused_writes(NetworkNode::Store(*store)),
+        Disturbance::DiskAlmostFull { store } | Disturbance::DiskFull { store } => {
+            simulation.refused_writes(NetworkNode::Store(*store))
+        }
         Disturbance::FlippedBit { store } => simulation.flips_read(*store),
         Disturbance::CpuPressure { store, .. } | Disturbance::MemoryPressure { store } => {
             simulation.starved_steps(*store)
@@ -279,7 +281,7 @@ impl InForce {
                 let is_of_pd = matches!(place, NetworkPlace::Member(_));
                 if is_of_pd { waited + &leads(simulation) } else { waited }
             }
-            Disturbance::DiskFull { .. } => {
+            Disturbance::DiskAlmostFull { .. } | Disturbance::DiskFull { .. } => {
                 let writes = counted(met, "write", "found", "found");
                 format!("{writes} no space, which ended the store")
             }

@@ -5,7 +5,7 @@
 //! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
 //! would keep PD from being started.
 
-use super::{UnderTest, faults::failed};
+use super::{UnderTest, faults::failed, full_disks::UsageLog};
 use crate::{disks::EndedDisturbance, locks::lock};
 use nemesis::{Disturbance, NetworkPlace, ProcessIdentity, ProcessState, StoreId, TargetError};
 use std::{
@@ -28,6 +28,8 @@ pub(super) struct Disturbances {
     down: Mutex<BTreeMap<usize, PdDown>>,
     /// The fault that lets the disk of a PD hang.
     hung: Mutex<BTreeMap<usize, OwnedRwLockWriteGuard<()>>>,
+    /// The faults that have filled a disk.
+    pub(super) full: Mutex<BTreeMap<usize, UsageLog>>,
     turns: Arc<RwLock<()>>,
 }
 
@@ -100,6 +102,9 @@ impl UnderTest {
                 self.disturb_disk_or_network(fault, &what).await?;
                 return self.restart(store).await.map(drop);
             }
+            Disturbance::DiskFull { store } | Disturbance::DiskAlmostFull { store } => {
+                return self.fill_disk(fault, store, &what).await;
+            }
             of_network => return self.disturb_disk_or_network(fault, &of_network).await,
         };
         let turn = self.disturbances.turn().await?;
@@ -125,7 +130,7 @@ impl UnderTest {
         }
     }
 
-    async fn disturb_disk_or_network(
+    pub(super) async fn disturb_disk_or_network(
         &self,
         fault: usize,
         what: &Disturbance,
@@ -143,7 +148,7 @@ impl UnderTest {
     }
 
     /// Starts a store anew. Returns true if it had ended before.
-    async fn restart(&self, store: StoreId) -> Result<bool, TargetError> {
+    pub(super) async fn restart(&self, store: StoreId) -> Result<bool, TargetError> {
         let process = lock(&self.places).get(&store).and_then(|place| place.process.clone());
         let had_ended = process.is_none_or(|process| process.state() == ProcessState::Gone);
         let _pd_runs = self.disturbances.with_pd().await?;
@@ -194,11 +199,13 @@ impl UnderTest {
             if let Some(restored) = self.disks.end(fault) {
                 let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
                 let touched = self.revive(restored).await?;
+                let touched = self.end_low_space(fault, touched).await?;
                 self.disks.forget(fault);
                 return Ok(if of_pd { self.with_leader(touched).await } else { touched });
             }
             if let Some(restored) = self.small_disks.end(fault) {
                 let touched = self.revive(restored.map_err(failed)?).await?;
+                let touched = self.end_low_space(fault, touched).await?;
                 self.small_disks.forget(fault);
                 return Ok(touched);
             }

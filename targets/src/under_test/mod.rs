@@ -7,6 +7,7 @@
 
 mod disturbances;
 mod faults;
+mod full_disks;
 
 use super::{
     attached::AttachedCluster,
