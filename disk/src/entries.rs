@@ -78,7 +78,7 @@ impl State {
         let known = path.symlink_metadata()?;
         let last = known.is_dir() || self.backing.links(&known) == 1;
         let grave = self.backing.remove(path.to_owned())?;
-        self.nodes.moved(path, &grave, last);
+        self.nodes.removed(path, &grave, last);
         Ok(())
     }
 }

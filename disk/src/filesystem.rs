@@ -321,10 +321,10 @@ impl Filesystem for Mounted {
                 return Ok(());
             }
             if let Some(grave) = over {
-                state.nodes.moved(&to, &grave, links == 1 || grave.is_dir());
+                state.nodes.removed(&to, &grave, links == 1 || grave.is_dir());
             }
             if !from.exists() {
-                state.nodes.moved(&from, &to, false);
+                state.nodes.moved(&from, &to);
             }
             Ok(())
         });
@@ -510,9 +510,11 @@ impl Filesystem for Mounted {
 
     fn statfs(&self, _: &Request, _: INodeNo, reply: ReplyStatfs) {
         let known = rustix::fs::statvfs(&self.disk.root).map_err(io::Error::from);
-        let full = self.disk.state().condition.full;
+        let condition = self.disk.state().condition;
         answer!(reply, known.map_err(Errno::from), it => {
-            let (free, left) = if full { (0, 0) } else { (it.f_bfree, it.f_bavail) };
+            let bytes = if condition.full { 0 } else { condition.free_bytes_max };
+            let most = bytes / it.f_frsize.max(1);
+            let (free, left) = (it.f_bfree.min(most), it.f_bavail.min(most));
             let (size, unit) = (it.f_bsize as u32, it.f_frsize as u32);
             reply.statfs(
                 it.f_blocks, free, left, it.f_files, it.f_ffree, size, it.f_namemax as u32, unit,

@@ -2,7 +2,8 @@
 //! directory.
 //!
 //! In: names that were looked up, changed or removed. Out: paths. A file has one node, however many
-//! names it has, and any of its names will do.
+//! names it has, and all of them are kept: the kernel caches names, so it does not look one up
+//! again after another hard link was removed.
 
 use std::{
     collections::HashMap,
@@ -14,7 +15,10 @@ const ROOT: u64 = 1;
 
 #[derive(Debug)]
 struct Node {
-    path: PathBuf,
+    /// The names that the kernel looked up and that still exist.
+    names: Vec<PathBuf>,
+    /// The place of the name that was removed last.
+    grave: Option<PathBuf>,
     inode: u64,
     lookups: u64,
 }
@@ -29,7 +33,7 @@ pub(crate) struct Nodes {
 
 impl Nodes {
     pub(crate) fn new(root: &Path) -> Self {
-        let root = Node { path: root.to_owned(), inode: 0, lookups: 1 };
+        let root = Node { names: vec![root.to_owned()], grave: None, inode: 0, lookups: 1 };
         Self { by_number: HashMap::from([(ROOT, root)]), by_inode: HashMap::new(), last: ROOT }
     }
 
@@ -40,7 +44,8 @@ impl Nodes {
 
     /// The path of a node.
     pub(crate) fn path(&self, node: u64) -> Option<&Path> {
-        self.by_number.get(&node).map(|node| &*node.path)
+        let node = self.by_number.get(&node)?;
+        node.names.last().or(node.grave.as_ref()).map(PathBuf::as_path)
     }
 
     /// The inode number of a node in the backing directory.
@@ -55,11 +60,14 @@ impl Nodes {
             self.last
         });
         let node = self.by_number.entry(number).or_insert_with(|| Node {
-            path: PathBuf::new(),
+            names: Vec::new(),
+            grave: None,
             inode,
             lookups: 0,
         });
-        path.clone_into(&mut node.path);
+        if !node.names.iter().any(|name| name == path) {
+            node.names.push(path.to_owned());
+        }
         node.lookups += 1;
         number
     }
@@ -76,28 +84,37 @@ impl Nodes {
         }
     }
 
-    /// Notes that all below a path is elsewhere. `last` = the file has no other name, so that its
+    /// Notes that a name was moved to a grave. `last` = the file has no other name, so that its
     /// inode number may be used again.
-    pub(crate) fn moved(&mut self, from: &Path, to: &Path, last: bool) {
+    pub(crate) fn removed(&mut self, path: &Path, grave: &Path, last: bool) {
         for (number, node) in &mut self.by_number {
-            if let Ok(rest) = node.path.strip_prefix(from) {
-                node.path = if rest.as_os_str().is_empty() { to.into() } else { to.join(rest) };
-                if last && self.by_inode.get(&node.inode) == Some(number) {
-                    self.by_inode.remove(&node.inode);
-                }
+            let Some(at) = node.names.iter().position(|name| name == path) else { continue };
+            node.names.remove(at);
+            node.grave = Some(grave.to_owned());
+            if last && self.by_inode.get(&node.inode) == Some(number) {
+                self.by_inode.remove(&node.inode);
             }
         }
     }
 
+    /// Notes that all below a path is elsewhere.
+    pub(crate) fn moved(&mut self, from: &Path, to: &Path) {
+        self.rename(&[(from, to)]);
+    }
+
     /// Notes that two paths changed places.
     pub(crate) fn swapped(&mut self, one: &Path, other: &Path) {
-        for node in self.by_number.values_mut() {
-            let there = [(one, other), (other, one)].into_iter().find_map(|(from, to)| {
-                let rest = node.path.strip_prefix(from).ok()?;
+        self.rename(&[(one, other), (other, one)]);
+    }
+
+    fn rename(&mut self, moves: &[(&Path, &Path)]) {
+        for name in self.by_number.values_mut().flat_map(|node| &mut node.names) {
+            let there = moves.iter().find_map(|&(from, to)| {
+                let rest = name.strip_prefix(from).ok()?;
                 Some(if rest.as_os_str().is_empty() { to.into() } else { to.join(rest) })
             });
             if let Some(there) = there {
-                node.path = there;
+                *name = there;
             }
         }
     }
@@ -108,14 +125,25 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_file_is_reached_by_whichever_hard_link_is_left() {
+        let names = ["/r/snap/a.sst", "/r/db/1.sst"].map(Path::new);
+        for (removed, left) in [(names[0], names[1]), (names[1], names[0])] {
+            let mut nodes = Nodes::new(Path::new("/r"));
+            let [file, link] = names.map(|name| nodes.look_up(8, name));
+            nodes.removed(removed, Path::new("/graves/1"), false);
+            assert_eq!((link, nodes.path(file)), (file, Some(left)));
+        }
+    }
+
+    #[test]
     fn a_moved_directory_takes_its_files_along_and_a_used_inode_number_is_another_node() {
         let mut nodes = Nodes::new(Path::new("/r"));
         let (dir, file) =
             (nodes.look_up(7, Path::new("/r/d")), nodes.look_up(8, Path::new("/r/d/f")));
-        nodes.moved(Path::new("/r/d"), Path::new("/r/e"), false);
+        nodes.moved(Path::new("/r/d"), Path::new("/r/e"));
         assert_eq!(nodes.path(file), Some(Path::new("/r/e/f")));
         assert_eq!(nodes.look_up(8, Path::new("/r/e/f")), file);
-        nodes.moved(Path::new("/r/e/f"), Path::new("/graves/1"), true);
+        nodes.removed(Path::new("/r/e/f"), Path::new("/graves/1"), true);
         assert_eq!(nodes.path(file), Some(Path::new("/graves/1")));
         assert_ne!(nodes.look_up(8, Path::new("/r/new")), file);
         nodes.forget(file, 2);

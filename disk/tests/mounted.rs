@@ -373,6 +373,10 @@ fn inside_posix(dir: &Path) {
     fs::remove_file(at("target")).expect("removed");
     assert_eq!(fs::read(at("link")).expect("read"), b"newer");
     assert_eq!(fs::metadata(at("link")).expect("there").nlink(), 1);
+    // As in an ingestion that is retried: the newer link goes, and a sync makes that final.
+    fs::hard_link(at("link"), at("clone")).expect("linked");
+    fs::remove_file(at("clone")).expect("removed");
+    File::open(at("")).and_then(|directory| directory.sync_all()).expect("synced");
     symlink("link", at("symbolic")).expect("linked");
     assert_eq!(fs::read(at("symbolic")).expect("read"), b"newer");
     assert_eq!(fs::read_link(at("symbolic")).expect("read"), Path::new("link"));
