@@ -5,7 +5,8 @@
 //!
 //! **Both versions.** Version 2 freezes by `cgroup.freeze` and presses by `memory.high`; version 1
 //! freezes by `freezer.state` and presses by `memory.limit_in_bytes`, with its killer switched off.
-//! In both a store that is pressed waits for memory, and is not killed. Disks are slowed down by
+//! In both a store that is pressed waits for memory, and is not killed. In version 1 its system
+//! calls can also fail with ENOMEM, on which it may exit. Disks are slowed down by
 //! `io.max` and by `blkio.throttle`, where no file system of the tester's can do it.
 //!
 //! **A group has its process from birth on:** memory is counted where it was first used.
@@ -29,6 +30,8 @@ use std::{
 
 /// The time in which a group must be frozen, or gone once its processes are.
 const WITHIN: Duration = Duration::from_secs(5);
+/// The time after a memory limit in which a store may exit because of it.
+const AFTERMATH: Duration = Duration::from_secs(10);
 /// The time between two looks at a group.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 /// The least room that a pressed group has beyond the memory that it cannot give back, bytes.
@@ -49,6 +52,15 @@ pub struct Group {
     controls: Vec<(Control, Place)>,
     /// The device below the process's data, if disks can be slowed.
     device: Option<String>,
+    limited: Mutex<Option<Limited>>,
+}
+
+/// The latest time in which a group of version 1 had a memory limit.
+#[derive(Debug, Clone, Copy)]
+struct Limited {
+    refused_before: u64,
+    /// `None` while the limit is active.
+    until: Option<Instant>,
 }
 
 /// The places for the groups of a run.
@@ -100,7 +112,7 @@ impl Places {
         };
         let controls: Vec<_> = self.controls.iter().map(inside).collect();
         let device = self.device.clone();
-        (!controls.is_empty()).then_some(Group { controls, device })
+        (!controls.is_empty()).then_some(Group { controls, device, limited: Mutex::default() })
     }
 }
 
@@ -149,6 +161,16 @@ impl Group {
         for directory in self.directories() {
             release(&directory);
         }
+        if let Some(limited) = lock(&self.limited).as_mut() {
+            limited.until.get_or_insert_with(Instant::now);
+        }
+    }
+
+    /// Returns true if a process that exits now may do so because a system call got no memory.
+    pub fn may_end_process(&self) -> bool {
+        lock(&self.limited).is_some_and(|Limited { refused_before, until }| {
+            self.refused() > refused_before && until.is_none_or(|it| it.elapsed() < AFTERMATH)
+        })
     }
 
     /// Removes the group, whose processes are gone.
@@ -198,8 +220,14 @@ impl Group {
         }
         fs::write(parent.join("memory.oom_control"), "1").map_err(said)?;
         let file = parent.join("memory.limit_in_bytes");
+        *lock(&self.limited) = Some(Limited { refused_before: self.refused(), until: None });
+        // The kernel rejects this limit, but only after it has reclaimed all it can. What is then
+        // in use includes its own memory, such as the stacks of TiKV's many threads. A limit that
+        // guessed at that amount would leave megabytes free, and never be reached.
+        let _ = fs::write(&file, held.to_string());
         for doubled in 0..LIMITS_TRIED_MAX {
-            let limit = held + (ROOM_BYTES << doubled);
+            let used = sole_number(&parent.join("memory.usage_in_bytes")).unwrap_or(held);
+            let limit = used + (ROOM_BYTES << doubled);
             match fs::write(&file, limit.to_string()) {
                 Err(error) if error.kind() == io::ErrorKind::ResourceBusy => {}
                 done => return done.map_err(said),
@@ -263,8 +291,7 @@ impl Group {
         if *unified {
             return number(&parent.join("memory.events"), "high").unwrap_or_default();
         }
-        let count = fs::read_to_string(parent.join("memory.failcnt"));
-        count.ok().and_then(|it| it.trim().parse().ok()).unwrap_or_default()
+        sole_number(&parent.join("memory.failcnt")).unwrap_or_default()
     }
 }
 
@@ -275,6 +302,11 @@ const WRITES_PER_S: &str = "blkio.throttle.write_iops_device";
 /// The operations a second of a disk that is so many times as slow as usual.
 fn per_s(times: u64) -> u64 {
     (USUAL_PER_S / times.max(1)).max(PER_S_MIN)
+}
+
+/// The number in a file that holds nothing else.
+fn sole_number(file: &Path) -> Option<u64> {
+    fs::read_to_string(file).ok()?.trim().parse().ok()
 }
 
 /// The number behind a name in a file of such lines.
@@ -400,7 +432,8 @@ impl Groups {
                 tracing::warn!(store = it.store, reason, "a fault ended early");
             }
         }
-        Some(EndedDisturbance { touched, ..EndedDisturbance::default() })
+        let to_revive = group.may_end_process().then_some(it.store);
+        Some(EndedDisturbance { touched, to_revive, ..EndedDisturbance::default() })
     }
 }
 
@@ -445,6 +478,26 @@ mod tests {
         fs::write(file("io.stat"), "8:0 rbytes=1 wbytes=9 rios=1 wios=37\n").expect("written");
         assert_eq!(restore(2).as_deref(), Some("7 writes passed at 20 a second at most"));
         assert_eq!(read("io.max"), "8:0 riops=max wiops=max");
+    }
+
+    #[test]
+    fn version_1_is_limited_to_its_usage_and_excuses_an_exit_only_after_a_refusal() {
+        let parent = tempfile::tempdir().expect("a directory");
+        let place = Place { parent: parent.path().to_owned(), unified: false };
+        let places = Places { controls: vec![(Control::Memory, place)], device: None };
+        let group = Arc::new(places.group("store-1").expect("a group"));
+        group.make().expect("made");
+        let file = |name: &str| parent.path().join(format!("store-1/memory.{name}"));
+        for (name, text) in [("stat", "rss 5000"), ("usage_in_bytes", "900000"), ("failcnt", "3")] {
+            fs::write(file(name), text).expect("written");
+        }
+        let groups = Groups::of(BTreeMap::from([(1, Arc::clone(&group))]));
+        groups.disturb(0, &Disturbance::MemoryPressure { store: 1 }).expect("pressed");
+        assert_eq!(sole_number(&file("limit_in_bytes")), Some(900_000 + ROOM_BYTES));
+        assert!(!group.may_end_process());
+        fs::write(file("failcnt"), "5").expect("written");
+        assert!(group.may_end_process());
+        assert_eq!(groups.restore(0).expect("active").to_revive, Some(1));
     }
 
     /// Groups of either version, as far as this machine has them.
