@@ -9,7 +9,7 @@
 
 use crate::{CampaignError, attempts::Attempts};
 use checker::Validity;
-use judge::RunVerdict;
+use judge::{RunVerdict, anomalies::Anomalies};
 use plan::{
     Plan,
     config::{DefectSpec, TargetConfig},
@@ -65,6 +65,18 @@ pub fn command(
     runs_max: u32,
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
+    command_for(plan, None, versions, runs_max, runs_dir)
+}
+
+/// Searches like [`command`]. Given the anomalies of the original run, a run with nothing but an
+/// unrelated server crash makes its version neither good nor bad.
+pub fn command_for(
+    plan: &Plan,
+    original: Option<&Anomalies>,
+    versions: &[Version],
+    runs_max: u32,
+    runs_dir: &Path,
+) -> Result<RunVerdict, CampaignError> {
     let plans = versions.iter().map(|version| of_version(plan, version));
     let plans = plans.collect::<Result<Vec<Plan>, CampaignError>>()?;
     heal::before_a_run()?;
@@ -82,7 +94,10 @@ pub fn command(
             return None;
         }
         terminal::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
-        Some(attempt.validity())
+        let shown = attempt.anomalies();
+        let is_unrelated =
+            shown.are_only_crashes() && original.is_some_and(|it| !shown.reproduce(it));
+        Some(if is_unrelated { Validity::Unknown } else { attempt.validity() })
     });
     if let Some(failure) = failure {
         return Err(failure);

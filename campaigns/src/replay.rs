@@ -189,9 +189,10 @@ impl Rate {
         )
     }
 
-    /// Returns invalid if any attempt failed; otherwise valid if any was valid.
+    /// Returns the worst failure of any attempt; otherwise valid if any was valid.
     pub fn verdict(&self) -> RunVerdict {
         match (self.failed.is_empty(), self.valid) {
+            (false, _) if self.failed.iter().all(Anomalies::are_only_crashes) => RunVerdict::Stuck,
             (false, _) => RunVerdict::Invalid,
             (true, 0) => RunVerdict::Unknown,
             (true, _) => RunVerdict::Valid,
@@ -211,7 +212,8 @@ impl Rate {
             && !self.failed.is_empty()
         {
             let is_alike = |failed: &&Anomalies| {
-                failed.share_a_class(original) && failed.share_a_key_kind(original)
+                failed.reproduce(original)
+                    && (original.are_only_crashes() || failed.share_a_key_kind(original))
             };
             let alike = self.failed.iter().filter(is_alike).count();
             let _ = write!(said, "; {alike} of {} as the run itself", self.failed.len());

@@ -117,7 +117,7 @@ impl Search {
                 let plan = self.plan_at(way, at_ns, number);
                 match attempts.make_apart(&plan, &self.runs_dir) {
                     Ok(attempt) => {
-                        if attempt.anomalies().share_a_class(original) {
+                        if attempt.anomalies().reproduce(original) {
                             failed.fetch_add(1, Ordering::Relaxed);
                         }
                         attempt.discard();

@@ -25,6 +25,7 @@ pub mod import;
 pub mod json_numbers;
 mod json_values;
 pub mod jsonl;
+pub mod log_fields;
 pub mod open_operation;
 pub mod operation;
 pub mod order;

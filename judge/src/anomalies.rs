@@ -43,6 +43,10 @@ pub enum AnomalyClass {
     TimestampsWentBack,
     /// An experiment of the walk-through broke its promise.
     BrokenExperiment,
+    /// A server crashed or failed to restart.
+    ServerCrash,
+    /// Replicas of a region hold different data.
+    ReplicaDivergence,
 }
 
 /// A kind of key.
@@ -69,6 +73,9 @@ pub struct Anomalies {
     pub keys: BTreeSet<KeyKind>,
     /// The checker's own names.
     pub names: BTreeSet<String>,
+    /// The signatures of server crashes.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub crashes: BTreeSet<String>,
 }
 
 impl Anomalies {
@@ -113,7 +120,17 @@ impl Anomalies {
         if !judgement.endless_calls.is_empty() {
             anomalies.add(AnomalyClass::EndlessCalls, None, "endless calls".into());
         }
-        if anomalies.classes.is_empty() {
+        for crash in &judgement.crashes {
+            if crash.is_divergence() {
+                anomalies.add(AnomalyClass::ReplicaDivergence, None, "replica divergence".into());
+            } else {
+                let name = format!("server crash ({})", crash.signature);
+                anomalies.add(AnomalyClass::ServerCrash, None, name);
+                anomalies.crashes.insert(crash.signature.clone());
+            }
+        }
+        let has_unnamed = anomalies.are_only_crashes() && !judgement.is_only_crashed();
+        if anomalies.classes.is_empty() || has_unnamed {
             anomalies.add(AnomalyClass::BrokenExperiment, None, "broken experiment".into());
         }
         anomalies
@@ -123,6 +140,20 @@ impl Anomalies {
         self.classes.insert(class);
         self.keys.extend(key.map(kind));
         self.names.insert(name);
+    }
+
+    /// Returns true if there are server crashes and nothing else.
+    pub fn are_only_crashes(&self) -> bool {
+        self.classes.iter().eq([&AnomalyClass::ServerCrash])
+    }
+
+    /// Returns true if these show the original's failure again. A crash must have the same
+    /// signature, and never stands in for another anomaly that accompanied it.
+    pub fn reproduce(&self, original: &Self) -> bool {
+        if original.are_only_crashes() {
+            return !self.crashes.is_disjoint(&original.crashes);
+        }
+        self.classes.intersection(&original.classes).any(|it| *it != AnomalyClass::ServerCrash)
     }
 
     /// Returns true if both have some class of anomalies in common.
@@ -174,6 +205,8 @@ impl AnomalyClass {
             Self::BrokenPromise => "broken promise",
             Self::TimestampsWentBack => "timestamps went back",
             Self::BrokenExperiment => "broken experiment",
+            Self::ServerCrash => "server crash",
+            Self::ReplicaDivergence => "replica divergence",
         }
     }
 }
@@ -231,6 +264,19 @@ mod tests {
         let anomalies = Anomalies::of(&judgement);
         assert_eq!(anomalies.classes, [AnomalyClass::Transactions].into());
         assert_eq!(anomalies.to_string(), "read skew (G-single)");
+    }
+
+    #[test]
+    fn a_crash_reproduces_only_a_crash_with_its_signature() {
+        let crash = |signature: &str| Anomalies {
+            classes: [AnomalyClass::ServerCrash].into(),
+            crashes: [signature.to_owned()].into(),
+            ..Anomalies::default()
+        };
+        assert!(crash("a").reproduce(&crash("a")) && !crash("b").reproduce(&crash("a")));
+        let mut both = crash("a");
+        both.classes.insert(AnomalyClass::OldValue);
+        assert!(both.reproduce(&crash("a")) && !crash("a").reproduce(&both));
     }
 
     #[test]

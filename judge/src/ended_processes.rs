@@ -3,9 +3,12 @@
 //! In: the pair of events `ended-by-itself`. Its value names the `process`, its `store` (the id
 //! that PD gave it), its exit `status`, its `log` and the log's end (`last_words`). Out: one
 //! [`EndedByItself`] each. A cluster that lost a process may not have kept its promises, so each
-//! makes the verdict unknown at best.
+//! makes the verdict unknown at best. Its `diagnosis` may make it a finding ([`crate::crashes`]).
 
-use histories::{EventRef, FaultStep, fault::field};
+use histories::{
+    EventRef, FaultStep,
+    fault::{ExitDiagnosis, ExitKind, field},
+};
 use serde::{Deserialize, Serialize};
 
 /// The number of ends kept; a process that ends after every start may end thousands of times.
@@ -30,9 +33,27 @@ pub struct EndedByItself {
     /// The end of the process's log.
     #[serde(rename = "last-words")]
     pub log_tail: String,
+    /// The cause; absent in histories of earlier versions.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub diagnosis: Option<ExitDiagnosis>,
 }
 
 impl EndedByItself {
+    /// The diagnosis, if the exit is a failure of the system under test.
+    pub fn finding(&self) -> Option<&ExitDiagnosis> {
+        self.diagnosis.as_ref().filter(|it| it.kind.is_finding())
+    }
+
+    /// Returns true if the machine caused the exit.
+    pub fn is_machine_trouble(&self) -> bool {
+        self.diagnosis.as_ref().is_some_and(|it| it.kind == ExitKind::Machine)
+    }
+
+    /// The server's FATAL or panic record, if it left one.
+    pub fn fatal_record(&self) -> Option<String> {
+        self.diagnosis.as_ref()?.quote()
+    }
+
     /// The end of the process in a sentence, as a reason of the verdict.
     pub fn reason(&self) -> String {
         let Self { at_ns, process, status, log, log_tail, .. } = self;
@@ -41,6 +62,7 @@ impl EndedByItself {
             (Some(log), "") => format!("; its log {log} is empty"),
             (Some(log), tail) => format!("; its log {log} ends with: {tail}"),
         };
+        let log = self.fatal_record().map_or(log, |record| format!(": {record}"));
         let seconds = *at_ns as f64 / 1e9;
         format!(
             "{process} ended by itself ({status}) after {seconds:.1} s, and no fault killed it{log}"
@@ -62,13 +84,21 @@ impl EndedFinder {
             return;
         }
         let text = |field| seen.get(field).as_deref().map(quoted);
+        let ago_ns = seen.get(field::AGO_MS).unwrap_or_default().saturating_mul(1_000_000);
+        let mut diagnosis = seen.get(field::DIAGNOSIS);
+        if let Some(ExitDiagnosis { message, location, logged_at, repair, .. }) = &mut diagnosis {
+            for text in [message, location, logged_at, repair].into_iter().flatten() {
+                *text = quoted(text);
+            }
+        }
         self.found.push(EndedByItself {
-            at_ns: event.time_ns,
+            at_ns: event.time_ns.saturating_sub(ago_ns),
             process: text(field::PROCESS).unwrap_or_else(|| "a process".into()),
             store: seen.get(field::STORE),
             status: text(field::STATUS).unwrap_or_else(|| "nobody saw how".into()),
             log: text(field::LOG),
             log_tail: text(field::LOG_TAIL).unwrap_or_default(),
+            diagnosis,
         });
     }
 

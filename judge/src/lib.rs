@@ -14,6 +14,7 @@ mod bounded_numbers;
 pub mod chances;
 pub mod counterexamples;
 pub mod coverage;
+pub mod crashes;
 pub mod ended_early;
 pub mod ended_processes;
 pub mod endless_calls;
@@ -23,6 +24,7 @@ pub mod faults_seen;
 pub mod key_count;
 pub mod leaders_under_faults;
 pub mod logs;
+mod modes;
 pub mod not_whole;
 pub mod parts;
 pub mod recovery;
@@ -31,12 +33,14 @@ pub mod shards;
 pub mod timestamps;
 pub mod traffic;
 pub mod transactions;
+pub mod versions;
 
 pub use error::JudgeError;
 
 use crate::{
     bounded_numbers::BoundedNumbers,
     coverage::{CoverageFinder, RunCoverage},
+    crashes::ServerCrash,
     ended_early::{EarlyFinder, EndedEarly},
     ended_processes::{EndedByItself, EndedFinder},
     endless_calls::{EndlessCalls, EndlessFinder},
@@ -51,6 +55,7 @@ use crate::{
     timestamps::{TimestampFinder, TimestampsJudged},
     traffic::{OutcomeCounts, Served, Traffic},
     transactions::{PromiseFinder, TransactionsSeen},
+    versions::TestedVersion,
 };
 use checker::{
     Collector, DecidedBy, Engine, KeyVerdict, Model, Options, ProofLine, ReadAgain, Validity,
@@ -58,7 +63,7 @@ use checker::{
 };
 use histories::{
     FaultStep, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
-    fault::field,
+    fault::{ModeEffect, field},
     import::FilePosition,
     jsonl::{Position, Text},
 };
@@ -97,6 +102,15 @@ pub struct Judgement {
     pub shard: Shard,
     /// The target that was tested.
     pub target: String,
+    /// The builds of TiKV and PD, if the target is real.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub versions: Vec<TestedVersion>,
+    /// The server crashes that no injected fault excuses, grouped by signature.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub crashes: Vec<ServerCrash>,
+    /// The requested lie and read modes, and the number of times each took effect.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub modes: Vec<ModeEffect>,
     /// Operations by kind and outcome.
     pub operations: BTreeMap<String, OutcomeCounts>,
     /// The number of parts judged, if the run had parts, whose verdicts are merged here.
@@ -243,7 +257,7 @@ impl FaultJudged {
 }
 
 impl Judgement {
-    /// Returns true if no answer is wrong, but the cluster no longer serves.
+    /// Returns true if no answer is wrong, but a server crashed or the cluster no longer serves.
     pub fn is_only_stuck(&self) -> bool {
         let broken = |finding: &ExperimentResult| finding.weight == Weight::Invalid;
         self.validity == Validity::Invalid
@@ -251,6 +265,17 @@ impl Judgement {
             && !self.experiment.iter().any(broken)
             && self.timestamps.iter().all(|timestamps| timestamps.broken == 0)
             && self.transactions.iter().all(|transactions| transactions.broken().is_none())
+            && !self.crashes.iter().any(ServerCrash::is_divergence)
+    }
+
+    /// Returns true if a server crashed, and neither a response nor a replica was found wrong.
+    pub fn is_only_crashed(&self) -> bool {
+        !self.crashes.is_empty() && self.is_only_stuck()
+    }
+
+    /// The faults whose effect was observed. Summaries count only these.
+    pub fn confirmed_faults(&self) -> impl Iterator<Item = &FaultJudged> {
+        self.faults.iter().filter(|fault| fault.seen.confirmed)
     }
 
     /// The judgement of something that was not judged.
@@ -261,6 +286,9 @@ impl Judgement {
             vacuous: false,
             shard: Shard::default(),
             target: String::new(),
+            versions: Vec::new(),
+            crashes: Vec::new(),
+            modes: Vec::new(),
             operations: BTreeMap::new(),
             parts: None,
             planned: BTreeMap::new(),
@@ -356,7 +384,7 @@ pub enum RunVerdict {
     Invalid,
     /// A budget was exceeded, or too little was tested.
     Unknown,
-    /// No answer was wrong, but the cluster did not serve again.
+    /// No answer was wrong, but a server crashed or the cluster did not serve again.
     Stuck,
 }
 
@@ -388,14 +416,7 @@ pub fn judge_watched(
 ) -> Result<Judgement, JudgeError> {
     let mut source = opened(path, judging)?;
     watch.get_or_init(|| source.position.clone());
-    let mut header = source.header.clone();
-    if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
-        header.fields.insert("target".into(), file_name(path).into());
-    }
-    if let Some(left_out) = header.fields.get("left-out").and_then(|it| it.as_str()) {
-        let target = format!("{}, imported without {left_out}", file_name(path));
-        header.fields.insert("target".into(), target.into());
-    }
+    let header = with_target(source.header.clone(), path);
     let all_places = std::mem::take(&mut source.places);
     let initial = judging.initial.as_ref().and_then(|initial| source.format.value(initial));
     let mut collector = collector(path, judging, initial);
@@ -409,6 +430,7 @@ pub fn judge_watched(
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
     let mut ended_ns = None;
+    let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
     // A scenario is short, and asks for times that are no marks.
     let mut traffic = if experiment.is_some() { Traffic::default() } else { Traffic::summed_up() };
@@ -433,6 +455,7 @@ pub fn judge_watched(
         recovery.observe(event);
         ended.observe(event);
         early.observe(event);
+        modes::observe(&mut modes, event);
         not_whole.observe(event);
         timestamps.observe(event);
         let idle = event.observed(&FaultStep::IdleClients);
@@ -466,6 +489,7 @@ pub fn judge_watched(
     let endless = endless.map_or_else(Vec::new, |endless| endless.finish(&faults));
     let found = Found {
         faults,
+        modes,
         coverage,
         leaders,
         experiment,
@@ -484,6 +508,18 @@ pub fn judge_watched(
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &all_places);
     Ok(judgement)
+}
+
+/// Completes the name of the target in the header of an imported history.
+fn with_target(mut header: Header, path: &Path) -> Header {
+    if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
+        header.fields.insert("target".into(), file_name(path).into());
+    }
+    if let Some(left_out) = header.fields.get("left-out").and_then(|it| it.as_str()) {
+        let target = format!("{}, imported without {left_out}", file_name(path));
+        header.fields.insert("target".into(), target.into());
+    }
+    header
 }
 
 /// A finder of coverage, with the samples and logs in the history's run directory.
@@ -600,6 +636,7 @@ fn judged(seen: FaultSeen, traffic: &Traffic) -> FaultJudged {
 /// The findings of a history beside its operations.
 struct Found {
     faults: Vec<FaultJudged>,
+    modes: Vec<ModeEffect>,
     coverage: RunCoverage,
     leaders: LeadersUnderFaults,
     experiment: Vec<ExperimentResult>,
@@ -617,6 +654,7 @@ struct Found {
 fn conclude(header: &Header, traffic: &Traffic, found: Found, checked: Verdict) -> Judgement {
     let Found {
         faults,
+        modes,
         coverage,
         leaders,
         experiment,
@@ -633,7 +671,13 @@ fn conclude(header: &Header, traffic: &Traffic, found: Found, checked: Verdict) 
     let mut reasons = checked.reasons.clone();
     let mut vacuous = vacuous(header, traffic, &faults, counts);
     vacuous.extend(transactions.iter().flat_map(TransactionsSeen::vacuous));
+    vacuous.extend(modes::vacuous(&modes));
     let mut validity = checked.validity;
+    let crashes = crashes::grouped(&ended, &faults);
+    if !crashes.is_empty() {
+        validity = validity.merge(Validity::Invalid);
+    }
+    reasons.extend(crashes.iter().map(ServerCrash::reason));
     for ExperimentResult { weight, said } in &experiment {
         let worse = match weight {
             Weight::Good | Weight::Note => continue,
@@ -660,7 +704,7 @@ fn conclude(header: &Header, traffic: &Traffic, found: Found, checked: Verdict) 
     if !ended.is_empty() {
         validity = validity.merge(Validity::Unknown);
     }
-    reasons.extend(ended.iter().map(EndedByItself::reason));
+    reasons.extend(ended.iter().filter(|it| it.finding().is_none()).map(EndedByItself::reason));
     if let Some(not_whole) = &not_whole {
         validity = validity.merge(Validity::Unknown);
         reasons.push(not_whole.reason());
@@ -677,6 +721,9 @@ fn conclude(header: &Header, traffic: &Traffic, found: Found, checked: Verdict) 
         vacuous: is_vacuous,
         shard: Shard::default(),
         target: text("target").unwrap_or_default(),
+        versions: TestedVersion::all_of(header),
+        crashes,
+        modes,
         operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
         parts: None,
         planned: header.fields.get("planned").map(planned).unwrap_or_default(),

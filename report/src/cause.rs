@@ -7,7 +7,7 @@
 //! answer, not as its cause.
 
 use super::{
-    drawing,
+    crashes, drawing,
     figures::{
         about, count, counted, fine_moment, length, lengths, listed, moment, moments, ranges, value,
     },
@@ -162,6 +162,10 @@ pub fn headline(judgement: &Judgement) -> String {
     let endless = judgement.endless_calls.iter();
     let endless = endless.map(|it| format!("calls of {} do not end", it.operation));
     parts.extend(endless);
+    parts.extend(crashes::headline(judgement));
+    if judgement.is_only_crashed() {
+        return format!("{}; no wrong response was found", parts.join("; "));
+    }
     if judgement.is_only_stuck() && judgement.endless_calls.is_empty() {
         return "stuck: the cluster does not serve again after the last healing; no answer was wrong"
             .to_owned();

@@ -5,7 +5,7 @@
 //! the same judgement gives the same rows. It decides nothing.
 
 use super::{
-    cause,
+    cause, crashes,
     faults::{summary, table},
     figures::{about, count, counted, listed},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
@@ -13,7 +13,11 @@ use super::{
     little, transactions,
 };
 use checker::{DecidedBy, Validity};
-use judge::{Judgement, ended_processes::EndedByItself, experiment::Weight, not_whole::NotWhole};
+use histories::fault::ModeEffect;
+use judge::{
+    Judgement, crashes::ServerCrash, ended_processes::EndedByItself, experiment::Weight,
+    not_whole::NotWhole,
+};
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;
@@ -78,7 +82,16 @@ struct Rooms {
 
 fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judgement)];
+    // A wrong response matters more than a crash that accompanies it.
+    let mut crashes = crashes::rows(judgement);
+    if judgement.checked.validity != Validity::Invalid {
+        rows.append(&mut crashes);
+    }
     rows.push(EndingRow::prose("target", target(judgement)));
+    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    if !versions.is_empty() {
+        rows.push(EndingRow::prose("versions", versions.join(" · ")));
+    }
     if !judgement.shard.is_whole() {
         let shard = judgement.shard;
         let text = format!(
@@ -88,8 +101,10 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     }
     match judgement.validity {
         Validity::Invalid => {
-            rows.extend(cause::rows(judgement, room.drawing));
-            rows.extend(reasons(judgement, if rows.len() > 2 { "also" } else { "what" }));
+            let causes = cause::rows(judgement, room.drawing);
+            let is_first = causes.is_empty() && judgement.crashes.is_empty();
+            rows.extend(causes.into_iter().chain(crashes));
+            rows.extend(reasons(judgement, if is_first { "what" } else { "also" }));
         }
         Validity::Unknown => {
             rows.extend(reasons(judgement, "why?"));
@@ -103,6 +118,7 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         _ => summary(judgement),
     };
     rows.extend(labelled("faults", faults));
+    rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
     rows.push(EndingRow::prose("clients", clients(judgement)));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
         let text = format!("{}, after one more put {}", count(before), count(after));
@@ -129,12 +145,28 @@ fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = End
     labels.zip(lines).map(|(label, line)| EndingRow::prose(label, line))
 }
 
-fn verdict(judgement: &Judgement) -> EndingRow {
+/// Returns the first word of the summary.
+pub fn word(judgement: &Judgement) -> &'static str {
     match judgement.validity {
-        Validity::Valid => EndingRow::verdict("VALID", Tone::Good, valid(judgement)),
-        Validity::Unknown => EndingRow::verdict("UNKNOWN", Tone::Unsure, unknown(judgement)),
-        Validity::Invalid => EndingRow::verdict("INVALID", Tone::Bad, cause::headline(judgement)),
+        Validity::Valid => "VALID",
+        Validity::Unknown => "UNKNOWN",
+        Validity::Invalid if judgement.is_only_crashed() => "CRASHED",
+        Validity::Invalid => "INVALID",
     }
+}
+
+fn verdict(judgement: &Judgement) -> EndingRow {
+    let (tone, reason) = match judgement.validity {
+        Validity::Valid => (Tone::Good, valid(judgement)),
+        Validity::Unknown => (Tone::Unsure, unknown(judgement)),
+        Validity::Invalid => (Tone::Bad, cause::headline(judgement)),
+    };
+    EndingRow::verdict(word(judgement), tone, reason)
+}
+
+fn mode(mode: &ModeEffect) -> String {
+    let of = mode.tries.map(|tries| format!(" out of {}", count(tries))).unwrap_or_default();
+    format!("{} took effect {}{of}", mode.name, counted(mode.times, "time"))
 }
 
 fn valid(judgement: &Judgement) -> String {
@@ -177,6 +209,13 @@ fn unknown(judgement: &Judgement) -> String {
     }
     if judgement.checked.transactions.as_ref().is_some_and(|it| it.undecided.is_some()) {
         return "the transactions could not be decided".to_owned();
+    }
+    if let Some(exit) = judgement.ended_by_themselves.iter().find(|it| it.is_machine_trouble()) {
+        let cause = match exit.fatal_record() {
+            Some(_) => "exited because of a problem with this machine",
+            None => "was killed from outside, possibly by the OOM killer",
+        };
+        return format!("{} {cause}", exit.process);
     }
     match judgement.ended_by_themselves.len() {
         0 => {}
@@ -255,6 +294,8 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         "run it longer (--time): no fault was seen in force".to_owned()
     } else if confirmed().next().is_some() && confirmed().all(|fault| fault.ok_during == 0) {
         "leave a majority during faults: --replicas 5, or --nemesis replicas,pause-two".to_owned()
+    } else if let Some(mode) = judgement.modes.iter().find(|mode| mode.times == 0) {
+        format!("run it longer (--time), or with operations that {} applies to", mode.name)
     } else {
         "run it longer (--time), or with more operations (--rate)".to_owned()
     })
@@ -278,8 +319,9 @@ fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     let is_invalid = judgement.validity == Validity::Invalid;
     let of_experiment =
         |reason: &String| judgement.experiment.iter().any(|finding| finding.said == *reason);
+    let ended = judgement.ended_by_themselves.iter().map(EndedByItself::reason);
     let ended: Vec<String> =
-        judgement.ended_by_themselves.iter().map(EndedByItself::reason).collect();
+        ended.chain(judgement.crashes.iter().map(ServerCrash::reason)).collect();
     let mut lines = ended_by_themselves(judgement);
     let reasons: Vec<&String> = judgement
         .reasons
@@ -306,11 +348,15 @@ fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
 fn ended_by_themselves(judgement: &Judgement) -> Vec<String> {
     let said = |it: &EndedByItself| {
         let EndedByItself { process, status, .. } = it;
-        format!("{process} ended by itself ({status}) after {}", about(it.at_ns))
+        let record = it.fatal_record().map(|record| format!(": {}", cut(&record, REASON_MAX)));
+        let record = record.unwrap_or_default();
+        format!("{process} ended by itself ({status}) after {}{record}", about(it.at_ns))
     };
-    let all = &judgement.ended_by_themselves;
-    let mut lines: Vec<String> = all.iter().take(REASONS_MAX).map(said).collect();
+    let all: Vec<_> =
+        judgement.ended_by_themselves.iter().filter(|it| it.finding().is_none()).collect();
+    let mut lines: Vec<String> = all.iter().take(REASONS_MAX).copied().map(said).collect();
     if let ([only], [line]) = (all.as_slice(), lines.as_mut_slice())
+        && only.fatal_record().is_none()
         && let Some(log) = only.log.as_ref().filter(|_| !only.log_tail.is_empty())
     {
         let skipped = only.log_tail.chars().count().saturating_sub(LOG_TAIL_MAX);

@@ -21,14 +21,16 @@ const EFFECT_ROOM_MIN: usize = 22;
 /// Shorter times without a success do not count as gaps: a user would not notice them.
 const GAP_MIN_NS: u64 = 1_000_000_000;
 
-/// Returns the faults of each kind, in the order of the kinds' longest gaps.
+fn is_setting(judgement: &Judgement, fault: &FaultJudged) -> bool {
+    !judgement.experiment.is_empty() && fault.seen.only_replicas
+}
+
+/// Returns the confirmed faults of each kind, in the order of the kinds' longest gaps.
 fn kinds(judgement: &Judgement) -> Vec<(&str, Vec<&FaultJudged>)> {
-    let is_setting =
-        |fault: &FaultJudged| !judgement.experiment.is_empty() && fault.seen.only_replicas;
     let mut kinds: Vec<(&str, Vec<&FaultJudged>)> = Vec::new();
     // A file may have as many names as faults.
     let mut places = BTreeMap::new();
-    for fault in judgement.faults.iter().filter(|fault| !is_setting(fault)) {
+    for fault in judgement.confirmed_faults().filter(|fault| !is_setting(judgement, fault)) {
         let step = fault.seen.steps.first().filter(|_| !judgement.experiment.is_empty());
         // A step of an experiment bears the experiment's name.
         let name = step.map_or(fault.seen.name.as_str(), |step| step.f.name());
@@ -109,7 +111,20 @@ pub fn summary(judgement: &Judgement) -> Vec<String> {
     lines
 }
 
-/// Returns the planned faults that did not happen.
+/// Returns the faults that were tried without an observed effect.
+fn unconfirmed(judgement: &Judgement) -> Option<String> {
+    let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
+    let tried =
+        judgement.faults.iter().filter(|it| !it.seen.confirmed && !is_setting(judgement, it));
+    for fault in tried {
+        *kinds.entry(&fault.seen.name).or_default() += 1;
+    }
+    let each = kinds.iter().take(ROWS_MAX).map(|(kind, times)| format!("{times} {kind}"));
+    let each: Vec<String> = each.chain((kinds.len() > ROWS_MAX).then(|| "…".into())).collect();
+    (!each.is_empty()).then(|| format!("not confirmed, so not counted: {}", each.join(", ")))
+}
+
+/// Returns the planned faults that had no effect or did not happen.
 fn not_happened(judgement: &Judgement) -> Vec<String> {
     let mut happened: BTreeMap<&str, u64> = BTreeMap::new();
     for fault in &judgement.faults {
@@ -121,7 +136,7 @@ fn not_happened(judgement: &Judgement) -> Vec<String> {
     let missing =
         judgement.planned.iter().map(|(kind, planned)| planned.saturating_sub(times(kind)));
     let missing: u64 = missing.fold(0, u64::saturating_add);
-    let mut lines = Vec::new();
+    let mut lines = Vec::from_iter(unconfirmed(judgement));
     if missing > 0 {
         let never = match never.as_slice() {
             [] => String::new(),
@@ -164,7 +179,6 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
 fn effect(faults: &[&FaultJudged]) -> String {
     let mut parts = Vec::new();
     let of = |is: fn(&FaultJudged) -> bool| faults.iter().filter(|fault| is(fault)).count() as u64;
-    let doubtful = of(|fault| !fault.seen.confirmed);
     let times = |number: u64| match number {
         1 if faults.len() == 1 => String::new(),
         number if number == faults.len() as u64 => " each time".to_owned(),
@@ -176,7 +190,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
         parts.push(format!("leader moved{}", times(moved)));
     }
     let kept = of(|fault| fault.seen.hit_leader && fault.seen.leader_moves.is_empty());
-    if kept > 0 && moved == 0 && doubtful == 0 {
+    if kept > 0 && moved == 0 {
         parts.push("leader stayed".to_owned());
     }
     let voters = faults.iter().flat_map(|fault| &fault.seen.voter_changes);
@@ -191,7 +205,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
     if without > 0 {
         parts.push(format!("no majority{}", times(without)));
     }
-    if parts.is_empty() && doubtful < faults.len() as u64 {
+    if parts.is_empty() {
         let seen = faults.iter().filter_map(|fault| fault.seen.effects.first());
         let mut seen: Vec<&String> = seen.collect();
         seen.dedup();
@@ -200,9 +214,6 @@ fn effect(faults: &[&FaultJudged]) -> String {
         // The rest is in the report.
         let brief = seen.first().and_then(|effect| effect.split([',', ':']).next());
         parts.extend(brief.map(|effect| format!("{example}{effect}")));
-    }
-    if doubtful > 0 {
-        parts.push(format!("not confirmed{}", times(doubtful)));
     }
     parts.join(", ")
 }

@@ -4,6 +4,7 @@
 //! ([`html`]). It decides nothing.
 
 mod cause;
+mod crashes;
 mod details;
 mod drawing;
 mod ending;
@@ -100,6 +101,9 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
     let total = operations.ok + operations.fail + operations.info;
     let about = &judgement.target;
     let mut lines = match judgement.validity {
+        Validity::Invalid if !judgement.crashes.is_empty() => {
+            vec![format!("{}: {}. Target: {about}.", ending::word(judgement), headline(judgement))]
+        }
         Validity::Valid if judgement.parts.is_some() => vec![format!(
             "VALID: {}, each judged by itself, {total} operations. Target: {about}.",
             counted_parts(judgement)

@@ -99,7 +99,11 @@ impl Course<'_> {
             Purpose::Test => self.record(workers, recorder, looking, interrupt).await,
             Purpose::RecordingCost => Ok(recording_cost::measure(workers).await),
         };
-        self.stage.record(&self.run.history(), options, course).await
+        let history = self.run.history();
+        tokio::select! {
+            unhealed = self.stage.record(&history, options, course) => unhealed,
+            never = self.stage.cluster.restart_late_exits() => match never {},
+        }
     }
 
     async fn record(

@@ -166,6 +166,7 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         | FaultStep::EndedEarly
         | FaultStep::EndedByItself
         | FaultStep::NotWhole
+        | FaultStep::ModeEffect
         | FaultStep::Other(_) => return None,
     };
     Some(match seen.get(field::ERROR) {

@@ -5,7 +5,10 @@ use super::{
     target::{on_path, program},
 };
 use crate::failure::{Exit, Failure};
-use campaigns::bisect::Version;
+use campaigns::{
+    bisect::{Version, command_for},
+    replay::shown_by,
+};
 use clap::Args;
 use plan::{
     Plan,
@@ -43,7 +46,8 @@ impl BisectArgs {
             plan.config.target = TargetConfig::Embedded;
         }
         NamedArgs::of_client(self.client_command.clone()).name_in(&mut plan)?;
-        Ok(campaigns::bisect::command(&plan, &versions, self.runs, &self.runs_dir)?.into())
+        let original = shown_by(&self.run);
+        Ok(command_for(&plan, original.as_ref(), &versions, self.runs, &self.runs_dir)?.into())
     }
 
     fn versions(&self) -> Result<Vec<Version>, Failure> {

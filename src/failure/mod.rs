@@ -18,7 +18,7 @@ pub enum Exit {
     Invalid,
     /// The result could not be decided: a budget was exceeded, or the run tested nothing.
     Unknown,
-    /// No answer was wrong, but after the last healing a simulated cluster did not serve again.
+    /// No answer was wrong, but a server crashed or the cluster did not serve again.
     Stuck,
     /// The command line is wrong.
     Usage,
@@ -71,7 +71,7 @@ impl Exit {
             Self::Valid => "valid",
             Self::Invalid => "invalid: a promise was broken",
             Self::Unknown => "unknown, or vacuous: the run tested too little to say",
-            Self::Stuck => "stuck: no answer was wrong, but a simulated cluster did not recover",
+            Self::Stuck => "crashed or stuck: a server crashed, or the cluster did not recover",
             Self::Usage => "wrong usage",
             Self::Malformed => "a malformed history, plan or profile: refused",
             Self::NoInput => "a named file cannot be read",

@@ -308,11 +308,13 @@ impl ClusterProcesses for AttachedCluster {
                 continue;
             };
             if process.state() == ProcessState::Gone && self.reported.insert(*id) {
+                let log = self.logs.iter().find(|log| log.store == *id);
                 ended.push(EndedProcess {
                     name: format!("store-{id}"),
                     store: Some(*id),
                     status: format!("{process} is gone"),
-                    log: None,
+                    log: log.map(|_| format!("logs/store-{id}.log").into()),
+                    exit: log.and_then(AttachedLog::exit),
                 });
             }
         }

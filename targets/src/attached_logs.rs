@@ -4,6 +4,7 @@
 //! In: processes. Out: `logs/store-ID.log`. A store whose command line names no log file, or whose
 //! log this user may not read, has none.
 
+use crate::exits::{Circumstances, IncarnationLog, ProcessExit};
 use nemesis::{ProcessIdentity, StoreId};
 use std::{
     ffi::OsStr,
@@ -19,7 +20,8 @@ const BYTES_MAX: u64 = 64 << 20;
 /// A store's log, and its length when the run began.
 #[derive(Debug)]
 pub struct AttachedLog {
-    store: StoreId,
+    /// The store that writes it.
+    pub store: StoreId,
     path: PathBuf,
     begun_at: u64,
 }
@@ -36,6 +38,11 @@ impl AttachedLog {
         let path = directory.join(OsStr::from_bytes(log_file(&command)?));
         let begun_at = std::fs::metadata(&path).ok()?.len();
         Some(Self { store, path, begun_at })
+    }
+
+    /// Diagnoses the exit of the process from the lines of the run.
+    pub fn exit(&self) -> Option<ProcessExit> {
+        IncarnationLog::from_offset(&self.path, self.begun_at).diagnose(Circumstances::default())
     }
 
     /// Copies what was written since the run began, the end of it if it is much.

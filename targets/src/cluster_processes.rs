@@ -5,15 +5,22 @@
 //! workloads, or of the order of faults.
 
 use crate::{
-    UnderTestError, clocks::Clocks, groups::Group, network::Network, small_disks::SmallDisk,
+    UnderTestError,
+    clocks::Clocks,
+    exits::{IncarnationLog, ProcessExit},
+    groups::Group,
+    network::Network,
+    small_disks::SmallDisk,
 };
 use disk::{Disk, Lost};
-use histories::{FaultEvent, FaultStep, fault::field};
+use histories::{
+    FaultEvent, FaultStep,
+    fault::{ExitDiagnosis, field},
+};
 use nemesis::{DiskErrors, NetworkPlace, ProcessIdentity, StoreId};
 use std::{
     collections::BTreeMap,
     fmt,
-    io::{Read, Seek, SeekFrom},
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -94,6 +101,11 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
         Ok(())
     }
 
+    /// The stores that exited from an injected error only after their fault was healed.
+    fn late_exits(&mut self) -> Vec<StoreId> {
+        Vec::new()
+    }
+
     /// Starts a store anew. On a disk that gives errors it need not serve.
     fn restart(&mut self, _store: StoreId) -> Result<(), UnderTestError> {
         Err(UnderTestError::ForeignDisk)
@@ -139,19 +151,34 @@ pub struct EndedProcess {
     pub status: String,
     /// The path of the process's log, if known.
     pub log: Option<PathBuf>,
+    /// The diagnosis, if the process is a server whose log is known.
+    pub exit: Option<ProcessExit>,
 }
 
 impl fmt::Display for EndedProcess {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ended by itself ({})", self.name, self.status)?;
+        let diagnosis = self.exit.as_ref().map(|exit| &exit.diagnosis);
+        match diagnosis.filter(|it| it.kind.is_finding()) {
+            Some(finding) => write!(f, "{} {}", self.name, finding.kind.predicate())?,
+            None => write!(f, "{} ended by itself ({})", self.name, self.status)?,
+        }
+        if let Some(record) = diagnosis.and_then(ExitDiagnosis::quote) {
+            write!(f, ": {record}")?;
+        }
         self.log.iter().try_for_each(|log| write!(f, "; see {}", log.display()))
     }
 }
 
 impl EndedProcess {
+    /// Returns true if the process was repaired and started again.
+    pub fn is_repaired(&self) -> bool {
+        self.exit.as_ref().is_some_and(|exit| exit.diagnosis.repair.is_some())
+    }
+
     /// The process's end in a sentence, with the end of its log.
     pub fn in_full(&self) -> String {
-        let tail = self.log.as_deref().map(end_of_log).unwrap_or_default();
+        let has_record = self.exit.as_ref().is_some_and(|exit| exit.recorded_in.is_some());
+        let tail = self.log_tail().filter(|_| !has_record).unwrap_or_default();
         let lines: Vec<&str> = tail.lines().collect();
         match lines.as_slice() {
             [] => self.to_string(),
@@ -166,34 +193,25 @@ impl EndedProcess {
             let name = log.file_name().unwrap_or_default();
             Path::new("logs").join(name).display().to_string()
         };
-        FaultEvent::new(FaultStep::EndedByItself)
+        let mut event = FaultEvent::new(FaultStep::EndedByItself)
             .with(field::PROCESS, self.name.clone())
             .with(field::STORE, self.store)
             .with(field::STATUS, self.status.clone())
             .with(field::LOG, self.log.as_ref().map(short))
-            .with(field::LOG_TAIL, self.log.as_deref().map(end_of_log))
+            .with(field::LOG_TAIL, self.log_tail());
+        if let Some(exit) = &self.exit {
+            event.set(field::DIAGNOSIS, exit.diagnosis.clone());
+            event.set(field::AGO_MS, exit.detected.elapsed().as_millis() as u64);
+        }
+        event
     }
-}
 
-/// The end of a log. Output printed beside the log, such as a panic, comes last.
-fn end_of_log(log: &Path) -> String {
-    let printed = log.with_extension("output.log");
-    [log, &printed].map(|file| end_of(file).unwrap_or_default()).concat()
-}
-
-/// The last few lines of a file.
-fn end_of(file: &Path) -> std::io::Result<String> {
-    const BYTES: u64 = 4096;
-    const LINES: usize = 5;
-    let mut file = run_directory::plain_file::open(file)?;
-    let length = file.metadata()?.len();
-    file.seek(SeekFrom::Start(length.saturating_sub(BYTES)))?;
-    let mut end = Vec::new();
-    file.take(BYTES).read_to_end(&mut end)?;
-    let end = String::from_utf8_lossy(&end);
-    let lines: Vec<&str> = end.lines().filter(|line| !line.trim().is_empty()).collect();
-    let lines = lines[lines.len().saturating_sub(LINES)..].iter();
-    Ok(lines.map(|line| [line, "\n"].concat()).collect())
+    fn log_tail(&self) -> Option<String> {
+        match &self.exit {
+            Some(exit) => Some(exit.log_tail.clone()),
+            None => self.log.as_ref().map(|log| IncarnationLog::from_offset(log, 0).tail()),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -213,6 +231,7 @@ mod tests {
             store: Some(4),
             status: "signal: 6 (SIGABRT)".into(),
             log: Some(log),
+            exit: None,
         };
         let said = ended.to_event();
         assert_eq!(said.get(field::LOG).as_deref(), Some("logs/store-2.log"));

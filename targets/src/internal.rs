@@ -4,7 +4,11 @@
 //! and parsing of the flags are both here, so that they cannot disagree. stdout carries the one
 //! line that reports readiness, stderr is the log.
 
-use crate::{UnderTestError, server_log::TikvLogFormat, small_disks};
+use crate::{
+    UnderTestError,
+    server_log::{self, TikvLogFormat},
+    small_disks,
+};
 use clap::Args;
 use cluster::{
     defects::Defect,
@@ -272,5 +276,7 @@ fn begin(parent_pid: u32, program: &CStr) -> Result<(), UnderTestError> {
 /// The failure of an embedded process that ended with an error. The process logs it, the tester
 /// reports it.
 fn ended(who: &str, error: impl std::fmt::Display) -> UnderTestError {
-    UnderTestError::Process(format!("{who} cannot go on: {error}"))
+    let error = UnderTestError::Process(format!("{who} cannot go on: {error}"));
+    server_log::fatal(&error);
+    error
 }

@@ -11,6 +11,7 @@ mod configuration_files;
 pub mod consent;
 mod disks;
 mod error;
+mod exits;
 mod groups;
 pub mod heal;
 mod held_port;

@@ -7,6 +7,7 @@
 
 use super::{
     attached::{self, AttachedCluster},
+    attached_logs::AttachedLog,
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
     configuration_files, listening,
 };
@@ -46,6 +47,7 @@ pub struct Playground {
     exit_reported: bool,
     cluster: AttachedCluster,
     pd: Vec<ProcessIdentity>,
+    pd_log: Option<AttachedLog>,
     output: PathBuf,
 }
 
@@ -120,8 +122,9 @@ impl Playground {
         let stores = cluster.stores().into_values().filter_map(|place| place.process);
         instance.servers = stores.chain(pd.clone()).collect();
         instance.note_running()?;
+        let pd_log = pd.as_ref().and_then(|pd| AttachedLog::of(0, pd));
         let pd = pd.into_iter().collect();
-        Ok(Self { instance: Some(instance), exit_reported: false, cluster, pd, output })
+        Ok(Self { instance: Some(instance), exit_reported: false, cluster, pd, pd_log, output })
     }
 }
 
@@ -256,21 +259,25 @@ impl ClusterProcesses for Playground {
 
     fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {
         let mut ended = self.cluster.ended_by_themselves();
-        let mut say = |name: &str, status| {
+        let mut say = |name: &str, status, exit| {
             let (name, log) = (name.to_owned(), Some(self.output.clone()));
-            ended.push(EndedProcess { name, store: None, status, log });
+            ended.push(EndedProcess { name, store: None, status, log, exit });
         };
         self.pd.retain(|pd| {
             let is_gone = pd.state() == ProcessState::Gone;
             if is_gone {
-                say("pd", format!("{pd} is gone"));
+                say(
+                    "pd",
+                    format!("{pd} is gone"),
+                    self.pd_log.as_ref().and_then(AttachedLog::exit),
+                );
             }
             !is_gone
         });
         let instance = self.instance.as_mut().filter(|_| !self.exit_reported);
         if let Some(status) = instance.and_then(|it| it.process.wait(Duration::ZERO)) {
             self.exit_reported = true;
-            say("tiup", status.to_string());
+            say("tiup", status.to_string(), None);
         }
         ended
     }

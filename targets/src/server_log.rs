@@ -14,6 +14,14 @@ use tracing_subscriber::{
     registry::LookupSpan,
 };
 
+/// The target of events that are written with the level FATAL, which `tracing` lacks.
+const FATAL: &str = "FATAL";
+
+/// Logs the error with which a server exits as a FATAL record, as TiKV and PD do.
+pub fn fatal(error: &impl std::fmt::Display) {
+    tracing::error!(target: FATAL, location = "<unknown>", "{error}");
+}
+
 /// Writes an event as a line of TiKV's log.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct TikvLogFormat;
@@ -68,7 +76,7 @@ where
             writer,
             "[{}] [{}] [{file}:{}] [{}]{}",
             jiff::Timestamp::now().strftime("%Y/%m/%d %H:%M:%S%.3f +00:00"),
-            about.level(),
+            if about.target() == FATAL { FATAL } else { about.level().as_str() },
             about.line().unwrap_or(0),
             serde_json::Value::from(parts.message),
             parts.fields

@@ -43,9 +43,11 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
     let verdict = verdict(dir.path());
     assert_eq!(verdict["validity"], "unknown");
     let reported = &verdict["ended-by-themselves"][0];
-    assert_eq!(reported["log"], format!("logs/{name}.log"));
     // A real store is named for the id that PD gave it.
     let called = reported["process"].as_str().expect("a name");
+    assert_eq!(reported["log"], format!("logs/{called}.log"));
+    let log = |name: &str| dir.path().join(format!("runs/latest/logs/{name}.log")).canonicalize();
+    assert_eq!(log(name).expect("the first name"), log(called).expect("the store's name"));
     assert!(
         called == name || name.starts_with("tikv-") && called.starts_with("store-"),
         "{called}"

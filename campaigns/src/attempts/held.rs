@@ -287,6 +287,11 @@ fn keep_logs(from: &RunDirectory, to: &RunDirectory) {
     let (from, to) = (from.path().join("logs"), to.path().join("logs"));
     let _ = std::fs::create_dir_all(&to);
     for log in std::fs::read_dir(from).into_iter().flatten().flatten() {
-        let _ = std::fs::copy(log.path(), to.join(log.file_name()));
+        let copy = to.join(log.file_name());
+        // A link is the second name of a store's log, whose lines must not be counted twice.
+        let _ = match std::fs::read_link(log.path()) {
+            Ok(name) => std::os::unix::fs::symlink(name, copy),
+            Err(_) => std::fs::copy(log.path(), copy).map(drop),
+        };
     }
 }

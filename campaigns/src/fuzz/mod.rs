@@ -27,7 +27,7 @@ use crate::{
 use checker::Validity;
 use guide::Plans;
 use histories::Shard;
-use judge::{Judging, RunVerdict};
+use judge::{Judgement, Judging, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -36,6 +36,7 @@ use report::{Output, RunContext, conclude};
 use run::interrupt;
 use run_directory::shown;
 use std::{
+    collections::BTreeMap,
     path::PathBuf,
     time::{Duration, Instant},
 };
@@ -238,17 +239,27 @@ fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), CampaignError>
 
 fn line(seed: u64, plan: &Plan, attempt: &PlanAttempt) -> String {
     let operations = attempt.operations();
-    let faults = match plan.config.nemesis.faults.as_slice() {
-        [] => "no fault".to_owned(),
-        few @ ([_] | [_, _] | [_, _, _]) => few.join(","),
-        many => format!("{} faults of {} kinds", plan.schedule.len(), many.len()),
-    };
+    let faults = attempt.judged.as_ref().map_or_else(|_| "no fault".to_owned(), confirmed_faults);
     format!(
         "seed {seed:<10} {:>2} s {operations:>6} operations, {} stores, {faults}: {}",
         plan.config.time_ms / 1_000,
         plan.config.cluster.stores,
         attempt.describe()
     )
+}
+
+/// Counts the confirmed faults of a run, by kind if there are few kinds.
+fn confirmed_faults(judgement: &Judgement) -> String {
+    let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
+    for fault in judgement.confirmed_faults() {
+        *kinds.entry(&fault.seen.name).or_default() += 1;
+    }
+    let each: Vec<String> = kinds.iter().map(|(kind, times)| format!("{kind} ×{times}")).collect();
+    match each.len() {
+        0 => "no fault".to_owned(),
+        1..=3 => each.join(", "),
+        many => format!("{} faults of {many} kinds", kinds.values().sum::<u64>()),
+    }
 }
 
 fn print_result(tally: &Tally, elapsed: Duration) {

@@ -82,6 +82,7 @@ pub fn measure(plan: &Plan, judgement: &Judgement, checked: &ChildEnd) -> Measur
     let gap = judgement.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
         operations: ok + sum(|counts| counts.fail + counts.info),
+        faults: judgement.confirmed_faults().count() as u64,
         under_test_s,
         ok_per_second: if worked_ms == 0 { 0.0 } else { after_loading as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,

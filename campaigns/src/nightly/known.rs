@@ -9,7 +9,7 @@ use super::{
     settings::NightSettings,
 };
 use checker::{Finding, FindingKind, Validity};
-use judge::{Judgement, experiment::Weight};
+use judge::{Judgement, crashes::ServerCrash, experiment::Weight};
 use plan::{Plan, config::ClientName};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -23,6 +23,10 @@ pub struct KnownIssue {
     /// The kind of finding; absent = any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finding: Option<FindingKind>,
+    /// A part of the signature or message of a server crash. An issue that has one explains
+    /// crashes, and other findings only if it also names their kind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub crash: Option<String>,
     /// The client, as `--client` names it; absent = any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<ClientName>,
@@ -45,23 +49,41 @@ impl KnownIssue {
 
     /// Returns true if it is told by its findings. Otherwise only its own runs show it.
     fn has_marks(&self) -> bool {
-        self.finding.is_some() || self.client.is_some() || self.fault.is_some()
+        self.finding.is_some()
+            || self.crash.is_some()
+            || self.client.is_some()
+            || self.fault.is_some()
     }
 
     fn explains(&self, finding: &Finding, client: ClientName, judgement: &Judgement) -> bool {
-        let began = |name: &String| {
-            let faults = judgement.faults.iter().map(|fault| &fault.seen);
-            faults.into_iter().any(|it| it.name == *name && it.begin_ns <= finding.invoke_ns)
-        };
         self.has_marks()
-            && self.finding.is_none_or(|kind| kind == finding.kind)
-            && self.client.is_none_or(|name| name == client)
-            && self.fault.as_ref().is_none_or(began)
+            && self.finding.map_or(self.crash.is_none(), |kind| kind == finding.kind)
+            && self.applies_at(finding.invoke_ns, client, judgement)
+    }
+
+    fn explains_crash(
+        &self,
+        crash: &ServerCrash,
+        client: ClientName,
+        judgement: &Judgement,
+    ) -> bool {
+        let message = crash.diagnosis.message.as_deref().unwrap_or_default();
+        let part = self.crash.as_deref().filter(|part| !part.trim().is_empty());
+        part.is_some_and(|part| crash.signature.contains(part) || message.contains(part))
+            && self.applies_at(crash.at_ns, client, judgement)
+    }
+
+    /// Returns true if the run has the issue's client, and its fault began by this time.
+    fn applies_at(&self, at_ns: u64, client: ClientName, judgement: &Judgement) -> bool {
+        let began = |name: &String| {
+            judgement.faults.iter().any(|it| it.seen.name == *name && it.seen.begin_ns <= at_ns)
+        };
+        self.client.is_none_or(|name| name == client) && self.fault.as_ref().is_none_or(began)
     }
 }
 
-/// Returns the issues of TiKV and its clients that were found with this program and that flags
-/// alone show; docs/track-record.md has their evidence.
+/// Returns the issues of TiKV and its clients that were found with this program;
+/// docs/track-record.md has their evidence.
 pub fn track_record() -> Vec<KnownIssue> {
     let shown = |name: &str, flags: &str| KnownIssue {
         name: name.to_owned(),
@@ -81,6 +103,13 @@ pub fn track_record() -> Vec<KnownIssue> {
             "cas-beside-plain-puts",
             "--workload register --nemesis none --atomic mixed --time 40",
         ),
+        // It has no run of its own, since not every real target and machine can lose power.
+        KnownIssue {
+            name: "pd-leveldb-manifest".into(),
+            crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted".into()),
+            fault: Some("power-failure".into()),
+            ..KnownIssue::default()
+        },
     ]
 }
 
@@ -92,14 +121,22 @@ pub fn explained(
     plan: &Plan,
     judgement: &Judgement,
 ) -> Option<BTreeSet<String>> {
+    let client = plan.config.workload.client;
+    let issue_of_crash = |crash| {
+        let issue = issues.iter().find(|issue| issue.explains_crash(crash, client, judgement))?;
+        Some(issue.name.clone())
+    };
+    let crashes = judgement.crashes.iter().map(issue_of_crash);
     let own = issues.iter().find(|issue| issue.label() == label);
     if let Some(own) = own.filter(|issue| !issue.has_marks()) {
-        return Some(BTreeSet::from([own.name.clone()]));
+        return crashes.chain([Some(own.name.clone())]).collect();
     }
-    let client = plan.config.workload.client;
     let checked = &judgement.checked;
     let keys: BTreeSet<_> = checked.findings.iter().map(|finding| &finding.key).collect();
-    let has_other_failures = judgement.is_only_stuck()
+    let has_other_failures = !judgement.endless_calls.is_empty()
+        || judgement.recovery.iter().any(|it| !it.reasons().is_empty())
+        || judgement.transactions.iter().any(|it| it.broken().is_some())
+        || checked.validity == Validity::Invalid && checked.findings.is_empty()
         || judgement.parts.is_some()
         || judgement.keys_judged().invalid > keys.len() as u64
         || checked.key_counts.iter().any(|it| !it.missing.is_empty() || !it.unexpected.is_empty())
@@ -107,14 +144,14 @@ pub fn explained(
         || checked.transactions.as_ref().is_some_and(|it| it.validity == Validity::Invalid)
         || judgement.experiment.iter().any(|it| it.weight == Weight::Invalid)
         || judgement.timestamps.iter().any(|it| it.broken > 0);
-    if has_other_failures || checked.findings.is_empty() {
+    if has_other_failures || checked.findings.is_empty() && judgement.crashes.is_empty() {
         return None;
     }
     let issue_of = |finding| {
         let issue = issues.iter().find(|issue| issue.explains(finding, client, judgement))?;
         Some(issue.name.clone())
     };
-    checked.findings.iter().map(issue_of).collect()
+    checked.findings.iter().map(issue_of).chain(crashes).collect()
 }
 
 /// The number of times that a known issue was shown.
@@ -210,6 +247,26 @@ mod tests {
             None
         );
         assert!(explained(&[own], "known.own", &plan(ClientName::Direct), &more).is_some());
+    }
+
+    #[test]
+    fn a_crash_is_known_only_by_its_signature_and_hides_nothing_else() {
+        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
+        let issue = KnownIssue {
+            name: "pd".into(),
+            crash: Some("manifest".into()),
+            ..KnownIssue::default()
+        };
+        let issues = [issue, KnownIssue { name: "own".into(), ..KnownIssue::default() }];
+        let is_known = |label: &str, signature: &str, mut judgement: Judgement| {
+            judgement.crashes =
+                vec![ServerCrash { signature: signature.into(), ..ServerCrash::default() }];
+            explained(&issues, label, &plan, &judgement).is_some()
+        };
+        assert!(is_known("x", "pd: manifest N", Judgement::of_nothing("")));
+        assert!(!is_known("x", "pd: nil pointer", Judgement::of_nothing("")));
+        assert!(!is_known("known.own", "pd: nil pointer", Judgement::of_nothing("")));
+        assert!(!is_known("x", "pd: manifest N", judged(&[("a", FindingKind::StaleRead)])));
     }
 
     #[test]

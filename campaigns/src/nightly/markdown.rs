@@ -53,7 +53,17 @@ pub fn tally(summary: &Summary) -> String {
         0 => String::new(),
         n => format!("; {n} {}", summary.why_not_run()),
     };
-    format!("{} runs: {}{left}.{}", summary.rows.len(), parts.join(", "), under_test(summary))
+    let faults = summary.rows.iter().filter_map(|row| Some(row.measured?.faults));
+    let faults = match faults.fold(0, u64::saturating_add) {
+        0 => String::new(),
+        faults => format!(" Confirmed faults: {faults}."),
+    };
+    format!(
+        "{} runs: {}{left}.{}{faults}",
+        summary.rows.len(),
+        parts.join(", "),
+        under_test(summary)
+    )
 }
 
 /// Says how much of the runs' time was spent under test, without the self-test.

@@ -18,7 +18,7 @@ pub enum RunOutcome {
     Known,
     /// The run could not be decided.
     Unknown,
-    /// A promise was broken.
+    /// The system under test failed: a wrong response, a server crash, or no recovery.
     Invalid,
     /// The run has no verdict: the target, a disk or the tester failed.
     Crash,
@@ -45,7 +45,7 @@ impl RunOutcome {
         let is = |verdict| codes.means(code, CommandEnd::Judged(verdict));
         if is(RunVerdict::Valid) {
             Self::Valid
-        } else if is(RunVerdict::Invalid) {
+        } else if is(RunVerdict::Invalid) || is(RunVerdict::Stuck) {
             Self::Invalid
         } else if is(RunVerdict::Unknown) {
             Self::Unknown
@@ -113,6 +113,9 @@ const HALF_GAIN: f64 = 10.0;
 pub struct Measurements {
     /// The number of operations of all outcomes.
     pub operations: u64,
+    /// The number of confirmed faults.
+    #[serde(default)]
+    pub faults: u64,
     /// The time in which clients worked and faults were possible, seconds. The rest of a run's time
     /// starts a cluster, loads, counts and judges.
     #[serde(default)]
@@ -207,6 +210,7 @@ mod tests {
         let codes = [Some(0), Some(2), Some(1), None, Some(74), Some(101)];
         let outcomes = codes.map(|code| RunOutcome::of_code(code, ExitCodes::EXAMPLE));
         assert!(outcomes.is_sorted());
+        assert_eq!(RunOutcome::of_code(Some(3), ExitCodes::EXAMPLE), RunOutcome::Invalid);
         assert_eq!(outcomes[3..], [RunOutcome::Crash; 3]);
     }
 }

@@ -7,7 +7,7 @@
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
 //! | `never-reached` | situations that no run of the night reached, though runs should now and then (`judge/src/coverage`) |
@@ -243,12 +243,16 @@ fn worst(rows: &[NightRow], codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let counted = tries.last().into_iter().chain(&runs);
     let outcome =
         counted.clone().map(|row| row.outcome).max().map_or(nothing, |it| it.max(nothing));
+    let stuck = CommandEnd::Judged(RunVerdict::Stuck);
+    let mut failed = counted.clone().filter(|row| row.outcome == RunOutcome::Invalid);
+    let is_only_stuck = failed.all(|row| codes.means(row.exit_code, stuck));
     let of_the_target = counted
         .filter(|row| row.outcome == RunOutcome::Crash)
         .all(|row| codes.means(row.exit_code, CommandEnd::TargetFailed));
     let end = match outcome {
         RunOutcome::Valid | RunOutcome::Known => CommandEnd::Judged(RunVerdict::Valid),
         RunOutcome::Unknown => CommandEnd::Judged(RunVerdict::Unknown),
+        RunOutcome::Invalid if is_only_stuck => stuck,
         RunOutcome::Invalid => CommandEnd::Judged(RunVerdict::Invalid),
         RunOutcome::Crash if of_the_target => CommandEnd::TargetFailed,
         RunOutcome::Crash => CommandEnd::TesterFailed,
@@ -282,6 +286,7 @@ pub mod tests {
             },
             seconds: 12.5,
             measured: Some(Measurements {
+                faults: 0,
                 operations: 100,
                 under_test_s: 10.0,
                 ok_per_second: 50.0,
@@ -349,6 +354,9 @@ pub mod tests {
         assert_eq!(exit(&[&escaped, &passed, &valid]), CommandEnd::Judged(RunVerdict::Valid));
         assert_eq!(exit(&[&escaped, &valid]), CommandEnd::Judged(RunVerdict::Unknown));
         assert_eq!(exit(&[&passed]), CommandEnd::Judged(RunVerdict::Unknown), "nothing was run");
+        let crashed = row(StepReason::Matrix, RunOutcome::Invalid, 3);
+        assert_eq!(exit(&[&passed, &crashed]), CommandEnd::Judged(RunVerdict::Stuck));
+        assert_eq!(exit(&[&passed, &crashed, &invalid]), CommandEnd::Judged(RunVerdict::Invalid));
         assert_eq!(exit(&[&passed, &invalid, &valid]), CommandEnd::Judged(RunVerdict::Invalid));
         assert_eq!(exit(&[&passed, &invalid, &disk]), CommandEnd::TargetFailed);
         assert_eq!(exit(&[&passed, &disk, &panicked]), CommandEnd::TesterFailed);

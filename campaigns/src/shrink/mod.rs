@@ -79,6 +79,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
         smallest_that_fails_often(&mut trial, &plan, &file, args.times)?
     };
     let steps = trial.journal.len();
+    let is_crash = trial.journal.wanted().are_only_crashes();
     drop(trial);
     print_end(stop_reason, steps, &file)?;
     terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.describe()));
@@ -99,7 +100,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
         "repeat: jepsen-tikv replay {}{times}",
         smallest.named_again(&file)
     ));
-    Ok(RunVerdict::Invalid)
+    Ok(if is_crash { RunVerdict::Stuck } else { RunVerdict::Invalid })
 }
 
 /// Prints why there are no further steps. An error means that the smallest plan is not reported in
@@ -283,6 +284,7 @@ fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(),
 fn print_rate(rated: &Rated) {
     let judged = rated.last_failed.as_ref().map(|attempt| (attempt, &attempt.judged));
     if let Some((_, Ok(judgement))) = judged {
+        judgement.crashes.iter().for_each(|crash| terminal::result(crash.reason()));
         counterexamples::lines(judgement).into_iter().for_each(terminal::result);
     }
     if let Some((rate, others)) = rated.description.split_first() {

@@ -223,7 +223,7 @@ impl<'a> Trial<'a> {
 
     fn is_wanted(&self, attempt: &PlanAttempt) -> bool {
         attempt.validity() == Validity::Invalid
-            && attempt.anomalies().share_a_class(self.journal.wanted())
+            && attempt.anomalies().reproduce(self.journal.wanted())
     }
 }
 

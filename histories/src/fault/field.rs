@@ -1,5 +1,6 @@
 //! The fields of a nemesis's line, each with its name and type.
 
+use super::ExitDiagnosis;
 use crate::cluster_sample::ProcessWord;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value as Json, json};
@@ -92,7 +93,7 @@ fields! {
     KIB_PER_S "kib_per_s" u64 = Json::as_u64;
     /// The name of the member, of a step on one of several PDs.
     MEMBER "member" String = text;
-    /// The factor by which a disk is slower.
+    /// The factor by which a disk is slower, or the number of times that a mode took effect.
     TIMES "times" u64 = Json::as_u64;
     /// The share of the processor's time that is left to a store, percent.
     PERCENT "percent" u64 = Json::as_u64;
@@ -149,6 +150,13 @@ fields! {
     LOG "log" String = text;
     /// The end of its log, of a process that ended.
     LOG_TAIL "last_words" String = text;
+    /// The cause of its exit, of a process that ended.
+    DIAGNOSIS "diagnosis" ExitDiagnosis = known;
+    /// The milliseconds between the detection of its exit and this line, of a process that ended.
+    AGO_MS "ago_ms" u64 = Json::as_u64;
+
+    /// The number of times that a mode was tried.
+    TRIES "tries" u64 = Json::as_u64;
 }
 
 fn text(value: &Json) -> Option<String> {
@@ -175,7 +183,7 @@ macro_rules! written_as_json {
         })+
     };
 }
-written_as_json!(KeyBounds StoreSaid RegionChange Cut GivenTimestamp WindowNs ThroughputMeasured EarlyEnd);
+written_as_json!(KeyBounds StoreSaid RegionChange Cut GivenTimestamp WindowNs ThroughputMeasured EarlyEnd ExitDiagnosis);
 
 /// The role of a store in a fault's region when the fault began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,10 +9,14 @@
 //! version, or from another project. Therefore a value is not a structure per step: nothing that a
 //! line says is lost, and a field of an unexpected shape reads as absent.
 
+mod diagnosis;
 pub mod field;
 mod key_bounds;
+mod mode_effect;
 mod step;
 
+pub use diagnosis::{ExitDiagnosis, ExitKind};
+pub use mode_effect::ModeEffect;
 pub use step::{FaultStep, StepKind};
 
 use crate::event::What;

@@ -153,6 +153,8 @@ steps! {
     EndedByItself "ended-by-itself" Observes,
     /// The cluster was not whole.
     NotWhole "not-whole" Observes,
+    /// The number of times that a requested lie or read mode took effect.
+    ModeEffect "mode-effect" Observes,
 }
 
 /// The kinds of step.

@@ -4,6 +4,7 @@
 //! [2026/12/21 07:47:47.611 +00:00] [INFO] [raft.rs:1228] ["became leader at term 6"] [term=6] [region_id=48]
 //! ```
 
+use histories::log_fields::{group, unquoted};
 use jiff::Timestamp;
 
 /// The maximal number of characters kept of a message.
@@ -59,28 +60,4 @@ impl LogLine {
     pub fn own_store(&self) -> Option<u64> {
         self.store.filter(|_| self.message == "start raft store thread")
     }
-}
-
-/// Takes the next group in brackets off a line. Brackets in quotes do not end it.
-fn group<'a>(rest: &mut &'a str) -> Option<&'a str> {
-    let inside = rest.trim_start().strip_prefix('[')?;
-    let (mut quoted, mut escaped) = (false, false);
-    for (at, byte) in inside.bytes().enumerate() {
-        match byte {
-            _ if escaped => escaped = false,
-            b'\\' if quoted => escaped = true,
-            b'"' => quoted = !quoted,
-            b']' if !quoted => {
-                *rest = &inside[at + 1..];
-                return Some(&inside[..at]);
-            }
-            _ => {}
-        }
-    }
-    None
-}
-
-/// Returns a text without its quotes, if it has any.
-fn unquoted(text: &str) -> String {
-    serde_json::from_str(text).unwrap_or_else(|_| text.to_owned())
 }

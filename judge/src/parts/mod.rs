@@ -9,9 +9,10 @@
 pub mod kept;
 
 use crate::{
-    FaultJudged, Judgement,
+    FaultJudged, Judgement, crashes,
     ended_early::{EndedEarly, Why},
     ended_processes::EndedByItself,
+    modes,
 };
 use checker::{Validity, Verdict};
 use serde::{Deserialize, Serialize};
@@ -81,6 +82,15 @@ impl Merged {
         let empty = || Judgement { reasons: Vec::new(), ..Judgement::of_nothing("") };
         let merged = self.verdict.get_or_insert_with(empty);
         merged.target.clone_from(&judgement.target);
+        merged.versions.clone_from(&judgement.versions);
+        for mode in &judgement.modes {
+            modes::add(&mut merged.modes, mode.clone());
+        }
+        // Without these, a violation in a part that also crashed would read as a mere crash.
+        if judgement.validity == Validity::Invalid {
+            merged.timestamps.clone_from(&judgement.timestamps);
+            merged.transactions.clone_from(&judgement.transactions);
+        }
         for (kind, counts) in &judgement.operations {
             let sum = merged.operations.entry(kind.clone()).or_default();
             (sum.ok, sum.fail, sum.info) =
@@ -135,6 +145,7 @@ impl Merged {
             vacuous: self.all_vacuous.unwrap_or(true),
             parts: Some(self.parts),
             ended_early: self.early,
+            crashes: crashes::grouped(&merged.ended_by_themselves, &merged.faults),
             checked,
             ..merged
         }

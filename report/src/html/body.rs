@@ -83,7 +83,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 strong { "REFUSED" } " this history cannot be judged. " (why)
             } @else {
                 @let (reason, ending) = crate::ending_html(judgement, &around);
-                strong { (class.to_uppercase()) } " " (reason) (ending)
+                strong { (crate::ending::word(judgement)) } " " (reason) (ending)
                 // The first line is the verdict, which stands above.
                 @let lines = crate::verdict(judgement);
                 @if lines.len() > 1 {

@@ -3,10 +3,11 @@
 //! In: a place (address, data, log), and the cluster's shape. Out: the place with a process that
 //! serves. It does not know the other processes.
 
-use super::{cluster_file::ProcessEntry, loopback};
+use super::{cluster_file::ProcessEntry, exits::Incarnation, loopback};
 use crate::{
     UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
+    cluster_processes::EndedProcess,
     groups::{Group, Places},
     held_port::HeldPort,
     internal::{PdArgs, StoreArgs},
@@ -20,7 +21,6 @@ use plan::config::{BinariesConfig, ClusterShape};
 use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
-    process::ExitStatus,
     sync::Arc,
 };
 
@@ -141,8 +141,10 @@ pub struct Slot {
     pub small_disk: Option<Arc<SmallDisk>>,
     pub process: Option<ServingProcess>,
     pub ended: Option<String>,
-    /// The exit statuses of unexpected ends of the process that were not yet reported.
-    pub by_itself: Vec<String>,
+    /// The current or last life of the process.
+    pub incarnation: Incarnation,
+    /// The unexpected exits of the process that were not yet reported.
+    pub by_itself: Vec<EndedProcess>,
     /// The guards of the process's ports while it does not run.
     #[expect(dead_code, reason = "it holds them by being there")]
     pub held: Vec<HeldPort>,
@@ -159,16 +161,25 @@ impl Slot {
         if self.is_foreign { self.inside() } else { self.addr }
     }
 
-    /// Notes that the process ended though nobody here killed it. A disk that a fault lets fail is
-    /// a good reason.
-    pub fn died(&mut self, status: ExitStatus) {
-        self.ended = Some(status.to_string());
-        let is_full = self.small_disk.as_ref().is_some_and(|disk| disk.may_end_process());
-        if is_full || self.disk.as_ref().is_some_and(|disk| disk.may_end_process()) {
-            self.ended = Some(ENDED_ON_ITS_DISK.into());
-            return;
+    /// Names a running store and its logs after its id. The logs' first names remain as links.
+    pub fn name_after(&mut self, id: u64) -> std::io::Result<()> {
+        self.name = format!("store-{id}");
+        if !self.is_foreign {
+            return Ok(());
         }
-        self.by_itself.push(status.to_string());
+        for extension in ["log", "output.log"] {
+            let name = format!("{}.{extension}", self.name);
+            let (old, new) = (self.log.with_extension(extension), self.log.with_file_name(&name));
+            if old.exists() {
+                std::fs::rename(&old, &new)?;
+                self.incarnation.log.renamed(&old, &new);
+                if let Err(error) = std::os::unix::fs::symlink(&name, &old) {
+                    tracing::warn!(%error, "{} is not linked to {name}", old.display());
+                }
+            }
+        }
+        self.log.set_file_name(format!("{}.log", self.name));
+        Ok(())
     }
 
     /// Takes the started process, or notes its end during the start.
@@ -179,11 +190,32 @@ impl Slot {
         match started {
             Ok(process) => {
                 self.ended = None;
+                self.incarnation.has_served = true;
                 Ok(self.process.insert(process).ready())
             }
-            Err(error) => {
-                if let StartError::Ended { status, .. } = &error {
-                    self.died(*status);
+            Err(mut error) => {
+                match &mut error {
+                    StartError::Ended { status, log_tail, log, .. } => {
+                        self.died(*status);
+                        let own = &self.incarnation.log;
+                        if let Some((record, file)) = own.record() {
+                            (*log_tail, *log) = (record.quote().unwrap_or_default(), file);
+                        } else if self.is_foreign {
+                            // The output file may be empty, or end with an older incarnation.
+                            *log_tail = own
+                                .tail()
+                                .lines()
+                                .last()
+                                .unwrap_or("no output")
+                                .trim_start_matches("jepsen-tikv: ")
+                                .into();
+                            if self.log.exists() {
+                                log.clone_from(&self.log);
+                            }
+                        }
+                    }
+                    StartError::Late { log, .. } => log.clone_from(&self.log),
+                    StartError::Refused { .. } => {}
                 }
                 Err(UnderTestError::Process(error.to_string()))
             }
@@ -223,9 +255,10 @@ pub fn start_pds<'a>(
 }
 
 /// Starts PD in its place.
-fn start_pd(launcher: &Launcher, slot: &mut Slot) -> Result<(), UnderTestError> {
+pub fn start_pd(launcher: &Launcher, slot: &mut Slot) -> Result<(), UnderTestError> {
     let Launcher { shape, spawner, foreign, .. } = launcher;
     launcher.open(slot)?;
+    slot.begin_incarnation();
     if let Some(foreign) = foreign {
         return start_foreign_pd(launcher, foreign, slot);
     }
@@ -266,7 +299,8 @@ pub fn start_side_by_side<'a>(
     })
 }
 
-fn side_by_side<'a>(
+/// Starts processes concurrently, and returns the first failure.
+pub fn side_by_side<'a>(
     slots: impl Iterator<Item = &'a mut Slot>,
     start: &(dyn Fn(&mut Slot) -> Result<(), UnderTestError> + Sync),
 ) -> Result<(), UnderTestError> {
@@ -286,6 +320,7 @@ pub fn start_store(
 ) -> Result<(), UnderTestError> {
     let Launcher { shape, spawner, foreign, .. } = launcher;
     launcher.open(slot)?;
+    slot.begin_incarnation();
     if let Some(foreign) = foreign {
         return start_foreign_store(launcher, foreign, pds, slot);
     }

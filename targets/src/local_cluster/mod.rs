@@ -6,10 +6,13 @@
 //! their old data. Knows nothing of workloads or faults. When it is dropped, all its processes are
 //! gone.
 //!
-//! `cluster_file` describes it to others, `launcher` starts one process.
+//! `cluster_file` describes it to others, `launcher` starts one process, `exits` attributes its
+//! exit, and `pd_repair` restarts a PD that a power failure damaged.
 
 mod cluster_file;
+mod exits;
 mod launcher;
+mod pd_repair;
 
 use super::{
     binaries,
@@ -29,9 +32,10 @@ use crate::{
 use cluster::pd::MemberPlace;
 pub use cluster_file::{ClusterFile, ProcessEntry};
 use disk::{Disk, Lost};
+use exits::Incarnation;
 use launcher::{
-    ENDED_ON_ITS_DISK, Foreign, Launcher, Slot, start_pds, start_side_by_side, start_store,
-    store_id,
+    ENDED_ON_ITS_DISK, Foreign, Launcher, Slot, side_by_side, start_pds, start_side_by_side,
+    start_store, store_id,
 };
 use nemesis::{DiskErrors, FailingOperation, NetworkPlace, ProcessIdentity, StoreId};
 use plan::config::{BinariesConfig, ClusterShape, DiskMode, NetworkMode};
@@ -193,7 +197,7 @@ impl LocalCluster {
         for mut slot in slots {
             if let Some(id) = store_id(&slot) {
                 // A store is named after its id in PD; real PD chooses the ids.
-                slot.name = format!("store-{id}");
+                slot.name_after(id).map_err(UnderTestError::Io)?;
                 self.launcher.clocks.name(slot.number, id);
                 if let Some(network) = &self.launcher.network {
                     network.name(slot.number, id);
@@ -277,6 +281,7 @@ impl LocalCluster {
             number,
             process: None,
             ended: None,
+            incarnation: Incarnation::default(),
             by_itself: Vec::new(),
             held: port.into_iter().chain(status_port).collect(),
         })
@@ -313,10 +318,11 @@ impl LocalCluster {
             .filter_map(|slot| slot.process.as_mut())
             .for_each(ServingProcess::send_kill);
         for slot in slots {
+            slot.incarnation.outlived_fault = false;
             if let Some(mut process) = slot.process.take() {
                 match process.kill() {
                     Some(status) => slot.died(status),
-                    None => slot.ended = Some("killed".into()),
+                    None => slot.killed(),
                 }
                 self.launcher.close(slot.number);
             }
@@ -372,6 +378,7 @@ impl LocalCluster {
     /// long. Returns the number of operations that failed.
     fn fail_disks(&mut self, ids: &[u64], errors: DiskErrors) -> Result<u64, UnderTestError> {
         self.notice_ended();
+        self.chosen(ids).for_each(|slot| slot.incarnation.outlived_fault = false);
         let disks: Vec<_> = self.chosen(ids).filter_map(|slot| slot.disk.clone()).collect();
         let failed = || disks.iter().map(|disk| disk.counts().failed).sum::<u64>();
         let fail = || {
@@ -412,6 +419,7 @@ impl LocalCluster {
     /// Starts a store again if an error of its disk has ended it, or ends it now.
     fn revive(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.await_ended(&[id], disks::ENDS_WITHIN);
+        self.chosen(&[id]).for_each(|slot| slot.incarnation.outlived_fault = true);
         if self.ended_on_its_disk(id) { self.restart(id) } else { Ok(()) }
     }
 
@@ -440,7 +448,7 @@ impl LocalCluster {
     /// Starts the members of PD again that do not run, each at its address.
     pub fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
         let killed = self.pds.iter_mut().filter(|slot| slot.process.is_none());
-        let started = start_pds(&self.launcher, killed);
+        let started = side_by_side(killed, &|pd| pd_repair::restart(&self.launcher, pd));
         self.write_cluster_file()?;
         started
     }
@@ -455,6 +463,7 @@ impl LocalCluster {
         }
         // A started store gets a disk that works.
         for slot in self.chosen(ids) {
+            slot.incarnation.outlived_fault = slot.process.is_some();
             let Some(disk) = &slot.disk else { continue };
             disk.change(|it| it.failing = None);
             if slot.ended.as_deref() == Some(ENDED_ON_ITS_DISK) {
@@ -486,13 +495,7 @@ impl LocalCluster {
         let slots = self.pds.iter_mut().map(|slot| (None, slot)).chain(stores);
         let ended: Vec<EndedProcess> = slots
             .flat_map(|(store, slot)| {
-                let ended = |status| EndedProcess {
-                    name: slot.name.clone(),
-                    store,
-                    status,
-                    log: Some(slot.log.clone()),
-                };
-                std::mem::take(&mut slot.by_itself).into_iter().map(ended).collect::<Vec<_>>()
+                slot.by_itself.drain(..).map(move |ended| EndedProcess { store, ..ended })
             })
             .collect();
         if !ended.is_empty()
@@ -505,6 +508,7 @@ impl LocalCluster {
 
     fn notice_ended(&mut self) {
         for slot in self.pds.iter_mut().chain(self.stores.values_mut()) {
+            slot.note_injected_errors();
             if let Some(status) = slot.process.as_mut().and_then(ServingProcess::ended) {
                 slot.process = None;
                 slot.died(status);
@@ -603,6 +607,7 @@ fn new_pd(
         group: None,
         process: None,
         ended: None,
+        incarnation: Incarnation::default(),
         by_itself: Vec::new(),
         held: ports,
     })
@@ -678,6 +683,11 @@ impl ClusterProcesses for LocalCluster {
 
     fn revive(&mut self, store: StoreId) -> Result<(), UnderTestError> {
         Self::revive(self, store)
+    }
+
+    fn late_exits(&mut self) -> Vec<StoreId> {
+        self.notice_ended();
+        self.stores.iter().filter(|(_, slot)| slot.is_late_exit()).map(|(id, _)| *id).collect()
     }
 
     fn restart(&mut self, store: StoreId) -> Result<(), UnderTestError> {

@@ -8,6 +8,7 @@
 mod disturbances;
 mod faults;
 mod full_disks;
+mod late_exits;
 
 use super::{
     attached::AttachedCluster,
@@ -348,7 +349,12 @@ impl UnderTest {
             let process = place.and_then(|place| place.process.as_ref());
             process.is_some_and(|process| process.state() != ProcessState::Gone)
         };
-        lock(&self.ended).all.iter().filter(|ended| !runs(ended)).cloned().collect()
+        lock(&self.ended)
+            .all
+            .iter()
+            .filter(|ended| !runs(ended) && !ended.is_repaired())
+            .cloned()
+            .collect()
     }
 
     /// The names of processes that a signal has stopped. Nobody here does that between faults.

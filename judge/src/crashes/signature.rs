@@ -1,0 +1,55 @@
+//! The signature of a crash: a text that is equal for crashes with the same cause.
+//!
+//! It has the component, the source file and the start of the message. Line numbers, ids, paths,
+//! keys and dumped structures are left out, since they differ between runs and builds.
+
+use histories::fault::{ExitDiagnosis, ExitKind};
+
+/// The number of words kept of a message. Later ones tend to be data.
+const WORDS_MAX: usize = 16;
+
+/// Returns the signature of a crash of `tikv` or `pd`.
+pub(super) fn of(component: &str, diagnosis: &ExitDiagnosis) -> String {
+    if diagnosis.kind == ExitKind::Divergence {
+        // The message quotes two binary hashes.
+        return format!("{component}: replicas diverged");
+    }
+    let file =
+        diagnosis.location.as_deref().and_then(|it| it.rsplit('/').next()?.split(':').next());
+    let file = file.map(|file| format!(" {file}")).unwrap_or_default();
+    let message = diagnosis.message.as_deref().and_then(|it| it.split('{').next());
+    let words = message.unwrap_or_default().split_whitespace().take(WORDS_MAX);
+    format!("{component}{file}: {}", words.map(masked).collect::<Vec<_>>().join(" "))
+}
+
+/// Replaces a path or an escaped key by `_`, and each token that has a digit by `N`.
+fn masked(word: &str) -> String {
+    if word.contains(['/', '\\']) {
+        return "_".into();
+    }
+    let mask = |token: &str| {
+        if token.contains(|it: char| it.is_ascii_digit()) {
+            format!("N{}", token.trim_start_matches(char::is_alphanumeric))
+        } else {
+            token.to_owned()
+        }
+    };
+    word.split_inclusive(|it: char| !it.is_alphanumeric()).map(mask).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ids_paths_and_line_numbers_do_not_change_a_signature() {
+        let signature = |message: &str, location: &str| {
+            let (message, location) = (Some(message.into()), Some(location.into()));
+            of("tikv", &ExitDiagnosis { message, location, ..ExitDiagnosis::default() })
+        };
+        let one = signature("[region 6] 7 lacks 7A31 in /a/1.sst { id: 1 }", "/x/src/peer.rs:10");
+        assert_eq!(one, "tikv peer.rs: [region N] N lacks N in _");
+        assert_eq!(one, signature("[region 48] 51 lacks FF02 in /b/c.sst {}", "peer.rs:977:3"));
+        assert_ne!(one, signature("[region 6] 7 is stale", "peer.rs:10"));
+    }
+}

@@ -1,0 +1,65 @@
+//! Server crashes in the summary: process, time, message and source location, then the faults
+//! before them.
+//!
+//! In: a judgement. Out: a headline and rows. Decides nothing.
+
+use super::{
+    figures::{about, counted, listed},
+    frame::{EndingRow, cut},
+};
+use judge::{Judgement, crashes::ServerCrash};
+
+/// The maximal number of signatures shown.
+const SHOWN_MAX: usize = 3;
+/// The maximal number of characters shown of a message.
+const MESSAGE_MAX: usize = 260;
+
+/// Returns the gravest crash in a few words.
+pub fn headline(judgement: &Judgement) -> Option<String> {
+    let crash = judgement.crashes.iter().min_by_key(|it| !it.is_divergence())?;
+    Some(format!("{} {}", crash.process, crash.diagnosis.kind.predicate()))
+}
+
+/// Returns the rows of each signature.
+pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
+    let shown = judgement.crashes.iter().take(SHOWN_MAX);
+    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judgement, crash)).collect();
+    if let Some(more @ 1..) = judgement.crashes.len().checked_sub(SHOWN_MAX) {
+        rows.push(EndingRow::prose("crash", format!("and {more} more, in verdict.json")));
+    }
+    rows
+}
+
+fn of_crash(judgement: &Judgement, crash: &ServerCrash) -> Vec<EndingRow> {
+    let ServerCrash { process, diagnosis, .. } = crash;
+    let message = cut(diagnosis.message.as_deref().unwrap_or_default(), MESSAGE_MAX);
+    let first = format!("{process} at {}: {message}", about(crash.at_ns));
+    let mut rows = vec![EndingRow::prose("crash", first)];
+    let places = [&diagnosis.location, &crash.log, &diagnosis.logged_at];
+    let places: Vec<&str> = places.into_iter().filter_map(Option::as_deref).collect();
+    if !places.is_empty() {
+        rows.push(EndingRow::prose("source", places.join(" · ")));
+    }
+    rows.push(EndingRow::prose("after", preceding(judgement, crash)));
+    if crash.count > 1 {
+        let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
+        let text = format!("{} in all, on {processes}", counted(crash.count, "time"));
+        rows.push(EndingRow::prose("again", cut(&text, MESSAGE_MAX)));
+    }
+    rows.extend(diagnosis.repair.as_ref().map(|repair| EndingRow::prose("repair", repair)));
+    rows
+}
+
+fn preceding(judgement: &Judgement, crash: &ServerCrash) -> String {
+    let described = |number: &u64| {
+        let fault = &judgement.faults.iter().find(|it| it.seen.fault == *number)?.seen;
+        let stores = match fault.store_names().as_slice() {
+            [] => String::new(),
+            stores => format!(" of {}", listed(stores)),
+        };
+        Some(format!("{}{stores} at {}", fault.name, about(fault.begin_ns)))
+    };
+    let faults = crash.preceding_faults.iter().take(SHOWN_MAX);
+    let faults: Vec<String> = faults.filter_map(described).collect();
+    if faults.is_empty() { "no fault".into() } else { faults.join("; ") }
+}

@@ -1,0 +1,94 @@
+//! Tracks the incarnation of a process, so that its exit is attributed to the right cause.
+//!
+//! An injected error excuses only the incarnation that met it. That one may exit long after the
+//! fault was healed; it is then a late exit, and has to be restarted.
+
+use super::launcher::{ENDED_ON_ITS_DISK, Slot};
+use crate::{
+    cluster_processes::EndedProcess,
+    exits::{Circumstances, IncarnationLog},
+};
+use disk::DiskCondition;
+use nix::sys::signal::Signal;
+use std::{os::unix::process::ExitStatusExt, process::ExitStatus, time::Instant};
+
+/// One life of a process, from its start to its exit.
+#[derive(Debug, Default)]
+pub struct Incarnation {
+    pub log: IncarnationLog,
+    /// True once it served.
+    pub has_served: bool,
+    /// True if it was still running when its fault was healed, so no fault will restart it.
+    pub outlived_fault: bool,
+    /// The number of errors that its disk had injected at the last look.
+    disk_errors: u64,
+    /// The time when it was last seen to meet an injected error.
+    met_error: Option<Instant>,
+}
+
+impl Slot {
+    /// Begins an incarnation, just before the process is started.
+    pub fn begin_incarnation(&mut self) {
+        let (log, disk_errors) = (IncarnationLog::from_now(&self.log), self.disk_errors());
+        self.incarnation = Incarnation { log, disk_errors, ..Incarnation::default() };
+    }
+
+    /// Notes the injected errors that the process met since the last call.
+    pub fn note_injected_errors(&mut self) {
+        let disk_errors = self.disk_errors();
+        if disk_errors > self.incarnation.disk_errors || self.is_starved() {
+            self.incarnation.met_error = Some(Instant::now());
+        }
+        self.incarnation.disk_errors = disk_errors;
+    }
+
+    /// Notes that the process exited though the tester did not kill it.
+    pub fn died(&mut self, status: ExitStatus) {
+        self.diagnose(status.to_string(), status.signal().and_then(|it| it.try_into().ok()));
+    }
+
+    /// Notes that the tester killed the process. A real server may have been exiting from a panic.
+    pub fn killed(&mut self) {
+        self.ended = Some("killed".into());
+        if self.is_foreign && self.incarnation.log.record().is_some() {
+            self.diagnose("killed while it was exiting".into(), None);
+        }
+    }
+
+    /// Returns true if the process exited from a fault that is healed, and can be restarted now.
+    pub fn is_late_exit(&self) -> bool {
+        if !self.incarnation.outlived_fault || self.ended.as_deref() != Some(ENDED_ON_ITS_DISK) {
+            return false;
+        }
+        let mut is_healthy = !self.is_starved();
+        if let Some(disk) = &self.disk {
+            disk.change(|it| is_healthy &= *it == DiskCondition::HEALTHY);
+        }
+        is_healthy
+    }
+
+    fn diagnose(&mut self, status: String, signal: Option<Signal>) {
+        self.note_injected_errors();
+        let Incarnation { log, has_served, met_error, .. } = &self.incarnation;
+        let since_injected_error = met_error.map(|at| at.elapsed());
+        let circumstances = Circumstances { signal, at_start: !has_served, since_injected_error };
+        let Some(exit) = log.diagnose(circumstances) else {
+            self.ended = Some(ENDED_ON_ITS_DISK.into());
+            return;
+        };
+        self.ended = Some(status.clone());
+        let log = exit.recorded_in.clone().or_else(|| Some(self.log.clone()));
+        let name = self.name.clone();
+        self.by_itself.push(EndedProcess { name, store: None, status, log, exit: Some(exit) });
+    }
+
+    fn disk_errors(&self) -> u64 {
+        self.disk.as_ref().map_or(0, |disk| disk.counts().errors())
+    }
+
+    /// Returns true while a fault withholds a resource whose errors the tester cannot count.
+    fn is_starved(&self) -> bool {
+        self.small_disk.as_ref().is_some_and(|disk| disk.may_end_process())
+            || self.group.as_ref().is_some_and(|group| group.may_end_process())
+    }
+}
