@@ -30,7 +30,7 @@ pub enum Cause {
     Deadline,
     /// A store answered with an error in words.
     StoreMessage,
-    /// The client library says that the result is undetermined.
+    /// A store or the client library says that the result is undetermined.
     Undetermined,
     /// Several errors at once.
     Several,
@@ -96,6 +96,14 @@ region_error_kinds! {
 }
 
 impl Cause {
+    /// The class of a region error. An undetermined result overrides any other field.
+    pub(crate) fn of_region_error(error: &proto::errorpb::Error) -> Self {
+        match error.undetermined_result {
+            Some(_) => Self::Undetermined,
+            None => Self::Region(RegionErrorKind::of(error)),
+        }
+    }
+
     /// The class of a gRPC status of our own stack.
     pub(crate) fn of_status(status: &tonic::Status) -> Self {
         Self::of_grpc(status.code(), status)
@@ -193,6 +201,16 @@ mod tests {
         theirs.server_is_busy.get_or_insert_default();
         let cause = Cause::of_tikv_client(&tikv_client::Error::RegionError(Box::new(theirs)));
         assert_eq!(cause, Cause::Region(RegionErrorKind::ServerIsBusy));
+    }
+
+    #[test]
+    fn an_undetermined_result_overrides_a_rejection() {
+        let error = errorpb::Error {
+            not_leader: Some(errorpb::NotLeader::default()),
+            undetermined_result: Some(errorpb::UndeterminedResult::default()),
+            ..errorpb::Error::default()
+        };
+        assert_eq!(Cause::of_region_error(&error), Cause::Undetermined);
     }
 
     #[test]

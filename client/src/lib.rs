@@ -35,7 +35,7 @@ pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
 pub use program::{Program, ProgramClient, ProgramOptions, StartProgram};
 pub use proto::kvrpcpb::ApiVersion;
-pub use request::{ClientError, OpenTransaction, RawKv, Reply, RequestOutcome};
+pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
 pub use security::{Security, SecurityError, http_client};
 pub use tikv::{TikvClient, TikvClientOptions};
 pub use timestamps::TimestampClient;

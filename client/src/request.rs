@@ -19,6 +19,11 @@ pub trait RawKv: Send + Sync {
         Box::pin(std::future::ready(Ok(())))
     }
 
+    /// The follower reads and stale reads so far.
+    fn replica_reads(&self) -> ReplicaReads {
+        ReplicaReads::default()
+    }
+
     /// Begins a transaction and carries out its first steps, which cannot take effect before the
     /// commit. The whole transaction ends within `timeout`. Clients of the raw API refuse it.
     fn begin<'a>(
@@ -30,6 +35,15 @@ pub trait RawKv: Send + Sync {
         let outcome = RequestOutcome::NotApplied(ClientError::no_transactions());
         Box::pin(std::future::ready(Err(Reply { outcome, attempts: Vec::new() })))
     }
+}
+
+/// Counts of read requests that any replica was allowed to serve.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ReplicaReads {
+    /// Requests sent to a follower, or stale reads sent to a region's only replica.
+    pub sent: u64,
+    /// Those of them that the replica served.
+    pub served: u64,
 }
 
 /// A transaction that has begun. Nothing of it takes effect unless it is committed.

@@ -152,3 +152,9 @@ async fn what_a_member_refuses_for_good_is_not_asked_of_the_next() {
     let error = pd.set_max_replicas(5).await.expect_err("PD refuses");
     assert!(error.to_string().contains("placement rules are customised"), "{error}");
 }
+
+#[tokio::test]
+async fn an_unknown_region_may_be_a_404() {
+    let (pd, _server) = answering("404 Not Found", "\"region 7 not found\"").await;
+    assert_eq!(pd.region(7).await.expect("a response"), None);
+}

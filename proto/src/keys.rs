@@ -86,7 +86,7 @@ pub fn encoded(key: &[u8]) -> Vec<u8> {
 
 /// Decodes the encoded key at the beginning of some bytes. Returns it with the bytes behind it;
 /// `None` if there is none.
-fn decode_first(bytes: &[u8]) -> Option<(Vec<u8>, &[u8])> {
+pub fn decode_first(bytes: &[u8]) -> Option<(Vec<u8>, &[u8])> {
     let (mut key, mut rest) = (Vec::new(), bytes);
     loop {
         let (group, after) = rest.split_first_chunk::<{ GROUP_BYTES + 1 }>()?;

@@ -8,6 +8,7 @@
 
 mod batch;
 mod connection;
+mod inspect;
 mod pd;
 mod point;
 mod regions;
@@ -20,7 +21,8 @@ use crate::fate::{Sent, fate};
 use crate::keyspace::{prefixed, stripped};
 use crate::request::may_span_regions;
 use crate::{
-    Answer, ApiVersion, Cause, ClientError, Operation, RawKv, Reply, RequestOutcome, Security,
+    Answer, ApiVersion, Cause, ClientError, Operation, RawKv, ReplicaReads, Reply, RequestOutcome,
+    Security,
 };
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use futures::future::BoxFuture;
@@ -103,6 +105,7 @@ pub struct DirectClient {
     stores: Mutex<BTreeMap<u64, StoreClient<Connection>>>,
     /// The number of reads so far that any of several replicas may answer.
     replica_reads: AtomicUsize,
+    replica_read_counts: Mutex<ReplicaReads>,
     /// True if routes are asked by raw keys, while regions have them encoded: under API V2.
     decodes_bounds: bool,
     options: DirectOptions,
@@ -125,6 +128,7 @@ impl DirectClient {
             regions: Mutex::default(),
             stores: Mutex::default(),
             replica_reads: AtomicUsize::new(0),
+            replica_read_counts: Mutex::default(),
             decodes_bounds: options.api_version == ApiVersion::V2,
             options,
         }
@@ -248,7 +252,15 @@ impl DirectClient {
             ReadFrom::Any => false,
         };
         let replica = self.replica(route, only_followers);
-        self.attempt_at(replica, true, route, log, ask, refusal).await
+        let is_follower = replica.id != route.leader.id;
+        self.replica_read_counts().sent += u64::from(is_follower);
+        let result = self.attempt_at(replica, true, route, log, ask, refusal).await;
+        self.replica_read_counts().served += u64::from(is_follower && result.is_ok());
+        result
+    }
+
+    fn replica_read_counts(&self) -> MutexGuard<'_, ReplicaReads> {
+        self.replica_read_counts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The replica whose turn it is to answer a read.
@@ -310,7 +322,7 @@ impl DirectClient {
                     }
                     let kind = RegionErrorKind::of(&error);
                     let line = region_error_line(kind, &error.message);
-                    Err(ClientError::new(Cause::Region(kind), line))
+                    Err(ClientError::new(Cause::of_region_error(&error), line))
                 }
             },
         };
@@ -328,6 +340,10 @@ impl DirectClient {
 }
 
 impl RawKv for DirectClient {
+    fn replica_reads(&self) -> ReplicaReads {
+        *self.replica_read_counts()
+    }
+
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
         Box::pin(async move {
             let log = AttemptLog::default();

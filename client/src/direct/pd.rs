@@ -80,6 +80,16 @@ impl Pd {
             .ok_or_else(|| no_route(format!("PD knows no address of store {store_id}")))
     }
 
+    /// The GC safe point; 0 if nobody has set one.
+    pub(crate) async fn gc_safe_point(&self) -> Result<u64, ClientError> {
+        self.call(async |mut pd, header| {
+            let request = pdpb::GetGcSafePointRequest { header };
+            let response = pd.get_gc_safe_point(request).await?.into_inner();
+            Ok(check(response.header.as_ref()).map(|()| response.safe_point))
+        })
+        .await
+    }
+
     /// A new timestamp.
     pub(crate) async fn timestamp(&self) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {

@@ -35,6 +35,17 @@ pub struct PdStore {
     pub regions: u64,
 }
 
+/// The build of a server, as PD reports it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+pub struct ServerBuild {
+    /// `tikv` or `pd`.
+    pub component: &'static str,
+    /// The release version.
+    pub version: String,
+    /// The Git commit.
+    pub commit: String,
+}
+
 /// A region, as PD last knew it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PdRegion {
@@ -191,6 +202,37 @@ struct StoreMeta {
     status_address: String,
     #[serde(default)]
     state_name: String,
+    #[serde(default)]
+    version: String,
+    #[serde(default)]
+    git_hash: String,
+    #[serde(default)]
+    labels: Vec<StoreLabel>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct StoreLabel {
+    key: String,
+    value: String,
+}
+
+impl StoreAnswer {
+    /// Returns false for TiFlash's storage and compute nodes, which PD lists as stores.
+    pub(super) fn is_tikv(&self) -> bool {
+        !self.store.labels.iter().any(|it| it.key == "engine" && it.value.starts_with("tiflash"))
+    }
+
+    pub(super) fn build(self) -> ServerBuild {
+        ServerBuild { component: "tikv", version: self.store.version, commit: self.store.git_hash }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct StatusAnswer {
+    pub(super) version: String,
+    pub(super) git_hash: String,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -234,7 +276,7 @@ pub(super) struct MembersAnswer {
 
 impl From<StoreAnswer> for PdStore {
     fn from(answer: StoreAnswer) -> Self {
-        let StoreMeta { id, address, status_address, state_name } = answer.store;
+        let StoreMeta { id, address, status_address, state_name, .. } = answer.store;
         let StoreStatus { leader_count, region_count } = answer.status;
         let state = state_name;
         Self { id, address, status_address, state, leaders: leader_count, regions: region_count }

@@ -8,15 +8,17 @@ mod answers;
 pub mod fuzz_entry_points;
 
 pub use answers::{
-    Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, to_hex,
+    Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, ServerBuild,
+    to_hex,
 };
 
 use crate::{Security, http_client};
-use answers::{MembersAnswer, RegionsAnswer, ReplicationAnswer, StoresAnswer};
+use answers::{MembersAnswer, RegionsAnswer, ReplicationAnswer, StoreAnswer, StoresAnswer};
 use futures::{FutureExt, future::BoxFuture};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::{
+    collections::BTreeSet,
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
@@ -107,6 +109,30 @@ impl PdHttp {
         Ok(stores)
     }
 
+    /// All TiKV stores that are not tombstones, by id. TiFlash nodes are left out.
+    pub async fn tikv_stores(&self) -> Result<Vec<PdStore>, PdHttpError> {
+        let answer: StoresAnswer = self.get("stores").await?;
+        let tikv = answer.stores.into_iter().filter(StoreAnswer::is_tikv);
+        let mut stores: Vec<PdStore> = tikv.map(PdStore::from).collect();
+        stores.sort_by_key(|store| store.id);
+        Ok(stores)
+    }
+
+    /// A store by id.
+    pub async fn store(&self, id: u64) -> Result<PdStore, PdHttpError> {
+        self.get::<StoreAnswer>(&format!("store/{id}")).await.map(PdStore::from)
+    }
+
+    /// The distinct builds of TiKV in the cluster, followed by PD's.
+    pub async fn builds(&self) -> Result<Vec<ServerBuild>, PdHttpError> {
+        let answer: StoresAnswer = self.get("stores").await?;
+        let tikv = answer.stores.into_iter().filter(StoreAnswer::is_tikv);
+        let tikv: BTreeSet<ServerBuild> = tikv.map(StoreAnswer::build).collect();
+        let answers::StatusAnswer { version, git_hash } = self.get("status").await?;
+        let pd = ServerBuild { component: "pd", version, commit: git_hash };
+        Ok(tikv.into_iter().chain([pd]).collect())
+    }
+
     /// All regions, by lower bound.
     pub async fn regions(&self) -> Result<Vec<PdRegion>, PdHttpError> {
         let answer: RegionsAnswer = self.get("regions").await?;
@@ -122,8 +148,18 @@ impl PdHttp {
         start: &[u8],
         end: Option<&[u8]>,
     ) -> Result<Vec<PdRegion>, PdHttpError> {
+        self.first_regions(start, end, REGIONS_MAX).await
+    }
+
+    /// The first `limit` regions that hold keys of `[start, end)`, by lower bound.
+    pub async fn first_regions(
+        &self,
+        start: &[u8],
+        end: Option<&[u8]>,
+        limit: u32,
+    ) -> Result<Vec<PdRegion>, PdHttpError> {
         let (key, end_key) = (percent_encoded(start), percent_encoded(end.unwrap_or_default()));
-        let path = format!("regions/key?key={key}&end_key={end_key}&limit={REGIONS_MAX}");
+        let path = format!("regions/key?key={key}&end_key={end_key}&limit={limit}");
         let answer: RegionsAnswer = self.get(&path).await?;
         let mut regions = Self::decoded(&path, answer.regions)?;
         regions.sort_by(|a, b| a.start_key.cmp(&b.start_key));
@@ -212,6 +248,32 @@ impl PdHttp {
         }
     }
 
+    /// Cancels a region's operator if it was requested through this API. Operators of PD's own
+    /// schedulers keep running.
+    pub async fn cancel_admin_operator(&self, region: u64) -> Result<(), PdHttpError> {
+        match self.ask(&format!("operators/{region}"), &Ask::Get).await {
+            Ok((_, operator)) if operator.contains("admin-") => self.cancel_operator(region).await,
+            Ok(_) | Err(PdHttpError::Refused { .. }) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The number of voters that PD wants for a region: by the placement rules that apply to it,
+    /// or by `max-replicas` if rules are disabled.
+    pub async fn voters_wanted(&self, region: u64) -> Result<u64, PdHttpError> {
+        let path = format!("config/rules/region/{region}");
+        // No rule applies to a region that PD has yet to split at a rule's boundary.
+        match self.get::<Option<Vec<PlacementRule>>>(&path).await {
+            Ok(Some(rules)) if !rules.is_empty() => {
+                Ok(rules.iter().filter(|rule| rule.role != "learner").map(|rule| rule.count).sum())
+            }
+            Ok(_) | Err(PdHttpError::Refused { status: 404 | 412, .. }) => {
+                self.max_replicas().await
+            }
+            Err(error) => Err(error),
+        }
+    }
+
     /// The placement rules. PD without them (`enable-placement-rules = false`) has none to answer.
     pub async fn placement_rules(&self) -> Result<Vec<PlacementRule>, PdHttpError> {
         match self.get("config/rules").await {
@@ -221,7 +283,8 @@ impl PdHttp {
     }
 
     /// Asks for a split at the middle of the region's keys, as its leader finds it, and returns
-    /// when PD has accepted the operator. A region with fewer than two keys is not split.
+    /// when PD has accepted the operator. TiKV finds no middle in a small region, and the
+    /// operator then blocks the region until it times out; prefer [`Self::split_region`].
     pub async fn split_region_in_the_middle(&self, region: u64) -> Result<(), PdHttpError> {
         let operator = json!({ "name": "split-region", "region_id": region, "policy": "scan" });
         self.post("operators", &operator).await
@@ -256,8 +319,11 @@ impl PdHttp {
     }
 
     async fn one_region(&self, path: &str) -> Result<Option<PdRegion>, PdHttpError> {
-        let answer: answers::RegionAnswer = self.get(path).await?;
-        // PD's word for "no such region" is a region with the id 0.
+        let answer: answers::RegionAnswer = match self.get(path).await {
+            Err(PdHttpError::Refused { status: 404, .. }) => return Ok(None),
+            answer => answer?,
+        };
+        // Up to version 8.5, PD responds with region 0 instead of 404.
         if answer.id == 0 {
             return Ok(None);
         }
@@ -331,12 +397,11 @@ impl PdHttpError {
     /// Returns true if another member may answer: this one is unreachable or has no leader.
     fn is_of_the_member(&self) -> bool {
         match self {
-            // 503: no leader, or still starting; 502 and 504: the leader to which the member
-            // forwarded the request does not answer.
+            // 503: no leader, or still starting; 502 and 504: a proxy cannot reach the member.
             Self::Unreachable { .. } | Self::Refused { status: 502..=504, .. } => true,
-            // The leader has just changed.
+            // The leader has just changed, or the member cannot reach it.
             Self::Refused { status: 500, message, .. } => {
-                message.contains("redirect to not leader")
+                message.contains("redirect to not leader") || message.contains("redirect failed")
             }
             Self::Refused { .. } | Self::Unreadable { .. } => false,
         }

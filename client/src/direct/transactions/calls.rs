@@ -74,6 +74,7 @@ macro_rules! calls {
 calls! {
     kv_get: GetRequest -> GetResponse;
     kv_batch_get: BatchGetRequest -> BatchGetResponse;
+    kv_scan: ScanRequest -> ScanResponse;
     kv_prewrite: PrewriteRequest -> PrewriteResponse;
     kv_commit: CommitRequest -> CommitResponse;
     kv_batch_rollback: BatchRollbackRequest -> BatchRollbackResponse;
@@ -168,7 +169,7 @@ impl DirectTransactions {
         }
     }
 
-    async fn call<C: Call>(
+    pub(super) async fn call<C: Call>(
         &self,
         route: &Route,
         log: &AttemptLog,
@@ -176,12 +177,16 @@ impl DirectTransactions {
     ) -> Option<C::Answer> {
         let is_stale = request.context().is_some_and(|context| context.stale_read);
         let peer = if is_stale { self.client.replica(route, false) } else { route.leader };
+        // A leader serves a stale read as an ordinary one when its safe timestamp is too old.
+        let counts = is_stale && (peer.id != route.leader.id || route.region.peers.len() == 1);
+        self.client.replica_read_counts().sent += u64::from(counts);
         let ask = async |store, region| request.send(store, region).await;
         let refusal = |answer: &mut C::Answer| {
             C::region_error(answer).map(|error| Refusal::Region(Box::new(error)))
         };
         let attempt = self.client.attempt_at(peer, false, route, log, ask, refusal);
         if let Ok(answered) = timeout(self.options.rpc_timeout, attempt).await {
+            self.client.replica_read_counts().served += u64::from(counts && answered.is_ok());
             return answered.ok();
         }
         // A store that does not answer may no longer be the leader.

@@ -12,10 +12,12 @@ mod abandoning;
 mod calls;
 mod commit;
 mod locks;
+mod ranges;
 
 use super::DirectClient;
 use crate::{
-    ApiVersion, Cause, ClientError, OpenTransaction, Operation, RawKv, Reply, TransactionalOptions,
+    ApiVersion, Cause, ClientError, OpenTransaction, Operation, RawKv, ReplicaReads, Reply,
+    TransactionalOptions,
     attempts::AttemptLog,
     keyspace::prefixed_step,
     transactions::{appended, execute, no_answer, not_applied, seen},
@@ -170,6 +172,10 @@ impl DirectTransactions {
 }
 
 impl RawKv for Arc<DirectTransactions> {
+    fn replica_reads(&self) -> ReplicaReads {
+        self.client.replica_reads()
+    }
+
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
         Box::pin(execute(self, request, timeout))
     }

@@ -63,7 +63,11 @@ pub async fn to_leader(
     *request.uri_mut() = format!("/pd/api/v1{path}").parse().unwrap_or_default();
     match ask(&leader, request).await {
         Ok(answer) => answer,
-        Err(reason) => (StatusCode::BAD_GATEWAY, format!("{reason}\n")).into_response(),
+        Err(reason) => {
+            tracing::debug!(%reason, "the leader is unreachable");
+            let message = "[PD:apiutil:ErrRedirect]redirect failed\n";
+            (StatusCode::INTERNAL_SERVER_ERROR, message).into_response()
+        }
     }
 }
 

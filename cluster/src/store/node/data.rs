@@ -2,7 +2,7 @@
 //! reading them: expiry, scan direction, bounds.
 //!
 //! In: mutations in log order, and the wall clock with every read. Out: values. It deliberately
-//! does not know logs, disks or leaders. Raw requests know only the default family.
+//! does not know logs, disks or leaders. Of the raw requests, only a scan can name a family.
 
 use super::{command::ColumnFamily, transactions::keys};
 use std::{
@@ -72,12 +72,18 @@ impl RegionData {
 
     /// The keys of a range, expired ones included.
     pub fn keys_in(&self, lower: &[u8], upper: &[u8]) -> Vec<Vec<u8>> {
-        self.range(lower, upper).map(|(key, _)| key.clone()).collect()
+        self.range(ColumnFamily::Default, lower, upper).map(|(key, _)| key.clone()).collect()
     }
 
     /// The unexpired keys of a range, in the requested order and number.
-    pub fn scan(&self, scan: Scan<'_>, unix_s: u64) -> Vec<(&Vec<u8>, &Record)> {
-        let alive = self.range(scan.lower, scan.upper).filter(|(_, record)| record.alive(unix_s));
+    pub fn scan(
+        &self,
+        family: ColumnFamily,
+        scan: Scan<'_>,
+        unix_s: u64,
+    ) -> Vec<(&Vec<u8>, &Record)> {
+        let alive =
+            self.range(family, scan.lower, scan.upper).filter(|(_, record)| record.alive(unix_s));
         if scan.reverse {
             alive.rev().take(scan.limit).collect()
         } else {
@@ -120,6 +126,7 @@ impl RegionData {
 
     fn range(
         &self,
+        family: ColumnFamily,
         lower: &[u8],
         upper: &[u8],
     ) -> impl DoubleEndedIterator<Item = (&Vec<u8>, &Record)> {
@@ -128,7 +135,7 @@ impl RegionData {
         let upper = if upper.is_empty() { Unbounded } else { Excluded(upper) };
         let range =
             if empty { (Included(&b""[..]), Excluded(&b""[..])) } else { (Included(lower), upper) };
-        self.family(ColumnFamily::Default).range::<[u8], _>(range)
+        self.family(family).range::<[u8], _>(range)
     }
 }
 
@@ -151,7 +158,7 @@ mod tests {
 
     fn scan(data: &RegionData, lower: &str, upper: &str, limit: usize, reverse: bool) -> String {
         let (lower, upper) = (lower.as_bytes(), upper.as_bytes());
-        let found = data.scan(Scan { lower, upper, limit, reverse }, 0);
+        let found = data.scan(ColumnFamily::Default, Scan { lower, upper, limit, reverse }, 0);
         found.iter().map(|(key, _)| String::from_utf8_lossy(key)).collect()
     }
 
@@ -179,7 +186,11 @@ mod tests {
         assert!(data.get(b"a", 9).is_some());
         assert!(data.get(b"a", 10).is_none());
         let all = Scan { lower: b"", upper: b"", limit: 1, reverse: false };
-        assert_eq!(data.scan(all, 10)[0].0, b"b", "an expired key does not count for the limit");
+        assert_eq!(
+            data.scan(ColumnFamily::Default, all, 10)[0].0,
+            b"b",
+            "an expired key does not count for the limit"
+        );
     }
 
     #[test]

@@ -22,6 +22,8 @@ use raft::eraftpb::{ConfChange, ConfChangeType};
 /// The largest number of pieces into which a region is split at once, as in TiKV
 /// (`batch-split-limit`).
 const SPLIT_PIECES_MAX: usize = 11;
+/// TiKV looks for a region's middle in buckets of this size, so a smaller region has none.
+const HALF_SPLIT_BYTES_MIN: usize = 384 << 10;
 /// The number of silent election timeouts after which a peer is reported to PD as down.
 const DOWN_ELECTIONS: u64 = 2;
 
@@ -120,7 +122,12 @@ impl Peer {
                 // TiKV scans for the middle or trusts the statistics of its tables; here it is
                 // known either way.
                 CheckPolicy::Scan | CheckPolicy::Approximate => {
-                    let bounds = self.raw.store().data.bounds();
+                    let data = &self.raw.store().data;
+                    let bytes = data.iter().map(|(_, key, record)| key.len() + record.value.len());
+                    if bytes.sum::<usize>() < HALF_SPLIT_BYTES_MIN {
+                        return;
+                    }
+                    let bounds = data.bounds();
                     let middle = bounds.iter().nth(bounds.len() / 2).filter(|_| bounds.len() > 1);
                     let middle: Vec<_> = middle.cloned().into_iter().collect();
                     self.ask_split(&middle, shared);

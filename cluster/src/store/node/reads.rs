@@ -5,6 +5,7 @@
 //! TiKV's do: the client goes on in the next one.
 
 use super::{
+    command::ColumnFamily,
     data::{Record, RegionData, Scan},
     requests::{StoreRequest, StoreResponse},
 };
@@ -54,7 +55,12 @@ pub fn serve(
         StoreRequest::Scan(request) => {
             let (from, to) = (&request.start_key, &request.end_key);
             let limit = request.limit as usize;
-            let found = scan(region, data, from, to, request.reverse, limit, unix_s);
+            let family = match request.cf.as_str() {
+                "lock" => ColumnFamily::Lock,
+                "write" => ColumnFamily::Write,
+                _ => ColumnFamily::Default,
+            };
+            let found = scan(region, (data, family), from, to, request.reverse, limit, unix_s);
             StoreResponse::Scan(RawScanResponse {
                 kvs: found.into_iter().map(|found| pair(found, request.key_only)).collect(),
                 ..Default::default()
@@ -83,7 +89,15 @@ fn batch_scan(
             _ => &range.end_key,
         };
         let limit = request.each_limit as usize;
-        let found = scan(region, data, &range.start_key, to, request.reverse, limit, unix_s);
+        let found = scan(
+            region,
+            (data, ColumnFamily::Default),
+            &range.start_key,
+            to,
+            request.reverse,
+            limit,
+            unix_s,
+        );
         kvs.extend(found.into_iter().map(|found| pair(found, request.key_only)));
     }
     kvs
@@ -93,7 +107,7 @@ fn batch_scan(
 /// inclusive lower one.
 fn scan<'a>(
     region: &Region,
-    data: &'a RegionData,
+    (data, family): (&'a RegionData, ColumnFamily),
     from: &[u8],
     to: &[u8],
     reverse: bool,
@@ -108,7 +122,7 @@ fn scan<'a>(
         (_, true) => upper,
         _ => upper.min(end),
     };
-    data.scan(Scan { lower, upper, limit, reverse }, unix_s)
+    data.scan(family, Scan { lower, upper, limit, reverse }, unix_s)
 }
 
 fn pair((key, record): (&Vec<u8>, &Record), key_only: bool) -> KvPair {

@@ -187,6 +187,9 @@ fn a_split_without_keys_falls_into_the_middle() {
         stores.put(REGION, key, "v");
     }
     split(&mut stores, pdpb::CheckPolicy::Scan);
+    assert_eq!(sizes(&stores).len(), 1, "a small region has no middle");
+    stores.put(REGION, "d", &"v".repeat(400 << 10));
+    split(&mut stores, pdpb::CheckPolicy::Scan);
     assert_eq!(sizes(&stores), [(b"".to_vec(), 2), (b"c".to_vec(), 2)].into());
     split(&mut stores, pdpb::CheckPolicy::Approximate);
     assert_eq!(sizes(&stores), [(b"".to_vec(), 2), (b"c".to_vec(), 1), (b"d".to_vec(), 1)].into());
