@@ -95,9 +95,8 @@ impl Transactions {
             WorkloadName::Set => {
                 let insert = |slot: Key| {
                     let value = values.fresh();
-                    let mut key = [slot.as_slice(), b"/", &value].concat();
-                    key.truncate(key.iter().position(|byte| *byte == b'.').unwrap_or(key.len()));
-                    Step::Write(key, value)
+                    let unpadded = value.split(|byte| *byte == b'.').next().unwrap_or_default();
+                    Step::Write([slot.as_slice(), b"/", unpadded].concat(), value)
                 };
                 Draft::new(mode, self.some_keys().into_iter().map(insert).collect())
             }
