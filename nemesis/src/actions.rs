@@ -178,7 +178,7 @@ impl Injection {
             let now = regions.iter().find(|it| it.id == region)?;
             (now.voters.contains(&to) && !now.voters.contains(&from)).then_some(())
         };
-        Ok(shared.until(MOVE_PATIENCE, there).await?.is_some())
+        Ok(self.await_operator(&[region], MOVE_PATIENCE, there).await?.is_some())
     }
 
     /// Waits until that store leads the region. Returns false if it did not in time.
@@ -189,7 +189,7 @@ impl Injection {
             let now = regions.iter().find(|it| it.id == region)?;
             (now.leader == Some(to)).then_some(())
         };
-        Ok(shared.until(TRANSFER_PATIENCE, there).await?.is_some())
+        Ok(self.await_operator(&[region], TRANSFER_PATIENCE, there).await?.is_some())
     }
 
     async fn split(&mut self) -> Result<(), Ended> {
@@ -200,7 +200,7 @@ impl Injection {
         let step = FaultEvent::new(FaultStep::Split).with(field::REGION, region.id);
         self.begin(step.clone());
         let (done, regions) = match self.shared.target.split(region.id).await {
-            Ok(()) => match self.await_split().await {
+            Ok(()) => match self.await_split(region.id).await {
                 Ok(regions) => (Ok(()), regions),
                 Err(ended) => (Err(ended), None),
             },
@@ -221,14 +221,32 @@ impl Injection {
     }
 
     /// Waits until there are more regions than before. Returns their number then.
-    pub(crate) async fn await_split(&self) -> Result<Option<usize>, Ended> {
+    pub(crate) async fn await_split(&self, region: RegionId) -> Result<Option<usize>, Ended> {
         let shared = &self.shared;
         let before = self.before.len();
         let more = || async move {
             let regions = shared.target.regions().await.ok()?;
             (regions.len() > before).then_some(regions.len())
         };
-        Ok(shared.until(SPLIT_PATIENCE, more).await?)
+        self.await_operator(&[region], SPLIT_PATIENCE, more).await
+    }
+
+    /// Waits for the result of a PD operator on these regions, and withdraws it if there is none.
+    pub(crate) async fn await_operator<T, A: Future<Output = Option<T>>>(
+        &self,
+        regions: &[RegionId],
+        timeout: Duration,
+        poll: impl FnMut() -> A,
+    ) -> Result<Option<T>, Ended> {
+        let result = self.shared.until(timeout, poll).await;
+        if !matches!(result, Ok(Some(_))) {
+            for region in regions {
+                if let Err(error) = self.shared.target.withdraw_request(*region).await {
+                    tracing::debug!(region, %error, "the operator was not cancelled");
+                }
+            }
+        }
+        Ok(result?)
     }
 
     async fn max_replicas(&mut self, to: u32) -> Result<(), Ended> {

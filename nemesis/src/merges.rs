@@ -125,6 +125,7 @@ impl Injection {
         self.hold(PREPARES_WITHIN_MS).await?;
         // PD keeps the target as it is until the merge is over, so it has to forget about it.
         cluster.cancel_operator(source.id).await?;
+        cluster.withdraw_request(target.id).await?;
         cluster.split(target.id).await?;
         let shared = &self.shared;
         let decided = || async move {
@@ -136,7 +137,7 @@ impl Injection {
             }
         };
         let patience = Duration::from_millis(patience_ms);
-        Ok(shared.until(patience, decided).await?.unwrap_or_default())
+        Ok(self.await_operator(&[target.id], patience, decided).await?.unwrap_or_default())
     }
 
     /// Merges a region into another. Returns false if it was not done in time.
@@ -184,7 +185,7 @@ impl Injection {
             let gone = regions.iter().all(|region| region.id != source.id);
             (gone && regions.iter().any(covers)).then_some(())
         };
-        Ok(shared.until(MERGE_PATIENCE, done).await?.is_some())
+        Ok(self.await_operator(&[source.id, target], MERGE_PATIENCE, done).await?.is_some())
     }
 
     /// Draws two neighbours on the same stores. If one store leads both, the younger gets another
@@ -230,7 +231,7 @@ impl Injection {
             .with(field::COUNT_BEFORE, before as u64);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
         let regions = match self.shared.target.split(region).await {
-            Ok(()) => self.await_split().await?,
+            Ok(()) => self.await_split(region).await?,
             Err(error) => return Err(error.into()),
         };
         step.set(field::COUNT_AFTER, regions.unwrap_or(before) as u64);

@@ -185,6 +185,12 @@ pub trait Target: Send + Sync {
         Box::pin(async { Err(TargetError::Unsupported("cancel what PD wants")) })
     }
 
+    /// Withdraws a transfer, move, split or merge that did not finish, if that would block later
+    /// requests for the region.
+    fn withdraw_request(&self, _region: RegionId) -> Pending<'_, ()> {
+        Box::pin(async { Ok(()) })
+    }
+
     /// PD's members.
     fn pds(&self) -> Pending<'_, Pds> {
         Box::pin(async { Ok(Pds { count: 1, leader: Some(1) }) })

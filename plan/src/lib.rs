@@ -377,12 +377,16 @@ fn drift_ppm_max(config: &Config) -> u32 {
 fn faults(config: &Config) -> Result<Faults, PlanError> {
     let faults = Faults::parse(&config.nemesis.faults);
     let mut faults = faults.and_then(|faults| faults.fit(&possible(config)))?;
-    let is_unfit = |kind: FaultKind| !fits_clients(kind.name(), &config.workload, &config.target);
+    let is_unfit = |kind: FaultKind| {
+        !fits_clients_or_is_named(
+            kind.name(),
+            &config.nemesis.faults,
+            &config.workload,
+            &config.target,
+        )
+    };
     if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
         let instead = match kind {
-            FaultKind::PartitionClient => {
-                "it cuts off a client of single operations: use partition-leader"
-            }
             FaultKind::ClockSkew | FaultKind::ClockJump => {
                 "values would end early by a wrong clock: leave put-ttl out of --operations"
             }
@@ -399,9 +403,20 @@ fn faults(config: &Config) -> Result<Faults, PlanError> {
     Ok(faults)
 }
 
-/// Returns true if a fault goes with the workload and its clients. One client can be cut off only
-/// if it has no transactions, a commit is abandoned only by the direct client's, and a wrong clock
-/// ends values before their time.
+/// Like [`fits_clients`], but `partition-client` goes with any workload if the user `named` it.
+pub fn fits_clients_or_is_named(
+    fault: &str,
+    named: &[String],
+    workload: &WorkloadConfig,
+    target: &TargetConfig,
+) -> bool {
+    fits_clients(fault, workload, target)
+        || fault == FaultKind::PartitionClient.name() && named.iter().any(|name| name == fault)
+}
+
+/// Returns true if a fault may be drawn for the workload and its clients. Only the direct client
+/// can abandon a commit, and a wrong clock expires values early. `partition-client` is not drawn
+/// for transactions, because that would change the plans that saved seeds stand for.
 pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfig) -> bool {
     let is_transactional = workload.name.is_transactional();
     let is_direct = workload.client == ClientName::Direct || *target == TargetConfig::Simulated;

@@ -27,6 +27,7 @@ use crate::{
 use client::{
     DirectClient, DirectOptions, DirectTransactions, ProgramClient, ProgramOptions, RawKv,
     TikvClient, TikvClientOptions, TimestampClient, TransactionalClient, direct::Dialed,
+    pd_http::ServerBuild,
 };
 use cluster::profile::Profile;
 use histories::{Event, Recorder, RecorderOptions, jsonl::Text};
@@ -92,6 +93,8 @@ impl Course<'_> {
     ) -> Result<Vec<String>, RunError> {
         self.progress.phase("waiting until every region has its replicas", None);
         self.stage.prepare().await?;
+        self.stage.cluster.set_split_keys(self.stage.workload.keys_of_regions());
+        self.stage.cluster.read_builds().await;
         let (looking, listener) = self.looks_for_violations()?;
         let options =
             RecorderOptions { segment_bytes_max: self.options.history_segment_bytes, listener };
@@ -396,6 +399,14 @@ impl Course<'_> {
 impl ClusterUnderTest for UnderTest {
     fn kind(&self, config: &Config) -> String {
         config.target.described()
+    }
+
+    fn server_builds(&self) -> Vec<ServerBuild> {
+        self.builds()
+    }
+
+    fn take_lies(&self) -> u64 {
+        self.take_lie_count()
     }
 
     fn whole_within(&self, config: &Config) -> Duration {

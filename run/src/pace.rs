@@ -98,7 +98,10 @@ async fn measure(target: &UnderTest, kills: bool) -> Result<Pace, RunError> {
 async fn transfer(target: &UnderTest, region: RegionId, to: StoreId) -> Option<Duration> {
     let begun = Instant::now();
     target.transfer_leader(region, to).await.ok()?;
-    until(target, region, |now| now.leader == Some(to)).await?;
+    if until(target, region, |now| now.leader == Some(to)).await.is_none() {
+        target.withdraw_request(region).await.ok()?;
+        return None;
+    }
     Some(begun.elapsed())
 }
 

@@ -12,11 +12,11 @@ use crate::{
     recording::Recording,
     workers::{Libraries, Workers},
 };
-use client::{DirectClient, RawKv, TransactionalOptions};
-use histories::{Header, Recorder, RecorderOptions};
+use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
+use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use plan::{
     Plan,
-    config::{Config, WorkloadName},
+    config::{Config, ReplicaRead, WorkloadName, value_name},
     key_range::CountedRange,
 };
 use std::{path::Path, sync::Arc, time::Duration};
@@ -59,6 +59,16 @@ pub trait ClusterUnderTest: ObservedCluster {
     /// Connects the one client that faults can cut off. It is a direct client, whatever the others
     /// are: the crate tikv-client opens its connections itself.
     fn lone_library(&self, config: &Config) -> DirectClient;
+
+    /// The builds of the servers, if they are real ones.
+    fn server_builds(&self) -> Vec<ServerBuild> {
+        Vec::new()
+    }
+
+    /// The number of lies of a proxy since the last call.
+    fn take_lies(&self) -> u64 {
+        0
+    }
 }
 
 /// A cluster and the plan of its run.
@@ -100,9 +110,48 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let recorder =
             Recorder::create(history, &self.header(), options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
-        let unhealed = course(&self.workers(&recording, libraries), &recorder).await?;
+        let workers = self.workers(&recording, libraries);
+        let unhealed = course(&workers, &recorder).await?;
+        for effect in self.mode_effects(&workers.libraries) {
+            for what in effect.events() {
+                recording.nemesis(what);
+            }
+        }
         recorder.finish().map_err(RunError::Recording)?;
         Ok(unhealed)
+    }
+
+    /// Counts how often the requested lie and read mode took effect.
+    fn mode_effects(&self, libraries: &Libraries) -> Vec<ModeEffect> {
+        let workload = &self.plan.config.workload;
+        let lie = workload.lie.map(|lie| ModeEffect {
+            name: format!("--lie {}", value_name(&lie)),
+            times: self.cluster.take_lies(),
+            tries: None,
+        });
+        let read_mode = match workload.replica_read {
+            ReplicaRead::Follower | ReplicaRead::Any => Some("--replica-read"),
+            ReplicaRead::Leader => {
+                (workload.transactions.read_staleness_ms > 0).then_some("--read-staleness")
+            }
+        };
+        let all = libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]);
+        let counts = all.map(|library| library.replica_reads());
+        let reads = read_mode.map(|name| ModeEffect {
+            name: name.into(),
+            times: counts.clone().map(|it| it.served).sum(),
+            tries: Some(counts.map(|it| it.sent).sum()),
+        });
+        lie.into_iter().chain(reads).collect()
+    }
+
+    fn lone_library(&self) -> Arc<dyn RawKv> {
+        let client = self.cluster.lone_library(&self.plan.config);
+        if !self.workload.is_transactional() {
+            return Arc::new(client);
+        }
+        let options = transactional_options(&self.plan.config, self.op_timeout());
+        Arc::new(DirectTransactions::new(client, options, Arc::default()))
     }
 
     fn libraries(&self) -> Libraries {
@@ -111,10 +160,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let idle = (0..config.workload.idle_clients).map(|_| library(self.idle_op_timeout()));
         Libraries {
             busy: library(self.op_timeout()),
-            lone: self.plan.cuts_a_client().then(|| {
-                let library: Arc<dyn RawKv> = Arc::new(self.cluster.lone_library(config));
-                library
-            }),
+            lone: self.plan.cuts_a_client().then(|| self.lone_library()),
             idle: idle.collect(),
         }
     }
@@ -201,6 +247,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             shape.defects_shown(),
             self.plan.config.workload.lie_shown()
         );
-        crate::header(self.plan, self.plan_hash, &target, &self.counted_range())
+        let mut header = crate::header(self.plan, self.plan_hash, &target, &self.counted_range());
+        let builds = self.cluster.server_builds();
+        if !builds.is_empty() {
+            header.fields.insert("versions".into(), serde_json::json!(builds));
+        }
+        header
     }
 }

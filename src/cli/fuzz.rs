@@ -11,7 +11,7 @@ use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
 use nemesis::Faults;
-use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig};
+use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};
 use std::{path::PathBuf, time::Duration};
 use targets::survey::surveyed;
 
@@ -107,7 +107,7 @@ impl FuzzArgs {
             Some(path) => FuzzProfile::read(path)?,
             None => FuzzProfile::default(),
         };
-        let config = self.shared()?;
+        let config = self.shared(&profile)?;
         if !self.nemesis.is_empty() {
             Faults::parse(&self.nemesis).map_err(Failure::usage)?;
             profile.faults.clone_from(&self.nemesis);
@@ -149,7 +149,7 @@ impl FuzzArgs {
     }
 
     /// Returns the checked common part of all plans: the target, as it was found, and its defects.
-    fn shared(&self) -> Result<Config, Failure> {
+    fn shared(&self, profile: &FuzzProfile) -> Result<Config, Failure> {
         let mut config = Config::default();
         config.nemesis.faults = Vec::new();
         config.target =
@@ -160,6 +160,17 @@ impl FuzzArgs {
         let read = self.read(&config).or(Space::read_needed_by(&config.cluster.defects));
         config.cluster.read = read.unwrap_or_default();
         config.check()?;
+        if matches!(config.target, TargetConfig::Attach(_)) {
+            // The cluster must suit each API that plans may use.
+            let uses =
+                |it: bool| profile.workloads.iter().any(|name| name.is_transactional() == it);
+            if uses(true) {
+                if uses(false) {
+                    surveyed(config.clone())?;
+                }
+                config.workload.name = WorkloadName::TxnRegister;
+            }
+        }
         Ok(surveyed(config)?)
     }
 

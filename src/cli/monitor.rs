@@ -2,8 +2,11 @@
 
 use super::{parse_ms, target::TargetArgs};
 use crate::failure::{Exit, Failure};
-use clap::Args;
-use plan::config::{ClientName, Config, NemesisConfig, TargetConfig, WorkloadConfig, WorkloadName};
+use clap::{Args, ValueEnum};
+use plan::config::{
+    ApiVersion, ClientName, ClusterShape, Config, NemesisConfig, TargetConfig, WorkloadConfig,
+    WorkloadName,
+};
 use std::{net::SocketAddr, path::PathBuf};
 
 /// The flags of `monitor`.
@@ -13,14 +16,21 @@ pub struct MonitorArgs {
     /// The cluster
     #[command(flatten)]
     pub target: TargetArgs,
+    /// The workload; a TiDB cluster needs a transactional one, such as bank
+    #[arg(long, value_enum, default_value = "register")]
+    pub workload: WorkloadName,
+    /// Version of TiKV's API that the cluster uses
+    #[arg(long, value_enum, default_value = "1")]
+    pub api_version: ApiVersion,
     /// Number of clients; each does about one operation a second
     #[arg(long, default_value_t = 4)]
     pub concurrency: u32,
     /// Number of keys
     #[arg(long, default_value_t = 5)]
     pub keys: u64,
-    /// The client
-    #[arg(long, value_enum, default_value = "tikv-client")]
+    /// The client [default: tikv-client; direct for transactions]
+    #[arg(long, value_enum, default_value = "tikv-client", hide_default_value = true)]
+    #[arg(default_value_ifs = direct_for_transactions())]
     pub client: ClientName,
     /// Time after which the keys are counted, judged, and replaced by new ones
     #[arg(long, value_name = "TIME", default_value = "10m", value_parser = parse_ms)]
@@ -39,6 +49,12 @@ pub struct MonitorArgs {
     pub dir: PathBuf,
 }
 
+/// The conditional defaults of `--client`, which are those of `test`.
+fn direct_for_transactions() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+    let transactional = WorkloadName::value_variants().iter().filter(|it| it.is_transactional());
+    transactional.map(|workload| ("workload", workload.name(), "direct"))
+}
+
 impl MonitorArgs {
     /// Returns the checked configuration of a part.
     pub fn config(&self) -> Result<Config, Failure> {
@@ -49,10 +65,11 @@ impl MonitorArgs {
             ));
         }
         let defaults = Config::default();
-        let name = WorkloadName::Register;
+        let name = self.workload;
         let config = Config {
             name: "monitor".into(),
             target,
+            cluster: ClusterShape { api_version: self.api_version, ..defaults.cluster },
             workload: WorkloadConfig {
                 name,
                 keys: self.keys,

@@ -46,4 +46,8 @@ pub struct YcsbArgs {
     /// Time limit of one call (seconds, or with a unit: 500ms)
     #[arg(long, default_value = "5", value_parser = parse_ms)]
     pub op_timeout: u64,
+    /// Write raw keys even to an API v1 cluster with transactional data, which can make that data
+    /// unreadable
+    #[arg(long)]
+    pub allow_mixed_apis: bool,
 }

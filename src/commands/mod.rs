@@ -22,6 +22,7 @@ pub mod report;
 pub mod run_steps;
 pub mod serve;
 pub mod target_check;
+mod target_check_apis;
 pub mod test;
 pub mod transactions_check;
 pub mod verify;

@@ -88,8 +88,6 @@ fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
     );
     match target {
         _ if can_suffer(target, kind.name()).is_err() => "–",
-        // Transactions leave keys behind that cannot be removed there.
-        TargetConfig::Attach(_) if kind == FaultKind::AbandonTransaction => "–",
         TargetConfig::Binaries(_) if kind.hurts_clocks() => "libfaketime",
         TargetConfig::Embedded | TargetConfig::Binaries(_) => match user {
             User::Other if kind.hurts_disks() => "userns",

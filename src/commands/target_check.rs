@@ -12,6 +12,7 @@ use crate::{
             Check,
             CheckResult::{self, Bad, Good, Limits},
         },
+        target_check_apis::{self, SkippedApis},
         transactions_check::transactions,
     },
     failure::{Exit, Failure},
@@ -29,7 +30,9 @@ use run::{
 };
 use run_directory::RunDirectory;
 use std::{error::Error, time::Duration};
-use targets::{consent, heal, observed_cluster::ObservedCluster, survey, under_test::UnderTest};
+use targets::{
+    consent, heal, observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest,
+};
 use tokio::time::Instant;
 use workload::Workload;
 
@@ -66,20 +69,24 @@ impl Table {
 
 /// Tries every capability and prints the results.
 pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
-    let config = survey::surveyed(args.config()?)?;
-    let plan = Plan::draw(config)?;
-    consent::ask_for_check(&plan)?;
-    let config = plan.config;
+    let config = args.config()?;
     heal::before_a_run()?;
+    let (config, skipped) = target_check_apis::survey(config)?;
+    let plan = Plan::draw(config)?;
+    consent::ask_for_check_of(&plan, skipped.transactions.is_none())?;
+    let config = plan.config;
     let run = RunDirectory::create(&args.runs_dir, &config.name)?;
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let table = runtime.block_on(async {
         let interrupt = Interrupt::listen().map_err(Failure::software)?;
         let range = Workload::prefix_range_of_regions(&config);
-        let target = UnderTest::start(&config, &run, range).await?;
+        let mut target = UnderTest::start(&config, &run, range).await?;
+        if skipped.raw.is_none() && skipped.transactions.is_none() {
+            target.will_write(KeyMode::Transactional).await?;
+        }
         let mut table = Table::default();
         let checked = tokio::select! {
-            checked = check(&config, &target, &mut table) => checked,
+            checked = check(&config, &skipped, &target, &mut table) => checked,
             () = interrupt.at_least(Urgency::Early) => {
                 Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is as it was"))
             }
@@ -101,7 +108,12 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     )))
 }
 
-async fn check(config: &Config, target: &UnderTest, table: &mut Table) -> Result<(), Failure> {
+async fn check(
+    config: &Config,
+    skipped: &SkippedApis,
+    target: &UnderTest,
+    table: &mut Table,
+) -> Result<(), Failure> {
     target.await_whole(WHOLE_WITHIN).await?;
     let stores = target.stores().await.map_err(Failure::target_or_disk)?;
     let processes = stores.iter().filter(|store| store.pid.is_some()).count();
@@ -110,8 +122,17 @@ async fn check(config: &Config, target: &UnderTest, table: &mut Table) -> Result
     {
         let mut config = config.clone();
         config.workload.client = client;
-        clients(config.clone(), target, name, table).await;
-        table.add(format!("{name}: transactions"), transact(config, target, name).await);
+        match &skipped.raw {
+            Some(reason) => {
+                table.add(format!("{name}: raw operations"), Ok(Limits(reason.clone())))
+            }
+            None => clients(config.clone(), target, name, table).await,
+        }
+        let transacted = match &skipped.transactions {
+            Some(reason) => Ok(Limits(reason.clone())),
+            None => transact(config, target, name).await,
+        };
+        table.add(format!("{name}: transactions"), transacted);
     }
     table.add("regions and leaders", regions(target).await);
     table.add("split", split(config, target).await);
@@ -271,9 +292,10 @@ async fn regions(target: &UnderTest) -> Tried {
 
 async fn split(config: &Config, target: &UnderTest) -> Tried {
     if matches!(config.target, TargetConfig::Attach(_)) {
-        return Ok(Limits("the new region would stay: --regions of a test does it".into()));
+        return Ok(Limits("not tried on an attached cluster: use test --regions 2".into()));
     }
     let key = format!("{}m", config.workload.prefix).into_bytes();
+    let key = KeyMode::Raw.in_regions(config.cluster.api_version.into(), &key);
     target.split_at(&[key], PD_TIMEOUT).await?;
     target.await_whole(WHOLE_WITHIN).await?;
     Ok(Good("one region became two".into()))
@@ -367,11 +389,11 @@ async fn pages(target: &UnderTest, table: &mut Table) {
         return;
     }
     let http = client::http_client(None).timeout(OP_TIMEOUT).build();
-    let stores = target.pd().stores().await.map_err(|error| error.to_string());
+    let stores = target.pd().tikv_stores().await.map_err(|error| error.to_string());
     for page in ["status", "metrics"] {
         let tried = async {
             let stores = stores.as_ref().map_err(Clone::clone)?;
-            let store = stores.first().ok_or("PD knows no store")?;
+            let store = stores.iter().find(|it| it.state == "Up").ok_or("no store is up")?;
             let http = http.as_ref().map_err(ToString::to_string)?;
             let url = format!("http://{}/{page}", store.status_address);
             let answer = http.get(&url).send().await.map_err(|error| format!("{url}: {error}"))?;

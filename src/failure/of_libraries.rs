@@ -122,6 +122,7 @@ impl From<UnderTestError> for Failure {
             E::NoConsent
             | E::NoMeans(_)
             | E::Unsuited(_)
+            | E::OtherApi(_)
             | E::ForeignDisk
             | E::NoStateDirectory => Exit::Usage,
             E::Certificates(_) => Exit::NoInput,

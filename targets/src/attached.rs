@@ -67,7 +67,11 @@ impl AttachedCluster {
         async move {
             let pd = PdHttp::of_members(&config.pd, PD_PATIENCE, security)?;
             let pd_endpoints = members(&pd, &config.pd).await?;
-            let stores = pd.stores().await?;
+            let stores = pd.tikv_stores().await?;
+            // These may exit at any time, or have already: that is no finding and no obstacle.
+            let is_leaving = |store: &&PdStore| matches!(store.state.as_str(), "Offline" | "Down");
+            let leaving: BTreeSet<StoreId> =
+                stores.iter().filter(is_leaving).map(|it| it.id).collect();
             let commands = config.commands()?;
             let config = config.clone();
             let found = tokio::task::spawn_blocking(move || {
@@ -83,15 +87,20 @@ impl AttachedCluster {
                 });
                 (store.id, StorePlace { address: store.address, process: process.ok() })
             };
+            let is_relevant = |(store, process): &(PdStore, Found)| {
+                process.is_ok()
+                    || store.regions > 0 && store.state == "Offline"
+                    || !leaving.contains(&store.id)
+            };
             let stores: BTreeMap<StoreId, StorePlace> =
-                stores.into_iter().zip(processes).map(&mut place).collect();
+                stores.into_iter().zip(processes).filter(is_relevant).map(&mut place).collect();
             let logs =
                 stores.iter().filter_map(|(id, it)| AttachedLog::of(*id, it.process.as_ref()?));
             Ok(Self {
                 logs: logs.collect(),
                 pd_endpoints,
                 stores,
-                reported: BTreeSet::new(),
+                reported: leaving,
                 hosts,
                 commands,
                 killed: BTreeMap::new(),

@@ -25,13 +25,18 @@ pub fn ask(plan: &Plan) -> Result<(), UnderTestError> {
 
 /// Announces the faults of `target-check`, and asks for confirmation.
 pub fn ask_for_check(plan: &Plan) -> Result<(), UnderTestError> {
+    ask_for_check_of(plan, true)
+}
+
+/// Like [`ask_for_check`], for a check that may leave `transactions` out.
+pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTestError> {
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
-    for sentence in sentences(plan, attach).into_iter().take(2) {
-        terminal::result(sentence);
-    }
-    terminal::result(
-        "will stop one store for a moment, move one leader, and raise max-replicas by two and set it back",
-    );
+    let mut lines = sentences(plan, attach);
+    lines.truncate(2);
+    lines.push("will pause one store briefly, move one leader, and raise max-replicas by two and restore it".into());
+    lines.extend(kill_commands(attach));
+    lines.extend(lasting_effects(attach, transactions, true));
+    lines.iter().for_each(terminal::result);
     if attach.allow_faults { Ok(()) } else { typed() }
 }
 
@@ -73,7 +78,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
             scenario.name.name(),
             scenario.name.hurts()
         )),
-        None if plan.schedule.is_empty() => said.push("will hurt nothing".into()),
+        None if plan.schedule.is_empty() => said.push("will inject no faults".into()),
         None => said.push(format!(
             "will hurt it: {} faults of {} in {} s; stopped processes are resumed, max-replicas is set back",
             plan.schedule.len(),
@@ -82,14 +87,17 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         )),
     }
     let kills = |fault: &FaultKind| fault.kills();
-    if plan.schedule.iter().any(|fault| kills(&fault.kind))
-        && let (Some(kill), Some(start)) = (&attach.kill_command, &attach.start_command)
-    {
-        said.push(format!("will kill stores by `{kill}` and start them again by `{start}`"));
+    if plan.schedule.iter().any(|fault| kills(&fault.kind)) {
+        said.extend(kill_commands(attach));
     }
     if shape.regions > 1 {
-        said.push(format!("will split these keys into {} regions, which stay", shape.regions));
+        said.push(format!("will split these keys into {} regions", shape.regions));
     }
+    said.push(
+        "will merge back the regions split among these keys, and report any that remain".into(),
+    );
+    let transactions = config.workload.name.is_transactional();
+    said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
     if let Some(found) = &attach.found {
         if let Some(why_not) = &found.why_not {
             said.push(format!("cannot stop stores: {why_not}"));
@@ -99,4 +107,24 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         }
     }
     said
+}
+
+fn kill_commands(attach: &AttachConfig) -> Option<String> {
+    let (kill, start) = (attach.kill_command.as_ref()?, attach.start_command.as_ref()?);
+    Some(format!("will kill stores by `{kill}` and start them again by `{start}`"))
+}
+
+/// The effects that are not undone.
+fn lasting_effects(attach: &AttachConfig, transactions: bool, faults: bool) -> Vec<String> {
+    let effects = [
+        (attach.keep_keys, "the keys stay (--keep-keys)"),
+        (transactions, "old versions of the keys stay until the cluster's own GC removes them"),
+        (faults, "leaders and replicas may end up on other stores, and region ids may change"),
+        (
+            attach.allow_mixed_apis,
+            "data of the other API may become unreadable (--allow-mixed-apis)",
+        ),
+    ];
+    let applying = effects.into_iter().filter(|(applies, _)| *applies);
+    applying.map(|(_, effect)| format!("lasting effect: {effect}")).collect()
 }

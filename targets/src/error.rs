@@ -16,6 +16,9 @@ pub enum UnderTestError {
     /// The target does not suit the request.
     #[error("{0}")]
     Unsuited(String),
+    /// The cluster uses another version of TiKV's API.
+    #[error("the cluster speaks version {0}")]
+    OtherApi(&'static str),
     /// A fault needs the disk of a store that is not ours.
     #[error("a store that somebody else started has a disk of its own")]
     ForeignDisk,

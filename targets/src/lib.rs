@@ -28,6 +28,7 @@ mod playground;
 pub mod processes;
 mod processor;
 pub mod server_log;
+pub mod shared;
 mod small_disks;
 pub mod state;
 pub mod survey;

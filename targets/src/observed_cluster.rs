@@ -9,7 +9,7 @@ use histories::Key;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// The number of regions of a new TiKV cluster.
+/// The number of regions of a new embedded cluster, as with PD 7.1 to 8.5.
 pub const NEW_CLUSTER_REGIONS: usize = 5;
 /// The time after which PD is asked again for a split that it has not done yet.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
@@ -50,8 +50,8 @@ pub trait ObservedCluster: Sync {
     /// way; it is asked again.
     fn split_region(&self, region: u64, keys: Vec<Key>) -> impl Future<Output = ()> + Send;
 
-    /// Notes the number of splits made, so that a cluster without them is not whole.
-    fn note_splits(&self, splits: usize);
+    /// Notes the number of splits made, for a cluster that counts its regions.
+    fn note_splits(&self, _splits: usize) {}
 
     /// Waits until every store is up and every region has its replicas, caught up, and a leader.
     fn await_whole(

@@ -8,14 +8,16 @@ use super::{
     attached::AttachedCluster, clocks::refuse_without_library, groups::refuse_without_groups,
     means::mode_here, network::refuse_without_namespaces,
 };
-use crate::UnderTestError;
-use client::{Answer, DirectClient, DirectOptions, Operation, PdHttp, RawKv, RequestOutcome};
+use crate::{
+    UnderTestError,
+    shared::{SharedCluster, key_mode},
+};
+use client::PdHttp;
 use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
 use workload::Workload;
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);
-const SCAN_PATIENCE: Duration = Duration::from_secs(10);
 
 /// Adds the facts found about the target to a configuration.
 pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
@@ -38,8 +40,18 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         let rules = pd.placement_rules().await?;
         config.cluster.stores =
             super::cluster_processes::ClusterProcesses::stores(&cluster).len() as u32;
-        config.cluster.replicas = pd.max_replicas().await? as u32;
-        refuse_taken_prefix(&config, &endpoints, security.as_ref()).await?;
+        let (start, end) = Workload::prefix_range_of_regions(&config);
+        config.cluster.replicas = match pd.first_regions(&start, Some(&end), 1).await?.first() {
+            Some(region) => pd.voters_wanted(region.id).await?,
+            None => pd.max_replicas().await?,
+        } as u32;
+        let shared = SharedCluster::new(&endpoints, security.as_ref(), config.cluster.api_version)?;
+        if !attach.allow_mixed_apis {
+            shared
+                .reject_mixed_apis(key_mode(config.workload.name), &config.workload.prefix)
+                .await?;
+        }
+        refuse_taken_prefix(&config, &shared).await?;
         let found = Found {
             pause: cluster.unknown.is_empty(),
             why_not: cluster.unknown.first().cloned(),
@@ -66,44 +78,28 @@ pub fn refuse_place(config: &Config, runs_dir: &Path) -> Result<(), UnderTestErr
 /// Refuses a prefix with existing keys, which are not ours to overwrite or delete.
 async fn refuse_taken_prefix(
     config: &Config,
-    endpoints: &[String],
-    security: Option<&client::Security>,
+    cluster: &SharedCluster,
 ) -> Result<(), UnderTestError> {
-    let (start, end) = Workload::prefix_range(&config.workload.prefix);
-    let api_version = config.cluster.api_version.into();
-    let options = DirectOptions { api_version, ..DirectOptions::default() };
-    let options = options.with_security(security);
-    let client = DirectClient::new(endpoints.to_vec(), options);
-    let scan = Operation::Scan { start, end: Some(end), limit: 1, reverse: false, key_only: false };
-    match client.execute(&scan, SCAN_PATIENCE).await.outcome {
-        RequestOutcome::Ok(Answer::Scanned(pairs)) => match pairs.first() {
-            None => Ok(()),
-            Some((key, _)) => Err(UnderTestError::Unsuited(format!(
-                "the cluster has keys under --prefix {} already, {:?} among others: choose another --prefix, or delete \
-                 them if an earlier run left them",
-                config.workload.prefix,
-                String::from_utf8_lossy(key)
-            ))),
-        },
-        RequestOutcome::Ok(other) => {
-            Err(UnderTestError::Unexpected(format!("a scan was answered with {other:?}")))
-        }
-        RequestOutcome::NotApplied(error) | RequestOutcome::Unknown(error) => {
-            refuse_other_api(&error.message)?;
-            Err(UnderTestError::NotServing(format!(
-                "the cluster cannot be read: {}",
-                error.message
-            )))
-        }
-    }
+    let prefix = &config.workload.prefix;
+    let Some(key) = cluster.first_key(key_mode(config.workload.name), prefix).await? else {
+        return Ok(());
+    };
+    Err(UnderTestError::Unsuited(format!(
+        "the cluster has keys under --prefix {prefix} already, {:?} among others: choose another --prefix, or delete \
+         them if an earlier run left them",
+        String::from_utf8_lossy(&key)
+    )))
 }
 
 /// Refuses a cluster that speaks another version of TiKV's API, as this error of a store shows.
 pub fn refuse_other_api(error: &str) -> Result<(), UnderTestError> {
     let flag = match client::spoken_api(error) {
         Some(client::ApiVersion::V2) => "2 of TiKV's API: add --api-version 2",
+        Some(_) if error.contains("V1ttl") && !error.contains("V2") => {
+            "1 of TiKV's API with TTL, which has no transactions: use --workload register"
+        }
         Some(_) => "1 of TiKV's API: leave --api-version out",
         None => return Ok(()),
     };
-    Err(UnderTestError::Unsuited(format!("the cluster speaks version {flag}")))
+    Err(UnderTestError::OtherApi(flag))
 }

@@ -1,15 +1,17 @@
-//! Undoes the changes to a cluster that somebody else started: sets its `max-replicas` back and
-//! deletes our keys.
+//! Undoes the changes to a cluster that somebody else started: sets its `max-replicas` back,
+//! deletes our keys, and merges the regions that were split among them.
 //!
 //! In: the state before. Out: an [`Undo`] in the tester's record, on disk before anything is
 //! changed. It is carried out at the end of a run in every case, or by `heal` after a tester that
 //! was killed. Repeating it does no harm. A cluster with another id is left alone. `attached.json`
 //! in the run directory describes the changes for people.
 
-use crate::UnderTestError;
-use client::{
-    Answer, DirectClient, DirectOptions, Operation, PdHttp, RawKv, RequestOutcome, Security,
+use crate::{
+    UnderTestError,
+    shared::{KeyMode, SharedCluster, boundaries},
 };
+use client::{PdHttp, Security};
+use histories::Key;
 use plan::config::{ApiVersion, AttachConfig, TargetConfig};
 use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
@@ -20,9 +22,8 @@ use workload::Workload;
 const FORMAT: &str = "jepsen-tikv attached";
 const VERSION: u32 = 2;
 const PD_PATIENCE: Duration = Duration::from_secs(5);
-/// The time for undoing everything, and for one step of it.
+/// The time for one step of undoing.
 const PATIENCE: Duration = Duration::from_mins(1);
-const STEP_PATIENCE: Duration = Duration::from_secs(10);
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// The changes to undo.
@@ -37,6 +38,24 @@ pub struct Undo {
     prefix: String,
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     api_version: ApiVersion,
+    /// Empty in records of earlier versions, which wrote raw keys and did not undo their splits.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    ranges: Vec<WrittenRange>,
+}
+
+/// The keys under the prefix, in one of TiKV's two APIs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+struct WrittenRange {
+    transactional: bool,
+    /// The region boundaries in the range before the run, in hexadecimal. All others are ours.
+    boundaries_before: Vec<String>,
+}
+
+impl WrittenRange {
+    fn mode(&self) -> KeyMode {
+        if self.transactional { KeyMode::Transactional } else { KeyMode::Raw }
+    }
 }
 
 impl Undo {
@@ -53,7 +72,26 @@ impl Undo {
             max_replicas: Some(pd.max_replicas().await?),
             prefix: prefix.to_owned(),
             api_version,
+            ranges: Vec::new(),
         })
+    }
+
+    /// Notes that keys are about to be written through this API.
+    pub(crate) async fn add_range(
+        &mut self,
+        pd: &PdHttp,
+        mode: KeyMode,
+    ) -> Result<(), UnderTestError> {
+        let boundaries_before = boundaries::existing(pd, &self.range(mode)).await?;
+        let transactional = mode == KeyMode::Transactional;
+        self.ranges.push(WrittenRange { transactional, boundaries_before });
+        Ok(())
+    }
+
+    /// The range of the prefix, as regions have it.
+    fn range(&self, mode: KeyMode) -> (Key, Key) {
+        let ((start, end), api) = (Workload::prefix_range(&self.prefix), self.api_version.into());
+        (mode.in_regions(api, &start), mode.in_regions(api, &end))
     }
 
     /// A description for a run that changes nothing but its own keys.
@@ -73,7 +111,7 @@ impl Undo {
             "format": FORMAT, "version": VERSION, "record": record,
             "pd-endpoints": self.pd_endpoints, "cluster-id": self.cluster_id,
             "max-replicas": self.max_replicas, "prefix": self.prefix,
-            "keep-keys": self.attach.keep_keys, "done": done,
+            "keep-keys": self.attach.keep_keys, "ranges": self.ranges, "done": done,
         });
         let text = serde_json::to_vec_pretty(&described)?;
         Ok(write_whole(&run.attached(), &text)?)
@@ -93,10 +131,10 @@ impl Undo {
         if let Some(wanted) = self.max_replicas {
             done.extend(restore_max_replicas(wanted, &members, security.as_ref()).await?);
         }
-        if !self.attach.keep_keys {
-            self.delete_keys(&members, security.as_ref()).await?;
-            done.push(format!("deleted the keys under {:?}", self.prefix));
-        }
+        // A boundary does more harm than a key, so it goes even if the keys cannot be deleted.
+        let deleted = self.delete_keys(&members, security.as_ref()).await;
+        let merged = self.merge_regions(&members, security.as_ref()).await?;
+        done.extend(deleted?.into_iter().chain(merged));
         Ok(done)
     }
 
@@ -139,32 +177,38 @@ impl Undo {
         &self,
         members: &[String],
         security: Option<&Security>,
-    ) -> Result<(), UnderTestError> {
-        let (start, end) = Workload::prefix_range(&self.prefix);
-        let api_version = self.api_version.into();
-        let options = DirectOptions { api_version, ..DirectOptions::default() };
-        let options = options.with_security(security);
-        let client = DirectClient::new(members.to_vec(), options);
-        let delete = Operation::DeleteRange { start: start.clone(), end: Some(end.clone()) };
-        let look =
-            Operation::Scan { start, end: Some(end), limit: 1, reverse: false, key_only: false };
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            let deleted = client.execute(&delete, STEP_PATIENCE).await.outcome;
-            let left = client.execute(&look, STEP_PATIENCE).await.outcome;
-            let none_left =
-                matches!(&left, RequestOutcome::Ok(Answer::Scanned(pairs)) if pairs.is_empty());
-            if none_left && matches!(deleted, RequestOutcome::Ok(_)) {
-                return Ok(());
-            }
-            if Instant::now() >= deadline {
-                let prefix = &self.prefix;
-                return Err(UnderTestError::NotUndone(format!(
-                    "the keys under {prefix:?} could not be deleted: {deleted:?}"
-                )));
-            }
-            tokio::time::sleep(TRY_AGAIN_AFTER).await;
+    ) -> Result<Option<String>, UnderTestError> {
+        if self.attach.keep_keys {
+            return Ok(None);
         }
+        let cluster = SharedCluster::new(members, security, self.api_version)?;
+        if self.ranges.is_empty() {
+            cluster.delete_keys(KeyMode::Raw, &self.prefix).await?;
+        }
+        for written in &self.ranges {
+            cluster.delete_keys(written.mode(), &self.prefix).await?;
+        }
+        Ok(Some(format!("deleted the keys under {:?}", self.prefix)))
+    }
+
+    async fn merge_regions(
+        &self,
+        members: &[String],
+        security: Option<&Security>,
+    ) -> Result<Option<String>, UnderTestError> {
+        let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
+        let mut merged = 0;
+        for written in &self.ranges {
+            let range = self.range(written.mode());
+            // A run that changes only its keys creates no operators.
+            if self.max_replicas.is_some() {
+                boundaries::cancel_operators(&pd, &range).await?;
+            }
+            merged +=
+                boundaries::restore(&pd, &range, &written.boundaries_before, PATIENCE).await?;
+        }
+        let splits = if merged == 1 { "split" } else { "splits" };
+        Ok((merged > 0).then(|| format!("merged back {merged} region {splits}")))
     }
 }
 

@@ -24,6 +24,7 @@ pub fn missing(
 }
 
 /// The first missing part of the given regions and the stores that are up, on a shared cluster.
+#[deprecated(note = "ignores placement rules and TiFlash; use `ObservedCluster::missing`")]
 pub fn missing_of_some(
     stores: &[PdStore],
     regions: &[PdRegion],

@@ -15,7 +15,7 @@ use plan::{
         OperationWeights, ReplicaRead, TargetConfig, TransactionConfig, WorkloadConfig,
         WorkloadName,
     },
-    fits_clients, fits_cluster,
+    fits_clients_or_is_named, fits_cluster,
 };
 use proptest::{
     collection::vec,
@@ -304,6 +304,7 @@ fn configurations(
         chosen.map(|kinds| kinds.iter().map(|kind| kind.name().to_owned()).collect());
     let shape = ClusterShape { defects: space.defects.clone(), ..ClusterShape::default() };
     let (target, stores_max) = (space.target.clone(), space.profile.stores.1 as u32);
+    let named = space.profile.faults.clone();
     let parts = (
         shapes(space, shape),
         workloads(space),
@@ -345,7 +346,7 @@ fn configurations(
         }
         cluster.enable_ttl = workload.has_ttl();
         nemesis.faults = those_that_fit(&nemesis.faults, &target, &cluster);
-        nemesis.faults.retain(|name| fits_clients(name, &workload, &target));
+        nemesis.faults.retain(|name| fits_clients_or_is_named(name, &named, &workload, &target));
         Config {
             name: "fuzz".into(),
             seed,

@@ -18,7 +18,6 @@ mod tally;
 
 use crate::{CampaignError, coverage};
 use checker::Validity;
-use client::{DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
 use judge::{Judgement, Judging, RunVerdict};
 use plan::{
     Plan,
@@ -42,7 +41,11 @@ use std::{
     time::{Duration, Instant},
 };
 use tally::{Part, Tally};
-use targets::{heal, under_test::UnderTest};
+use targets::{
+    heal,
+    shared::{SharedCluster, key_mode},
+    under_test::UnderTest,
+};
 use terminal::progress::Progress;
 use workload::Workload;
 
@@ -52,8 +55,6 @@ const PREFIX: &str = "parts/";
 const UNKNOWN_KEPT: usize = 5;
 /// The shortest part; a shorter one would be all loading and counting.
 const PART_MIN_MS: u64 = 5_000;
-/// The time that deleting the keys of a part may take.
-const DELETE_WITHIN: Duration = Duration::from_secs(30);
 
 /// Refuses a configuration that cannot run in parts, and sets the common prefix of all parts.
 pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
@@ -127,6 +128,9 @@ impl Parts<'_> {
             () = interrupt.at_least(Urgency::Early) => return Err(run::RunError::Interrupted.into()),
         };
         let all = async {
+            if let Some(lie) = self.plan.config.workload.lie {
+                target.begin_lies(lie, self.plan.config.seed).await?;
+            }
             let paced = pace::paced(self.plan, free, &target, self.progress).await?;
             if let Some(paced) = &paced {
                 write_whole(&self.run.plan(), &paced.to_json()?)?;
@@ -265,16 +269,18 @@ impl Parts<'_> {
 /// Deletes the keys of a run that is over. A failure is only reported, since no other run uses
 /// these keys.
 pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progress) {
-    let prefix = &config.workload.prefix;
-    let (start, end) = Workload::prefix_range(prefix);
-    let api_version = config.cluster.api_version.into();
-    let options = DirectOptions { api_version, ..DirectOptions::default() };
-    let options = options.with_security(target.security());
-    let client = DirectClient::new(target.pd_endpoints().to_vec(), options);
-    let delete = Operation::DeleteRange { start, end: Some(end) };
-    let deleted = client.execute(&delete, DELETE_WITHIN).await.outcome;
-    if !matches!(deleted, RequestOutcome::Ok(_)) {
-        progress.line(&format!("the keys under {prefix} stay: {deleted:?}"));
+    let workload = &config.workload;
+    // Our own clusters run no GC, so transactional deletes would only add versions.
+    if workload.name.is_transactional() && config.target.is_ours() {
+        return;
+    }
+    let deleted = async {
+        let api_version = config.cluster.api_version;
+        let cluster = SharedCluster::new(target.pd_endpoints(), target.security(), api_version)?;
+        cluster.delete_keys(key_mode(workload.name), &workload.prefix).await
+    };
+    if let Err(error) = deleted.await {
+        progress.line(&error.to_string());
     }
 }
 

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 
 /// The most accounts of a bank, since each look at it reads them all at once.
 const ACCOUNTS_MAX: u64 = 1_000;
+/// The oldest snapshot to read on an attached cluster, well inside TiDB's shortest GC life time.
+const ATTACHED_STALENESS_MS_MAX: u32 = 60_000;
 
 /// The way in which transactions are made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -96,9 +98,10 @@ impl WorkloadConfig {
             };
         }
         let instead = match target {
-            TargetConfig::Attach(_) => {
-                "their keys cannot be removed from a cluster that somebody else started: use --target binaries or \
-                 playground"
+            TargetConfig::Attach(_)
+                if self.transactions.read_staleness_ms > ATTACHED_STALENESS_MS_MAX =>
+            {
+                "an attached cluster's GC may remove old versions: use --read-staleness up to 60"
             }
             _ if self.client_command.is_some() => {
                 "--client-command has no transactions: leave it out"

@@ -149,6 +149,8 @@ impl Monitor {
             Err(failure) => (FAILED.to_owned(), failure.sentence.clone(), None),
         };
         self.progress.result_line(&format!("part {number}: {word}, {}", said.trim_end()));
+        self.folder.state.crashed +=
+            u64::from(judged.as_ref().is_ok_and(Judgement::is_only_crashed));
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);
         let Ok(judgement @ Judgement { validity: Validity::Invalid, .. }) = judged else {
@@ -169,10 +171,13 @@ impl Monitor {
     }
 
     fn exit(&self) -> Exit {
-        let has = |word: &str| self.folder.state.verdicts.get(word).is_some_and(|it| *it > 0);
-        if has("invalid") {
+        let state = &self.folder.state;
+        let count = |word: &str| state.verdicts.get(word).copied().unwrap_or_default();
+        if count("invalid") > state.crashed {
             Exit::Invalid
-        } else if has("valid") {
+        } else if state.crashed > 0 {
+            Exit::Stuck
+        } else if count("valid") > 0 {
             Exit::Valid
         } else {
             Exit::Unknown

@@ -1,9 +1,9 @@
 //! A monitor's folder: its numbers, on disk after every part, and the runs that it keeps.
 //!
 //! `monitor.json`, format version 1: `{"format":"jepsen-tikv monitor","version":1,"seed":…,
-//! "parts":…,"verdicts":{"valid":…,"unknown":…,"invalid":…,"failed":…}}`. `part/` is the run
-//! directory of the part in progress, `findings/NUMBER/` those of the first invalid parts. One
-//! monitor at a time holds `lock`.
+//! "parts":…,"verdicts":{"valid":…,"unknown":…,"invalid":…,"failed":…},"crashed":…}`.
+//! `part/` is the run directory of the part in progress, `findings/NUMBER/` those of the first
+//! invalid parts. One monitor at a time holds `lock`.
 
 use crate::failure::{Exit, Failure};
 use run_directory::{
@@ -37,6 +37,9 @@ pub struct MonitorState {
     pub parts: u64,
     /// The number of parts by verdict.
     pub verdicts: BTreeMap<String, u64>,
+    /// The number of invalid parts whose only finding was a server crash.
+    #[serde(default)]
+    pub crashed: u64,
 }
 
 /// A monitor's folder, held by this process alone.
@@ -91,6 +94,7 @@ impl MonitorFolder {
                 seed: u64::from(rand::random::<u32>()),
                 parts: 0,
                 verdicts: BTreeMap::new(),
+                crashed: 0,
             }),
             Err(error) => Err(refused(&error.to_string())),
         }

@@ -19,10 +19,15 @@ use crate::{
     commands::pd_endpoints,
     failure::{Exit, Failure},
 };
+use plan::config::ATTACHED_PREFIX;
 use run::interrupt::{Interrupt, Urgency};
 use settings::YcsbSettings;
 use std::{sync::Arc, time::Duration};
 use table::{Table, Tally};
+use targets::{
+    UnderTestError,
+    shared::{KeyMode, SharedCluster},
+};
 
 pub use properties::Properties;
 
@@ -88,6 +93,14 @@ async fn carry_out(
     }
     let pd = pd_endpoints::choose(&args.pd, properties.get("tikv.pd"))?;
     pd_endpoints::connect(&pd).await?;
+    if !args.allow_mixed_apis {
+        let cluster = SharedCluster::new(&pd, None, settings.api_version)?;
+        match cluster.reject_mixed_apis(KeyMode::Raw, ATTACHED_PREFIX).await {
+            // The cluster rejects every write, and the summary reports that as go-ycsb would.
+            Err(UnderTestError::OtherApi(_)) => {}
+            checked => checked?,
+        }
+    }
     let interrupt = Interrupt::listen().map_err(Failure::software)?;
     say_what_is_done(&properties, &settings);
     let op_timeout = Duration::from_millis(args.op_timeout);

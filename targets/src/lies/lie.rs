@@ -14,11 +14,13 @@ use std::{
 };
 use tokio::sync::oneshot;
 
-/// One of so many requests that could be lied about is.
+/// The first request that can be lied about is, and then one of so many.
 const ONE_OF: u32 = 20;
 /// The least age of a value before the one that it replaced is told again: by then whoever wrote it
 /// knows that it is there.
 const OLD_AFTER: Duration = Duration::from_millis(50);
+/// The time after which an overwritten value makes way for a more recent one.
+const KEPT_FOR: Duration = Duration::from_millis(500);
 /// The number of keys whose values are remembered; afterwards all are forgotten.
 const KEYS_MAX: usize = 100_000;
 
@@ -29,6 +31,8 @@ pub struct Liar {
     written: HashMap<Key, Written>,
     /// The read whose answer waits for another one to be exchanged for.
     held: Option<HeldRead>,
+    /// The number of lies so far.
+    pub count: u64,
 }
 
 /// A read that was carried out, and is not answered yet.
@@ -41,11 +45,13 @@ pub struct HeldRead {
     pub answer: oneshot::Sender<StoreResponse>,
 }
 
-/// The last two acknowledged puts of a key.
+/// Acknowledged puts of a key.
 struct Written {
     last: RawPutRequest,
-    before: Option<RawPutRequest>,
-    at: Instant,
+    acknowledged: Instant,
+    /// A put that is certainly overwritten, and since when. Values are unique, so no later write
+    /// of any kind makes it current again.
+    overwritten: Option<(RawPutRequest, Instant)>,
 }
 
 /// The treatment of a request.
@@ -84,7 +90,13 @@ impl Treatment {
 impl Liar {
     /// A proxy's lies, drawn by the seed.
     pub fn new(lie: Lie, seed: u64) -> Self {
-        Self { lie, random: StdRng::seed_from_u64(seed), written: HashMap::new(), held: None }
+        Self {
+            lie,
+            random: StdRng::seed_from_u64(seed),
+            written: HashMap::new(),
+            held: None,
+            count: 0,
+        }
     }
 
     /// Decides what becomes of a request.
@@ -116,7 +128,12 @@ impl Liar {
             (Lie::DelayAnswer, _) => Treatment::DelayAnswer,
             _ => return Treatment::Pass,
         };
-        if self.random.random_ratio(1, ONE_OF) { treatment } else { Treatment::Pass }
+        if self.count > 0 && !self.random.random_ratio(1, ONE_OF) {
+            return Treatment::Pass;
+        }
+        // A swap counts when it has found its second read.
+        self.count += u64::from(!matches!(treatment, Treatment::SwapAnswer));
+        treatment
     }
 
     /// Answers a read with the answer of the one that waits, and the other way round. The first one
@@ -134,38 +151,40 @@ impl Liar {
                 let _ = read.answer.send(read.given);
             }
             Some(other) => {
+                self.count += 1;
                 let _ = other.answer.send(read.given);
                 let _ = read.answer.send(other.given);
             }
         }
     }
 
-    /// Notes an answer that a client gets.
-    pub fn observe(&mut self, request: StoreRequest, answer: &StoreResponse) {
-        match (request, answer) {
-            (StoreRequest::Put(put), StoreResponse::Put(done))
-                if done.region_error.is_none() && done.error.is_empty() =>
-            {
-                if self.written.len() >= KEYS_MAX {
-                    self.written.clear();
-                }
-                let before = self.written.remove(&put.key).map(|written| written.last);
-                let written = Written { last: put.clone(), before, at: Instant::now() };
-                self.written.insert(put.key, written);
-            }
-            (StoreRequest::Get(_) | StoreRequest::BatchGet(_) | StoreRequest::Scan(_), _) => {}
-            // Other writes hide what was there before.
-            (StoreRequest::Delete(delete), _) => drop(self.written.remove(&delete.key)),
-            (StoreRequest::CompareAndSwap(cas), _) => drop(self.written.remove(&cas.key)),
-            (StoreRequest::Put(put), _) => drop(self.written.remove(&put.key)),
-            _ => self.written.clear(),
+    /// Notes the answer to a request that arrived at `sent` and is answered `now`.
+    pub fn observe(
+        &mut self,
+        request: StoreRequest,
+        answer: &StoreResponse,
+        (sent, now): (Instant, Instant),
+    ) {
+        let (StoreRequest::Put(put), StoreResponse::Put(done)) = (request, answer) else { return };
+        if done.region_error.is_some() || !done.error.is_empty() {
+            return;
         }
+        if self.written.len() >= KEYS_MAX {
+            self.written.clear();
+        }
+        let overwritten = self.written.remove(&put.key).and_then(|before| {
+            let is_kept = before.overwritten.as_ref().is_some_and(|(_, at)| now < *at + KEPT_FOR);
+            // Concurrent puts may have been applied in either order.
+            let is_concurrent = before.acknowledged > sent;
+            if is_kept || is_concurrent { before.overwritten } else { Some((before.last, now)) }
+        });
+        self.written.insert(put.key.clone(), Written { last: put, acknowledged: now, overwritten });
     }
 
-    /// Returns the put before the last one of a key, if its successor was acknowledged a while ago.
+    /// Returns a put of the key that was overwritten a while ago.
     fn old(&self, key: &[u8]) -> Option<RawPutRequest> {
-        let written = self.written.get(key)?;
-        written.before.clone().filter(|_| written.at.elapsed() >= OLD_AFTER)
+        let (put, since) = self.written.get(key)?.overwritten.as_ref()?;
+        (since.elapsed() >= OLD_AFTER).then(|| put.clone())
     }
 }
 

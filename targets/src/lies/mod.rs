@@ -3,8 +3,8 @@
 //! In: the addresses of the cluster's PD, and a lie. Out: an address at which clients find a PD. It
 //! passes everything on, but names a front of ours for each store; behind it now and then an answer
 //! or a request is changed (`lie`). The cluster itself is left alone, and whoever asks it directly,
-//! as the count of the keys does, is told the truth. Each lie told is a line of `lies.jsonl`; no
-//! history and no judge learns of it.
+//! as the count of the keys does, is told the truth. Each lie told is a line of `lies.jsonl`. The
+//! history has only their number, so that a run without a lie is not called valid.
 
 mod lie;
 mod pd;
@@ -25,7 +25,7 @@ use std::{
     net::{Ipv4Addr, SocketAddr},
     path::Path,
     sync::{Arc, Mutex},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::{sync::oneshot, task::JoinSet, time::sleep};
 use tonic::{
@@ -41,10 +41,16 @@ const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 const HELD_BACK: Duration = Duration::from_secs(1);
 
 /// A proxy in front of a cluster. It ends when this is dropped.
-#[derive(Debug)]
 pub struct Lies {
+    liar: Arc<Mutex<Liar>>,
     pd: SocketAddr,
     _tasks: JoinSet<()>,
+}
+
+impl std::fmt::Debug for Lies {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Lies").field("pd", &self.pd).finish_non_exhaustive()
+    }
 }
 
 /// The fronts of the stores, by the stores' own addresses.
@@ -68,10 +74,15 @@ impl Lies {
             lie_log: Arc::new(Mutex::new(lie_log)),
             open: tokio::sync::Mutex::default(),
         };
-        let mut tasks = JoinSet::new();
+        let (liar, mut tasks) = (Arc::clone(&fronts.liar), JoinSet::new());
         let pd =
             pd::serve(pd.to_vec(), fronts, &mut tasks).await.map_err(UnderTestError::System)?;
-        Ok(Self { pd, _tasks: tasks })
+        Ok(Self { liar, pd, _tasks: tasks })
+    }
+
+    /// The number of lies since the last call.
+    pub fn take_count(&self) -> u64 {
+        std::mem::take(&mut lock(&self.liar).count)
     }
 
     /// The address at which clients find PD.
@@ -122,6 +133,7 @@ async fn carry_out(
     liar: Arc<Mutex<Liar>>,
     lie_log: Arc<Mutex<File>>,
 ) {
+    let sent = Instant::now();
     let treatment = lock(&liar).treat(&request);
     if let Some(what) = treatment.describe() {
         let line = json!({ "lie": what, "request": format!("{request:?}") });
@@ -155,7 +167,7 @@ async fn carry_out(
         }
     };
     if let Ok(given) = answered {
-        lock(&liar).observe(request, &given);
+        lock(&liar).observe(request, &given, (sent, Instant::now()));
         let _ = answer.send(given);
     }
 }

@@ -6,6 +6,7 @@
 //! histories or verdicts. It works with any TiKV: it asks only PD's HTTP API and the Prometheus
 //! pages of the status ports.
 
+mod backoff;
 mod changes;
 #[cfg(test)]
 mod over_tls;
@@ -14,6 +15,8 @@ mod range;
 mod rates;
 
 mod sampler;
+#[cfg(test)]
+mod traffic_tests;
 
 pub use changes::changes;
 pub use histories::cluster_sample::{ProcessSeen, ProcessWord, Sample, StoreSeen};

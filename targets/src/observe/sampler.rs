@@ -3,14 +3,22 @@
 //! In: PD's addresses, and an observer of the processes. Out: a [`Sample`] for each request. Every
 //! wait is bounded: a paused store still accepts connections, so only a deadline detects it. Parts
 //! that do not answer keep their last known values, and are marked so.
+//!
+//! On a shared cluster it samples only our regions and the stores of their voters, reads the large
+//! `/metrics` less often, and backs off after failures.
 
-use super::{prometheus, rates::Rates};
+use super::{backoff::Backoff, prometheus, rates::Rates};
 use client::{
     Security,
     pd_http::{PdHttp, PdHttpError},
 };
-use histories::cluster_sample::{ProcessSeen, RegionSeen, Sample, StoreSeen};
+use futures::future::try_join_all;
+use histories::{
+    Key,
+    cluster_sample::{ProcessSeen, RegionSeen, Sample, StoreSeen},
+};
 use std::{
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
@@ -21,11 +29,20 @@ const PATIENCE: Duration = Duration::from_millis(800);
 /// A cluster with more regions is asked for all of them only at the longer interval below.
 const REGIONS_MANY: usize = 1_000;
 const MANY_REGIONS_EVERY: Duration = Duration::from_secs(10);
+/// The limits of one sample of a shared cluster.
+const SHARED_REGIONS_MAX: u32 = 256;
+const SHARED_STORES_MAX: usize = 16;
+const SHARED_METRICS_EVERY: Duration = Duration::from_secs(10);
 
 /// An observer of the stores' processes.
 pub trait Processes: Send + Sync {
     /// The current state of each process. Stores without a known process are left out.
     fn look(&self) -> Vec<ProcessSeen>;
+
+    /// Our key range, if others use the rest of the cluster.
+    fn shared_range(&self) -> Option<(Key, Key)> {
+        None
+    }
 }
 
 impl<F: Fn() -> Vec<ProcessSeen> + Send + Sync> Processes for F {
@@ -33,6 +50,9 @@ impl<F: Fn() -> Vec<ProcessSeen> + Send + Sync> Processes for F {
         self()
     }
 }
+
+/// A store, the time of its response, and the body.
+type Page = (u64, Instant, String);
 
 /// Samples one cluster.
 pub struct Sampler {
@@ -44,6 +64,9 @@ pub struct Sampler {
     rates: Rates,
     last: Sample,
     regions_at: Option<Instant>,
+    pd_backoff: Backoff,
+    metrics_round: Backoff,
+    metrics_backoff: BTreeMap<u64, Backoff>,
 }
 
 impl Sampler {
@@ -67,16 +90,19 @@ impl Sampler {
             rates: Rates::default(),
             last: Sample::default(),
             regions_at: None,
+            pd_backoff: Backoff::default(),
+            metrics_round: Backoff::default(),
+            metrics_backoff: BTreeMap::new(),
         })
     }
 
     /// Takes one sample, within about two seconds.
     pub async fn look(&mut self) -> Sample {
         let mut sample = Sample { at_ms: unix_ms(), ..Sample::default() };
-        match self.ask_pd().await {
+        match self.ask_pd_if_due().await {
             Ok((stores, regions)) => (sample.stores, sample.regions) = (stores, regions),
             Err(error) => {
-                sample.pd_error = Some(error.to_string());
+                sample.pd_error = Some(error);
                 sample.stores.clone_from(&self.last.stores);
                 sample.regions.clone_from(&self.last.regions);
                 for store in &mut sample.stores {
@@ -84,14 +110,21 @@ impl Sampler {
                 }
             }
         }
-        let pages = self.ask_stores(&sample.stores).await;
+        let is_shared = self.shared_range().is_some();
+        let page = if is_shared { "status" } else { "metrics" };
+        let pages = self.ask_stores(&sample.stores, page).await;
         for store in &mut sample.stores {
             store.answers = pages.iter().any(|(id, ..)| *id == store.id);
         }
-        let histograms = pages.into_iter();
-        let histograms =
-            histograms.map(|(id, at, page)| (id, at, prometheus::grpc_durations(&page))).collect();
-        sample.operations = self.rates.since_last(histograms);
+        let metrics =
+            if is_shared { self.metrics_if_due(&sample.stores).await } else { Some(pages) };
+        sample.operations = match metrics {
+            Some(pages) => {
+                let parse = |(id, at, page): Page| (id, at, prometheus::grpc_durations(&page));
+                self.rates.since_last(pages.into_iter().map(parse).collect())
+            }
+            None => self.last.operations.clone(),
+        };
         let processes = self.processes.as_ref().map(|processes| processes.look());
         for process in processes.into_iter().flatten() {
             if let Some(store) = sample.stores.iter_mut().find(|store| store.id == process.store) {
@@ -100,6 +133,38 @@ impl Sampler {
         }
         self.last = sample.clone();
         sample
+    }
+
+    fn shared_range(&self) -> Option<(Key, Key)> {
+        self.processes.as_ref()?.shared_range()
+    }
+
+    async fn ask_pd_if_due(&mut self) -> Result<(Vec<StoreSeen>, Vec<RegionSeen>), String> {
+        // On a cluster of our own PD fails on purpose, and the report shows when it came back.
+        if self.shared_range().is_some() && !self.pd_backoff.is_due(Instant::now()) {
+            return Err(self.last.pd_error.clone().unwrap_or_default());
+        }
+        let response = self.ask_pd().await;
+        self.pd_backoff.record(response.is_ok(), Instant::now(), Duration::ZERO);
+        response.map_err(|error| error.to_string())
+    }
+
+    /// Reads the stores' metrics in one round, so that their rates add up.
+    async fn metrics_if_due(&mut self, stores: &[StoreSeen]) -> Option<Vec<Page>> {
+        let now = Instant::now();
+        if !self.metrics_round.is_due(now) {
+            return None;
+        }
+        self.metrics_round.record(true, now, SHARED_METRICS_EVERY);
+        let mut due = stores.to_vec();
+        due.retain(|it| it.answers && self.metrics_backoff.entry(it.id).or_default().is_due(now));
+        let pages = self.ask_stores(&due, "metrics").await;
+        for store in due {
+            let succeeded = pages.iter().any(|(id, ..)| *id == store.id);
+            let backoff = self.metrics_backoff.entry(store.id).or_default();
+            backoff.record(succeeded, now, SHARED_METRICS_EVERY);
+        }
+        Some(pages)
     }
 
     /// The answer of the first PD member that gives one.
@@ -123,6 +188,14 @@ impl Sampler {
         &mut self,
         pd: &PdHttp,
     ) -> Result<(Vec<StoreSeen>, Vec<RegionSeen>), PdHttpError> {
+        if let Some((start, end)) = self.shared_range() {
+            let regions = pd.first_regions(&start, Some(&end), SHARED_REGIONS_MAX).await?;
+            let regions: Vec<RegionSeen> = regions.iter().map(region_seen).collect();
+            let ids: BTreeSet<u64> = regions.iter().flat_map(|it| it.voters.clone()).collect();
+            let requests = ids.into_iter().take(SHARED_STORES_MAX).map(|id| pd.store(id));
+            let stores = try_join_all(requests).await?;
+            return Ok((stores.into_iter().map(store_seen).collect(), regions));
+        }
         let stores = pd.stores().await?.into_iter().map(store_seen).collect();
         let known = &self.last.regions;
         let recent = self.regions_at.is_some_and(|at| at.elapsed() < MANY_REGIONS_EVERY);
@@ -134,12 +207,12 @@ impl Sampler {
         Ok((stores, regions))
     }
 
-    /// The `/metrics` of every store that answers; all are asked at once.
-    async fn ask_stores(&self, stores: &[StoreSeen]) -> Vec<(u64, Instant, String)> {
+    /// A page of every store that answers; all are asked at once.
+    async fn ask_stores(&self, stores: &[StoreSeen], page: &str) -> Vec<Page> {
         let mut requests = JoinSet::new();
         for store in stores.iter().filter(|store| !store.status_address.is_empty()) {
             let request =
-                self.http.get(format!("{}://{}/metrics", self.scheme, store.status_address));
+                self.http.get(format!("{}://{}/{page}", self.scheme, store.status_address));
             let id = store.id;
             requests.spawn(async move {
                 let page = request.send().await.ok()?.error_for_status().ok()?.text().await.ok()?;

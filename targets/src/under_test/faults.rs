@@ -6,8 +6,9 @@
 
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
 use crate::{UnderTestError, cluster_processes::ClusterProcesses, disks, locks::lock};
-use client::pd_http::PdHttpError;
+use client::pd_http::{PdHttpError, PdRegion};
 use disk::Lost;
+use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, PausedProcesses, Pds, Pending, ProcessIdentity,
     ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId, Target, TargetError,
@@ -108,7 +109,7 @@ impl Target for UnderTest {
             }
             let (start, end) = self.range();
             let regions = self.pd.regions_of_range(&start, Some(&end)).await.map_err(failed)?;
-            let region = |region: client::pd_http::PdRegion| Region {
+            let region = |region: PdRegion| Region {
                 id: region.id,
                 start_key: region.start_key.clone(),
                 end_key: region.end_key.clone().unwrap_or_default(),
@@ -188,38 +189,20 @@ impl Target for UnderTest {
     }
 
     fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()> {
-        Box::pin(async move {
-            let mut refusals = 0;
-            loop {
-                match self.pd.transfer_leader(region, to).await {
-                    Err(PdHttpError::Refused { .. }) if refusals < REFUSALS_MAX => refusals += 1,
-                    answer => return answer.map_err(failed),
-                }
-                tokio::time::sleep(ASK_AGAIN / 2).await;
-            }
-        })
+        Box::pin(until_accepted(move || self.pd.transfer_leader(region, to)))
     }
 
     fn move_replica(&self, region: RegionId, from: StoreId, to: StoreId) -> Pending<'_, ()> {
-        Box::pin(async move {
-            let mut refusals = 0;
-            loop {
-                match self.pd.transfer_peer(region, from, to).await {
-                    Err(PdHttpError::Refused { .. }) if refusals < REFUSALS_MAX => refusals += 1,
-                    answer => return answer.map_err(failed),
-                }
-                tokio::time::sleep(ASK_AGAIN / 2).await;
-            }
-        })
+        Box::pin(until_accepted(move || self.pd.transfer_peer(region, from, to)))
     }
 
     fn merge(&self, source: RegionId, target: RegionId) -> Pending<'_, ()> {
-        Box::pin(async move {
-            // The caller retries the merge.
-            self.pd.merge_regions(source, target).await.map_err(failed)?;
-            *lock(&self.merges) += 1;
-            Ok(())
-        })
+        // The caller retries the merge.
+        Box::pin(async move { self.pd.merge_regions(source, target).await.map_err(failed) })
+    }
+
+    fn withdraw_request(&self, region: RegionId) -> Pending<'_, ()> {
+        Box::pin(async move { self.pd.cancel_admin_operator(region).await.map_err(failed) })
     }
 
     fn cancel_operator(&self, region: RegionId) -> Pending<'_, ()> {
@@ -236,14 +219,13 @@ impl Target for UnderTest {
 
     fn split(&self, region: RegionId) -> Pending<'_, ()> {
         Box::pin(async move {
-            let mut refusals = 0;
-            loop {
-                match self.pd.split_region_in_the_middle(region).await {
-                    Err(PdHttpError::Refused { .. }) if refusals < REFUSALS_MAX => refusals += 1,
-                    answer => return answer.map_err(failed),
-                }
-                tokio::time::sleep(ASK_AGAIN / 2).await;
-            }
+            let known = self.pd.region(region).await.map_err(failed)?;
+            let known = known.ok_or_else(|| failed(format!("there is no region {region}")))?;
+            let middle = middle_key(&lock(&self.keys), &known).ok_or_else(|| {
+                failed(format!("region {region} has fewer than two of the workload's keys"))
+            })?;
+            let keys = [middle];
+            until_accepted(|| self.pd.split_region(region, &keys)).await
         })
     }
 
@@ -285,6 +267,27 @@ impl Target for UnderTest {
     fn resume_all_now(&self) {
         self.paused.resume_all();
     }
+}
+
+/// Repeats a request for an operator, which PD rejects while the region has another one.
+async fn until_accepted<F: Future<Output = Result<(), PdHttpError>>>(
+    request: impl Fn() -> F,
+) -> Result<(), TargetError> {
+    for _ in 0..REFUSALS_MAX {
+        match request().await {
+            Err(PdHttpError::Refused { .. }) => tokio::time::sleep(ASK_AGAIN / 2).await,
+            response => return response.map_err(failed),
+        }
+    }
+    request().await.map_err(failed)
+}
+
+/// The middle one of the ordered keys that lie in a region, if there are at least two. TiKV's own
+/// choice would be none in a small region, and another application's key in a shared one.
+fn middle_key(keys: &[Key], region: &PdRegion) -> Option<Key> {
+    let first = keys.partition_point(|key| *key < region.start_key);
+    let end = keys.partition_point(|key| region.end_key.as_ref().is_none_or(|end| key < end));
+    (end >= first + 2).then(|| keys[first.midpoint(end)].clone())
 }
 
 /// The number of a member of PD that was started here, from its name.

@@ -30,13 +30,14 @@ use crate::{
     observe::{ProcessSeen, ProcessWord, Processes},
     observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     processor::ProcessorPressure,
+    shared::{KeyMode, SharedCluster, health, key_mode},
     small_disks::SmallDisks,
     state::OwnRecord,
 };
 use client::{
     Abandoning, Security, StartProgram,
     direct::Dial,
-    pd_http::{PdHttp, PdHttpError},
+    pd_http::{PdHttp, PdHttpError, ServerBuild},
 };
 use disturbances::Disturbances;
 use futures::{FutureExt, future::BoxFuture};
@@ -58,6 +59,8 @@ const PD_PATIENCE: Duration = Duration::from_secs(5);
 const UNDO_PATIENCE: Duration = Duration::from_mins(1);
 /// The time between two looks at PD.
 const POLL: Duration = Duration::from_millis(50);
+/// The additional time between two looks at a PD that serves others too.
+const SHARED_POLL: Duration = Duration::from_millis(450);
 /// The time after which PD is asked again for something that it has not done yet.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 
@@ -86,9 +89,11 @@ pub struct UnderTest {
     processor: Arc<ProcessorPressure>,
     abandoning: Arc<Abandoning>,
     range: Mutex<(Key, Key)>,
-    splits: Mutex<usize>,
-    /// The number of merges that PD was asked for.
-    merges: Mutex<usize>,
+    /// The workload's keys as regions have them, in order: the places for splits.
+    keys: Mutex<Vec<Key>>,
+    /// The number of regions to wait for until the cluster was first healthy.
+    regions_min: Mutex<usize>,
+    builds: Mutex<Vec<ServerBuild>>,
     security: Option<Security>,
     /// The proxy that lies to the clients, if there is one.
     lies: OnceLock<Lies>,
@@ -158,6 +163,16 @@ impl UnderTest {
         let target = TargetConfig::Attach(attach.clone());
         let security = super::security(&target)?;
         let mut cluster = AttachedCluster::find(attach, security.as_ref()).await?;
+        let mode = key_mode(config.workload.name);
+        // Campaigns run plans that no survey has seen, and every run passes here.
+        if !attach.allow_mixed_apis {
+            let (endpoints, api_version) = (cluster.pd_endpoints(), config.cluster.api_version);
+            let shared = SharedCluster::new(&endpoints, security.as_ref(), api_version)?;
+            shared.reject_mixed_apis(mode, &config.workload.prefix).await?;
+        }
+        // Stale reads must not see the values that an earlier run has just deleted.
+        let staleness_ms = config.workload.transactions.read_staleness_ms;
+        tokio::time::sleep(Duration::from_millis(staleness_ms.into())).await;
         let record = OwnRecord::of_run(run.path())?;
         cluster.keep_record(Arc::clone(&record));
         let mut found = Self::of(target.offers(), record, range, || Ok(cluster)).await?;
@@ -166,10 +181,43 @@ impl UnderTest {
         let pd = (&found.pd, found.pd_endpoints.as_slice());
         let keys = (&*config.workload.prefix, config.cluster.api_version);
         let undo = Undo::begin(attach, pd, keys).await?;
-        found.record.note_undo(Some(undo.clone()))?;
-        undo.describe(run, &found.record.id(), false)?;
         found.undo = Some((run.clone(), undo));
+        found.will_write(mode).await?;
         Ok(found)
+    }
+
+    /// Records for an attached cluster that keys are about to be written through this API.
+    pub async fn will_write(&mut self, mode: KeyMode) -> Result<(), UnderTestError> {
+        let Some((run, undo)) = &mut self.undo else { return Ok(()) };
+        undo.add_range(&self.pd, mode).await?;
+        self.record.note_undo(Some(undo.clone()))?;
+        undo.describe(run, &self.record.id(), false)
+    }
+
+    /// Sets the keys at which the nemesis may split: ordered, and as regions have them.
+    pub fn set_split_keys(&self, keys: Vec<Key>) {
+        *lock(&self.keys) = keys;
+    }
+
+    /// Asks PD for the builds of real servers. A run goes on without them.
+    pub async fn read_builds(&self) {
+        if self.offers.defects {
+            return;
+        }
+        match self.pd.builds().await {
+            Ok(builds) => *lock(&self.builds) = builds,
+            Err(error) => tracing::warn!(%error, "the versions of TiKV and PD are unknown"),
+        }
+    }
+
+    /// The builds that [`Self::read_builds`] found.
+    pub fn builds(&self) -> Vec<ServerBuild> {
+        lock(&self.builds).clone()
+    }
+
+    /// The number of lies since the last call.
+    pub fn take_lie_count(&self) -> u64 {
+        self.lies.get().map_or(0, Lies::take_count)
     }
 
     /// The range of the workload's keys, whose regions the faults hit.
@@ -301,8 +349,10 @@ impl UnderTest {
             processor: Arc::default(),
             abandoning: Arc::default(),
             range: Mutex::new(range),
-            splits: Mutex::new(0),
-            merges: Mutex::new(0),
+            keys: Mutex::default(),
+            // Only the embedded PD guarantees a number; for real ones it depends on the version.
+            regions_min: Mutex::new(if offers.defects { NEW_CLUSTER_REGIONS } else { 0 }),
+            builds: Mutex::default(),
             security: None,
             lies: OnceLock::new(),
             ended: Mutex::default(),
@@ -377,21 +427,23 @@ impl UnderTest {
     }
 
     async fn look(&self) -> Result<Option<String>, PdHttpError> {
-        let stores = self.pd.stores().await?;
-        if self.undo.is_some() {
-            // The other regions of a shared cluster are not ours to judge, and may be many.
-            let (start, end) = self.range();
-            let regions = self.pd.regions_of_range(&start, Some(&end)).await?;
-            let replicas = self.pd.max_replicas().await?;
-            let stores_wanted = lock(&self.places).len();
-            return Ok(wholeness::missing_of_some(&stores, &regions, stores_wanted, replicas));
+        if let Some(range) = self.shared_range() {
+            let problem = health::problem(&self.pd, &range).await;
+            if !matches!(problem, Ok(None)) {
+                tokio::time::sleep(SHARED_POLL).await;
+            }
+            return problem;
         }
+        let stores = self.pd.stores().await?;
         let regions = self.pd.regions().await?;
         let replicas = self.pd.max_replicas().await?;
-        let regions_min =
-            (NEW_CLUSTER_REGIONS + *lock(&self.splits)).saturating_sub(*lock(&self.merges));
         let stores_wanted = lock(&self.places).len();
-        Ok(wholeness::missing(&stores, &regions, stores_wanted, regions_min, replicas))
+        let mut regions_min = lock(&self.regions_min);
+        let missing = wholeness::missing(&stores, &regions, stores_wanted, *regions_min, replicas);
+        if missing.is_none() {
+            *regions_min = 0;
+        }
+        Ok(missing)
     }
 
     /// Terminates every process in order, paused ones too.
@@ -425,6 +477,10 @@ impl UnderTest {
 }
 
 impl Processes for UnderTest {
+    fn shared_range(&self) -> Option<(Key, Key)> {
+        self.undo.as_ref().map(|_| self.range())
+    }
+
     fn look(&self) -> Vec<ProcessSeen> {
         let places = lock(&self.places);
         let seen = |(store, place): (&StoreId, &StorePlace)| ProcessSeen {
@@ -453,23 +509,19 @@ impl ObservedCluster for UnderTest {
     }
 
     async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {
-        bounds(&self.pd).await
+        let regions = match self.shared_range() {
+            Some((start, end)) => self.pd.regions_of_range(&start, Some(&end)).await?,
+            None => self.pd.regions().await?,
+        };
+        let regions = regions.into_iter();
+        Ok(regions
+            .map(|it| Bounds { region: it.id, start: it.start_key, end: it.end_key })
+            .collect())
     }
 
     async fn split_region(&self, region: u64, keys: Vec<Key>) {
         split_region(&self.pd, region, &keys).await;
     }
-
-    fn note_splits(&self, splits: usize) {
-        *lock(&self.splits) = splits;
-    }
-}
-
-/// The regions that PD knows.
-async fn bounds(pd: &PdHttp) -> Result<Vec<Bounds>, UnderTestError> {
-    let regions = pd.regions().await?.into_iter();
-    let bounds = regions.map(|it| Bounds { region: it.id, start: it.start_key, end: it.end_key });
-    Ok(bounds.collect())
 }
 
 /// Asks PD to split a region.
