@@ -77,3 +77,20 @@ fn the_self_test_shows_on_an_attached_cluster_that_it_can_fail() {
         assert!(said.contains(&format!("{lie}: caught")), "{said}");
     }
 }
+
+#[test]
+fn stale_reads_are_told_between_batch_writes_at_a_low_rate() {
+    let (code, output, _) = run("stale-read", 1, "--workload register --rate 150");
+    assert_eq!(code, Some(1), "{output}");
+}
+
+#[test]
+fn a_run_whose_lie_or_read_mode_never_took_effect_is_unknown() {
+    let (code, output, lies) = run("stale-read", 1, "--workload register --operations get=1,cas=1");
+    assert_eq!((code, lies.as_str()), (Some(2), ""), "{output}");
+    for (replicas, expected) in [(1, 2), (3, 0)] {
+        let line = format!("simulate {SMALL} --seed 1 --replica-read any --replicas {replicas}");
+        let (code, output) = Place::new().run(&line);
+        assert_eq!(code, Some(expected), "{output}");
+    }
+}

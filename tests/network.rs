@@ -158,3 +158,12 @@ fn the_plan_says_how_processes_reach_each_other() {
     assert!(said.contains("--network proxy"), "the command that repeats it: {said}");
     assert_eq!(plan("test --nemesis none").0, Value::Null);
 }
+
+#[test]
+fn a_transactional_client_can_be_partitioned() {
+    let place = Place::new();
+    let flags = "--workload bank --nemesis partition-client --stores 3 --time 20 --seed 1";
+    let (code, output) = place.run(&format!("simulate {flags}"));
+    assert_eq!(code, Some(0), "{output}");
+    assert!(!place.confirmed("partition-client").is_empty(), "{output}");
+}

@@ -1,0 +1,137 @@
+//! No command harms another application's data on an attached cluster. The same cases run on
+//! stand-ins and, as part of the real-binary suite, on TiKV.
+
+mod bystander;
+mod servers;
+
+use crate::place::Place;
+use bystander::Bystander;
+use servers::Servers;
+use std::fs;
+
+const SMALL: &str = "--keys 20 --concurrency 4 --rate 100 --seed 1";
+/// A short run on a busy machine may test too little to be valid.
+const NOT_INVALID: &[i32] = &[0, 2];
+
+fn assert_rejected(bystander: &Bystander, line: &str, advised_workload: &str) {
+    let output = bystander.run(line, &[64]).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(output.contains(&format!("--workload {advised_workload}`")), "{line}: {output}");
+}
+
+/// Runs the commands that work with either API, then again with a workload of the other API.
+fn every_command(bystander: &Bystander, fitting: &str, other: &str) {
+    let file = |name: &str| bystander.place.0.path().join(name);
+    let commands = |workload: &str| {
+        let profile = format!("workloads = ['{workload}']\nkeys = [5, 20]\nfaults = ['split']");
+        fs::write(file("fuzz.toml"), profile).expect("written");
+        [
+            format!(
+                "test ATTACH {SMALL} --workload {workload} --regions 3 --nemesis none --time 2"
+            ),
+            format!("monitor ATTACH --workload {workload} --part 3 --parts 1"),
+            "fuzz ATTACH --profile fuzz.toml --runs 1 --time-max 2s --seed 1".to_owned(),
+        ]
+    };
+    let [test, monitor, fuzz] = commands(fitting);
+    assert!(bystander.run(&test, &[0]).contains("merged back 2 region splits"));
+    let plan = fs::read_to_string(bystander.place.latest().join("plan.json")).expect("a plan");
+    bystander.run("replay runs/latest PD --allow-faults", &[0]);
+    let output = bystander.run(&monitor, NOT_INVALID);
+    assert!(!output.contains("part 1: failed"), "{output}");
+    bystander.run(&fuzz, NOT_INVALID);
+    bystander.run("target-check ATTACH", &[0]);
+
+    for line in commands(other) {
+        assert_rejected(bystander, &line, fitting);
+    }
+    let mut plan: serde_json::Value = serde_json::from_str(&plan).expect("JSON");
+    plan["config"]["workload"]["name"] = other.into();
+    plan["config"]["workload"]["atomic"] = "off".into();
+    plan["config"]["target"]["allow-mixed-apis"] = true.into();
+    fs::write(file("other.json"), plan.to_string()).expect("written");
+    assert_rejected(bystander, "replay other.json PD --allow-faults", fitting);
+}
+
+fn heal_after_a_kill(bystander: &Bystander, flags: &str) {
+    let line = format!("test ATTACH {SMALL} --regions 2 --nemesis-interval 1 --time 200 {flags}");
+    let mut tester = bystander.place.start(&bystander.expand(&line));
+    bystander.place.await_that("a split fault", || bystander.servers.boundaries().len() > 1);
+    tester.kill().expect("killed");
+    tester.wait().expect("a status");
+    assert!(bystander.run("heal", &[0]).contains("merged back"));
+}
+
+fn transactional_bystander(servers: Servers) {
+    let bystander = Bystander::new(servers, true);
+    every_command(&bystander, "bank", "register");
+    for line in ["scenario one-store ATTACH", "load -P workloada PD", "ycsb -P workloada PD"] {
+        assert_rejected(&bystander, line, "bank");
+    }
+    heal_after_a_kill(
+        &bystander,
+        "--workload set --prefix my.test/ --nemesis split,abandon-transaction",
+    );
+}
+
+fn raw_bystander(servers: Servers) {
+    let bystander = Bystander::new(servers, false);
+    every_command(&bystander, "register", "bank");
+    bystander.run("load -P workloada -p recordcount=20 PD", &[0]);
+    bystander.run("ycsb -P workloada -p recordcount=20 -p operationcount=20 PD", &[0]);
+    heal_after_a_kill(&bystander, "--nemesis split");
+}
+
+/// Our own deleted keys do not tie a cluster to an API; live ones do, unless the user insists.
+fn unused_cluster(servers: &Servers) {
+    let place = Place::new();
+    for (flags, expected) in [
+        ("--workload bank", 0),
+        ("--workload register", 0),
+        ("--workload bank --keep-keys", 0),
+        ("--workload bank", 64),
+        ("--workload register", 64),
+        ("--workload register --allow-mixed-apis", 0),
+    ] {
+        let target = format!("--target attach --pd {}", servers.pd);
+        let (code, output) =
+            place.run(&format!("test {target} {SMALL} --nemesis none --time 2 {flags}"));
+        assert_eq!(code, Some(expected), "{flags}: {output}");
+    }
+}
+
+#[test]
+fn transactional_data_is_unharmed() {
+    transactional_bystander(Servers::stand_ins());
+}
+
+#[test]
+fn raw_data_is_unharmed() {
+    raw_bystander(Servers::stand_ins());
+}
+
+#[test]
+fn an_unused_cluster_takes_either_api() {
+    unused_cluster(&Servers::stand_ins());
+}
+
+mod real_tikv {
+    use super::{Servers, raw_bystander, transactional_bystander, unused_cluster};
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn transactional_data_is_unharmed() {
+        transactional_bystander(Servers::real());
+    }
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn raw_data_is_unharmed() {
+        raw_bystander(Servers::real());
+    }
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn an_unused_cluster_takes_either_api() {
+        unused_cluster(&Servers::real());
+    }
+}

@@ -1,0 +1,101 @@
+//! A cluster that the tester did not start: one PD and three stores on loopback.
+
+use crate::place::Place;
+use client::PdHttp;
+use std::{
+    net::TcpListener,
+    path::Path,
+    process::{Child, Command, Stdio},
+    time::Duration,
+};
+use tokio::runtime::Runtime;
+
+const TIKV_CONFIG: &str = r#"
+memory-usage-limit = "1GB"
+storage = { reserve-space = "0KB", reserve-raft-space = "0KB", block-cache.capacity = "64MB" }
+rocksdb.max-open-files = 256
+raftdb.max-open-files = 256
+[raftstore]
+capacity = "4GB"
+raft-base-tick-interval = "100ms"
+raft-store-max-leader-lease = "900ms"
+hibernate-regions = false
+pd-heartbeat-tick-interval = "2s"
+pd-store-heartbeat-tick-interval = "1s"
+"#;
+
+/// The processes, which are killed when this is dropped.
+pub struct Servers {
+    pub pd: String,
+    pub runtime: Runtime,
+    children: Vec<Child>,
+    place: Place,
+}
+
+impl Servers {
+    pub fn stand_ins() -> Self {
+        let place = Place::new();
+        place.programs();
+        let [tikv, pd] = ["tikv-server", "pd-server"].map(|name| place.0.path().join(name));
+        Self::start(place, &tikv, &pd)
+    }
+
+    pub fn real() -> Self {
+        let path = |name| std::fs::canonicalize(std::env::var(name).expect(name)).expect(name);
+        Self::start(Place::new(), &path("TIKV_SERVER"), &path("PD_SERVER"))
+    }
+
+    fn start(place: Place, tikv_server: &Path, pd_server: &Path) -> Self {
+        std::fs::write(place.0.path().join("tikv.toml"), TIKV_CONFIG).expect("written");
+        let runtime = Runtime::new().expect("a runtime");
+        let [pd, peer] = free_addresses();
+        let mut servers = Self { pd: pd.clone(), runtime, children: Vec::new(), place };
+        let urls = format!("--client-urls=http://{pd} --peer-urls=http://{peer}");
+        servers.spawn(pd_server, &format!("--name=pd1 --data-dir=pd --log-file=pd.log {urls}"));
+        let http = servers.http();
+        servers.place.await_that("PD", || servers.runtime.block_on(http.max_replicas()).is_ok());
+        for store in 1..=3 {
+            let [address, status] = free_addresses();
+            let files = format!("--config=tikv.toml --data-dir={store} --log-file={store}.log");
+            let flags = format!("--pd={pd} --addr={address} --status-addr={status} {files}");
+            servers.spawn(tikv_server, &flags);
+        }
+        servers.place.await_that("three replicas", || {
+            let regions = servers.runtime.block_on(http.regions()).unwrap_or_default();
+            !regions.is_empty() && regions.iter().all(|it| it.voter_stores().len() == 3)
+        });
+        servers
+    }
+
+    fn spawn(&mut self, program: &Path, flags: &str) {
+        let mut command = Command::new(program);
+        command.args(flags.split(' ')).current_dir(self.place.0.path());
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+        self.children.push(command.spawn().expect("a server"));
+    }
+
+    fn http(&self) -> PdHttp {
+        PdHttp::new(&self.pd, Duration::from_secs(10)).expect("a client")
+    }
+
+    /// The region boundaries, without those that PD makes for keyspaces.
+    pub fn boundaries(&self) -> Vec<Vec<u8>> {
+        let regions = self.runtime.block_on(self.http().regions()).expect("regions");
+        let starts = regions.into_iter().map(|region| region.start_key);
+        starts.filter(|key| !matches!(key[..], [] | [b'r' | b'x', 0, ..])).collect()
+    }
+}
+
+impl Drop for Servers {
+    fn drop(&mut self) {
+        for child in &mut self.children {
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+    }
+}
+
+fn free_addresses() -> [String; 2] {
+    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
+    listeners.map(|listener| listener.local_addr().expect("an address").to_string())
+}
