@@ -31,7 +31,7 @@ use std::{
 /// The time in which a group must be frozen, or gone once its processes are.
 const WITHIN: Duration = Duration::from_secs(5);
 /// The time after a memory limit in which a store may exit because of it.
-const AFTERMATH: Duration = Duration::from_secs(10);
+const AFTERMATH: Duration = Duration::from_secs(2);
 /// The time between two looks at a group.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 /// The least room that a pressed group has beyond the memory that it cannot give back, bytes.

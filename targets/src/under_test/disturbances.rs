@@ -212,7 +212,7 @@ impl UnderTest {
             let (groups, processor) = (Arc::clone(&self.groups), Arc::clone(&self.processor));
             let restore = move || groups.restore(fault).or_else(|| processor.restore(fault));
             if let Some(restored) = spawn_blocking(restore).await.map_err(failed)? {
-                return Ok(restored.touched);
+                return self.revive(restored).await;
             }
             let network = Arc::clone(&self.network);
             let ended = spawn_blocking(move || network.end(fault)).await;
