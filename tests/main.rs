@@ -7,6 +7,7 @@
 
 mod api_version;
 mod architecture;
+mod attach;
 mod bisect;
 mod cli;
 mod client_programs;
@@ -34,6 +35,7 @@ mod pages;
 mod place;
 mod plans;
 mod proofs;
+mod real_tikv;
 mod simulation;
 mod style;
 mod targets;

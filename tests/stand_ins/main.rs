@@ -102,6 +102,7 @@ fn main() -> ExitCode {
     match ended {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
+            targets::server_log::fatal(&reason);
             terminal::note(format_args!("{reason}"));
             ExitCode::FAILURE
         }

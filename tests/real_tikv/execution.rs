@@ -1,0 +1,68 @@
+//! Runs one case on the binaries that `TIKV_SERVER` and `PD_SERVER` name.
+//!
+//! The directory of a case that fails is kept, and its path is printed.
+
+use super::{case::Case, effects};
+use crate::place::Place;
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
+};
+use serde_json::Value;
+use std::{
+    fs::{self, File},
+    io::{BufRead, BufReader},
+    process::Child,
+    time::Duration,
+};
+
+const POLL: Duration = Duration::from_millis(200);
+
+/// Runs a case and asserts its effects.
+pub fn run(case: &Case) {
+    let (tikv, pd) = (binary("TIKV_SERVER"), binary("PD_SERVER"));
+    let binaries = format!("--tikv-server {tikv} --pd-server {pd}");
+    let prefix = format!("real-tikv-{}-", case.name);
+    let mut place = Place(tempfile::TempDir::with_prefix(prefix).expect("a directory"));
+    let plan = case.write_plan(&place, &format!("--target binaries {binaries}"));
+    place.0.disable_cleanup(true);
+    let mut tester = place.start(&format!("replay plan.json {binaries}"));
+    if !case.faults.is_empty() && await_fault(&place, &mut tester, case.faults.len()) {
+        kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
+    }
+    let status = tester.wait().expect("it exits");
+    println!("{}\nrun directory: {}", place.said(), place.latest().display());
+    let unmet = effects::unmet(case, &plan, &place.latest(), status.code());
+    assert!(unmet.is_empty(), "{}", unmet.join("\n"));
+    assert_eq!(place.servers(), Vec::<String>::new());
+    assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
+    place.0.disable_cleanup(false);
+}
+
+fn binary(variable: &str) -> String {
+    let path = std::env::var(variable).unwrap_or_else(|_| panic!("set {variable} to a binary"));
+    assert!(fs::metadata(&path).is_ok_and(|it| it.is_file()), "{variable}: {path} is no file");
+    std::path::absolute(path).expect("a path").display().to_string()
+}
+
+/// Follows the history until a fault of the plan begins. Returns false if the tester exits first.
+fn await_fault(place: &Place, tester: &mut Child, fault: usize) -> bool {
+    let open = || File::open(place.latest().join("history.jsonl")).ok().map(BufReader::new);
+    let (mut history, mut line) = (None, Vec::new());
+    while tester.try_wait().expect("a child").is_none() {
+        history = history.or_else(open);
+        if let Some(history) = &mut history {
+            history.read_until(b'\n', &mut line).expect("readable");
+        }
+        if !line.ends_with(b"\n") {
+            std::thread::sleep(POLL);
+            continue;
+        }
+        let event: Value = serde_json::from_slice(&line).expect("an event");
+        if event["process"] == "nemesis" && event["value"]["fault"] == fault {
+            return true;
+        }
+        line.clear();
+    }
+    false
+}

@@ -1,0 +1,58 @@
+//! Every fault, workload, read mode and lie on real TiKV and PD, each with its effect asserted.
+//!
+//! ```text
+//! TIKV_SERVER=… PD_SERVER=… cargo test --test program real_tikv -- --ignored --test-threads 2
+//! ```
+//!
+//! `cases` is the table, `case` turns a row into a plan, `execution` runs it, and `effects` checks
+//! the run directory. The test here needs no TiKV: it keeps the table complete.
+
+mod case;
+mod cases;
+mod effects;
+mod execution;
+
+use crate::place::Place;
+use clap::ValueEnum;
+use nemesis::FaultKind;
+use plan::{
+    Plan,
+    config::{
+        ApiVersion, ClientName, DiskMode, Lie, NetworkMode, OperationName, ReplicaRead,
+        TransactionMode, WorkloadName,
+    },
+};
+use std::fmt::Debug;
+
+fn assert_covered<T: PartialEq + Debug>(all: &[T], used: impl Iterator<Item = T>) {
+    let used: Vec<T> = used.collect();
+    let missing: Vec<&T> = all.iter().filter(|it| !used.contains(it)).collect();
+    assert!(missing.is_empty(), "no case in tests/real_tikv/cases.rs has {missing:?}");
+}
+
+#[test]
+fn the_cases_cover_every_fault_workload_read_mode_and_lie() {
+    let place = Place::new();
+    let target = place.programs();
+    let plans: Vec<Plan> = cases::ALL.iter().map(|case| case.write_plan(&place, &target)).collect();
+    let faults = cases::ALL.iter().flat_map(|case| case.faults);
+    assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
+
+    let workloads = || plans.iter().map(|plan| &plan.config.workload);
+    assert_covered(WorkloadName::value_variants(), workloads().map(|it| it.name));
+    assert_covered(&OperationName::ALL, workloads().flat_map(effects::requested_operations));
+    assert_covered(ReplicaRead::value_variants(), workloads().map(|it| it.replica_read));
+    assert_covered(Lie::value_variants(), workloads().filter_map(|it| it.lie));
+    assert_covered(&[ClientName::TikvClient, ClientName::Direct], workloads().map(|it| it.client));
+
+    let transactions =
+        || workloads().filter(|it| it.name.is_transactional()).map(|it| &it.transactions);
+    assert_covered(TransactionMode::value_variants(), transactions().map(|it| it.mode));
+    assert!(transactions().any(|it| it.read_staleness_ms > 0));
+    assert!(transactions().any(|it| it.async_commit) && transactions().any(|it| it.one_pc));
+
+    let shapes = || plans.iter().map(|plan| plan.started().cluster);
+    assert_covered(&[ApiVersion::V1, ApiVersion::V2], shapes().map(|it| it.api_version));
+    assert_covered(&[NetworkMode::Proxy, NetworkMode::Namespaces], shapes().map(|it| it.network));
+    assert_covered(&[DiskMode::Fuse, DiskMode::System], shapes().map(|it| it.disk_faults));
+}
