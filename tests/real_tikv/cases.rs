@@ -40,9 +40,9 @@ cases! {
         KillLeaderLast "length_ms=500" => "kill 2, kill 1",
         KillFollowers "length_ms=500" => "kill 2, pause 1, start 2",
     ]
-    five_stores: "--workload register --stores 5 --api-version 2" [
+    five_stores: "--workload register --stores 5 --api-version 2 --operations get=6,put-ttl=3" [
         TransferLeader "" => "moved from",
-        MoveReplica "" => "replica",
+        MoveReplica "" => "moved from",
         Replicas "to=5" => "to 5 voters",
         PartitionRing "" => "held back",
         PartitionBridge "" => "held back",
@@ -57,7 +57,7 @@ cases! {
     ]
     regions_transactional: "--workload append --async-commit --1pc" [
         Split "" => "was split",
-        AbandonTransaction "" => "commit",
+        AbandonTransaction "" => "between its phases",
         Merge "" => "became part of",
         PartitionClient "length_ms=5000" => "held back",
     ]
@@ -76,7 +76,7 @@ cases! {
     namespaces: "--network namespaces --workload register --atomic off \
                  --operations get=6,put=3,batch-put=1,batch-delete=1,delete-range=1" [
         PartitionLeader "length_ms=6000" => "moved from",
-        LoseMessages "lost_per_mille=200" => "packets",
+        LoseMessages "lost_per_mille=200" => "lost",
         PartitionClient "" => "held back",
     ]
     pds: "--workload txn-register --pd 3" [
@@ -87,7 +87,7 @@ cases! {
         KillPdLeader "length_ms=500" => "was gone",
         PartitionPdLeader "" => "held back",
     ]
-    clocks: "--workload register --enable-ttl --operations get=6,put-ttl=3" [
+    clocks: "--workload register" [
         ClockJump "wall_offset_ms=5000" => "wall clock was",
         ClockSkew "drift_ppm=200000" => "wall clock was",
     ]
