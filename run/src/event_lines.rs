@@ -67,6 +67,12 @@ fn has_begin(step: &FaultStep) -> bool {
         || *step == FaultStep::ResumePd
 }
 
+/// Returns the line for a disk that is filled.
+fn full_disk(invoked: &FaultEvent) -> String {
+    let almost = if invoked.get(field::ALMOST) == Some(true) { "almost " } else { "" };
+    format!("the disk of {} is {almost}full", hurt(invoked))
+}
+
 /// Returns a step in words. `affected` names the stores of its fault.
 fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
     let affected = if affected.is_empty() { "PD" } else { affected };
@@ -112,10 +118,7 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::StopSlowDisk => ended(&format!("the disk of {affected} is fast again"), seen),
         FaultStep::StartHungDisk => format!("the disk of {} hangs", of(invoked)),
         FaultStep::StopHungDisk => ended(&format!("the disk of {affected} answers again"), seen),
-        FaultStep::StartDiskFull if invoked.get(field::ALMOST) == Some(true) => {
-            format!("the disk of {} is almost full", hurt(invoked))
-        }
-        FaultStep::StartDiskFull => format!("the disk of {} is full", hurt(invoked)),
+        FaultStep::StartDiskFull => full_disk(invoked),
         FaultStep::StopDiskFull => ended(&format!("the disk of {affected} has space again"), seen),
         FaultStep::StartFlipBit => format!("flipped a bit in what {} reads", hurt(invoked)),
         FaultStep::StopFlipBit => ended(&format!("{affected} reads what was written"), seen),

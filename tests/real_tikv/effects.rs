@@ -12,7 +12,7 @@ use plan::{
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
-/// PD can fail to open its LevelDB after a power failure (docs/track-record.md).
+/// PD can fail to open its region storage after a power failure (docs/track-record.md).
 const KNOWN_PD_CRASH: &str = "ErrLevelDBOpen";
 
 /// The expectations that a run did not meet.
