@@ -886,6 +886,29 @@ mod tests {
     }
 
     #[test]
+    fn a_mode_that_never_took_effect_makes_a_run_vacuous() {
+        for (times, verdict) in [(0, RunVerdict::Unknown), (1, RunVerdict::Valid)] {
+            let record = format!(
+                r#"{{"index":2,"time":3,"process":"nemesis","type":"info","f":"mode-effect","value":{{"name":"--lie x","times":{times},"tries":9}}}}"#
+            );
+            let judgement = judge_lines("", &[PUT[0], PUT[1], &record]);
+            assert_eq!((judgement.verdict(), judgement.vacuous), (verdict, times == 0));
+            assert_eq!(
+                judgement.modes,
+                [ModeEffect { name: "--lie x".into(), times, tries: Some(9) }]
+            );
+        }
+    }
+
+    #[test]
+    fn versions_come_from_the_header() {
+        let header = r#","versions":[{"component":"tikv","version":"9.0","commit":"8e964719abc"},7,{"component":"pd","version":"8.5","commit":"None"}]"#;
+        let versions = judge_lines(header, &PUT).versions;
+        let shown: Vec<String> = versions.iter().map(ToString::to_string).collect();
+        assert_eq!(shown, ["TiKV 9.0 (8e964719)", "PD 8.5"]);
+    }
+
+    #[test]
     fn an_invalid_run_stays_invalid_even_if_it_is_vacuous() {
         let stale = [
             PUT[0],

@@ -77,6 +77,19 @@ fn endings_are_as_they_were_read() {
 }
 
 #[test]
+fn unconfirmed_faults_are_not_counted() {
+    let text = std::fs::read_to_string(folder().join("valid.json")).expect("a verdict");
+    let mut judgement: judge::Judgement = serde_json::from_str(&text).expect("a verdict");
+    judgement.faults = vec![judgement.faults[0].clone(); 3];
+    judgement.faults[1].seen.confirmed = false;
+    let name = &judgement.faults[0].seen.name;
+    for lines in [crate::faults::table(&judgement, 100), crate::faults::summary(&judgement)] {
+        assert!(lines[0].starts_with(&format!("{name} ×2")), "{lines:?}");
+        assert_eq!(lines[1], format!("not confirmed, so not counted: 1 {name}"));
+    }
+}
+
+#[test]
 fn an_ending_fits_a_screen() {
     for name in NAMES {
         let lines = shown(name, Form { width: 100, colour: false });

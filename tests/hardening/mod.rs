@@ -7,6 +7,7 @@
 //! `faketime` library) say so and are skipped.
 
 mod clock;
+mod crashes;
 mod disk;
 mod ended;
 mod many;

@@ -178,7 +178,7 @@ impl Steps {
                 measured = Some(measure(&plan, judgement, &checked));
                 let known = known::explained(&self.known, &step.label, &plan, judgement);
                 if let Some(names) = known.filter(|_| outcome == RunOutcome::Invalid) {
-                    outcome = RunOutcome::Known;
+                    outcome = known::outcome(judgement);
                     let names = names.into_iter().collect::<Vec<_>>().join(", ");
                     reasons.insert(0, format!("known issue: {names}"));
                 }

@@ -154,6 +154,17 @@ pub fn explained(
     checked.findings.iter().map(issue_of).chain(crashes).collect()
 }
 
+/// Returns the outcome of a run whose failures are all known. A known crash does not cover up that
+/// the rest of the run was undecided.
+pub(super) fn outcome(judgement: &Judgement) -> RunOutcome {
+    let has_other_reasons = judgement.reasons.len() > judgement.crashes.len();
+    if judgement.is_only_crashed() && has_other_reasons {
+        RunOutcome::Unknown
+    } else {
+        RunOutcome::Known
+    }
+}
+
 /// The number of times that a known issue was shown.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -267,6 +278,15 @@ mod tests {
         assert!(!is_known("x", "pd: nil pointer", Judgement::of_nothing("")));
         assert!(!is_known("known.own", "pd: nil pointer", Judgement::of_nothing("")));
         assert!(!is_known("x", "pd: manifest N", judged(&[("a", FindingKind::StaleRead)])));
+    }
+
+    #[test]
+    fn an_undecided_run_stays_unknown_despite_a_known_crash() {
+        let mut judgement = Judgement::of_nothing("pd1 crashed");
+        (judgement.validity, judgement.crashes) = (Validity::Invalid, vec![ServerCrash::default()]);
+        assert_eq!(outcome(&judgement), RunOutcome::Known);
+        judgement.reasons.push("the keys were not counted".into());
+        assert_eq!(outcome(&judgement), RunOutcome::Unknown);
     }
 
     #[test]

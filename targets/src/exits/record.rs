@@ -58,7 +58,7 @@ fn json_fields(line: &str) -> Option<Fields> {
 
 fn logged(fields: &Fields) -> Option<ExitDiagnosis> {
     let field = |name: &str| fields.get(name).map(String::as_str);
-    let causes = ["error", "err", "recover"].into_iter().filter_map(field);
+    let causes = ["error", "err", "recover"].into_iter().filter_map(field).map(without_repetition);
     let message: Vec<&str> = std::iter::once(field("message")?).chain(causes).collect();
     // The caller of a panic record is the panic handler, which is the same for all panics.
     let panicked =
@@ -66,6 +66,12 @@ fn logged(fields: &Fields) -> Option<ExitDiagnosis> {
     let location = field("location").or_else(panicked).or_else(|| field("caller"));
     let logged_at = fields.get("time").cloned();
     Some(ExitDiagnosis { logged_at, ..record(&message.join(": "), location) })
+}
+
+/// Drops the second copy of a cause, which PD's wrapped errors end with.
+fn without_repetition(error: &str) -> &str {
+    let mut splits = error.match_indices(": ").map(|(at, _)| (&error[..at], &error[at + 2..]));
+    splits.find(|(head, rest)| head.ends_with(rest)).map_or(error, |(head, _)| head)
 }
 
 fn printed(line: &str, following: &[&str]) -> Option<ExitDiagnosis> {
@@ -107,8 +113,8 @@ mod tests {
                 r#"[region 6] "a" (a/b.rs:7)"#,
             ),
             (
-                r#"[t] [FATAL] [main.go:2] ["failed"] [error="[PD:x]y"] [stack="m\n\t/a/main.go:2"]"#,
-                "failed: [PD:x]y (main.go:2)",
+                r#"[t] [FATAL] [main.go:2] ["failed"] [error="[PD:x]y: z: y: z"] [stack="m\n\t/a/main.go:2"]"#,
+                "failed: [PD:x]y: z (main.go:2)",
             ),
             (
                 r#"[t] [FATAL] [log.go:9] [panic] [recover=nil] [stack="l\n\tlog.go:9\np\n\t/runtime/panic.go:1\nf\n\t/a.go:3"]"#,

@@ -92,3 +92,42 @@ impl Slot {
             || self.group.as_ref().is_some_and(|group| group.may_end_process())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::local_cluster::loopback;
+    use std::{path::PathBuf, time::Duration};
+
+    #[test]
+    fn an_injected_error_excuses_a_slow_exit_but_not_the_next_incarnation() {
+        let mut slot = Slot {
+            name: "store-4".into(),
+            number: 3,
+            addr: loopback(0),
+            gate: None,
+            is_foreign: true,
+            status_addr: None,
+            peer_addr: None,
+            data_dir: PathBuf::new(),
+            log: PathBuf::new(),
+            disk: None,
+            group: None,
+            small_disk: None,
+            process: None,
+            ended: None,
+            incarnation: Incarnation::default(),
+            by_itself: Vec::new(),
+            held: Vec::new(),
+        };
+        let failure = ExitStatus::from_raw(1 << 8);
+        slot.incarnation.met_error = Instant::now().checked_sub(Duration::from_secs(5));
+        slot.died(failure);
+        assert!(slot.by_itself.is_empty() && !slot.is_late_exit(), "its fault restarts it");
+        slot.incarnation.outlived_fault = true;
+        assert!(slot.is_late_exit());
+        slot.begin_incarnation();
+        slot.died(failure);
+        assert!(slot.by_itself.len() == 1 && !slot.is_late_exit());
+    }
+}

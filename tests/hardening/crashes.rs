@@ -1,0 +1,117 @@
+//! Servers that fail as real TiKV and PD do: with a FATAL record in the log file, nothing on
+//! stderr, and sometimes only seconds after the cause. Shell scripts add that to the stand-ins.
+
+use crate::place::{BINARY, Place, STAND_IN};
+use serde_json::{Value, json};
+use std::{fs, os::unix::fs::PermissionsExt};
+
+const SMALL: &str = "--stores 3 --keys 20 --concurrency 4 --rate 100 --seed 3";
+
+/// Replaces a stand-in by a script, and returns the flags that name the programs. The script has
+/// `$data`, `fatal FIELDS`, and `$serve "$@"`, which runs the stand-in for as long as it lives.
+fn scripted(place: &Place, program: &str, body: &str) -> String {
+    let flags = place.programs().replace("--target binaries ", "");
+    let script = format!(
+        r#"#!/bin/sh
+for flag; do case $flag in --log-file=*) log=${{flag#*=}};; --data-dir=*) data=${{flag#*=}};; esac; done
+fatal() {{ echo "[2026/01/02 03:04:05.678 +00:00] [FATAL] $1 [backtrace=$(seq -s _ 3000)]" >> "$log"; }}
+serve="{BINARY} internal-exec --parent-pid=$$ --called {program} -- {STAND_IN}"
+{body}
+"#
+    );
+    let path = place.0.path().join(program);
+    fs::remove_file(&path).expect("the link");
+    fs::write(&path, script).expect("written");
+    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("executable");
+    flags
+}
+
+fn verdict(place: &Place) -> Value {
+    let text = fs::read(place.latest().join("verdict.json")).expect("a verdict");
+    serde_json::from_slice(&text).expect("JSON")
+}
+
+fn assert_prints(output: &str, parts: &[&str]) {
+    let flat = output.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(flat.contains(part), "{part}: {output}");
+    }
+}
+
+#[test]
+fn a_pd_that_cannot_restart_is_a_finding_and_the_stores_are_still_tested() {
+    let place = Place::new();
+    let body = r#"if [ -d "$data/region-meta" ]; then
+    fatal '[main.go:288] ["no start"] [error="[PD:leveldb:ErrLevelDBOpen]MANIFEST-'$$'"]'; exit 1
+fi
+mkdir -p "$data/region-meta"; $serve "$@""#;
+    let programs = scripted(&place, "pd-server", body);
+    let faults = "--nemesis kill-pd --nemesis-interval 1 --pause-ms-max 500 --time 5";
+    let (code, output) = place.run(&format!("test --target binaries {programs} {faults} {SMALL}"));
+    assert_eq!(code, Some(3), "{output}");
+    let rows = [
+        "CRASHED pd1 failed to restart",
+        "main.go:288 · logs/pd1.log",
+        "after kill-pd",
+        "keys 20, after one more put 21",
+    ];
+    assert_prints(&output, &rows);
+    let verdict = verdict(&place);
+    let [crash] = &verdict["crashes"].as_array().expect("crashes")[..] else { panic!("{verdict}") };
+    assert_eq!(crash["signature"], "pd main.go: no start: [PD:leveldb:ErrLevelDBOpen]MANIFEST-N");
+    assert_eq!(verdict["checked"]["validity"], "valid");
+    assert!(place.latest().join("data/pd1-damaged-1/region-meta").is_dir());
+
+    fs::remove_dir_all(place.latest().join("logs")).expect("removed");
+    assert_prints(&place.run("check runs/latest").1, &rows);
+    let run = place.latest().canonicalize().expect("a run");
+    let (code, output) = place.run(&format!("replay {} --times 1 {programs}", run.display()));
+    assert_eq!(code, Some(3), "{output}");
+    assert_prints(&output, &["server crash (pd main.go", "1 of 1 as the run itself"]);
+}
+
+#[test]
+fn the_record_of_a_store_decides_between_crash_divergence_and_machine_trouble() {
+    for (message, wanted, headline) in [
+        ("to_commit 9 is out of range", 3, "CRASHED store-"),
+        ("[region 6] 7 hash at 533 not correct", 1, "INVALID store-"),
+        ("Too many open files", 2, "because of a problem with this machine"),
+    ] {
+        let place = Place::new();
+        let body = format!(
+            r#"$serve "$@" &
+case $data in *tikv-3) ;; *) wait; exit;; esac
+until grep -q 'clients and faults' said.txt; do sleep 0.1; done
+fatal '[lib.rs:563] ["{message}"] [location=src/peer.rs:75]'; exit 1"#
+        );
+        let programs = scripted(&place, "tikv-server", &body);
+        let line = format!("test --target binaries {programs} --nemesis none --time 4 {SMALL}");
+        let code = place.start(&line).wait().expect("it ends").code();
+        assert_eq!(code, Some(wanted), "{}", place.said());
+        assert_prints(&place.said(), &[headline, message, "src/peer.rs:75"]);
+        assert!(!place.said().contains("_2999_"), "the backtrace is not quoted");
+    }
+}
+
+#[test]
+#[ignore = "needs FUSE and mount namespaces"]
+fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
+    let place = Place::new();
+    let body = r#"$serve "$@"; sleep 5; echo >> late-exits; exit 1"#;
+    let programs = scripted(&place, "tikv-server", body);
+    let fault = |begin_ms: u64, what: Value| json!({ "begin-ms": begin_ms, "kind": what["action"], "what": what, "overlaps": false, "required": true, "draw": 1 });
+    let schedule = json!([
+        fault(
+            500,
+            json!({ "action": "disk-error", "whom": "one", "operation": "write", "once": true, "length_ms": 300 })
+        ),
+        fault(9_000, json!({ "action": "disk-full", "whom": "one", "length_ms": 2_000 })),
+    ]);
+    place.plan(
+        &format!("--target binaries {programs} --disk-faults fuse --time 22 {SMALL}"),
+        &schedule,
+    );
+    let (code, output) = place.run(&format!("replay plan.json {programs}"));
+    assert_eq!(code, Some(0), "{output}");
+    assert!(place.0.path().join("late-exits").exists(), "{output}");
+}
