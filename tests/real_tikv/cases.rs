@@ -1,5 +1,5 @@
-//! The cases: one cluster for each family of faults, with workloads and read modes spread over
-//! them, and one for each lie.
+//! The cases: one cluster for each family of faults, with the workloads spread over them, and one
+//! for each lie and each mode of replica reads.
 
 use super::{case::Case, execution};
 use nemesis::FaultKind;
@@ -23,7 +23,7 @@ macro_rules! cases {
 }
 
 cases! {
-    pauses: "--workload register --replica-read follower --client direct \
+    pauses: "--workload register --client direct \
              --operations get=6,put=3,cas=3,delete=1,scan=1,batch-get=1" [
         PauseOne "" => "pause 1, resume 1",
         PauseTwo "" => "pause 2, resume 2",
@@ -57,7 +57,7 @@ cases! {
     ]
     regions_transactional: "--workload append --async-commit --1pc" [
         Split "" => "was split",
-        AbandonTransaction "" => "between its phases",
+        AbandonTransaction "" => "left between",
         Merge "" => "became part of",
         PartitionClient "length_ms=5000" => "held back",
     ]
@@ -108,18 +108,21 @@ cases! {
         DiskError "operation=read once=false length_ms=500" => "failed",
         FlipBit "whom=leader" => "returned a flipped bit",
     ]
-    disk_full: "--workload ycsb-a --value-bytes 20000 --replica-read any --client direct" [
+    disk_full: "--workload ycsb-a --value-bytes 20000" [
         DiskFull "almost=true" => "disk usage AlmostFull",
         DiskFull "whom=leader length_ms=6000" => "found no space",
     ]
     disk_full_without_fuse: "--workload ycsb-a --disk-faults system" [
-        DiskFull "almost=true" => "disk usage AlmostFull",
+        DiskFull "almost=true" => "reported disk usage",
         DiskFull "" => "no space was left",
     ]
     disk_power: "--workload ycsb-a" [
         PowerFailure "whom=leader length_ms=500" => "unsynced write",
         PowerFailure "whom=all length_ms=500" => "power-failure 3",
     ]
+    // Without faults: a follower panics if it loses a read-index response (tikv/tikv#20000).
+    reads_of_followers: "--workload register --replica-read follower --client direct --time 6" []
+    reads_of_any_replica: "--workload ycsb-a --replica-read any --client direct --time 6" []
     lie_forget_write: "--lie forget-write --keys 5 --time 10" []
     lie_deny_write: "--lie deny-write --keys 5 --time 10" []
     lie_stale_read: "--lie stale-read --workload register --keys 5 --time 10" []
