@@ -26,6 +26,15 @@ serve="{BINARY} internal-exec --parent-pid=$$ --called {program} -- {STAND_IN}"
     flags
 }
 
+/// Replays this schedule with these flags.
+fn replay(place: &Place, programs: &str, flags: &str, schedule: Value) -> (Option<i32>, String) {
+    let (_, drawn) = place.run(&format!("plan draw --target binaries {programs} {flags} {SMALL}"));
+    let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
+    plan["schedule"] = schedule;
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    place.run(&format!("replay plan.json {programs}"))
+}
+
 fn verdict(place: &Place) -> Value {
     let text = fs::read(place.latest().join("verdict.json")).expect("a verdict");
     serde_json::from_slice(&text).expect("JSON")
@@ -94,6 +103,19 @@ fatal '[lib.rs:563] ["{message}"] [location=src/peer.rs:75]'; exit 1"#
 }
 
 #[test]
+fn a_store_that_never_restarts_is_a_finding_even_if_its_record_is_lost() {
+    let place = Place::new();
+    let body = r#"if [ -e "$data.ran" ]; then echo starting >> "$log"; exit 1; fi
+touch "$data.ran"; $serve "$@""#;
+    let programs = scripted(&place, "tikv-server", body);
+    let what = json!({ "action": "kill", "whom": "one", "length_ms": 300 });
+    let schedule = json!([{ "begin-ms": 500, "kind": "kill-one", "what": what, "overlaps": false, "required": true, "draw": 1 }]);
+    let (code, output) = replay(&place, &programs, "--nemesis kill-one --time 4", schedule);
+    assert_eq!(code, Some(3), "{output}");
+    assert_prints(&output, &["failed to restart", "without a FATAL record", "after kill-one"]);
+}
+
+#[test]
 #[ignore = "needs FUSE and mount namespaces"]
 fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
     let place = Place::new();
@@ -107,11 +129,12 @@ fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
         ),
         fault(9_000, json!({ "action": "disk-full", "whom": "one", "length_ms": 2_000 })),
     ]);
-    place.plan(
-        &format!("--target binaries {programs} --disk-faults fuse --time 22 {SMALL}"),
-        &schedule,
+    let (code, output) = replay(
+        &place,
+        &programs,
+        "--nemesis disk-error,disk-full --disk-faults fuse --time 22",
+        schedule,
     );
-    let (code, output) = place.run(&format!("replay plan.json {programs}"));
     assert_eq!(code, Some(0), "{output}");
     assert!(place.0.path().join("late-exits").exists(), "{output}");
 }

@@ -22,7 +22,7 @@ const INJECTED: [&str; 7] = [
     "cannot allocate memory",
 ];
 /// Messages of a machine that lacks memory, ports, descriptors, threads or a working disk.
-const MACHINE: [&str; 19] = [
+const MACHINE: [&str; 22] = [
     "already in use",
     "another instance",
     "failed to bind",
@@ -39,6 +39,10 @@ const MACHINE: [&str; 19] = [
     "quota exceeded",
     "file too large",
     "input/output error",
+    // raft-engine reports EIO and ENOSPC without the system's message.
+    "kind: uncategorized",
+    "storagefull",
+    "nospace",
     "read-only file system",
     "permission denied",
     "transport endpoint is not connected",
@@ -115,6 +119,7 @@ mod tests {
             (Some("Input/output error"), after(100), None),
             (Some("Input/output error"), plain, Some(Machine)),
             (Some("[region 6] 7 hash at 533 not correct"), after(1), Some(Divergence)),
+            (Some("IO Error: Custom { kind: Uncategorized }"), plain, Some(Machine)),
             (Some("manifest corrupted"), starting, Some(FailedRestart)),
             (Some("bind: address already in use"), starting, Some(Machine)),
             (Some("context deadline exceeded"), starting, Some(Unexplained)),

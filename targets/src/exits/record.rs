@@ -24,6 +24,9 @@ const ABORTS: [&str; 8] = [
     "memory allocation of ",
 ];
 
+/// The FATAL record after which TiKV keeps running: it could not write one of its log files.
+const LOGGER_ERROR: &str = "logger encountered error";
+
 /// The fields of a log line, under the names that the JSON format gives them.
 type Fields = BTreeMap<String, String>;
 
@@ -58,8 +61,9 @@ fn json_fields(line: &str) -> Option<Fields> {
 
 fn logged(fields: &Fields) -> Option<ExitDiagnosis> {
     let field = |name: &str| fields.get(name).map(String::as_str);
+    let head = field("message").filter(|it| *it != LOGGER_ERROR)?;
     let causes = ["error", "err", "recover"].into_iter().filter_map(field).map(without_repetition);
-    let message: Vec<&str> = std::iter::once(field("message")?).chain(causes).collect();
+    let message: Vec<&str> = std::iter::once(head).chain(causes).collect();
     // The caller of a panic record is the panic handler, which is the same for all panics.
     let panicked =
         || go_frame(field("stack")?.lines().skip_while(|line| !line.contains("runtime/panic.go")));
@@ -135,6 +139,14 @@ mod tests {
             let log = format!("[t] [INFO] [a.rs:1] [up]\n\n{text}\n[t] [FATAL] [z.rs:1] [later]\n");
             assert_eq!(first(&log).and_then(|it| it.quote()).as_deref(), Some(quote));
         }
+    }
+
+    #[test]
+    fn an_error_of_the_logger_is_no_crash() {
+        assert_eq!(
+            first(r#"[t] [FATAL] [mod.rs:4] ["logger encountered error"] [err=full]"#),
+            None
+        );
     }
 
     #[test]

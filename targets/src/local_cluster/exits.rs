@@ -9,8 +9,20 @@ use crate::{
     exits::{Circumstances, IncarnationLog},
 };
 use disk::DiskCondition;
+use histories::fault::ExitKind;
 use nix::sys::signal::Signal;
-use std::{os::unix::process::ExitStatusExt, process::ExitStatus, time::Instant};
+use std::{
+    net::TcpStream,
+    os::unix::process::ExitStatusExt,
+    process::ExitStatus,
+    time::{Duration, Instant},
+};
+
+/// The number of consecutive starts that fail without a record before the server is blamed. TiKV
+/// often exits from a start-up error before its asynchronous logger has written the FATAL record.
+const SILENT_FAILURES_MIN: u32 = 3;
+/// The time in which another program that took a server's port accepts a connection.
+const CONNECT_WITHIN: Duration = Duration::from_millis(200);
 
 /// One life of a process, from its start to its exit.
 #[derive(Debug, Default)]
@@ -24,13 +36,18 @@ pub struct Incarnation {
     disk_errors: u64,
     /// The time when it was last seen to meet an injected error.
     met_error: Option<Instant>,
+    /// The number of consecutive starts so far that failed without a record.
+    silent_failures: u32,
 }
 
 impl Slot {
     /// Begins an incarnation, just before the process is started.
     pub fn begin_incarnation(&mut self) {
         let (log, disk_errors) = (IncarnationLog::from_now(&self.log), self.disk_errors());
-        self.incarnation = Incarnation { log, disk_errors, ..Incarnation::default() };
+        let silent_failures =
+            if self.incarnation.has_served { 0 } else { self.incarnation.silent_failures };
+        self.incarnation =
+            Incarnation { log, disk_errors, silent_failures, ..Incarnation::default() };
     }
 
     /// Notes the injected errors that the process met since the last call.
@@ -44,7 +61,21 @@ impl Slot {
 
     /// Notes that the process exited though the tester did not kill it.
     pub fn died(&mut self, status: ExitStatus) {
+        let earlier = self.by_itself.len();
         self.diagnose(status.to_string(), status.signal().and_then(|it| it.try_into().ok()));
+        // The tester's own failures to execute a server have other exit codes.
+        let is_own =
+            !self.incarnation.has_served && status.code() == Some(1) && !self.is_port_taken();
+        let exit = self.by_itself.get_mut(earlier).and_then(|it| it.exit.as_mut());
+        // A server that logged nothing at all may be on a full disk.
+        let silent =
+            exit.filter(|it| is_own && it.recorded_in.is_none() && !it.log_tail.is_empty());
+        let failures = &mut self.incarnation.silent_failures;
+        *failures = if silent.is_some() { *failures + 1 } else { 0 };
+        if let Some(exit) = silent.filter(|_| *failures >= SILENT_FAILURES_MIN) {
+            exit.diagnosis.kind = ExitKind::FailedRestart;
+            exit.diagnosis.message = Some("exits at every start without a FATAL record".into());
+        }
     }
 
     /// Notes that the tester killed the process. A real server may have been exiting from a panic.
@@ -82,6 +113,12 @@ impl Slot {
         self.by_itself.push(EndedProcess { name, store: None, status, log, exit: Some(exit) });
     }
 
+    fn is_port_taken(&self) -> bool {
+        let mut own =
+            std::iter::once(self.addr).chain(self.status_addr).filter(|it| it.port() != 0);
+        own.any(|addr| TcpStream::connect_timeout(&addr, CONNECT_WITHIN).is_ok())
+    }
+
     fn disk_errors(&self) -> u64 {
         self.disk.as_ref().map_or(0, |disk| disk.counts().errors())
     }
@@ -97,7 +134,7 @@ impl Slot {
 mod tests {
     use super::*;
     use crate::local_cluster::loopback;
-    use std::{path::PathBuf, time::Duration};
+    use std::path::PathBuf;
 
     #[test]
     fn an_injected_error_excuses_a_slow_exit_but_not_the_next_incarnation() {

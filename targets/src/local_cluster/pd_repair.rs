@@ -1,7 +1,7 @@
-//! Restarts a real PD that a power failure left with an unreadable LevelDB.
+//! Restarts a real PD that a power failure left with an unreadable `LevelDB`.
 //!
 //! Stores cannot start without PD, so this known bug (docs/track-record.md) would end the test of
-//! their recovery. PD's LevelDBs hold only data that stores report again; ids, timestamps and
+//! their recovery. PD's databases hold only data that stores report again; ids, timestamps and
 //! membership are in etcd, which is not touched. The failed restart remains a finding.
 
 use super::launcher::{Launcher, Slot, start_pd};
@@ -11,10 +11,10 @@ use std::io;
 
 /// The code of PD's error.
 const ERROR_CODE: &str = "ErrLevelDBOpen";
-/// The LevelDBs in PD's data directory.
+/// The databases in PD's data directory.
 const DATABASES: [&str; 2] = ["region-meta", "hot-region"];
 
-/// Starts a PD again, after a repair if its first start fails on a LevelDB.
+/// Starts a PD again, after a repair if its first start fails on a `LevelDB`.
 pub fn restart(launcher: &Launcher, pd: &mut Slot) -> Result<(), UnderTestError> {
     let earlier = pd.by_itself.len();
     let started = start_pd(launcher, pd);
