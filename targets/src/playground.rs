@@ -169,7 +169,10 @@ async fn await_up(
         let text = said();
         if let Some(endpoint) = endpoint(&text)
             && let Ok(pd) = PdHttp::new(&endpoint, PD_PATIENCE)
-            && pd.stores().await.is_ok_and(|stores| stores.len() >= shape.stores as usize)
+            && pd
+                .stores()
+                .await
+                .is_ok_and(|stores| are_up(stores.iter().map(|it| it.state.as_str()), shape.stores))
         {
             let attach = AttachConfig::local(&endpoint);
             let cluster = AttachedCluster::find(&attach, None).await?;
@@ -192,6 +195,12 @@ async fn await_up(
             "tiup did not start a cluster: {failure} ({place})"
         )));
     }
+}
+
+/// Returns true if enough stores are `Up`. PD lists a new store as `Down` until its first
+/// heartbeat, and a store that is found in that state would be taken for lost.
+fn are_up<'a>(states: impl Iterator<Item = &'a str>, wanted: u32) -> bool {
+    states.filter(|state| *state == "Up").count() >= wanted as usize
 }
 
 /// The line that reports the exit of a server: `tikv-0 quit: exit status 1`. The playground itself
@@ -306,6 +315,12 @@ fn keep_logs(tag: &str, logs: &Path) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_store_that_has_only_registered_is_waited_for() {
+        assert!(!are_up(["Up", "Down", "Up"].into_iter(), 3));
+        assert!(are_up(["Up"; 3].into_iter(), 3));
+    }
 
     #[test]
     fn pds_address_is_read_from_what_tiup_prints() {
