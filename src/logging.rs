@@ -62,11 +62,13 @@ where
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
+    use std::{fs, path::Path};
 
     #[test]
     fn the_warnings_of_every_crate_of_ours_are_shown() {
-        let folders = fs::read_dir(env!("CARGO_MANIFEST_DIR")).expect("the repository").flatten();
+        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let parents = [root.to_owned(), root.join("crates")];
+        let folders = parents.iter().flat_map(|it| fs::read_dir(it).expect("a folder").flatten());
         let logging = folders.filter(|folder| {
             let manifest = fs::read_to_string(folder.path().join("Cargo.toml"));
             manifest.is_ok_and(|it| it.contains("tracing.workspace"))

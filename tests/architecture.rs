@@ -1,6 +1,6 @@
 //! The allowed directions between the crates, as ARCHITECTURE.md lists them, checked against
 //! Cargo's own view. Further, no code of a simulation uses a clock, chance or the order of a random
-//! map (`cluster/clippy.toml` checks the same for the cluster's own logic).
+//! map (`crates/cluster/clippy.toml` checks the same for the cluster's own logic).
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -134,16 +134,16 @@ fn rooms_know_what_the_list_says_and_nothing_else() {
 /// The source folders of the program's own crates.
 const PROGRAM: [&str; 11] = [
     "src",
-    "terminal/src",
-    "run-directory/src",
-    "plan/src",
-    "workload/src",
-    "targets/src",
-    "judge/src",
-    "pages/src",
-    "run/src",
-    "report/src",
-    "campaigns/src",
+    "crates/terminal/src",
+    "crates/run-directory/src",
+    "crates/plan/src",
+    "crates/workload/src",
+    "crates/targets/src",
+    "crates/judge/src",
+    "crates/pages/src",
+    "crates/run/src",
+    "crates/report/src",
+    "crates/campaigns/src",
 ];
 
 /// Circles of a crate's top modules that are allowed, each with its reason.
@@ -268,7 +268,7 @@ fn the_checker_has_no_runtime_and_no_clock() {
 }
 
 /// The one file of a library that ends its process; ARCHITECTURE.md says why.
-const ENDS_ITS_PROCESS: &str = "cluster/src/pd/group/driver.rs";
+const ENDS_ITS_PROCESS: &str = "crates/cluster/src/pd/group/driver.rs";
 
 #[test]
 fn only_the_program_knows_exit_codes() {
@@ -290,7 +290,9 @@ fn each_stage_has_an_error_enum_whose_causes_the_program_maps_one_by_one() {
     let (_, mapping) = &sources(&root.join("src/failure/of_libraries.rs"))[0];
     assert!(!mapping.contains("_ =>"), "a new cause would get an exit code unseen");
     // Printing and generating operations cannot fail.
-    for source in PROGRAM.iter().filter(|it| !["src", "terminal/src", "workload/src"].contains(it))
+    for source in PROGRAM
+        .iter()
+        .filter(|it| !["src", "crates/terminal/src", "crates/workload/src"].contains(it))
     {
         let (file, code) = &sources(&root.join(source).join("error.rs"))[0];
         let (_, declared) = code.split_once("thiserror::Error)]\npub enum ").expect(file);
@@ -301,15 +303,15 @@ fn each_stage_has_an_error_enum_whose_causes_the_program_maps_one_by_one() {
 
 /// The folders and files that run in a simulation beside the cluster's own logic.
 const ON_A_SIMULATIONS_WAY: [&str; 17] = [
-    "cluster/src/simulation",
-    "run/src/simulate",
-    "workload/src",
-    "targets/src/observed_cluster.rs",
-    "run/src/stage.rs",
-    "run/src/workers/mod.rs",
-    "run/src/recording.rs",
-    "run/src/counting.rs",
-    "run/src/clock.rs",
+    "crates/cluster/src/simulation",
+    "crates/run/src/simulate",
+    "crates/workload/src",
+    "crates/targets/src/observed_cluster.rs",
+    "crates/run/src/stage.rs",
+    "crates/run/src/workers/mod.rs",
+    "crates/run/src/recording.rs",
+    "crates/run/src/counting.rs",
+    "crates/run/src/clock.rs",
     "nemesis/src/run.rs",
     "nemesis/src/shared_state.rs",
     "nemesis/src/injection.rs",
@@ -317,7 +319,7 @@ const ON_A_SIMULATIONS_WAY: [&str; 17] = [
     "nemesis/src/disturb.rs",
     "nemesis/src/schedule/mod.rs",
     "nemesis/src/select.rs",
-    "client/src/direct",
+    "crates/client/src/direct",
 ];
 
 /// Words that are banned in these files, each with the reason. Time is tokio's, which a simulation
@@ -378,25 +380,28 @@ fn nothing_on_a_simulations_way_asks_a_clock_or_chance() {
 /// a run. So no duration, no wait and no time in a history comes from it.
 const WALL_CLOCK: [(&str, &str); 17] = [
     ("src/watch/live_tester.rs", "when something was said, for a person"),
-    ("terminal/src/progress.rs", "when something was said, for a person"),
-    ("targets/src/server_log.rs", "when a process of the cluster said something"),
-    ("targets/src/observe/sampler.rs", "when a look was, for a person"),
+    ("crates/terminal/src/progress.rs", "when something was said, for a person"),
+    ("crates/targets/src/server_log.rs", "when a process of the cluster said something"),
+    ("crates/targets/src/observe/sampler.rs", "when a look was, for a person"),
     ("src/commands/clusters/spec.rs", "when a cluster was started, for a person"),
     ("src/commands/clusters/watch.rs", "the time of day on the screen"),
-    ("run-directory/src/lib.rs", "a run directory's name"),
-    ("targets/src/state/own.rs", "a record's name"),
-    ("campaigns/src/nightly/nights.rs", "a night's name"),
-    ("campaigns/src/nightly/journal.rs", "when a night began and ended, for a person"),
-    ("campaigns/src/nightly/failing_plans.rs", "files' times: the newest first"),
+    ("crates/run-directory/src/lib.rs", "a run directory's name"),
+    ("crates/targets/src/state/own.rs", "a record's name"),
+    ("crates/campaigns/src/nightly/nights.rs", "a night's name"),
+    ("crates/campaigns/src/nightly/journal.rs", "when a night began and ended, for a person"),
+    ("crates/campaigns/src/nightly/failing_plans.rs", "files' times: the newest first"),
     ("src/commands/serve/archive.rs", "files' times, in an archive"),
-    ("run-directory/src/run_archive.rs", "files' times, in an archive"),
+    ("crates/run-directory/src/run_archive.rs", "files' times, in an archive"),
     ("src/commands/serve/runs.rs", "files' times: has it changed"),
     ("src/commands/serve/row.rs", "files' times: was it written to a moment ago"),
     (
-        "targets/src/clocks/library.rs",
+        "crates/targets/src/clocks/library.rs",
         "the clock that faults bend, and the second in which they do",
     ),
-    ("cluster/src/process_clock.rs", "PD's timestamps, when keys expire, and a time before 1970"),
+    (
+        "crates/cluster/src/process_clock.rs",
+        "PD's timestamps, when keys expire, and a time before 1970",
+    ),
 ];
 
 #[test]
@@ -406,8 +411,8 @@ fn time_that_is_measured_or_recorded_never_comes_from_the_wall_clock() {
         "histories/src",
         "checker/src",
         "nemesis/src",
-        "client/src",
-        "cluster/src",
+        "crates/client/src",
+        "crates/cluster/src",
     ]);
     let mut broken = Vec::new();
     for (file, code) in rooms.flat_map(|room| sources(&root.join(room))) {

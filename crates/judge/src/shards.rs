@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn shards_together_say_the_same_as_the_whole() {
-        let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../histories/corpus");
+        let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../histories/corpus");
         let files = std::fs::read_dir(corpus).expect("a folder").flatten().map(|it| it.path());
         let histories: Vec<PathBuf> =
             files.filter(|it| it.extension().is_some_and(|it| it == "jsonl")).collect();

@@ -1,7 +1,7 @@
 //! TiKV's and PD's wire: our own subset of their messages and services, and the code generated from
 //! it.
 //!
-//! The `.proto` files under `proto/proto` keep TiKV's message names and field numbers, so that
+//! The `.proto` files under `crates/proto/proto` keep TiKV's message names and field numbers, so that
 //! stock clients understand us and we understand a real cluster. Anything outside the subset is
 //! skipped when read (fields) or answered with `UNIMPLEMENTED` (calls). Beside them are [`keys`] as
 //! transactions and regions have them. This crate knows nothing of who speaks the wire.

@@ -4,7 +4,7 @@
 //! spec","version":1,"tag":…,"keep-data":…,"shape":…,"host":…,
 //! "started-at":…,"pd":"HOST:PORT","dashboard":"http://…"}`. `pd` and `dashboard` are absent until
 //! the cluster serves. The processes and addresses are in `cluster.json` beside it
-//! (`targets/src/local_cluster/cluster_file.rs`). The cluster's life and its supervisor are
+//! (`crates/targets/src/local_cluster/cluster_file.rs`). The cluster's life and its supervisor are
 //! recorded only in the user's state directory ([`targets::state`]), because a directory may come
 //! from somebody else.
 

@@ -4,7 +4,7 @@
 //! | field | meaning |
 //! |---|---|
 //! | `format`, `version` | `jepsen-tikv coverage`, 1 |
-//! | `targets` | by kind of target: `runs`; `cells`, the operations met, by combination (`judge/src/coverage`); `sometimes`, the runs that reached a situation; `server-events`, the events in the stores' logs, by fault |
+//! | `targets` | by kind of target: `runs`; `cells`, the operations met, by combination (`crates/judge/src/coverage`); `sometimes`, the runs that reached a situation; `server-events`, the events in the stores' logs, by fault |
 //!
 //! In: the coverage of single runs. Out: their sums. A run on a cluster that is wrong on purpose is
 //! not counted: it says nothing of what the correct one was put through. Testers add to the file at

@@ -10,7 +10,7 @@
 //! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
-//! | `never-reached` | situations that no run of the night reached, though runs should now and then (`judge/src/coverage`) |
+//! | `never-reached` | situations that no run of the night reached, though runs should now and then (`crates/judge/src/coverage`) |
 //! | `interrupted` | runs that an interruption cut short; they were begun anew |
 //! | `trend` | the last nights, oldest first, this one last: `began`, `outcome`, `runs`, `ok-per-second` and `check-ms` (medians), `longest-gap-ms` (largest), over the runs of the matrix |
 //! | `known-issues` | how often known issues were shown, over all nights: `name`, `command`, `runs`, `shown`, `last` |

@@ -79,7 +79,7 @@ fn of_cell(cell: &str) -> Participants {
 
 #[test]
 fn no_smallest_plan_is_smaller_than_its_defect_needs() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/fuzzing.md");
+    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/fuzzing.md");
     let page = std::fs::read_to_string(path).expect("a page");
     let (_, page) = page.split_once("## What it finds").expect("the section of the plans");
     for defect in Defect::ALL {

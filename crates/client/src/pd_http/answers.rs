@@ -328,7 +328,7 @@ mod tests {
 
     /// An answer of a real PD, if this checkout has them beside it.
     fn real_answer(name: &str) -> Option<String> {
-        let folder = "../../shared/data/pd-http";
+        let folder = "../../../shared/data/pd-http";
         let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(folder).join(name);
         let text = std::fs::read_to_string(&path).ok();
         if text.is_none() {

@@ -8,7 +8,7 @@
 //!   planning;
 //! - one seeded source of randomness decides every delay, loss and crash;
 //! - no code below reads a clock, a file, the environment or a randomly seeded map
-//!   (`cluster/clippy.toml` guards it).
+//!   (`crates/cluster/clippy.toml` guards it).
 //!
 //! It has faults that real processes here cannot have: cut and foul networks, slow and failing
 //! disks, clocks that drift.

@@ -64,7 +64,7 @@ fn compare(real: &Value, ours: &Value, path: &str, differences: &mut Vec<String>
 
 #[tokio::test(flavor = "multi_thread")]
 async fn answers_have_real_pds_shapes() {
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/pd-http");
+    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/pd-http");
     if !data.is_dir() {
         eprintln!("skipped: real PD's answers are not at {}", data.display());
         return;
@@ -184,7 +184,7 @@ fn parts(line: &str) -> Vec<&str> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn requests_are_answered_as_real_pd_answered_them() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/pd-http/posts.txt");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/pd-http/posts.txt");
     let Ok(posts) = std::fs::read_to_string(&file) else {
         eprintln!("skipped: real PD's answers are not at {}", file.display());
         return;
