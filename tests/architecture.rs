@@ -10,7 +10,7 @@ use std::{
 
 /// crate → the crates that it uses, the lowest first. The list is complete, so that a removed arrow
 /// must be removed here too.
-const EDGES: [(&str, &[&str]); 19] = [
+const EDGES: [(&str, &[&str]); 21] = [
     ("histories", &[]),
     ("proto", &[]),
     ("checker", &["histories"]),
@@ -18,12 +18,13 @@ const EDGES: [(&str, &[&str]); 19] = [
     ("nemesis", &["histories"]),
     ("disk", &[]),
     ("client", &["histories", "proto"]),
-    ("cluster", &["proto"]),
+    ("cluster-settings", &["proto"]),
+    ("server-checks", &[]),
+    ("cluster", &["cluster-settings", "proto", "server-checks"]),
     ("benchmarks", &["checker", "histories"]),
     ("terminal", &["histories"]),
     ("run-directory", &["histories"]),
-    // The names of defects and profiles come from the cluster.
-    ("plan", &["cluster", "histories", "nemesis", "run-directory"]),
+    ("plan", &["cluster-settings", "histories", "nemesis", "run-directory"]),
     ("workload", &["histories", "plan", "proto"]),
     (
         "targets",
@@ -41,8 +42,7 @@ const EDGES: [(&str, &[&str]); 19] = [
         ],
     ),
     ("judge", &["checker", "histories", "plan", "run-directory"]),
-    // The cluster's HTTP servers and ours share the rules against foreign pages and unset clocks.
-    ("pages", &["cluster", "terminal"]),
+    ("pages", &["server-checks", "terminal"]),
     // The judge only ends a run at the first broken promise.
     (
         "run",

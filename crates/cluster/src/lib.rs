@@ -6,9 +6,6 @@
 //! thread or randomness inside; the drivers provide those. This crate knows nothing of clients,
 //! histories or faults.
 
-pub mod api_version;
-pub mod defects;
-pub mod foreign_requests;
 pub mod pd;
 pub mod process;
 #[allow(
@@ -17,7 +14,8 @@ pub mod process;
     reason = "the one source of time of real processes"
 )]
 pub mod process_clock;
-pub mod profile;
-pub mod read_mode;
 pub mod simulation;
 pub mod store;
+
+pub use cluster_settings::{api_version, defects, profile, read_mode};
+pub use server_checks::foreign_requests;

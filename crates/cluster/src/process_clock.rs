@@ -15,6 +15,8 @@ use std::{
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 
+pub use server_checks::wall_clock::{Before1970, refuse_before_1970};
+
 const MILLION: i64 = 1_000_000;
 
 /// The error of a process's clocks.
@@ -117,34 +119,9 @@ impl ProcessClock {
     }
 }
 
-/// The machine's wall clock says a time before 1970.
-#[derive(Debug, thiserror::Error)]
-#[error("this machine's clock says a time before 1970: set it, and start again")]
-pub struct Before1970;
-
-/// Refuses a clock before 1970: the storage engine and the HTTP servers abort on it.
-pub fn refuse_before_1970() -> Result<(), Before1970> {
-    refuse(SystemTime::now())
-}
-
-fn refuse(now: SystemTime) -> Result<(), Before1970> {
-    if now < UNIX_EPOCH { Err(Before1970) } else { Ok(()) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_wall_clock_before_1970_is_one_sentence() {
-        let second = Duration::from_secs(1);
-        refuse_before_1970().expect("this machine's clock is set");
-        for fine in [UNIX_EPOCH, UNIX_EPOCH + second] {
-            refuse(fine).expect("a time that everything knows");
-        }
-        let error = refuse(UNIX_EPOCH - second).expect_err("refused");
-        assert!(error.to_string().contains("before 1970: set it"), "{error}");
-    }
 
     #[test]
     fn a_clock_that_drifts_is_never_set_back_and_gains_by_its_rate() {

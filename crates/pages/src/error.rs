@@ -18,5 +18,5 @@ pub enum PageError {
     Socket(io::Error),
     /// The machine's clock is not set.
     #[error(transparent)]
-    Clock(#[from] cluster::process_clock::Before1970),
+    Clock(#[from] server_checks::wall_clock::Before1970),
 }

@@ -13,8 +13,8 @@ use axum::{
     middleware::{Next, from_fn},
     response::{IntoResponse, Response},
 };
-use cluster::{foreign_requests, process_clock::refuse_before_1970};
 use futures::{FutureExt, future::BoxFuture};
+use server_checks::{foreign_requests, wall_clock::refuse_before_1970};
 use std::{
     collections::BTreeSet,
     convert::Infallible,

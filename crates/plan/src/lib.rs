@@ -28,7 +28,7 @@ use crate::{
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
-use cluster::read_mode::ReadMode;
+use cluster_settings::read_mode::ReadMode;
 use nemesis::{
     Action, BendableClocks, Capabilities, DisksToHurt, FAULTS_MAX, Faults, PlannedFault, Possible,
     ScheduleConfig, schedule,

@@ -7,7 +7,7 @@ use super::{
     WorkloadName,
 };
 use crate::scenario::ScenarioName;
-use cluster::{profile::Profile, read_mode::ReadMode};
+use cluster_settings::{profile::Profile, read_mode::ReadMode};
 
 /// The times of randomly scheduled faults, in milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -7,7 +7,7 @@
 
 use super::ClusterShape;
 use crate::PlanError;
-use cluster::{defects::Defect, read_mode::ReadMode};
+use cluster_settings::{defects::Defect, read_mode::ReadMode};
 use nemesis::did_you_mean;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};

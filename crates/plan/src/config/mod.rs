@@ -23,8 +23,8 @@ pub use target::{
 pub use transactions::{TransactionConfig, TransactionMode};
 
 use crate::PlanError;
-pub use cluster::api_version::ApiVersion;
-use cluster::{profile::Profile, read_mode::ReadMode};
+pub use cluster_settings::api_version::ApiVersion;
+use cluster_settings::{profile::Profile, read_mode::ReadMode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
