@@ -1,9 +1,11 @@
 //! Faults of network, clocks, PD, processor, memory and disks on real processes, many at the same
 //! time. Each is seen to act, and all are healed after a normal end, Ctrl-C and kill -9 of the
-//! tester. The programs of `binaries` are stand-ins. Where this machine lacks what a fault needs,
-//! the test says so and leaves it out.
+//! tester. The programs of `binaries` are stand-ins.
 
-use crate::place::{BINARY, Place, STAND_IN};
+use crate::{
+    needs,
+    place::{BINARY, Place, STAND_IN},
+};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
@@ -154,14 +156,14 @@ impl Trial {
         self.start(&format!("replay plan.json{programs}"))
     }
 
-    /// Waits until so many faults have begun, and then a moment in which they are met.
+    /// Waits until so many faults have begun, and clients have worked under all of them.
     fn await_begun(&self, tester: &mut Child, faults: usize) {
         let is_event = |line: &&str| line.contains(" s  ") && !line.contains(" ops/s ");
         let begun = || self.said().lines().filter(is_event).count() >= faults;
         let mut ended = || tester.try_wait().expect("it can be waited for").is_some();
         self.await_that("the last fault", || begun() || ended());
         assert!(!ended(), "{}", self.said());
-        std::thread::sleep(Duration::from_secs(4));
+        self.await_history_time(Duration::from_secs(4));
     }
 
     /// Asserts that each fault was seen in force. A disturbance reports its effect only when it is
@@ -208,22 +210,13 @@ impl Trial {
     }
 }
 
-/// The faults of a list that a target offers and this machine allows.
-fn possible(place: &Trial, kinds: &[&str], target: &str) -> Vec<String> {
+/// Returns the names of these faults. Fails if this machine lacks what one of them needs.
+fn required(kinds: &[&str]) -> Vec<String> {
     let may_be_missing = ["slow-disk", "freeze", "memory-pressure", "clock-skew", "clock-jump"];
-    let is_possible = |kind: &&&str| {
-        if !may_be_missing.contains(kind) || target == "embedded" && kind.starts_with("clock-") {
-            return true;
-        }
-        // The tester says what is missing before it starts a program, and these end at once.
-        let arguments = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-        let (code, said) = place.run(&format!("test {arguments} --nemesis {kind} --time 1"));
-        if code == Some(64) {
-            println!("left out: {}", said.trim());
-        }
-        code != Some(64)
-    };
-    kinds.iter().filter(is_possible).map(|kind| (*kind).to_owned()).collect()
+    for kind in kinds.iter().filter(|kind| may_be_missing.contains(kind)) {
+        needs::support_for(&format!("--nemesis {kind}"));
+    }
+    kinds.iter().map(|kind| (*kind).to_owned()).collect()
 }
 
 /// The groups of faults that are in force at the same time, with the flags of their runs. A store
@@ -243,11 +236,9 @@ fn each_kind_of_fault_has_its_place_in_a_table() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
-    if !nix::unistd::geteuid().is_root() {
-        println!("skipped: only root can hide the control groups of this machine");
-        return;
-    }
+    needs::root();
     for kind in ["freeze", "memory-pressure"] {
         let place = Place::new();
         let hidden =
@@ -263,6 +254,7 @@ fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
 }
 
 #[test]
+#[ignore = "long: a full run on real processes"]
 fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
     let place = Trial::new();
     let flags = "--workload bank --client direct --time 12 --rate 100 --seed 4";
@@ -272,10 +264,11 @@ fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
 }
 
 #[test]
+#[ignore = "needs root, FUSE, cgroups and libfaketime"]
 fn ctrl_c_heals_all_that_is_in_force() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
-        let kinds = possible(&place, kinds, "embedded");
+        let kinds = required(kinds);
         let mut tester = place.inject("embedded", &kinds, flags, LONG_MS);
         place.await_begun(&mut tester, kinds.len());
         place.note_groups();
@@ -288,10 +281,11 @@ fn ctrl_c_heals_all_that_is_in_force() {
 }
 
 #[test]
+#[ignore = "needs root, FUSE, cgroups and libfaketime"]
 fn heal_finds_nothing_or_removes_it_after_kill_9_of_the_tester() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
-        let kinds = possible(&place, kinds, "binaries");
+        let kinds = required(kinds);
         let mut tester = place.inject("binaries", &kinds, flags, LONG_MS);
         place.await_begun(&mut tester, kinds.len());
         place.note_groups();
@@ -302,10 +296,11 @@ fn heal_finds_nothing_or_removes_it_after_kill_9_of_the_tester() {
 }
 
 #[test]
+#[ignore = "needs root, FUSE, cgroups and libfaketime"]
 fn real_programs_suffer_every_fault_and_recover() {
     let place = Trial::new();
     for (kinds, flags) in TOGETHER {
-        let kinds = possible(&place, kinds, "binaries");
+        let kinds = required(kinds);
         let mut tester = place.inject("binaries", &kinds, flags, 6_000);
         let status = tester.wait().expect("it ends");
         assert!(matches!(status.code(), Some(0 | 2)), "{status}: {}", place.said());

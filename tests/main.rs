@@ -30,6 +30,7 @@ mod left_behind;
 mod lies;
 mod long_runs;
 mod namespaces;
+mod needs;
 mod network;
 mod pages;
 mod place;

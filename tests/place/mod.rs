@@ -4,7 +4,7 @@ use serde_json::Value;
 use std::{
     fs::{self, DirEntry, File},
     os::unix::fs::symlink,
-    path::PathBuf,
+    path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     time::{Duration, Instant},
 };
@@ -119,6 +119,12 @@ impl Place {
         fs::read_dir("/proc").expect("/proc").flatten().filter_map(server).collect()
     }
 
+    /// Waits until the latest run has recorded events for this much longer. Unlike a sleep, this
+    /// does not return while the tester is starved of CPU time.
+    pub fn await_history_time(&self, length: Duration) {
+        await_history_time(&self.latest(), length);
+    }
+
     /// Waits until this holds.
     pub fn await_that(&self, what: &str, mut holds: impl FnMut() -> bool) {
         let until = Instant::now() + PATIENCE;
@@ -126,6 +132,20 @@ impl Place {
             assert!(Instant::now() < until, "{what} does not come: {}", self.said());
             std::thread::sleep(Duration::from_millis(100));
         }
+    }
+}
+
+/// Waits until the history in a run directory has grown by events that span this much time.
+pub fn await_history_time(run: &Path, length: Duration) {
+    let last_time = || {
+        let history = fs::read_to_string(run.join("history.jsonl")).ok()?;
+        let time = |line| serde_json::from_str::<Value>(line).ok()?["time"].as_u64();
+        history.lines().rev().find_map(time).map(Duration::from_nanos)
+    };
+    let (until, mut first) = (Instant::now() + PATIENCE, None);
+    while !last_time().is_some_and(|last| last >= *first.get_or_insert(last) + length) {
+        assert!(Instant::now() < until, "the history in {} does not grow", run.display());
+        std::thread::sleep(Duration::from_millis(100));
     }
 }
 
