@@ -38,7 +38,9 @@ pub fn main() -> ExitCode {
 fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
     match command {
         cli::Command::Defects { name } => commands::defects::command(name.as_deref()),
-        cli::Command::Nemeses { matrix } => Ok(commands::nemeses::command(matrix)),
+        cli::Command::Nemeses { matrix, reference } => {
+            Ok(commands::nemeses::command(matrix, reference))
+        }
         cli::Command::Export(args) => commands::export::command(&args),
         cli::Command::Heal(args) => {
             let healed = targets::heal::command(args.directory.as_deref())?;

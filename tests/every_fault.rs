@@ -6,11 +6,12 @@ use crate::{
     needs,
     place::{BINARY, Place, STAND_IN},
 };
-use nemesis::FaultKind;
+use nemesis::{Capability, FaultKind};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
+use plan::{can_suffer, config::TargetConfig};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -50,42 +51,18 @@ const SOFT: &[&str] = &[
 /// Faults of which each takes one store of five, so that a majority is left. A disk of the tester's
 /// would take the pages that the store must do without.
 const HARD: &[&str] = &["memory-pressure", "freeze", "kill-pd"];
-/// Faults that pause and kill stores, or ask PD. `ways_out.rs` and `left_behind.rs` end the tester
-/// during those; the self-test and scenarios carry the others out.
-const OF_STORES: &[&str] = &[
-    "pause-one",
-    "pause-two",
-    "pause-two-any",
-    "pause-leader",
-    "kill-one",
-    "kill-two",
-    "kill-all",
-    "transfer-leader",
-    "replicas",
-    "move-replica",
-    "split",
-    "pause-overlap",
-    "kill-leader-last",
-    "kill-followers",
-    "merge",
-    "merge-lagging",
-    "merge-rollback",
-];
-/// Faults of the leader of several PDs, which `network.rs` carries out.
-const OF_PD_LEADER: &[&str] =
-    &["pause-pd-leader", "kill-pd-leader", "partition-pd-leader", "transfer-pd-leader"];
-/// Faults of clients that use transactions.
-const OF_TRANSACTIONS: &[&str] = &["abandon-transaction"];
-/// Faults of which `disk.rs` has the same tests.
-const OF_DISKS: &[&str] = &[
-    "power-failure",
-    "hung-disk",
-    "disk-full",
-    "disk-error",
-    "slow-pd-disk",
-    "hung-pd-disk",
-    "flip-bit",
-];
+
+/// Returns true if other files test the healing of a fault's mechanism: `ways_out.rs` and
+/// `left_behind.rs` for signals and PD's operators, `network.rs` for several PDs, `disk.rs` for
+/// FUSE, and `real_tikv` for real binaries. Abandoned transactions leave nothing to heal.
+fn is_tested_elsewhere(kind: FaultKind) -> bool {
+    use Capability::{
+        Binaries, DirectTransactions, FullDisks, Fuse, Kill, MaxReplicas, Operators, Pause,
+    };
+    let others =
+        [Pause, Kill, Operators, MaxReplicas, Fuse, FullDisks, DirectTransactions, Binaries];
+    kind.needs_pds() || others.into_iter().any(|it| kind.requires(it))
+}
 
 /// A place with programs for the target `binaries`.
 struct Trial {
@@ -228,11 +205,35 @@ const TOGETHER: [(&[&str], &str); 2] = [
 
 #[test]
 fn each_kind_of_fault_has_its_place_in_a_table() {
-    let tested = [SOFT, HARD, OF_STORES, OF_PD_LEADER, OF_TRANSACTIONS, OF_DISKS].concat();
-    let all: Vec<&str> = FaultKind::ALL.into_iter().map(FaultKind::name).collect();
-    let missing = all.iter().filter(|kind| !tested.contains(kind));
-    assert_eq!(missing.collect::<Vec<_>>(), Vec::<&&str>::new());
-    assert_eq!(tested.len(), all.len(), "one is named twice");
+    let here = FaultKind::ALL.into_iter().filter(|kind| !is_tested_elsewhere(*kind));
+    let mut here: Vec<&str> = here.map(FaultKind::name).collect();
+    let mut listed = [SOFT, HARD].concat();
+    here.sort_unstable();
+    listed.sort_unstable();
+    assert_eq!(listed, here);
+}
+
+#[test]
+#[ignore = "long: simulates each fault"]
+fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
+    let is_offered = |kind: &FaultKind| can_suffer(&TargetConfig::Simulated, kind.name()).is_ok();
+    let is_confirmed = |kind: FaultKind| {
+        let (place, name) = (Place::new(), kind.name());
+        let transacts = kind.requires(Capability::DirectTransactions);
+        let workload = if transacts { "bank" } else { "register" };
+        let pds = if kind.needs_pds() { 3 } else { 1 };
+        let (code, said) = place.run(&format!(
+            "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 100 \
+             --time 20 --seed 1"
+        ));
+        assert!(matches!(code, Some(0 | 2)), "{name}: {said}");
+        let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
+        let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+        let faults = verdict["faults"].as_array().expect("faults");
+        faults.iter().any(|fault| fault["name"] == name && fault["confirmed"] == true)
+    };
+    let offered = FaultKind::ALL.into_iter().filter(is_offered);
+    assert_eq!(offered.filter(|kind| !is_confirmed(*kind)).collect::<Vec<_>>(), []);
 }
 
 #[test]
@@ -258,9 +259,9 @@ fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
 fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
     let place = Trial::new();
     let flags = "--workload bank --client direct --time 12 --rate 100 --seed 4";
-    let (code, said) = place.run(&format!("test --nemesis {} {flags}", OF_TRANSACTIONS[0]));
+    let (code, said) = place.run(&format!("test --nemesis abandon-transaction {flags}"));
     assert!(matches!(code, Some(0 | 2)), "{said}");
-    place.assert_confirmed(&[OF_TRANSACTIONS[0].to_owned()]);
+    place.assert_confirmed(&["abandon-transaction".to_owned()]);
 }
 
 #[test]

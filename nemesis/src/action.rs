@@ -3,7 +3,7 @@
 //!
 //! Stores are not named here: a role is resolved to stores when the fault is injected.
 
-use crate::kind::FaultKind;
+use crate::families::FaultKind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

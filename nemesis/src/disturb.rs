@@ -1,27 +1,110 @@
 //! Disturbances of network, disks, clocks, clients and PD, from their beginning to their healing.
 //!
-//! In: an [`Action`] of the plan. Out: one disturbance of the target, and its observed effect. A
-//! partition that no message met, or a slow disk that nobody wrote to, had none. [`Injection`] ends
-//! the disturbances that are left when it ends.
+//! In: a [`Disturbing`] from the fault's family. Out: one disturbance of the target, and its
+//! observed effect. A partition that no message met, or a slow disk that nobody wrote to, had none.
+//! [`Injection`] ends the disturbances that are left when it ends.
 
 use crate::{
-    action::{Action, Shape, Whom},
-    disturbance::{Disturbance, NetworkPlace, partition},
+    action::Whom,
+    disturbance::{Disturbance, NetworkPlace},
     injection::{Ended, Injection},
     record::StoreRole,
     select::choose,
-    target::{BendableClocks, Pds, Region, StoreId},
+    target::{Capabilities, Pds, Region, StoreId},
 };
 use histories::{
     FaultEvent, What,
     fault::field::{self, StoreSaid},
 };
 use rand::RngExt;
+use rand_chacha::ChaCha8Rng;
+
+/// A disturbance whose victims are yet to be chosen.
+pub(crate) struct Disturbing {
+    aim: Aim,
+    build: Box<Build>,
+}
+
+/// Names the victims of a disturbance. `None` = there are none now, so the choice is made again.
+type Build = dyn Fn(&mut Site<'_>) -> Option<Disturbance> + Send + Sync;
+
+/// What a disturbance is aimed at.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Aim {
+    /// A voter of a workload region, by role.
+    Store(Whom),
+    /// A PD member.
+    Pd,
+    /// No process in particular.
+    Cluster,
+}
+
+/// The state of the cluster at the moment of injection.
+pub(crate) struct Site<'a> {
+    aim: Aim,
+    /// A workload region with a leader.
+    pub(crate) region: &'a Region,
+    /// The stores that the history names as victims; empty unless the aim is a store.
+    pub(crate) victims: Vec<StoreId>,
+    /// All stores.
+    pub(crate) stores: &'a [StoreId],
+    /// PD's members, which are looked up only if the aim is PD.
+    pub(crate) pds: Pds,
+    pub(crate) capabilities: Capabilities,
+    pub(crate) random: &'a mut ChaCha8Rng,
+}
+
+impl Disturbing {
+    pub(crate) fn new(
+        aim: Aim,
+        build: impl Fn(&mut Site<'_>) -> Option<Disturbance> + Send + Sync + 'static,
+    ) -> Self {
+        Self { aim, build: Box::new(build) }
+    }
+
+    /// A disturbance that affects all processes alike.
+    pub(crate) fn everywhere(disturbance: Disturbance) -> Self {
+        Self::new(Aim::Cluster, move |_| Some(disturbance.clone()))
+    }
+}
+
+impl Aim {
+    /// The aim of an action in which an absent `whom` means PD.
+    pub(crate) fn store_or_pd(whom: Option<Whom>) -> Self {
+        whom.map_or(Self::Pd, Self::Store)
+    }
+}
+
+impl Site<'_> {
+    /// Returns the chosen store.
+    pub(crate) fn store(&self) -> Option<StoreId> {
+        self.victims.first().copied()
+    }
+
+    /// Returns the owner of a clock or disk: the chosen store, or PD's leader, since only the
+    /// leader's timestamps and writes matter.
+    pub(crate) fn owner(&mut self) -> Option<NetworkPlace> {
+        if self.aim == Aim::Pd {
+            self.pd_member(true)
+        } else {
+            self.store().map(NetworkPlace::Store)
+        }
+    }
+
+    /// Returns PD's leader, or any member. `None` = there is no leader now.
+    pub(crate) fn pd_member(&mut self, leader: bool) -> Option<NetworkPlace> {
+        match self.pds.count {
+            0 | 1 => Some(NetworkPlace::Pd),
+            _ if leader => self.pds.leader.map(NetworkPlace::Member),
+            count => Some(NetworkPlace::Member(self.random.random_range(1..=count))),
+        }
+    }
+}
 
 impl Injection {
     /// Disturbs, waits, heals.
-    pub(crate) async fn disturb(&mut self, action: Action, length_ms: u64) -> Result<(), Ended> {
-        let (region, about, disturbance) = self.resolve(action).await?;
+    pub(crate) async fn disturb(&mut self, how: Disturbing, length_ms: u64) -> Result<(), Ended> {
+        let (region, about, disturbance) = self.resolve(how).await?;
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };
@@ -68,138 +151,31 @@ impl Injection {
         Ok(())
     }
 
-    /// Resolves an action to the affected stores and the exact disturbance.
+    /// Chooses the region and the victims, and builds the disturbance for them.
     async fn resolve(
         &mut self,
-        action: Action,
+        Disturbing { aim, build }: Disturbing,
     ) -> Result<(Region, Vec<StoreId>, Disturbance), Ended> {
         let stores: Vec<StoreId> =
             self.shared.target.stores().await?.iter().map(|store| store.id).collect();
-        let pds = if is_about_pd(action) {
-            self.shared.target.pds().await?
-        } else {
-            Pds { count: 1, leader: Some(1) }
+        let pds = match aim {
+            Aim::Pd => self.shared.target.pds().await?,
+            Aim::Store(_) | Aim::Cluster => Pds { count: 1, leader: Some(1) },
         };
         self.find(|shared, regions, random| {
-            let whom = match action {
-                Action::SlowDisk { whom: Some(whom), .. }
-                | Action::HungDisk { whom: Some(whom), .. }
-                | Action::DiskFull { whom, .. }
-                | Action::FlipBit { whom, .. }
-                | Action::Freeze { whom, .. }
-                | Action::CpuPressure { whom, .. }
-                | Action::MemoryPressure { whom, .. }
-                | Action::ClockSkew { whom, .. }
-                | Action::ClockJump { whom: Some(whom), .. } => whom,
-                _ => Whom::Leader,
-            };
-            let (region, mut about) = choose(whom, regions, &shared.down(), random)?;
-            let disturbance = match action {
-                Action::Partition { shape, .. } => {
-                    let (around, cuts) = partition(shape, (&stores, pds), &region, random)?;
-                    about = around;
-                    Disturbance::Cut(cuts)
-                }
-                Action::SlowDisk { whom, times, .. } => {
-                    Disturbance::SlowDisk { place: owner(whom, &mut about, pds, random)?, times }
-                }
-                Action::HungDisk { whom, .. } => {
-                    Disturbance::HungDisk { place: owner(whom, &mut about, pds, random)? }
-                }
-                Action::DiskFull { almost: true, .. }
-                    if !shared.target.capabilities().simulated =>
-                {
-                    Disturbance::DiskAlmostFull { store: *about.first()? }
-                }
-                Action::DiskFull { .. } => Disturbance::DiskFull { store: *about.first()? },
-                Action::FlipBit { .. } => Disturbance::FlippedBit { store: *about.first()? },
-                Action::Freeze { .. } => Disturbance::Frozen { store: *about.first()? },
-                Action::CpuPressure { percent, .. } => {
-                    Disturbance::CpuPressure { store: *about.first()?, percent }
-                }
-                Action::MemoryPressure { .. } => {
-                    Disturbance::MemoryPressure { store: *about.first()? }
-                }
-                Action::ClockSkew { drift_ppm, wall_offset_ms, .. } => {
-                    let store = *about.first()?;
-                    let only_wall = shared.target.capabilities().clocks < BendableClocks::All;
-                    Disturbance::Clock { store, only_wall, drift_ppm, wall_offset_ms }
-                }
-                Action::ClockJump { whom, wall_offset_ms: offset_ms, .. } => {
-                    let place = owner(whom, &mut about, pds, random)?;
-                    Disturbance::WallClock { place, offset_ms }
-                }
-                Action::PausePd { leader, .. } => {
-                    about.clear();
-                    Disturbance::PdPaused(member(pds, leader, random)?)
-                }
-                Action::KillPd { leader, .. } => {
-                    about.clear();
-                    Disturbance::PdKilled(member(pds, leader, random)?)
-                }
-                of_no_store => {
-                    about.clear();
-                    of_all(of_no_store)?
+            let (region, victims) = match aim {
+                Aim::Store(whom) => choose(whom, regions, &shared.down(), random)?,
+                Aim::Pd | Aim::Cluster => {
+                    (choose(Whom::Leader, regions, &shared.down(), random)?.0, Vec::new())
                 }
             };
-            Some((region, about, disturbance))
+            let capabilities = shared.target.capabilities();
+            let mut site =
+                Site { aim, region: &region, victims, stores: &stores, pds, capabilities, random };
+            let disturbance = build(&mut site)?;
+            let victims = site.victims;
+            Some((region, victims, disturbance))
         })
         .await
-    }
-}
-
-/// Returns true if the members of PD must be known for an action.
-fn is_about_pd(action: Action) -> bool {
-    matches!(
-        action,
-        Action::PausePd { .. }
-            | Action::KillPd { .. }
-            | Action::ClockJump { whom: None, .. }
-            | Action::SlowDisk { whom: None, .. }
-            | Action::HungDisk { whom: None, .. }
-            | Action::Partition { shape: Shape::PdLeader, .. }
-    )
-}
-
-/// The owner of a clock or disk: the chosen store, or the PD that leads, since its timestamps and
-/// its writes count. A fault of PD is about no store.
-fn owner(
-    whom: Option<Whom>,
-    about: &mut Vec<StoreId>,
-    pds: Pds,
-    random: &mut impl RngExt,
-) -> Option<NetworkPlace> {
-    if whom.is_some() {
-        return about.first().copied().map(NetworkPlace::Store);
-    }
-    about.clear();
-    member(pds, true, random)
-}
-
-/// A member of PD: the leader, or any. `None` = nobody leads now.
-fn member(pds: Pds, leader: bool, random: &mut impl RngExt) -> Option<NetworkPlace> {
-    match pds.count {
-        0 | 1 => Some(NetworkPlace::Pd),
-        _ if leader => pds.leader.map(NetworkPlace::Member),
-        count => Some(NetworkPlace::Member(random.random_range(1..=count))),
-    }
-}
-
-/// The disturbance of an action that affects all processes alike; `None` for the others.
-fn of_all(action: Action) -> Option<Disturbance> {
-    match action {
-        Action::SlowNetwork { kib_per_s, .. } => Some(Disturbance::SlowNetwork { kib_per_s }),
-        Action::AbandonTransactions { .. } => Some(Disturbance::AbandonTransactions),
-        Action::DelayMessages { delay_ms_max: ms_max, .. } => Some(Disturbance::Delay { ms_max }),
-        Action::LoseMessages {
-            lost_per_mille,
-            twice_per_mille,
-            late_per_mille,
-            late_ms_max,
-            ..
-        } => {
-            Some(Disturbance::Lose { lost_per_mille, twice_per_mille, late_per_mille, late_ms_max })
-        }
-        _ => None,
     }
 }

@@ -3,10 +3,7 @@
 //! In: names, and the target's capabilities. Out: [`Faults`], or an error that explains the refusal
 //! in one sentence. Pure.
 
-use crate::{
-    kind::{FaultKind, Possible},
-    target::BendableClocks,
-};
+use crate::{capability::Possible, families::FaultKind, target::BendableClocks};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -84,7 +81,7 @@ impl Faults {
     pub fn parse<S: AsRef<str>>(names: &[S]) -> Result<Self, FaultsError> {
         let mut faults = Self { kinds: Vec::new(), overlap: false };
         for name in names.iter().map(|name| name.as_ref().trim()) {
-            match FaultKind::ALL.into_iter().find(|kind| kind.name() == name) {
+            match FaultKind::named(name) {
                 Some(kind) => faults.kinds.push(kind),
                 None if name == "mix" => {
                     faults.kinds.extend(FaultKind::ALL);
@@ -104,11 +101,11 @@ impl Faults {
     pub fn fit(mut self, possible: &Possible) -> Result<Self, FaultsError> {
         let replicas = self.replicas_during_faults(possible);
         if self.overlap {
-            self.kinds.retain(|kind| kind.fits(possible, possible.replicas).is_ok());
+            self.kinds.retain(|kind| kind.spec().fits(possible, possible.replicas).is_ok());
         }
         for kind in &self.kinds {
             let present = if *kind == FaultKind::Replicas { possible.replicas } else { replicas };
-            kind.fits(possible, present)?;
+            kind.spec().fits(possible, present)?;
         }
         Ok(self)
     }
@@ -148,7 +145,7 @@ impl Faults {
             ];
         }
         let sentence = |kind: &FaultKind| {
-            let taken = kind.voters_taken(replicas);
+            let taken = kind.spec().voters_lost.of(replicas);
             (taken > 0 && replicas - taken.min(replicas) < majority).then(|| {
                 format!(
                     "{} takes {taken} of the {replicas} replicas of a region, whose majority is {majority}: \
@@ -164,7 +161,7 @@ impl Faults {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kind::DisksToHurt;
+    use crate::{Capability, DisksToHurt, FaultSpec};
 
     const SIX: Possible = Possible {
         pause: true,
@@ -179,6 +176,7 @@ mod tests {
         processor: true,
         freezer: true,
         memory: true,
+        binaries: true,
         stores: 6,
         replicas: 3,
         pds: 3,
@@ -264,6 +262,14 @@ mod tests {
         let three = Possible { stores: 3, ..SIX };
         let error = Faults::parse(&["partition-ring"]).expect("known").fit(&three);
         assert!(error.expect_err("too small").to_string().contains("4 stores"));
+    }
+
+    #[test]
+    fn a_fault_can_be_offered_on_real_binaries_only() {
+        let spec = FaultSpec { requires: &[Capability::Binaries], ..*FaultKind::KillOne.spec() };
+        assert_eq!(spec.fits(&SIX, 3), Ok(()));
+        let embedded = Possible { binaries: false, ..SIX };
+        assert!(matches!(spec.fits(&embedded, 3), Err(FaultsError::Unsupported { .. })));
     }
 
     #[test]

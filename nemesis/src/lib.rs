@@ -4,6 +4,8 @@
 //! which picks stores by role at the moment of injection, hurts a [`Target`] and gives one
 //! [`FaultRecord`] per fault. Events of a history go to the [`Observer`].
 //!
+//! Each fault is defined once, by a [`FaultSpec`] next to its injection code in `families`.
+//!
 //! A target pauses local processes with [`PausedProcesses`], which writes a journal first and
 //! resumes on every way out; [`heal()`] does it for a tester that was killed.
 //!
@@ -11,16 +13,17 @@
 //! judged.
 
 mod action;
-mod actions;
-mod choreographies;
+mod capability;
+mod deprecated;
 mod disturb;
 mod disturbance;
+mod draw;
+mod families;
 mod faults;
 mod injection;
 mod journal;
 mod kind;
 mod machine;
-mod merges;
 mod paused;
 mod process;
 mod record;
@@ -29,14 +32,18 @@ mod run;
 mod schedule;
 mod select;
 mod shared_state;
+mod spec;
 mod target;
 
 pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
+pub use capability::{Capability, DisksToHurt, Possible};
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use deprecated::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
+pub use families::FaultKind;
 pub use faults::{Faults, FaultsError, did_you_mean};
 pub use injection::StepRequest;
 pub use journal::{HealReport, JournalError, heal, left_paused};
-pub use kind::{DisksToHurt, FaultKind, Possible};
 pub use machine::{Machine, Whereabouts};
 pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
@@ -45,6 +52,9 @@ pub use remote::RemoteHost;
 pub use run::{NemesisReport, Observer, run};
 pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule};
 pub use shared_state::SharedState;
+pub use spec::{
+    Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost,
+};
 pub use target::{
     BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,
     Target, TargetError,

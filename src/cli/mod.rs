@@ -180,6 +180,9 @@ pub enum Command {
         /// Print a table of faults and targets, with root and without, for a book (Markdown)
         #[arg(long)]
         matrix: bool,
+        /// Print the manual's reference page of all faults (Markdown)
+        #[arg(long, conflicts_with = "matrix")]
+        reference: bool,
     },
     /// List the embedded cluster's defects; of one also the run that catches it
     Defects {
@@ -320,7 +323,7 @@ fn parse_with<T: Into<OsString> + Clone>(
         && let Some(command) = command.find_subcommand("simulate")
     {
         simulate::refuse_flags_with_a_plan(command, matches)?;
-        simulate::refuse_flags_of_real_runs(matches)?;
+        simulate::warn_of_ignored_flags(matches);
     }
     bounds::command_line(&matches)?;
     Cli::from_arg_matches(&matches).map_err(refused)

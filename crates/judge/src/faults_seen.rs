@@ -9,7 +9,7 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, RegionChange, StoreRole, StoreSaid},
 };
-use plan::FaultKind;
+use plan::{Confirmation, FaultKind};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -115,12 +115,12 @@ impl FaultSeen {
 
     /// Returns true if the fault bends clocks, and with them the times in logs.
     pub fn bends_clocks(&self) -> bool {
-        self.is_one_of(&[FaultKind::ClockSkew, FaultKind::ClockJump])
+        self.kind().is_some_and(FaultKind::hurts_clocks)
     }
 
-    /// Returns true if the fault has one of these kinds. Those of foreign histories may have none.
-    fn is_one_of(&self, kinds: &[FaultKind]) -> bool {
-        kinds.iter().any(|kind| kind.name() == self.name)
+    /// Returns the fault's kind. Those of foreign histories may have none.
+    pub fn kind(&self) -> Option<FaultKind> {
+        FaultKind::named(&self.name)
     }
 
     /// The time in which the fault was in force.
@@ -217,8 +217,8 @@ impl FaultFinder {
         let finished = |mut fault: FaultSeen| {
             fault.effects = std::mem::take(&mut fault.seen).into_iter().collect();
             // A store that lags is not the fault yet: the run may end before the merge begins.
-            let merges = [FaultKind::Merge, FaultKind::MergeLagging, FaultKind::MergeRollback];
-            fault.confirmed &= fault.has_merged || !fault.is_one_of(&merges);
+            let confirmation = fault.kind().map(|kind| kind.spec().confirmed_by);
+            fault.confirmed &= fault.has_merged || confirmation != Some(Confirmation::Merge);
             fault
         };
         self.faults.into_values().map(finished).collect()

@@ -19,7 +19,7 @@ pub mod scenario;
 pub mod times;
 
 pub use error::PlanError;
-pub use nemesis::FaultKind;
+pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
     config::{
@@ -30,8 +30,8 @@ use crate::{
 };
 use cluster_settings::read_mode::ReadMode;
 use nemesis::{
-    Action, BendableClocks, Capabilities, DisksToHurt, FAULTS_MAX, Faults, PlannedFault, Possible,
-    ScheduleConfig, schedule,
+    Action, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
+    PlannedFault, Possible, ScheduleConfig, schedule,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -221,11 +221,11 @@ impl Plan {
         }
         let of_system = config.cluster.disk_faults == DiskMode::System;
         config.cluster.groups = GroupsNeeded {
-            freezer: has(|kind| kind == FaultKind::Freeze),
-            memory: has(|kind| kind == FaultKind::MemoryPressure),
-            disk: of_system && has(|kind| kind == FaultKind::SlowDisk),
+            freezer: has(|kind| kind.requires(Capability::Freezer)),
+            memory: has(|kind| kind.requires(Capability::Memory)),
+            disk: of_system && has(|kind| kind.requires(Capability::SlowDisks)),
         };
-        config.cluster.small_disks = of_system && has(|kind| kind == FaultKind::DiskFull);
+        config.cluster.small_disks = of_system && has(|kind| kind.requires(Capability::FullDisks));
         let clocks = config.target.offers().faults.clocks;
         config.cluster.wall_clocks =
             clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
@@ -241,7 +241,7 @@ impl Plan {
 
     /// Returns true if a fault cuts one client off.
     pub fn cuts_a_client(&self) -> bool {
-        self.schedule.iter().any(|fault| fault.kind == FaultKind::PartitionClient)
+        self.schedule.iter().any(|fault| fault.kind.requires(Capability::ClientProxy))
     }
 
     /// Planned faults by the name of their kind.
@@ -314,29 +314,25 @@ fn possible_in<S: AsRef<str>>(
     let Capabilities { disks, processor, groups, simulated, .. } = target.offers().faults;
     let ClusterShape { stores, replicas, pds, .. } = *shape;
     // Few users may make control groups, so `mix` alone does not ask for them.
-    let names = |kind: FaultKind| simulated || names.iter().any(|it| it.as_ref() == kind.name());
-    let freezer = groups && names(FaultKind::Freeze);
-    let memory = groups && names(FaultKind::MemoryPressure);
+    let asks_for = |capability| simulated || names_fault_requiring(names, capability);
+    let freezer = groups && asks_for(Capability::Freezer);
+    let memory = groups && asks_for(Capability::Memory);
     // The library that sets the clocks of real programs may be missing, so `mix` alone does not ask
     // for it.
     let clocks = match clocks {
-        BendableClocks::WallClocksOfStores
-            if !(names(FaultKind::ClockSkew) || names(FaultKind::ClockJump)) =>
-        {
-            BendableClocks::None
-        }
+        BendableClocks::WallClocksOfStores if !asks_for(Capability::Clocks) => BendableClocks::None,
         clocks => clocks,
     };
     let network = network && shape.network != NetworkMode::Direct;
     let delays = shape.network != NetworkMode::Namespaces;
     // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_requested = || FaultKind::ALL.into_iter().any(|it| it.hurts_disks() && names(it));
+    let is_requested = || simulated || names_disk_faults(names);
     let disks = match shape.disk_faults {
         _ if !disks => DisksToHurt::Untouched,
         DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
         DiskMode::Off if !simulated => DisksToHurt::Untouched,
         // Data that are in memory lie on no device that could be slow.
-        DiskMode::System if names(FaultKind::DiskFull) => DisksToHurt::Full,
+        DiskMode::System if asks_for(Capability::FullDisks) => DisksToHurt::Full,
         DiskMode::System => DisksToHurt::Slow,
         DiskMode::Auto | DiskMode::Fuse | DiskMode::Off => DisksToHurt::All,
     };
@@ -353,6 +349,7 @@ fn possible_in<S: AsRef<str>>(
         processor,
         freezer,
         memory,
+        binaries: matches!(target, TargetConfig::Binaries(_)),
         stores,
         replicas,
         pds,
@@ -361,8 +358,13 @@ fn possible_in<S: AsRef<str>>(
 
 /// Returns true if one of these names is of a fault of disks.
 pub fn names_disk_faults<S: AsRef<str>>(names: &[S]) -> bool {
-    let is_named = |kind: &FaultKind| names.iter().any(|it| it.as_ref() == kind.name());
-    FaultKind::ALL.into_iter().filter(|kind| kind.hurts_disks()).any(|kind| is_named(&kind))
+    names.iter().filter_map(|name| FaultKind::named(name.as_ref())).any(FaultKind::hurts_disks)
+}
+
+/// Returns true if one of these names is of a fault that requires the capability.
+pub fn names_fault_requiring<S: AsRef<str>>(names: &[S], capability: Capability) -> bool {
+    let mut kinds = names.iter().filter_map(|name| FaultKind::named(name.as_ref()));
+    kinds.any(|kind| kind.requires(capability))
 }
 
 /// The largest drift of clocks: with lease reads as far as leases allow, otherwise any.
@@ -386,13 +388,10 @@ fn faults(config: &Config) -> Result<Faults, PlanError> {
         )
     };
     if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
-        let instead = match kind {
-            FaultKind::ClockSkew | FaultKind::ClockJump => {
-                "values would end early by a wrong clock: leave put-ttl out of --operations"
-            }
-            _ => {
-                "it stops clients between the phases of a commit: use --workload bank --client direct"
-            }
+        let instead = if kind.hurts_clocks() {
+            "values would end early by a wrong clock: leave put-ttl out of --operations"
+        } else {
+            "it stops clients between the phases of a commit: use --workload bank --client direct"
         };
         return Err(PlanError::Config(format!(
             "--nemesis {} does not go with these clients, since {instead}",
@@ -411,7 +410,8 @@ pub fn fits_clients_or_is_named(
     target: &TargetConfig,
 ) -> bool {
     fits_clients(fault, workload, target)
-        || fault == FaultKind::PartitionClient.name() && named.iter().any(|name| name == fault)
+        || names_fault_requiring(&[fault], Capability::ClientProxy)
+            && named.iter().any(|name| name == fault)
 }
 
 /// Returns true if a fault may be drawn for the workload and its clients. Only the direct client
@@ -420,10 +420,10 @@ pub fn fits_clients_or_is_named(
 pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfig) -> bool {
     let is_transactional = workload.name.is_transactional();
     let is_direct = workload.client == ClientName::Direct || *target == TargetConfig::Simulated;
-    let is = |kind: FaultKind| fault == kind.name();
-    !(is(FaultKind::PartitionClient) && is_transactional
-        || is(FaultKind::AbandonTransaction) && !(is_transactional && is_direct)
-        || (is(FaultKind::ClockSkew) || is(FaultKind::ClockJump)) && workload.has_ttl())
+    let requires = |capability| names_fault_requiring(&[fault], capability);
+    !(requires(Capability::ClientProxy) && is_transactional
+        || requires(Capability::DirectTransactions) && !(is_transactional && is_direct)
+        || requires(Capability::Clocks) && workload.has_ttl())
 }
 
 /// Checks that a large enough cluster of this kind supports a fault.

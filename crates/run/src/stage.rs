@@ -16,7 +16,7 @@ use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_h
 use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use plan::{
     Plan,
-    config::{Config, ReplicaRead, WorkloadName, value_name},
+    config::{Config, ReplicaRead, value_name},
     key_range::CountedRange,
 };
 use std::{path::Path, sync::Arc, time::Duration};
@@ -36,7 +36,7 @@ pub fn transactional_options(config: &Config, op_timeout: Duration) -> Transacti
     TransactionalOptions {
         async_commit: workload.transactions.async_commit,
         one_phase: workload.transactions.one_pc,
-        lists: workload.name == WorkloadName::Append,
+        lists: workload.name.spec().lists,
         rpc_timeout: op_timeout / CALLS_TRIED,
         api_version: config.cluster.api_version.into(),
     }

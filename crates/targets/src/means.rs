@@ -6,7 +6,7 @@
 //! as a run would use it, and nothing is left of that.
 
 use crate::{UnderTestError, clocks, groups::hierarchy::Control, network};
-use nemesis::FaultKind;
+use nemesis::{Capability, FaultKind};
 use plan::config::{Config, DiskMode};
 use std::process::Command;
 
@@ -47,12 +47,12 @@ pub fn all() -> Vec<Means> {
         },
         Means {
             name: "freezer groups",
-            needed_by: names(|kind| kind == FaultKind::Freeze),
+            needed_by: names(|kind| kind.requires(Capability::Freezer)),
             missing: Control::Freezer.place().err(),
         },
         Means {
             name: "memory groups",
-            needed_by: names(|kind| kind == FaultKind::MemoryPressure),
+            needed_by: names(|kind| kind.requires(Capability::Memory)),
             missing: Control::Memory.place().err(),
         },
         Means {
@@ -86,7 +86,8 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
     if !is_needed || !config.target.is_started_here() {
         return Ok(mode);
     }
-    let why_not_full = || if names(FaultKind::DiskFull) { why_not_in_memory() } else { Ok(None) };
+    let fills = plan::names_fault_requiring(&config.nemesis.faults, Capability::FullDisks);
+    let why_not_full = || if fills { why_not_in_memory() } else { Ok(None) };
     if mode == DiskMode::System {
         // Control groups, for slow disks, are looked for with the others.
         return why_not_full()?.map_or(Ok(mode), |why| {
@@ -98,8 +99,10 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
     let Some(reason) = why_no_fuse()? else { return Ok(mode) };
     let of_disks = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_disks() && names(*kind));
     let is_left = match (mode, &*of_disks.collect::<Vec<_>>()) {
-        (DiskMode::Auto, [FaultKind::DiskFull]) => why_not_in_memory()?.is_none(),
-        (DiskMode::Auto, [FaultKind::SlowDisk]) => Control::Disk.place().is_ok(),
+        (DiskMode::Auto, [_]) if fills => why_not_in_memory()?.is_none(),
+        (DiskMode::Auto, [only]) if only.requires(Capability::SlowDisks) => {
+            Control::Disk.place().is_ok()
+        }
         _ => false,
     };
     if is_left {

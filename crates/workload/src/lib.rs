@@ -109,7 +109,7 @@ impl Workload {
     /// Returns true if every key is loaded before the faults begin. Otherwise the keys begin
     /// absent.
     pub fn loads(&self) -> bool {
-        matches!(self.config.name, WorkloadName::YcsbA | WorkloadName::Bank | WorkloadName::Counter)
+        self.config.name.spec().loads
     }
 
     /// Returns true if the clients use transactions.
@@ -218,7 +218,7 @@ impl Workload {
             }
         };
         // A list is read as a whole, so its elements are short.
-        let is_list = self.config.name == WorkloadName::Append;
+        let is_list = self.config.name.spec().lists;
         let length = if is_list { 0 } else { self.config.value_bytes };
         let values = Values { client: 0, sequence: 0, length };
         let mut random = ChaCha12Rng::seed_from_u64(!self.seed);

@@ -5,12 +5,14 @@
 //! stores. A workload of one region gets a second one first. A merge counts as done when PD knows
 //! the source no more and the target covers its range.
 
+use super::choreographies::Try;
 use crate::{
-    action::Whom,
-    choreographies::Try,
+    action::{Action, Whom},
+    capability::Capability,
     injection::{Ended, Injection},
     select::{choose, choose_neighbours},
     shared_state::{Down, SharedState},
+    spec::{Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -28,6 +30,47 @@ const WRITES_PATIENCE: Duration = Duration::from_secs(3);
 const PREPARES_WITHIN_MS: u64 = 200;
 /// The time for which the regions serve after a merge was rolled back, before the fault is healed.
 const SERVES_MS: u64 = 1_000;
+
+pub(super) const MERGE: FaultSpec = FaultSpec {
+    name: "merge",
+    description: "Asks PD to merge a region into its neighbour.",
+    family: Family::Region,
+    requires: &[Capability::Operators],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Role::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Change, 2), nightly: true },
+    confirmed_by: Confirmation::Merge,
+    draw: |_| Action::Merge,
+};
+
+pub(super) const MERGE_LAGGING: FaultSpec = FaultSpec {
+    name: "merge-lagging",
+    description: "Kills a follower of two adjacent regions, merges them, restarts it and makes \
+                  it the leader.",
+    family: Family::Region,
+    requires: &[Capability::Operators, Capability::Kill],
+    topology: Topology::replicas(3),
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Role::Follower, Role::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Outage, 16), nightly: true },
+    confirmed_by: Confirmation::Merge,
+    draw: |_| Action::MergeLagging,
+};
+
+pub(super) const MERGE_ROLLBACK: FaultSpec = FaultSpec {
+    name: "merge-rollback",
+    description: "Starts a merge while the target's leader is paused, and splits the target, so \
+                  that the merge is rolled back.",
+    family: Family::Region,
+    requires: &[Capability::Operators, Capability::Pause],
+    topology: Topology::replicas(3),
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Role::Leader, Role::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Outage, 16), nightly: false },
+    confirmed_by: Confirmation::Merge,
+    draw: |draw| Action::MergeRollback { election_wait_ms_max: draw.election_wait_ms_max() },
+};
 
 impl Injection {
     /// Asks PD to merge two neighbours, and waits for it.

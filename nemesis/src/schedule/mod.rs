@@ -12,32 +12,22 @@
 //! - `replicas` in a combination is raised first, waited for, and lowered last.
 
 use crate::{
-    action::{Action, DiskErrors, PlannedFault, Shape, Whom},
+    action::{Action, PlannedFault},
+    draw::Draw,
+    families::FaultKind,
     faults::Faults,
-    kind::FaultKind,
 };
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
+use std::collections::BTreeMap;
 
 /// The largest number of faults drawn: a week of them, one every three seconds.
 pub const FAULTS_MAX: usize = 200_000;
 /// The shortest time between two beginnings, so that there is load between them even for an
 /// interval of zero.
 const STEP_MS_MIN: u64 = 100;
-/// A leader without followers steps down after an election timeout, so it is paused before.
-const ALONE_MS_MAX: u64 = 500;
 /// The shortest length of a choreography's step when lengths are cut: clients must notice the step.
 const STEP_OF_CHOREOGRAPHY_MS_MIN: u64 = 1_000;
-/// The largest offset of a wall clock.
-const WALL_OFFSET_MS: i64 = 3_600_000;
-/// The sizes of jumps of a wall clock are drawn between powers of two: 64 ms to 70 minutes.
-const JUMP_BITS: std::ops::RangeInclusive<u32> = 6..=21;
-
-/// The largest share of the processor that pressure leaves to a store, percent.
-const PERCENT_LEFT_MAX: u64 = 20;
-
-/// The widest of slow networks, KiB a second: a few busy clients fill it.
-const KIB_PER_S_MAX: u64 = 128;
 
 /// The inputs that determine a schedule.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -74,8 +64,7 @@ pub fn schedule(config: &ScheduleConfig) -> Vec<PlannedFault> {
         },
         deck: Vec::new(),
         replicas_raised: false,
-        disk_errors: config.seed as usize,
-        almost_full: config.seed.is_multiple_of(2),
+        turns: BTreeMap::new(),
     };
     dealer.deal()
 }
@@ -85,11 +74,8 @@ struct Dealer<'a> {
     random: ChaCha8Rng,
     deck: Vec<FaultKind>,
     replicas_raised: bool,
-    /// The number of the next kind of disk errors: each has its turn, and the seed says which is
-    /// the first.
-    disk_errors: usize,
-    /// True if the next full disk is only almost full: the two kinds alternate.
-    almost_full: bool,
+    /// The next [`Draw::turn`] of each kind.
+    turns: BTreeMap<FaultKind, u64>,
 }
 
 impl Dealer<'_> {
@@ -194,135 +180,15 @@ impl Dealer<'_> {
     }
 
     fn action(&mut self, kind: FaultKind, length_ms: u64) -> Action {
-        let config = self.config;
-        match kind {
-            FaultKind::PauseOne => Action::Pause { whom: Whom::One, length_ms },
-            FaultKind::PauseTwo => Action::Pause { whom: Whom::TwoFollowers, length_ms },
-            FaultKind::PauseTwoAny => Action::Pause { whom: Whom::Two, length_ms },
-            FaultKind::PauseLeader => Action::Pause { whom: Whom::Leader, length_ms },
-            FaultKind::KillOne => Action::Kill { whom: Whom::One, length_ms },
-            FaultKind::KillTwo => Action::Kill { whom: Whom::Two, length_ms },
-            FaultKind::KillAll => Action::Kill { whom: Whom::All, length_ms },
-            FaultKind::TransferLeader => Action::TransferLeader,
-            FaultKind::MoveReplica => Action::MoveReplica,
-            FaultKind::Split => Action::Split,
-            FaultKind::Merge => Action::Merge,
-            FaultKind::MergeLagging => Action::MergeLagging,
-            FaultKind::MergeRollback => Action::MergeRollback {
-                election_wait_ms_max: (config.pause_ms_max * 2).max(10_000),
-            },
-            FaultKind::Replicas => {
-                let up = if self.replicas_raised { 0 } else { 2 };
-                Action::MaxReplicas { to: config.replicas + up }
-            }
-            FaultKind::KillLeaderLast => {
-                Action::KillLeaderLast { alone_ms: config.pause_ms_max / 2, length_ms }
-            }
-            FaultKind::KillFollowers => Action::KillFollowers {
-                alone_ms: config.pause_ms_min.min(ALONE_MS_MAX),
-                election_wait_ms_max: (config.pause_ms_max * 2).max(10_000),
-                length_ms,
-            },
-            FaultKind::PauseOverlap => Action::PauseOverlap {
-                election_wait_ms_max: (config.pause_ms_max * 2).max(10_000),
-                serve_ms: config.pause_ms_max / 2,
-                length_ms,
-            },
-            FaultKind::PartitionOne => Action::Partition { shape: Shape::One, length_ms },
-            FaultKind::PartitionLeader => Action::Partition { shape: Shape::Leader, length_ms },
-            FaultKind::PartitionHalves => Action::Partition { shape: Shape::Halves, length_ms },
-            FaultKind::PartitionRing => Action::Partition { shape: Shape::Ring, length_ms },
-            FaultKind::PartitionBridge => Action::Partition { shape: Shape::Bridge, length_ms },
-            FaultKind::PartitionOneWay => Action::Partition { shape: Shape::OneWay, length_ms },
-            FaultKind::DelayMessages => {
-                let delay_ms_max = self.between(10, config.pause_ms_max / 8);
-                Action::DelayMessages { delay_ms_max, length_ms }
-            }
-            FaultKind::LoseMessages => Action::LoseMessages {
-                lost_per_mille: self.between(10, 300) as u32,
-                twice_per_mille: self.between(0, 200) as u32,
-                late_per_mille: self.between(0, 200) as u32,
-                late_ms_max: self.between(1, config.pause_ms_max / 4),
-                length_ms,
-            },
-            FaultKind::SlowDisk => {
-                let times = self.between(10, 400);
-                Action::SlowDisk { whom: Some(self.leader_or_one()), times, length_ms }
-            }
-            FaultKind::SlowPdDisk => {
-                Action::SlowDisk { whom: None, times: self.between(10, 400), length_ms }
-            }
-            FaultKind::DiskError => {
-                let DiskErrors { operation, once } =
-                    DiskErrors::ALL[self.disk_errors % DiskErrors::ALL.len()];
-                self.disk_errors = self.disk_errors.wrapping_add(1);
-                Action::DiskError { whom: self.leader_or_one(), operation, once, length_ms }
-            }
-            FaultKind::PowerFailure => {
-                let whom =
-                    if self.random.random_bool(0.5) { Whom::All } else { self.leader_or_one() };
-                Action::PowerFailure { whom, length_ms }
-            }
-            FaultKind::HungDisk => Action::HungDisk { whom: Some(self.leader_or_one()), length_ms },
-            FaultKind::HungPdDisk => Action::HungDisk { whom: None, length_ms },
-            FaultKind::FlipBit => Action::FlipBit { whom: self.leader_or_one(), length_ms },
-            FaultKind::DiskFull => self.disk_full(length_ms),
-            FaultKind::PartitionClient => Action::Partition { shape: Shape::Client, length_ms },
-            FaultKind::Freeze => Action::Freeze { whom: self.leader_or_one(), length_ms },
-            FaultKind::CpuPressure => {
-                let percent = self.between(1, PERCENT_LEFT_MAX);
-                Action::CpuPressure { whom: self.leader_or_one(), percent, length_ms }
-            }
-            FaultKind::MemoryPressure => {
-                Action::MemoryPressure { whom: self.leader_or_one(), length_ms }
-            }
-            FaultKind::ClockSkew => self.clock_skew(length_ms),
-            FaultKind::ClockJump => self.clock_jump(length_ms),
-            FaultKind::PausePd => Action::PausePd { leader: false, length_ms },
-            FaultKind::KillPd => Action::KillPd { leader: false, length_ms },
-            FaultKind::PausePdLeader => Action::PausePd { leader: true, length_ms },
-            FaultKind::KillPdLeader => Action::KillPd { leader: true, length_ms },
-            FaultKind::PartitionPdLeader => Action::Partition { shape: Shape::PdLeader, length_ms },
-            FaultKind::TransferPdLeader => Action::TransferPdLeader,
-            FaultKind::PartitionPd => Action::Partition { shape: Shape::Pd, length_ms },
-            FaultKind::AbandonTransaction => Action::AbandonTransactions { length_ms },
-            FaultKind::SlowNetwork => {
-                Action::SlowNetwork { kib_per_s: self.between(4, KIB_PER_S_MAX), length_ms }
-            }
-        }
-    }
-
-    fn disk_full(&mut self, length_ms: u64) -> Action {
-        let almost = self.almost_full;
-        self.almost_full = !almost;
-        Action::DiskFull { whom: self.leader_or_one(), almost, length_ms }
-    }
-
-    fn clock_skew(&mut self, length_ms: u64) -> Action {
-        let most_ppm = i64::from(self.config.drift_ppm_max);
-        let whom = self.leader_or_one();
-        let drift_ppm = self.random.random_range(-most_ppm..=most_ppm) as i32;
-        let offset_ms = self.random.random_range(-WALL_OFFSET_MS..=WALL_OFFSET_MS);
-        // Beside a jump nobody would notice that a wall clock drifts.
-        let wall_offset_ms = if self.config.all_clocks { offset_ms } else { 0 };
-        Action::ClockSkew { whom, drift_ppm, wall_offset_ms, length_ms }
-    }
-
-    fn clock_jump(&mut self, length_ms: u64) -> Action {
-        // Small ones are as likely as large ones: leases and timestamps notice others.
-        let least_ms = 1_u64 << self.random.random_range(JUMP_BITS);
-        let size_ms = self.between(least_ms, 2 * least_ms) as i64;
-        let back = self.random.random_bool(0.5);
-        let of_pd = self.random.random_bool(0.3) && self.config.all_clocks;
-        Action::ClockJump {
-            whom: (!of_pd).then(|| self.leader_or_one()),
-            wall_offset_ms: if back { -size_ms } else { size_ms },
+        let turn = self.turns.entry(kind).or_insert(self.config.seed);
+        let mut draw = Draw {
+            config: self.config,
+            random: &mut self.random,
             length_ms,
-        }
-    }
-
-    fn leader_or_one(&mut self) -> Whom {
-        if self.random.random_bool(0.5) { Whom::Leader } else { Whom::One }
+            turn: std::mem::replace(turn, turn.wrapping_add(1)),
+            replicas_raised: self.replicas_raised,
+        };
+        (kind.spec().draw)(&mut draw)
     }
 
     fn replicas(&mut self, begin_ms: u64, to: u32, required: bool) -> PlannedFault {

@@ -1,6 +1,7 @@
 //! Properties of every schedule, tested with random configurations.
 
 use super::*;
+use crate::action::{DiskErrors, Whom};
 use proptest::prelude::*;
 
 fn config(names: &[&str], duration_ms: u64, seed: u64) -> ScheduleConfig {

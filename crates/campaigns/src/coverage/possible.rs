@@ -1,11 +1,10 @@
 //! The combinations that can exist.
 //!
-//! In: a target. Out: every cell that some run on it can reach. Victims follow from the steps of
-//! each fault (`nemesis/src/actions.rs`). A read that fails took no effect, so its fate is never
-//! unknown.
+//! In: a target. Out: every cell that some run on it can reach. Victims come from each fault's
+//! specification. A read that fails took no effect, so its fate is never unknown.
 
 use judge::coverage::{CoverageCell, OperationFate, RegionState, VictimRole};
-use nemesis::{BendableClocks, FaultKind};
+use nemesis::{BendableClocks, Capability, FaultKind, Role};
 use plan::{
     can_suffer,
     config::{OperationName, TargetConfig},
@@ -14,18 +13,17 @@ use plan::{
 /// The combinations that can exist on a target, by fault.
 pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
     // The operations of the table are single ones, which have no commit to abandon.
-    let meets = |kind: &FaultKind| *kind != FaultKind::AbandonTransaction;
+    let meets = |kind: &FaultKind| !kind.requires(Capability::DirectTransactions);
     let kinds = FaultKind::ALL.into_iter().filter(meets);
     let kinds = kinds.filter(|kind| can_suffer(target, kind.name()).is_ok());
     // The wall clock of a real PD cannot be set.
     let has_pd_clock = target.offers().faults.clocks == BendableClocks::All;
-    let can_be = move |kind, victim: &&VictimRole| {
-        has_pd_clock || kind != FaultKind::ClockJump || **victim != VictimRole::Pd
+    let can_be = move |kind: FaultKind, victim: &VictimRole| {
+        has_pd_clock || !kind.hurts_clocks() || *victim != VictimRole::Pd
     };
     kinds.flat_map(move |kind| {
         let regions = RegionState::ALL.iter().filter(|state| **state != RegionState::NotKnown);
         let affected = victims(kind)
-            .iter()
             .filter(move |it| can_be(kind, it))
             .flat_map(move |it| regions.clone().map(move |to| (it, to)));
         affected.flat_map(move |(victim, region)| {
@@ -34,7 +32,7 @@ pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
             let met = names.flat_map(fates);
             met.map(move |(operation, fate)| CoverageCell {
                 fault: kind.name().to_owned(),
-                victim: *victim,
+                victim,
                 region: *region,
                 operation: operation.name().to_owned(),
                 fate,
@@ -51,54 +49,14 @@ fn fates(operation: OperationName) -> impl Iterator<Item = (OperationName, Opera
 }
 
 /// The parts that a fault's victims can have in its region.
-fn victims(kind: FaultKind) -> &'static [VictimRole] {
-    use VictimRole::{Both, Follower, Leader, Nobody, Pd};
-    match kind {
-        FaultKind::PauseOne
-        | FaultKind::KillOne
-        | FaultKind::KillLeaderLast
-        | FaultKind::KillFollowers
-        | FaultKind::PartitionOne
-        | FaultKind::PartitionBridge
-        | FaultKind::PartitionOneWay
-        | FaultKind::SlowDisk
-        | FaultKind::DiskError
-        | FaultKind::HungDisk
-        | FaultKind::DiskFull
-        | FaultKind::FlipBit
-        | FaultKind::ClockSkew
-        | FaultKind::Freeze
-        | FaultKind::CpuPressure
-        | FaultKind::MemoryPressure => &[Leader, Follower],
-        FaultKind::PauseLeader
-        | FaultKind::PartitionLeader
-        | FaultKind::PartitionClient
-        | FaultKind::TransferLeader => &[Leader],
-        FaultKind::PauseTwo | FaultKind::MoveReplica => &[Follower],
-        FaultKind::PauseTwoAny | FaultKind::KillTwo => &[Follower, Both],
-        FaultKind::KillAll | FaultKind::PartitionRing => &[Both],
-        FaultKind::PauseOverlap => &[Leader, Both],
-        FaultKind::PowerFailure | FaultKind::PartitionHalves => &[Leader, Follower, Both],
-        FaultKind::ClockJump => &[Leader, Follower, Pd],
-        FaultKind::PausePd
-        | FaultKind::KillPd
-        | FaultKind::PartitionPd
-        | FaultKind::PausePdLeader
-        | FaultKind::KillPdLeader
-        | FaultKind::PartitionPdLeader
-        | FaultKind::TransferPdLeader
-        | FaultKind::SlowPdDisk
-        | FaultKind::HungPdDisk => &[Pd],
-        FaultKind::AbandonTransaction
-        | FaultKind::DelayMessages
-        | FaultKind::LoseMessages
-        | FaultKind::SlowNetwork
-        | FaultKind::Replicas
-        | FaultKind::Split
-        | FaultKind::Merge => &[Nobody],
-        FaultKind::MergeLagging => &[Follower, Nobody],
-        FaultKind::MergeRollback => &[Leader, Nobody],
-    }
+fn victims(kind: FaultKind) -> impl Iterator<Item = VictimRole> {
+    kind.spec().victims.roles().iter().map(|role| match role {
+        Role::Leader => VictimRole::Leader,
+        Role::Follower => VictimRole::Follower,
+        Role::Both => VictimRole::Both,
+        Role::Pd => VictimRole::Pd,
+        Role::Nobody => VictimRole::Nobody,
+    })
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@
 use super::space::{FuzzProfile, Range, Space};
 use crate::CampaignError;
 use cluster::{api_version::ApiVersion, read_mode::ReadMode};
-use nemesis::FaultKind;
+use nemesis::{Capability, FaultKind, Faults};
 use plan::{
     Plan, can_suffer,
     config::{
@@ -130,7 +130,7 @@ fn operations(
 /// Returns the workloads that plans are drawn from.
 pub fn workload_names(space: &Space) -> Vec<WorkloadName> {
     match space.profile.workloads.as_slice() {
-        [] => vec![WorkloadName::Register, WorkloadName::YcsbA],
+        [] => WorkloadName::fuzzed_by_default(),
         names => names.to_vec(),
     }
 }
@@ -166,9 +166,8 @@ fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
             let concurrency = clients as u32;
             WorkloadConfig {
                 name,
-                operations: (name == WorkloadName::Register).then_some(operations),
-                // A bank has two accounts or more, which are all read at once.
-                keys: if name == WorkloadName::Bank { keys.clamp(2, 1_000) } else { keys },
+                operations: name.spec().weighted_operations.then_some(operations),
+                keys: keys.clamp(name.spec().keys_min, name.spec().keys_max),
                 distribution,
                 value_bytes: bytes as usize,
                 client: match name {
@@ -220,6 +219,14 @@ fn api_versions(space: &Space) -> impl Strategy<Value = ApiVersion> + use<> {
     }
 }
 
+/// Draws the replicas that serve reads.
+fn replica_reads(space: &Space) -> impl Strategy<Value = ReplicaRead> + use<> {
+    match space.profile.replica_reads.as_slice() {
+        [] => Just(ReplicaRead::Leader).boxed(),
+        modes => select(modes.to_vec()).boxed(),
+    }
+}
+
 /// Returns true if the profile allows a fault, and the target can suffer it.
 fn may_occur(space: &Space, name: &str) -> bool {
     let allowed = &space.profile.faults;
@@ -239,7 +246,7 @@ pub fn offered(space: &Space) -> Vec<FaultKind> {
     let workloads = &space.profile.workloads;
     let transacts = !workloads.is_empty() && workloads.iter().all(|name| name.is_transactional());
     let kinds = FaultKind::ALL.into_iter();
-    let kinds = kinds.filter(|kind| transacts || *kind != FaultKind::AbandonTransaction);
+    let kinds = kinds.filter(|kind| transacts || !kind.requires(Capability::DirectTransactions));
     kinds.filter(|kind| may_occur(space, kind.name()) && is_offered(kind)).collect()
 }
 
@@ -247,8 +254,10 @@ pub fn offered(space: &Space) -> Vec<FaultKind> {
 fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
     let kinds = offered(space);
     // A fault that is drawn more often is in the deck more often.
-    let deck: Vec<FaultKind> =
-        kinds.iter().flat_map(|kind| std::iter::repeat_n(*kind, weight(*kind))).collect();
+    let deck: Vec<FaultKind> = kinds
+        .iter()
+        .flat_map(|kind| std::iter::repeat_n(*kind, kind.spec().search.weight))
+        .collect();
     let some = if deck.is_empty() {
         Just(Vec::new()).boxed()
     } else {
@@ -281,20 +290,6 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
     )
 }
 
-/// The largest weight of a fault.
-const WEIGHT_MAX: usize = 8;
-
-/// Returns the weight of a fault in the drawing. Faults made of several steps in a certain order
-/// weigh most: they reach states that single steps reach only by luck. Faults that real clusters
-/// can suffer weigh more than the rest.
-fn weight(kind: FaultKind) -> usize {
-    match kind {
-        kind if kind.is_choreography() => WEIGHT_MAX,
-        kind if kind.hurts_disks() || kind.hurts_clocks() => 1,
-        _ => 2,
-    }
-}
-
 fn configurations(
     seed: u64,
     space: &Space,
@@ -311,10 +306,15 @@ fn configurations(
         faults(space),
         between(space.profile.time_ms),
         // The last, so that other plans do not depend on them.
-        (transactions(), api_versions(space)),
+        (transactions(), api_versions(space), replica_reads(space)),
     );
-    parts.prop_map(move |(mut cluster, mut workload, mut nemesis, time_ms, (transactions, api))| {
+    parts.prop_map(move |(mut cluster, mut workload, mut nemesis, time_ms, options)| {
+        let (transactions, api, replica_read) = options;
         cluster.api_version = api;
+        // Only the direct client's raw reads can go to followers.
+        if workload.client == ClientName::Direct && !workload.name.is_transactional() {
+            workload.replica_read = replica_read;
+        }
         if workload.name.is_transactional() {
             workload.transactions = transactions;
             // The crate has no stale reads.
@@ -329,11 +329,9 @@ fn configurations(
         if let Some(chosen) = &chosen {
             nemesis.faults.clone_from(chosen);
         }
-        // Two more replicas need a store each, and a replica that moves needs one.
-        let more = |name: &String| match name.as_str() {
-            "replicas" | "mix" => 2,
-            "move-replica" | "partition-ring" => 1,
-            _ => 0,
+        let more = |name: &String| {
+            let kinds = Faults::parse(&[name]).map(|faults| faults.kinds).unwrap_or_default();
+            kinds.iter().map(|kind| kind.spec().topology.stores_beyond_three()).max().unwrap_or(0)
         };
         let wanted = cluster.replicas + nemesis.faults.iter().map(more).sum::<u32>();
         cluster.stores = cluster.stores.max(wanted.min(stores_max));

@@ -9,6 +9,8 @@ mod comparison;
 mod edge;
 mod generate;
 mod guide;
+#[cfg(test)]
+mod options_tests;
 mod regressions;
 mod rounds;
 mod space;

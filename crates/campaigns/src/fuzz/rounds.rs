@@ -16,7 +16,7 @@
 
 use super::{Space, generate, space::Range, turns::Turns};
 use crate::CampaignError;
-use nemesis::{Action, FAULTS_MAX, FaultKind, PlannedFault};
+use nemesis::{Action, FAULTS_MAX, FaultKind, Layer, PlannedFault};
 use plan::{
     Plan,
     config::{
@@ -49,43 +49,9 @@ enum Aim {
     Losses,
 }
 
-/// The part that a fault has in a round.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Layer {
-    /// PD changes a region, which goes on serving.
-    Change,
-    /// Stores are down or cut off.
-    Outage,
-    /// All stores serve, under worse conditions.
-    Ambient,
-}
-
-/// Returns a fault's layer, and its weight there. Faults of several steps weigh most, and of
-/// faults that are alike one stands for the others.
+/// Returns a fault's layer, and its weight there.
 fn layer(kind: FaultKind) -> (Layer, u64) {
-    use FaultKind as F;
-    match kind {
-        F::TransferLeader => (Layer::Change, 16),
-        F::Split | F::MoveReplica => (Layer::Change, 8),
-        F::Merge => (Layer::Change, 2),
-        F::Replicas => (Layer::Change, 1),
-        F::MergeLagging | F::MergeRollback => (Layer::Outage, 16),
-        kind if kind.is_choreography() => (Layer::Outage, 16),
-        F::KillPd | F::KillPdLeader => (Layer::Ambient, 8),
-        F::DelayMessages
-        | F::LoseMessages
-        | F::SlowNetwork
-        | F::SlowDisk
-        | F::ClockSkew
-        | F::CpuPressure
-        | F::MemoryPressure
-        | F::PartitionClient
-        | F::AbandonTransaction => (Layer::Ambient, 1),
-        kind if kind.hurts_timestamps() && kind != F::PowerFailure => (Layer::Ambient, 1),
-        F::PauseLeader => (Layer::Outage, 4),
-        F::PartitionOne | F::PartitionLeader => (Layer::Outage, 8),
-        _ => (Layer::Outage, 1),
-    }
+    kind.spec().search.guided
 }
 
 /// The source of fresh plans.

@@ -10,7 +10,7 @@ use crate::CampaignError;
 use cluster::{api_version::ApiVersion, defects::Defect, read_mode::ReadMode};
 use plan::{
     can_suffer,
-    config::{ClientName, DefectSpec, OperationName, TargetConfig, WorkloadName},
+    config::{ClientName, DefectSpec, OperationName, ReplicaRead, TargetConfig, WorkloadName},
 };
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named_to_string};
 use serde::{Deserialize, Serialize};
@@ -43,12 +43,11 @@ impl Space {
     /// effect, unless others are chosen.
     #[must_use]
     pub fn fitted_to_defects(mut self) -> Self {
-        use WorkloadName::{Append, Bank, Counter, Set, TxnRegister};
         self.read = self.read.or(Self::read_needed_by(&self.defects));
         // The defects of transactions come last.
         let first = self.defects.iter().map(|spec| spec.defect).min();
         if self.profile.workloads.is_empty() && first >= Some(Defect::ReadSkipsLock) {
-            self.profile.workloads = vec![Bank, Append, TxnRegister, Counter, Set];
+            self.profile.workloads = WorkloadName::transactional().collect();
         }
         self
     }
@@ -94,6 +93,9 @@ pub struct FuzzProfile {
     pub workloads: Vec<WorkloadName>,
     /// The allowed operations of the workload `register`.
     pub operations: Vec<OperationName>,
+    /// The replicas that may serve the direct client's raw reads; empty = the leader.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub replica_reads: Vec<ReplicaRead>,
 }
 
 impl Default for FuzzProfile {
@@ -114,6 +116,7 @@ impl Default for FuzzProfile {
             faults: Vec::new(),
             workloads: Vec::new(),
             operations: Vec::new(),
+            replica_reads: Vec::new(),
         }
     }
 }

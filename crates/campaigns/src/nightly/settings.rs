@@ -110,34 +110,15 @@ pub struct NightSettings {
 impl Default for NightSettings {
     fn default() -> Self {
         let owned = |values: &[&str]| values.iter().map(|value| (*value).to_owned()).collect();
+        let alone = plan::FaultKind::by_family().into_iter().filter(|it| it.spec().search.nightly);
+        let alone: Vec<&str> = alone.map(plan::FaultKind::name).collect();
         Self {
             budget: Span { ms: 3_600_000 },
             time: Span { ms: 20_000 },
             self_test: SelfTestExtent::Auto,
             keep: Keep::Failing,
             workloads: owned(&["ycsb-a --keys 1000", "register"]),
-            nemeses: owned(&[
-                "none",
-                "pause-one",
-                "pause-two",
-                "pause-leader",
-                "pause-overlap",
-                "kill-one",
-                "kill-two",
-                "kill-all",
-                "transfer-leader",
-                "replicas",
-                "move-replica",
-                "split",
-                "merge",
-                "merge-lagging",
-                "partition-leader",
-                "partition-halves",
-                "lose-messages",
-                "clock-skew",
-                "kill-pd",
-                "mix",
-            ]),
+            nemeses: owned(&[&["none"], &*alone, &["mix"]].concat()),
             targets: owned(&["embedded", "embedded --read lease"]),
             profiles: owned(&["fast", "tikv --time 90"]),
             clients: owned(&["tikv-client", "direct"]),

@@ -32,17 +32,6 @@ impl FaultTimes {
     }
 }
 
-impl WorkloadName {
-    /// The number of keys that are loaded or used.
-    pub fn default_keys(self) -> u64 {
-        match self {
-            Self::YcsbA => 10_000,
-            Self::Register | Self::Bank | Self::Append | Self::TxnRegister | Self::Set => 10,
-            Self::Counter => 4,
-        }
-    }
-}
-
 /// A test's default name: its workload and its faults.
 pub fn default_name(workload: WorkloadName, faults: &[String]) -> String {
     let workload = workload.name();

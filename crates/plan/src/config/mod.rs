@@ -11,6 +11,7 @@ mod flags;
 mod operations;
 mod target;
 mod transactions;
+mod workloads;
 
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
@@ -21,6 +22,7 @@ pub use target::{
     TargetConfig,
 };
 pub use transactions::{TransactionConfig, TransactionMode};
+pub use workloads::{WorkloadName, WorkloadSpec};
 
 use crate::PlanError;
 pub use cluster_settings::api_version::ApiVersion;
@@ -118,54 +120,6 @@ fn one() -> u32 {
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde gives a reference")]
 fn is_one(number: &u32) -> bool {
     *number == 1
-}
-
-/// The workload of the clients.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum WorkloadName {
-    /// go-ycsb's workload A: load the keys, then half reads, half updates.
-    YcsbA,
-    /// Few keys, every kind of operation: get, put, cas, delete, scan, and batches.
-    Register,
-    /// Transactions: transfers between accounts, and looks at all of them, whose total never
-    /// changes.
-    Bank,
-    /// Transactions: appends to lists, and reads of them.
-    Append,
-    /// Transactions: reads and writes of several keys.
-    TxnRegister,
-    /// Transactions: reads of a number, and writes of the next one.
-    Counter,
-    /// Transactions: inserts of new keys, all of which must be there at the end.
-    Set,
-}
-
-impl WorkloadName {
-    /// The workload's name on the command line.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::YcsbA => "ycsb-a",
-            Self::Register => "register",
-            Self::Bank => "bank",
-            Self::Append => "append",
-            Self::TxnRegister => "txn-register",
-            Self::Counter => "counter",
-            Self::Set => "set",
-        }
-    }
-
-    /// Returns true if some operations of the workload are CAS.
-    pub fn uses_cas(self) -> bool {
-        self == Self::Register
-    }
-
-    /// The atomic mode that the workload's operations need.
-    pub fn atomic(self) -> AtomicMode {
-        if self.uses_cas() { AtomicMode::On } else { AtomicMode::Off }
-    }
 }
 
 /// The distribution from which keys are drawn.

@@ -183,7 +183,7 @@ impl OperationWeights {
     }
 
     fn check_by_itself(&self, workload: WorkloadName) -> Result<(), PlanError> {
-        if workload != WorkloadName::Register {
+        if !workload.spec().weighted_operations {
             return Err(PlanError::Config(
                 "--operations is about workload register: the others have operations of their own"
                     .into(),

@@ -8,8 +8,6 @@ use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The most accounts of a bank, since each look at it reads them all at once.
-const ACCOUNTS_MAX: u64 = 1_000;
 /// The oldest snapshot to read on an attached cluster, well inside TiDB's shortest GC life time.
 const ATTACHED_STALENESS_MS_MAX: u32 = 60_000;
 
@@ -72,16 +70,6 @@ impl TransactionConfig {
     }
 }
 
-impl WorkloadName {
-    /// Returns true if the clients use transactions.
-    pub fn is_transactional(self) -> bool {
-        match self {
-            Self::YcsbA | Self::Register => false,
-            Self::Bank | Self::Append | Self::TxnRegister | Self::Counter | Self::Set => true,
-        }
-    }
-}
-
 impl WorkloadConfig {
     /// Refuses settings that do not go together with transactions, or without them.
     pub(super) fn check_transactions(&self, target: &TargetConfig) -> Result<(), PlanError> {
@@ -89,11 +77,13 @@ impl WorkloadConfig {
         let refuse = |sentence: String| Err(PlanError::Config(sentence));
         if !self.name.is_transactional() {
             return if self.transactions.is_default() {
-                Ok(())
+                self.name.check_keys(self.keys)
             } else {
+                let names: Vec<_> = WorkloadName::transactional().map(WorkloadName::name).collect();
                 refuse(format!(
                     "--txn-mode, --async-commit, --1pc, --max-txn-length and --read-staleness are about transactions, and \
-                     workload {name} has none: use --workload bank, append, txn-register, counter or set"
+                     workload {name} has none: use one of --workload {}",
+                    names.join(", ")
                 ))
             };
         }
@@ -120,13 +110,7 @@ impl WorkloadConfig {
                 "--atomic is about single operations: leave it out"
             }
             _ if self.transactions.length_max == 0 => "--max-txn-length is 0: use 1 or more",
-            _ if self.name == WorkloadName::Bank && self.keys < 2 => {
-                "a transfer needs two accounts: use --keys 2 or more"
-            }
-            _ if self.name == WorkloadName::Bank && self.keys > ACCOUNTS_MAX => {
-                "all accounts are read at once: use --keys up to 1000"
-            }
-            _ => return Ok(()),
+            _ => return self.name.check_keys(self.keys),
         };
         refuse(format!("--workload {name} uses transactions, and {instead}"))
     }

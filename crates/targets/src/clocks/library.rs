@@ -47,7 +47,7 @@ pub fn find_library() -> Option<PathBuf> {
 /// Refuses faults that bend the wall clocks of real programs where the library is missing.
 pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
     let is_named = |kind: &FaultKind| config.nemesis.faults.iter().any(|it| it == kind.name());
-    let named = [FaultKind::ClockSkew, FaultKind::ClockJump].into_iter().find(is_named);
+    let named = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_clocks()).find(is_named);
     let by_library = config.target.offers().faults.clocks == BendableClocks::WallClocksOfStores;
     let is_needed = by_library && (config.cluster.wall_clocks || named.is_some());
     if !is_needed || find_library().is_some() {

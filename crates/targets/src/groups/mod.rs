@@ -18,7 +18,7 @@ pub mod hierarchy;
 
 use crate::{UnderTestError, disks::EndedDisturbance, locks::lock};
 use hierarchy::{Control, Place};
-use nemesis::{Disturbance, FaultKind, NetworkPlace, StoreId};
+use nemesis::{Capability, Disturbance, NetworkPlace, StoreId};
 use plan::config::{Config, DiskMode, GroupsNeeded};
 use std::{
     collections::BTreeMap,
@@ -122,13 +122,13 @@ pub fn refuse_without_groups(config: &Config, data: Option<&Path>) -> Result<(),
     if !config.target.is_started_here() {
         return Ok(());
     }
-    let names = |kind: FaultKind| config.nemesis.faults.iter().any(|it| it == kind.name());
+    let names = |capability| plan::names_fault_requiring(&config.nemesis.faults, capability);
     let GroupsNeeded { freezer, memory, disk } = config.cluster.groups;
     let of_system = config.cluster.disk_faults == DiskMode::System;
     let needed = GroupsNeeded {
-        freezer: freezer || names(FaultKind::Freeze),
-        memory: memory || names(FaultKind::MemoryPressure),
-        disk: disk || of_system && names(FaultKind::SlowDisk),
+        freezer: freezer || names(Capability::Freezer),
+        memory: memory || names(Capability::Memory),
+        disk: disk || of_system && names(Capability::SlowDisks),
     };
     let found = Places::find(needed).and_then(|places| match data {
         Some(data) => places.with_data_in(data),
@@ -500,10 +500,11 @@ mod tests {
         assert_eq!(groups.restore(0).expect("active").to_revive, Some(1));
     }
 
-    /// Groups of either version, as far as this machine has them.
+    /// Each controller is tested in every cgroup version that has it, and at least one must.
     #[test]
+    #[ignore = "needs root and cgroups"]
     fn a_frozen_process_can_be_released_and_its_group_removed() {
-        let mut tried = 0;
+        let (mut tried, mut unusable) = (Vec::new(), Vec::new());
         let all = [Control::Freezer, Control::Memory, Control::Disk];
         let device = hierarchy::device_of(&std::env::temp_dir());
         let places = all.into_iter().flat_map(|it| it.places().into_iter().map(move |at| (it, at)));
@@ -511,11 +512,11 @@ mod tests {
             let tried_out = place.try_out(control).map_err(|error| error.to_string());
             let has_disk = if control == Control::Disk { device.clone().map(drop) } else { Ok(()) };
             if let Err(why) = tried_out.and(has_disk) {
-                println!("skipped {}: {why}", place.parent.display());
+                unusable.push(format!("{}: {why}", place.parent.display()));
                 continue;
             }
-            tried += 1;
-            let name = format!("jepsen-tikv-test-{}-{tried}", std::process::id());
+            tried.push(control);
+            let name = format!("jepsen-tikv-test-{}-{}", std::process::id(), tried.len());
             let places = Places { controls: vec![(control, place)], device: device.clone().ok() };
             let group = places.group(&name).expect("a group");
             group.make().expect("made");
@@ -534,5 +535,6 @@ mod tests {
             group.remove().expect("removed");
             assert!(group.directories().iter().all(|it| !it.exists()));
         }
+        assert!(all.iter().all(|control| tried.contains(control)), "{unusable:#?}");
     }
 }

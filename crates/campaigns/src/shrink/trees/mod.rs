@@ -20,7 +20,7 @@ use in_turn::InTurn;
 use nemesis::Action;
 use plan::{
     Plan,
-    config::{ApiVersion, Config, Distribution, OperationWeights, WorkloadName},
+    config::{ApiVersion, Config, Distribution, OperationWeights},
 };
 use proptest::strategy::ValueTree;
 use shapes::{Listed, SmallerNumber, WithoutFaults};
@@ -184,7 +184,7 @@ fn fewer_clients(plan: &Plan) -> Vec<Plan> {
 
 fn fewer_operations(plan: &Plan) -> Vec<Plan> {
     let operations = plan.config.workload.operations.as_ref();
-    if plan.config.workload.name != WorkloadName::Register {
+    if !plan.config.workload.name.spec().weighted_operations {
         return Vec::new();
     }
     let with = |operations| {

@@ -88,7 +88,7 @@ fn faults_come_early_and_are_as_short_as_the_failure_lets_them() {
 #[test]
 fn stale_reads_and_the_second_api_are_left_out_unless_the_failure_needs_them() {
     let mut plan = plan(1);
-    plan.config.workload.name = WorkloadName::Append;
+    plan.config.workload.name = plan::config::WorkloadName::Append;
     plan.config.workload.transactions.read_staleness_ms = 700;
     plan.config.cluster.api_version = ApiVersion::V2;
     let left = |plan: Plan| {

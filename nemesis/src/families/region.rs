@@ -1,14 +1,13 @@
-//! The steps of each kind of fault between its beginning and its healing.
-//!
-//! In: an [`Action`] of the plan. Out: calls to the target in the right order, each wait bounded.
-//! Stores that are still down when an action returns are healed by [`Injection`], whatever the
-//! action returned.
+//! Faults that ask PD to change a region: its leader, its replicas, or its boundaries by a split.
+//! Each waits for PD to report the change, and withdraws the request if it does not in time.
 
 use crate::{
-    action::{Action, DiskErrors, Whom},
+    action::{Action, Whom},
+    capability::Capability,
     injection::{Ended, Injection},
     select::{choose, choose_move, choose_new_leader},
-    shared_state::{Down, SharedState},
+    shared_state::SharedState,
+    spec::{Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, fault::field};
@@ -23,83 +22,62 @@ const REPLICAS_PATIENCE: Duration = Duration::from_mins(1);
 /// The longest time that one replica may take to move.
 const MOVE_PATIENCE: Duration = Duration::from_secs(10);
 
+pub(super) const TRANSFER_LEADER: FaultSpec = FaultSpec {
+    name: "transfer-leader",
+    description: "Asks PD to transfer the leadership of a region.",
+    family: Family::Region,
+    requires: &[Capability::Operators],
+    topology: Topology::replicas(2),
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Role::Leader]),
+    search: Search { weight: 2, guided: (Layer::Change, 16), nightly: true },
+    confirmed_by: Confirmation::ChangeAtPd,
+    draw: |_| Action::TransferLeader,
+};
+
+pub(super) const REPLICAS: FaultSpec = FaultSpec {
+    name: "replicas",
+    description: "Raises the number of replicas by two, and lowers it again.",
+    family: Family::Region,
+    requires: &[Capability::MaxReplicas],
+    topology: Topology { spare_stores: 2, ..Topology::ANY },
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Role::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Change, 1), nightly: true },
+    confirmed_by: Confirmation::ChangeAtPd,
+    draw: |draw| Action::MaxReplicas {
+        to: draw.config.replicas + if draw.replicas_raised { 0 } else { 2 },
+    },
+};
+
+pub(super) const MOVE_REPLICA: FaultSpec = FaultSpec {
+    name: "move-replica",
+    description: "Asks PD to move a follower's replica to a store that has none.",
+    family: Family::Region,
+    requires: &[Capability::Operators],
+    topology: Topology { spare_stores: 1, ..Topology::replicas(2) },
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Role::Follower]),
+    search: Search { weight: 2, guided: (Layer::Change, 8), nightly: true },
+    confirmed_by: Confirmation::ChangeAtPd,
+    draw: |_| Action::MoveReplica,
+};
+
+pub(super) const SPLIT: FaultSpec = FaultSpec {
+    name: "split",
+    description: "Asks PD to split a region at its middle workload key.",
+    family: Family::Region,
+    requires: &[Capability::Operators],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Role::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Change, 8), nightly: true },
+    confirmed_by: Confirmation::ChangeAtPd,
+    draw: |_| Action::Split,
+};
+
 impl Injection {
-    pub(crate) async fn act(&mut self, action: Action) -> Result<(), Ended> {
-        match action {
-            Action::Pause { whom, length_ms } => self.down(Down::Paused, whom, length_ms).await,
-            Action::Kill { whom, length_ms } => self.down(Down::Killed, whom, length_ms).await,
-            Action::TransferLeader => self.transfer_leader().await,
-            Action::MoveReplica => self.move_replica().await,
-            Action::Split => self.split().await,
-            Action::Merge => self.merge().await,
-            Action::MergeLagging => self.merge_lagging().await,
-            Action::MergeRollback { election_wait_ms_max } => {
-                self.merge_rollback(election_wait_ms_max).await
-            }
-            Action::MaxReplicas { to } => self.max_replicas(to).await,
-            Action::KillLeaderLast { alone_ms, length_ms } => {
-                self.kill_leader_last(alone_ms, length_ms).await
-            }
-            Action::KillFollowers { alone_ms, election_wait_ms_max, length_ms } => {
-                self.kill_followers(alone_ms, election_wait_ms_max, length_ms).await
-            }
-            Action::PauseOverlap { election_wait_ms_max, serve_ms, length_ms } => {
-                self.pause_overlap(election_wait_ms_max, serve_ms, length_ms).await
-            }
-            Action::DiskError { whom, operation, once, length_ms } => {
-                self.disk_errors = DiskErrors { operation, once };
-                self.down(Down::DiskFailed, whom, length_ms).await
-            }
-            Action::PowerFailure { whom, length_ms } => {
-                self.down(Down::WithoutPower, whom, length_ms).await
-            }
-            Action::Partition { length_ms, .. }
-            | Action::DelayMessages { length_ms, .. }
-            | Action::LoseMessages { length_ms, .. }
-            | Action::SlowNetwork { length_ms, .. }
-            | Action::SlowDisk { length_ms, .. }
-            | Action::HungDisk { length_ms, .. }
-            | Action::DiskFull { length_ms, .. }
-            | Action::FlipBit { length_ms, .. }
-            | Action::ClockSkew { length_ms, .. }
-            | Action::ClockJump { length_ms, .. }
-            | Action::Freeze { length_ms, .. }
-            | Action::CpuPressure { length_ms, .. }
-            | Action::MemoryPressure { length_ms, .. }
-            | Action::PausePd { length_ms, .. }
-            | Action::KillPd { length_ms, .. }
-            | Action::AbandonTransactions { length_ms } => self.disturb(action, length_ms).await,
-            Action::TransferPdLeader => self.transfer_pd_leader().await,
-        }
-    }
-
-    async fn down(&mut self, how: Down, whom: Whom, length_ms: u64) -> Result<(), Ended> {
-        let (region, stores) = self.take(how, whom).await?;
-        self.hurt(how, &region, &stores, length_ms).await?;
-        self.hold(length_ms).await
-    }
-
-    /// Finds a region with stores of these roles and takes these stores.
-    async fn take(&mut self, how: Down, whom: Whom) -> Result<(Region, Vec<StoreId>), Ended> {
-        let every: Vec<StoreId> = match whom {
-            Whom::All => self.shared.target.stores().await?.iter().map(|store| store.id).collect(),
-            _ => Vec::new(),
-        };
-        let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            shared.take(how, |down| {
-                let (region, mut stores) = choose(whom, regions, down, random)?;
-                if whom == Whom::All {
-                    stores = every.iter().copied().filter(|store| !down.contains(store)).collect();
-                }
-                Some((region, stores))
-            })
-        };
-        let (region, stores) = self.find(pick).await?;
-        self.taken.extend(stores.iter().map(|store| (*store, how)));
-        Ok((region, stores))
-    }
-
-    async fn transfer_leader(&mut self) -> Result<(), Ended> {
+    pub(super) async fn transfer_leader(&mut self) -> Result<(), Ended> {
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
             choose_new_leader(regions, &shared.down(), random)
         };
@@ -117,26 +95,7 @@ impl Injection {
         moved
     }
 
-    async fn transfer_pd_leader(&mut self) -> Result<(), Ended> {
-        self.before = self.shared.target.regions().await?;
-        let step = FaultEvent::new(FaultStep::TransferPdLeader);
-        self.begin(step.clone());
-        let moved = self.shared.target.transfer_pd_leader().await;
-        let mut ended = step;
-        match &moved {
-            Ok(Some(change)) => {
-                ended.set(field::CHANGED, change.clone());
-                self.record.effects.push(change.clone());
-            }
-            // A leadership that did not move in time had no effect.
-            Ok(None) => {}
-            Err(error) => ended.set(field::ERROR, error.to_string()),
-        }
-        self.complete(ended);
-        Ok(moved.map(|_| ())?)
-    }
-
-    async fn move_replica(&mut self) -> Result<(), Ended> {
+    pub(super) async fn move_replica(&mut self) -> Result<(), Ended> {
         let stores: Vec<StoreId> =
             self.shared.target.stores().await?.iter().map(|store| store.id).collect();
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
@@ -192,7 +151,7 @@ impl Injection {
         Ok(self.await_operator(&[region], TRANSFER_PATIENCE, there).await?.is_some())
     }
 
-    async fn split(&mut self) -> Result<(), Ended> {
+    pub(super) async fn split(&mut self) -> Result<(), Ended> {
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
             choose(Whom::Leader, regions, &shared.down(), random)
         };
@@ -249,7 +208,7 @@ impl Injection {
         Ok(result?)
     }
 
-    async fn max_replicas(&mut self, to: u32) -> Result<(), Ended> {
+    pub(super) async fn max_replicas(&mut self, to: u32) -> Result<(), Ended> {
         let shared = Arc::clone(&self.shared);
         self.before = shared.target.regions().await?;
         let from = shared.want_replicas(to).ok_or_else(|| {

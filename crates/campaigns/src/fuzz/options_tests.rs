@@ -1,0 +1,83 @@
+//! Every option of a plan is either searched or excluded with a reason, so that a new option cannot
+//! be left out of the search by accident. The options are read from the plan's JSON Schema.
+
+use super::{FuzzProfile, Space, generate};
+use plan::{
+    Plan,
+    config::{OperationName, ReplicaRead, TargetConfig, WorkloadName},
+};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// The parts of a configuration: their type in the schema, and their place in a plan.
+const PARTS: [(&str, &str); 4] = [
+    ("ClusterShape", "/cluster"),
+    ("WorkloadConfig", "/workload"),
+    ("TransactionConfig", "/workload/transactions"),
+    ("NemesisConfig", "/nemesis"),
+];
+
+/// The options that random plans never vary, each with the reason.
+const NOT_SEARCHED: [(&str, &str); 13] = [
+    ("/cluster/defects", "the user chooses what is under test"),
+    ("/cluster/disk-faults", "follows from the faults"),
+    ("/cluster/network", "follows from the faults"),
+    ("/cluster/pd-port", "does not affect behaviour"),
+    ("/cluster/profile", "an election with TiKV's default timing takes longer than a short run"),
+    ("/cluster/region-max-keys", "the fault split makes the same splits at planned times"),
+    ("/cluster/store-port", "does not affect behaviour"),
+    ("/workload/client-command", "only the user may name a program"),
+    ("/workload/client-retries", "known to apply writes twice"),
+    ("/workload/lie", "makes a correct cluster look wrong on purpose"),
+    ("/workload/op-timeout-ms", "the lengths of faults vary around it instead"),
+    ("/workload/prefix", "the user chooses where keys may be written"),
+    ("/workload/transactions/mode", "the default draws a mode for each transaction"),
+];
+
+/// Returns the configurations of random plans from a profile that allows everything.
+fn drawn() -> Vec<Value> {
+    let profile = FuzzProfile {
+        workloads: WorkloadName::all().to_vec(),
+        operations: OperationName::ALL
+            .into_iter()
+            .filter(|it| it.name() != "delete-range")
+            .collect(),
+        replica_reads: vec![ReplicaRead::Leader, ReplicaRead::Follower, ReplicaRead::Any],
+        ..FuzzProfile::default()
+    };
+    let spaces = [TargetConfig::Embedded, TargetConfig::Simulated].map(|target| Space {
+        target,
+        prefix: String::new(),
+        defects: Vec::new(),
+        read: None,
+        api_version: None,
+        profile: profile.clone(),
+    });
+    let plans = spaces.iter().flat_map(|space| (0..100).map(|it| generate::plan(it, space, None)));
+    let mut configs: Vec<Value> = Vec::new();
+    for config in plans.map(|plan| plan.expect("a plan").config) {
+        let mut written = json!(config);
+        // A plan leaves this part out if it is the default.
+        written["workload"]["transactions"] = json!(config.workload.transactions);
+        configs.push(written);
+    }
+    configs
+}
+
+#[test]
+fn every_option_is_searched_or_excluded_with_a_reason() {
+    let schema: Value =
+        serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
+    let configs = drawn();
+    let mut constant = BTreeSet::new();
+    for (part, place) in PARTS {
+        for option in schema["$defs"][part]["properties"].as_object().expect(part).keys() {
+            let pointer = format!("{place}/{option}");
+            if configs.iter().all(|it| it.pointer(&pointer) == configs[0].pointer(&pointer)) {
+                constant.insert(pointer);
+            }
+        }
+    }
+    let excluded = NOT_SEARCHED.iter().map(|(pointer, _)| (*pointer).to_owned()).collect();
+    assert_eq!(constant, excluded, "draw the option in generate.rs, or list it with a reason");
+}

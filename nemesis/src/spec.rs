@@ -1,0 +1,211 @@
+//! The specification of a fault: everything that the rest of the program knows about it.
+//!
+//! Each fault has one [`FaultSpec`], next to its injection code in `families`. No field has a
+//! default, so a new fault cannot be left out of help, validation, fuzzing or coverage by accident.
+
+use crate::{action::Action, capability::Capability, draw::Draw};
+
+/// The definition of one kind of fault.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct FaultSpec {
+    /// The name on the command line, in plans and in histories.
+    pub name: &'static str,
+    /// What the fault does, as one sentence for help and the manual.
+    pub description: &'static str,
+    /// The part of the system that the fault is injected into.
+    pub family: Family,
+    /// What the target must support. The first missing capability is the one reported.
+    pub requires: &'static [Capability],
+    /// The smallest cluster on which the fault makes sense.
+    pub topology: Topology,
+    /// The voters of a region that are unavailable at once.
+    pub voters_lost: VotersLost,
+    /// How victims are chosen.
+    pub victims: Victims,
+    /// How often `fuzz` and `nightly` choose the fault.
+    pub search: Search,
+    /// The observation without which the fault does not count.
+    pub confirmed_by: Confirmation,
+    /// Draws the fault's parameters from the seed.
+    pub(crate) draw: fn(&mut Draw<'_>) -> Action,
+}
+
+/// The part of the system that a fault is injected into.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Family {
+    /// The processes of stores.
+    Process,
+    /// Leaders, replicas and boundaries of regions.
+    Region,
+    /// The connections between stores and PD.
+    Network,
+    /// The disks of stores and PD.
+    Disk,
+    /// The clocks of stores and PD.
+    Clock,
+    /// PD's processes and leadership.
+    Pd,
+    /// The tester's clients.
+    Client,
+}
+
+impl Family {
+    /// Returns the family's name for a heading.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Process => "Process",
+            Self::Region => "Region",
+            Self::Network => "Network",
+            Self::Disk => "Disk",
+            Self::Clock => "Clock",
+            Self::Pd => "PD",
+            Self::Client => "Client",
+        }
+    }
+}
+
+/// The smallest cluster that a fault needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Topology {
+    /// The number of stores.
+    pub stores: u32,
+    /// The number of replicas of a region.
+    pub replicas: u32,
+    /// The number of stores that hold no replica of a given region.
+    pub spare_stores: u32,
+    /// The number of PD members.
+    pub pds: u32,
+}
+
+impl Topology {
+    /// One store and one PD.
+    pub(crate) const ANY: Self = Self { stores: 1, replicas: 1, spare_stores: 0, pds: 1 };
+    /// A PD cluster with a leader and a follower.
+    pub(crate) const SEVERAL_PDS: Self = Self { pds: 2, ..Self::ANY };
+
+    pub(crate) const fn stores(stores: u32) -> Self {
+        Self { stores, ..Self::ANY }
+    }
+
+    pub(crate) const fn replicas(replicas: u32) -> Self {
+        Self { replicas, ..Self::ANY }
+    }
+
+    /// Returns the stores that must be added to a cluster of three, each with a replica.
+    pub fn stores_beyond_three(self) -> u32 {
+        self.spare_stores.max(self.stores.saturating_sub(3))
+    }
+}
+
+/// The voters of a region that a fault makes unavailable at once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum VotersLost {
+    /// None, or, in a partition, never so many that no side has a majority.
+    None,
+    /// One voter.
+    One,
+    /// Two voters.
+    Two,
+    /// All voters but one.
+    AllButOne,
+    /// All voters.
+    All,
+    /// All voters, and PD with them.
+    AllAndPd,
+}
+
+impl VotersLost {
+    /// Returns their number in a region with this many voters.
+    pub fn of(self, voters: u32) -> u32 {
+        match self {
+            Self::None => 0,
+            Self::One => 1,
+            Self::Two => 2,
+            Self::AllButOne => voters.saturating_sub(1),
+            Self::All | Self::AllAndPd => voters,
+        }
+    }
+}
+
+/// How a fault chooses its victims, with the roles that they can have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Victims {
+    /// By the roles that stores have when the fault begins.
+    ByRole(&'static [Role]),
+    /// The fault transfers leadership first, so that each store is its victim as a leader in turn.
+    EachLeader(&'static [Role]),
+}
+
+impl Victims {
+    /// Returns the roles that the victims can have.
+    pub fn roles(self) -> &'static [Role] {
+        match self {
+            Self::ByRole(roles) | Self::EachLeader(roles) => roles,
+        }
+    }
+}
+
+/// The role of a fault's victims in its region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    /// The leader.
+    Leader,
+    /// One or more followers.
+    Follower,
+    /// The leader together with followers.
+    Both,
+    /// A PD member.
+    Pd,
+    /// No process in particular.
+    Nobody,
+}
+
+/// How often the searches choose a fault. Weights are part of what a saved seed means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Search {
+    /// The weight in random plans. Faults of several steps weigh most, because single faults reach
+    /// the same states only by luck.
+    pub weight: usize,
+    /// The layer and weight in the rounds of guided plans. Of several similar faults, one has a
+    /// high weight and stands for the others.
+    pub guided: (Layer, u64),
+    /// True if the default nightly matrix has a row for the fault alone, besides `mix`.
+    pub nightly: bool,
+}
+
+/// The part that a fault plays in a round of a guided plan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Layer {
+    /// PD changes a region, which goes on serving.
+    Change,
+    /// Stores are down or cut off.
+    Outage,
+    /// All stores serve, under worse conditions.
+    Ambient,
+}
+
+/// The observation that confirms a fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Confirmation {
+    /// Every victim's process was seen paused or gone.
+    ProcessState,
+    /// PD reported the requested change.
+    ChangeAtPd,
+    /// PD reported a merge or its rollback, whatever happened to processes before.
+    Merge,
+    /// The mechanism measured this effect while the fault was active.
+    Measured(&'static str),
+}
+
+impl Confirmation {
+    /// Returns the observation in words.
+    pub fn description(self) -> &'static str {
+        match self {
+            Self::ProcessState => "process state",
+            Self::ChangeAtPd => "the change, reported by PD",
+            Self::Merge => "the merge or rollback, reported by PD",
+            Self::Measured(effect) => effect,
+        }
+    }
+}
