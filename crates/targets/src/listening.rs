@@ -5,26 +5,19 @@
 //! listen on the same port of other addresses. [`nemesis::RemoteHost`] asks other hosts.
 
 use nemesis::ProcessIdentity;
-use std::{
-    collections::BTreeSet,
-    fs,
-    net::{IpAddr, Ipv4Addr, Ipv6Addr},
-    thread::sleep,
-    time::Duration,
-};
+use procfs::net::{self, TcpNetEntry, TcpState};
+use std::{collections::BTreeSet, fs, net::IpAddr, thread::sleep, time::Duration};
 
 /// The time until another look at a port that several processes hold, and the number of such looks.
 const FORK_LASTS: Duration = Duration::from_millis(20);
 const FORKS_AWAITED: u32 = 50;
-/// The state `LISTEN` in `/proc/net/tcp`.
-const LISTEN: &str = "0A";
 
 /// A listening socket.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Socket {
     address: IpAddr,
-    inode: String,
-    user: String,
+    inode: u64,
+    user: u32,
 }
 
 /// The process that connections to a TCP port of these addresses of this machine reach, or the
@@ -34,9 +27,9 @@ pub fn process(addresses: &[IpAddr], port: u16) -> Result<ProcessIdentity, Strin
     if sockets.is_empty() {
         return Err(format!("nobody listens on port {port} of this machine"));
     }
-    let links: BTreeSet<String> =
-        sockets.iter().map(|socket| format!("socket:[{}]", socket.inode)).collect();
-    let holders = || processes().filter(|pid| holds(*pid, &links)).collect::<Vec<u32>>();
+    let inodes: BTreeSet<u64> = sockets.iter().map(|socket| socket.inode).collect();
+    let holds = |pid: &u32| socket_inodes(*pid).any(|inode| inodes.contains(&inode));
+    let holders = || processes().filter(holds).collect::<Vec<u32>>();
     let mut owners = holders();
     // A fork holds the sockets of its parent until it begins a program of its own.
     for _ in 0..FORKS_AWAITED {
@@ -49,7 +42,7 @@ pub fn process(addresses: &[IpAddr], port: u16) -> Result<ProcessIdentity, Strin
     match owners.as_slice() {
         [pid] => ProcessIdentity::of(*pid).ok_or_else(|| format!("process {pid} has just ended")),
         [] => {
-            let user = &sockets[0].user;
+            let user = sockets[0].user;
             Err(format!(
                 "the process that listens on port {port} belongs to user {user}, and only that user or root may look \
                  for it: run the tester as one of them"
@@ -73,61 +66,38 @@ fn reached(sockets: Vec<Socket>, addresses: &[IpAddr]) -> Vec<Socket> {
 
 /// The sockets that listen on a port.
 fn listening_sockets(port: u16) -> Vec<Socket> {
-    let tables = ["/proc/net/tcp", "/proc/net/tcp6"].map(fs::read_to_string);
-    let lines = tables.iter().flatten().flat_map(|table| table.lines().skip(1));
-    lines.filter_map(|line| listening(line, port)).collect()
+    let entries = [net::tcp(), net::tcp6()].into_iter().flatten().flatten();
+    entries.filter_map(|entry| listening(&entry, port)).collect()
 }
 
-fn listening(line: &str, port: u16) -> Option<Socket> {
-    let fields: Vec<&str> = line.split_ascii_whitespace().collect();
-    let (address, local_port) = fields.get(1)?.rsplit_once(':')?;
-    let is_ours = u16::from_str_radix(local_port, 16).ok()? == port && *fields.get(3)? == LISTEN;
-    if !is_ours {
-        return None;
-    }
-    Some(Socket {
-        address: parsed(address)?,
-        inode: (*fields.get(9)?).to_owned(),
-        user: (*fields.get(7)?).to_owned(),
+fn listening(entry: &TcpNetEntry, port: u16) -> Option<Socket> {
+    (entry.local_address.port() == port && entry.state == TcpState::Listen).then(|| Socket {
+        address: entry.local_address.ip().to_canonical(),
+        inode: entry.inode,
+        user: entry.uid,
     })
 }
 
-/// An address as the kernel prints it: words of 32 bits in hexadecimal, each in the byte order of
-/// the machine.
-fn parsed(address: &str) -> Option<IpAddr> {
-    let word = |at: usize| {
-        let word = u32::from_str_radix(address.get(at * 8..at * 8 + 8)?, 16).ok()?;
-        Some(word.to_ne_bytes())
-    };
-    match address.len() {
-        8 => Some(IpAddr::V4(Ipv4Addr::from(word(0)?))),
-        32 => {
-            let words = [word(0)?, word(1)?, word(2)?, word(3)?];
-            let mut bytes = [0; 16];
-            bytes.copy_from_slice(&words.concat());
-            Some(IpAddr::V6(Ipv6Addr::from(bytes)).to_canonical())
-        }
-        _ => None,
-    }
-}
-
 fn processes() -> impl Iterator<Item = u32> {
-    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+    let all = procfs::process::all_processes().into_iter().flatten().flatten();
+    all.map(|process| process.pid.cast_unsigned())
 }
 
-fn holds(pid: u32, links: &BTreeSet<String>) -> bool {
-    let files = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
-    files
-        .filter_map(|file| fs::read_link(file.path()).ok())
-        .any(|link| link.to_str().is_some_and(|link| links.contains(link)))
+/// The inodes of a process's sockets. The proxy calls this for every new connection, so it makes
+/// one system call per descriptor, where `procfs` makes four.
+pub(crate) fn socket_inodes(pid: u32) -> impl Iterator<Item = u64> {
+    let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+    descriptors.filter_map(|descriptor| {
+        let target = fs::read_link(descriptor.path()).ok()?;
+        target.to_str()?.strip_prefix("socket:[")?.strip_suffix(']')?.parse().ok()
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use std::{
-        net::{Ipv4Addr, TcpListener},
+        net::{Ipv4Addr, TcpListener, TcpStream},
         process::{Command, Stdio},
     };
 
@@ -147,14 +117,13 @@ mod tests {
     }
 
     #[test]
-    fn a_line_of_the_table_is_read() {
-        let line = "   0: 0100007F:4EC0 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 12345 1 0";
-        let socket = Socket { address: LOOPBACK, inode: "12345".into(), user: "1000".into() };
-        if cfg!(target_endian = "little") {
-            assert_eq!(listening(line, 20160), Some(socket));
-        }
-        assert_eq!(listening(line, 20161), None);
-        assert_eq!(listening(&line.replace(" 0A ", " 01 "), 20160), None);
+    fn a_connection_is_no_listener() {
+        let listener = TcpListener::bind((LOOPBACK, 0)).expect("bound");
+        let address = listener.local_addr().expect("bound");
+        let _connection = (TcpStream::connect(address).expect("connected"), listener.accept());
+        let found = reached(listening_sockets(address.port()), &[LOOPBACK]);
+        let users: Vec<u32> = found.iter().map(|socket| socket.user).collect();
+        assert_eq!(users, [nix::unistd::geteuid().as_raw()]);
     }
 
     #[test]
@@ -179,8 +148,8 @@ mod tests {
     fn a_socket_bound_to_all_addresses_is_reached_where_no_other_is_bound() {
         let socket = |address: &str| Socket {
             address: address.parse().expect("an address"),
-            inode: address.into(),
-            user: "0".into(),
+            inode: 0,
+            user: 0,
         };
         let all = || vec![socket("0.0.0.0"), socket("127.0.0.1"), socket("10.0.0.7")];
         let at = |address: &str| [address.parse().expect("an address")];

@@ -102,7 +102,7 @@ fn shown(value: Option<&Value>) -> String {
 /// Bytes as a string; as a keyword if they are no text.
 pub(super) fn quoted(bytes: &[u8]) -> String {
     let Ok(text) = std::str::from_utf8(bytes) else {
-        return bytes.iter().fold(":hex-".to_owned(), |hex, byte| format!("{hex}{byte:02x}"));
+        return format!(":hex-{}", hex::encode(bytes));
     };
     let mut shown = String::with_capacity(text.len() + 2);
     shown.push('"');

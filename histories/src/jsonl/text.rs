@@ -16,7 +16,7 @@ impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match std::str::from_utf8(&self.0) {
             Ok(text) => f.write_str(text),
-            Err(_) => write!(f, "hex:{}", to_hex(&self.0)),
+            Err(_) => write!(f, "hex:{}", hex::encode(&self.0)),
         }
     }
 }
@@ -27,7 +27,7 @@ impl Serialize for Text {
             return serializer.serialize_str(text);
         }
         let mut map = serializer.serialize_map(Some(1))?;
-        map.serialize_entry("hex", &to_hex(&self.0))?;
+        map.serialize_entry("hex", &hex::encode(&self.0))?;
         map.end()
     }
 }
@@ -58,30 +58,8 @@ impl<'de> Visitor<'de> for TextVisitor {
         if name != "hex" || map.next_key::<String>()?.is_some() {
             return Err(de::Error::custom("expected {\"hex\":\"…\"} and nothing else in it"));
         }
-        from_hex(&digits).map(Text).ok_or_else(|| {
-            de::Error::custom(format!("\"{digits}\" is not a row of hex digit pairs"))
-        })
+        hex::decode(&digits)
+            .map(Text)
+            .map_err(|_| de::Error::custom(format!("\"{digits}\" is not a row of hex digit pairs")))
     }
-}
-
-/// Lower-case hex digits.
-pub(super) fn to_hex(bytes: &[u8]) -> String {
-    const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    bytes
-        .iter()
-        .flat_map(|byte| [byte >> 4, byte & 15])
-        .map(|digit| char::from(DIGITS[usize::from(digit)]))
-        .collect()
-}
-
-fn from_hex(digits: &str) -> Option<Vec<u8>> {
-    let digit = |byte: u8| char::from(byte).to_digit(16);
-    if !digits.len().is_multiple_of(2) {
-        return None;
-    }
-    digits
-        .as_bytes()
-        .chunks_exact(2)
-        .map(|pair| u8::try_from(digit(pair[0])? * 16 + digit(pair[1])?).ok())
-        .collect()
 }

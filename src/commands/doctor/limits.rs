@@ -4,6 +4,10 @@
 //! guessed.
 
 use crate::commands::check_list::CheckResult::{self, Bad, Good, Limits};
+use procfs::{
+    Current, Meminfo,
+    process::{self, Limit, LimitValue, Process},
+};
 use std::{
     fs,
     hint::black_box,
@@ -46,18 +50,17 @@ fn cores() -> CheckResult {
 }
 
 fn memory() -> CheckResult {
-    match proc_number("/proc/meminfo", "MemAvailable:") {
-        Some(kib) if kib / 1024 >= MEMORY_MIN_MIB => Good(format!("{} MiB available", kib / 1024)),
-        Some(kib) => Limits(format!(
-            "{} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys",
-            kib / 1024
+    match Meminfo::current().ok().and_then(|it| it.mem_available).map(|bytes| bytes >> 20) {
+        Some(mib) if mib >= MEMORY_MIN_MIB => Good(format!("{mib} MiB available")),
+        Some(mib) => Limits(format!(
+            "{mib} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys"
         )),
         None => Limits("unknown: /proc/meminfo does not say".into()),
     }
 }
 
 fn open_files() -> CheckResult {
-    match proc_number("/proc/self/limits", "Max open files") {
+    match soft_limit(|limits| limits.max_open_files) {
         None => Limits("unknown: /proc/self/limits does not say".into()),
         Some(files) if files < OPEN_FILES_MIN => Limits(format!(
             "{files} a process: many clients or regions will not fit; raise it with ulimit -n {OPEN_FILES_MIN}"
@@ -71,7 +74,7 @@ fn open_files() -> CheckResult {
 }
 
 fn processes() -> CheckResult {
-    match proc_number("/proc/self/limits", "Max processes") {
+    match soft_limit(|limits| limits.max_processes) {
         None => Limits("unknown: /proc/self/limits does not say".into()),
         Some(threads) if threads < 512 => Limits(format!(
             "{threads} threads of this user in all: raise it with ulimit -u, or use fewer --stores"
@@ -135,10 +138,11 @@ fn shown(limit: u64) -> String {
     if limit == u64::MAX { "any number".into() } else { limit.to_string() }
 }
 
-/// Returns the number after a name in a file of `/proc`; `u64::MAX` = unlimited.
-fn proc_number(path: &str, name: &str) -> Option<u64> {
-    let text = fs::read_to_string(path).ok()?;
-    let line = text.lines().find_map(|line| line.strip_prefix(name))?;
-    let word = line.split_whitespace().next()?;
-    if word == "unlimited" { Some(u64::MAX) } else { word.parse().ok() }
+/// Returns a soft limit of this process; `u64::MAX` = unlimited.
+fn soft_limit(pick: fn(&process::Limits) -> Limit) -> Option<u64> {
+    let limits = Process::myself().and_then(|it| it.limits()).ok()?;
+    Some(match pick(&limits).soft_limit {
+        LimitValue::Unlimited => u64::MAX,
+        LimitValue::Value(limit) => limit,
+    })
 }

@@ -76,8 +76,8 @@ impl Part {
             seconds,
             judged_seconds,
             history_bytes,
-            memory_mib: memory_mib("VmRSS:"),
-            memory_max_mib: memory_mib("VmHWM:"),
+            memory_mib: memory_mib(|status| status.vmrss),
+            memory_max_mib: memory_mib(|status| status.vmhwm),
         }
     }
 
@@ -98,10 +98,9 @@ impl Part {
 }
 
 /// Returns a value of this process' memory from `/proc`, MiB.
-fn memory_mib(name: &str) -> Option<u64> {
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix(name))?;
-    line.split_whitespace().next()?.parse::<u64>().ok().map(|kib| kib / 1024)
+fn memory_mib(kib: fn(&procfs::process::Status) -> Option<u64>) -> Option<u64> {
+    let status = procfs::process::Process::myself().and_then(|it| it.status()).ok()?;
+    Some(kib(&status)? / 1024)
 }
 
 impl Tally {

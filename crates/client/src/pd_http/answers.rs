@@ -303,22 +303,12 @@ impl TryFrom<RegionAnswer> for PdRegion {
 }
 
 fn from_hex(text: &str) -> Result<Vec<u8>, String> {
-    let digit = |byte: u8| char::from(byte).to_digit(16).map(|digit| digit as u8);
-    let (pairs, rest) = text.as_bytes().as_chunks::<2>();
-    let bytes: Option<Vec<u8>> =
-        pairs.iter().map(|[high, low]| Some(digit(*high)? << 4 | digit(*low)?)).collect();
-    bytes.filter(|_| rest.is_empty()).ok_or_else(|| format!("{text:?} is not hexadecimal"))
+    hex::decode(text).map_err(|_| format!("{text:?} is not hexadecimal"))
 }
 
 /// Returns a key as PD writes it: in hexadecimal, upper case.
 pub fn to_hex(bytes: &[u8]) -> String {
-    use std::fmt::Write;
-    let mut text = String::with_capacity(bytes.len() * 2);
-    for byte in bytes {
-        // Writing to a string cannot fail.
-        let _ = write!(text, "{byte:02X}");
-    }
-    text
+    hex::encode_upper(bytes)
 }
 
 #[cfg(test)]

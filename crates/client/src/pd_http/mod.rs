@@ -7,6 +7,8 @@ mod answers;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
 
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use crate::deprecated::{Member, Peer, Region, Store};
 pub use answers::{
     Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, ServerBuild,
     to_hex,
@@ -438,17 +440,7 @@ fn reason(error: &reqwest::Error) -> String {
 /// A key as a segment of a path. PD decodes it once, so every byte that is not plain is written in
 /// hex.
 fn percent_encoded(key: &[u8]) -> String {
-    use std::fmt::Write;
-    let mut encoded = String::with_capacity(key.len() * 3);
-    for byte in key {
-        if byte.is_ascii_alphanumeric() {
-            encoded.push(char::from(*byte));
-        } else {
-            // Writing to a string cannot fail.
-            let _ = write!(encoded, "%{byte:02X}");
-        }
-    }
-    encoded
+    percent_encoding::percent_encode(key, percent_encoding::NON_ALPHANUMERIC).to_string()
 }
 
 #[cfg(test)]

@@ -9,11 +9,11 @@
 //! some milliseconds. So it serves everybody who waits when it begins.
 
 use super::{ProcessNumber, socket_diagnosis};
-use crate::locks::lock;
+use crate::{listening::socket_inodes, locks::lock};
+use procfs::process::{Process, all_processes};
 use std::{
     collections::BTreeMap,
-    fs,
-    net::{IpAddr, SocketAddr},
+    net::SocketAddr,
     sync::{Arc, Mutex},
     thread::sleep,
     time::{Duration, Instant},
@@ -88,7 +88,7 @@ impl Callers {
             let pids = lock(&self.pids).clone();
             let in_group = |(pid, group): (u32, u32)| {
                 let number = pids.get(&group)?;
-                sockets(pid).any(|its| its == inode).then_some(*number)
+                socket_inodes(pid).any(|its| its == inode).then_some(*number)
             };
             if let Some(number) = processes().find_map(in_group) {
                 return Caller::Process(number);
@@ -99,9 +99,10 @@ impl Callers {
     }
 
     fn owners(&self) -> Owners {
-        let own = sockets(std::process::id()).map(|inode| (inode, Caller::Client));
+        let own = socket_inodes(std::process::id()).map(|inode| (inode, Caller::Client));
         let pids = lock(&self.pids).clone();
-        let of = |(pid, number)| sockets(pid).map(move |inode| (inode, Caller::Process(number)));
+        let of =
+            |(pid, number)| socket_inodes(pid).map(move |inode| (inode, Caller::Process(number)));
         own.chain(pids.into_iter().flat_map(of)).collect()
     }
 }
@@ -115,68 +116,27 @@ fn socket(own: SocketAddr, peer: SocketAddr) -> Option<u64> {
 
 /// Finds the socket's inode in the kernel's tables, which every kernel has.
 fn in_tables(own: SocketAddr, peer: SocketAddr) -> Option<u64> {
-    // A socket of IPv6 may speak IPv4: its addresses are then mapped ones.
-    let files = [("/proc/self/net/tcp", false), ("/proc/self/net/tcp6", true)];
-    files.into_iter().find_map(|(file, mapped)| {
-        let both = format!(" {} {} ", in_hex(own, mapped)?, in_hex(peer, mapped)?);
-        let table = fs::read_to_string(file).ok()?;
-        let (_, rest) = table.split_once(&both)?;
-        // State, queues, timer, retransmissions, user and timeout come before it.
-        rest.split_ascii_whitespace().nth(6)?.parse().ok()
-    })
-}
-
-/// An address as the kernel prints it: words of four bytes in the machine's order.
-fn in_hex(address: SocketAddr, mapped: bool) -> Option<String> {
-    let words = |octets: &[u8]| -> String {
-        let word = |bytes: &[u8]| u32::from_ne_bytes([bytes[0], bytes[1], bytes[2], bytes[3]]);
-        let words: Vec<String> =
-            octets.chunks_exact(4).map(|bytes| format!("{:08X}", word(bytes))).collect();
-        words.concat()
-    };
-    let ip = match (address.ip(), mapped) {
-        (IpAddr::V4(ip), false) => words(&ip.octets()),
-        (IpAddr::V4(ip), true) => words(&ip.to_ipv6_mapped().octets()),
-        (IpAddr::V6(ip), true) => words(&ip.octets()),
-        (IpAddr::V6(_), false) => return None,
-    };
-    Some(format!("{ip}:{:04X}", address.port()))
-}
-
-/// The inodes of a process's sockets.
-fn sockets(pid: u32) -> impl Iterator<Item = u64> {
-    let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
-    descriptors.filter_map(|descriptor| {
-        let target = fs::read_link(descriptor.path()).ok()?;
-        target.to_str()?.strip_prefix("socket:[")?.strip_suffix(']')?.parse().ok()
-    })
+    // An IPv6 socket may speak IPv4: its addresses are then mapped ones.
+    let canonical = |address: SocketAddr| (address.ip().to_canonical(), address.port());
+    let wanted = [own, peer].map(canonical);
+    let this = Process::myself().ok()?;
+    let tables = [Process::tcp, Process::tcp6].into_iter().filter_map(|table| table(&this).ok());
+    let entry = tables
+        .flatten()
+        .find(|entry| [entry.local_address, entry.remote_address].map(canonical) == wanted)?;
+    Some(entry.inode)
 }
 
 /// All processes with their process groups.
 fn processes() -> impl Iterator<Item = (u32, u32)> {
-    fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(|entry| {
-        let pid: u32 = entry.file_name().to_str()?.parse().ok()?;
-        let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
-        // The name may hold anything, so it is skipped up to its last parenthesis.
-        let (_, rest) = stat.rsplit_once(')')?;
-        Some((pid, rest.split_ascii_whitespace().nth(2)?.parse().ok()?))
-    })
+    let stats = all_processes().into_iter().flatten().flatten().filter_map(|it| it.stat().ok());
+    stats.map(|stat| (stat.pid.cast_unsigned(), stat.pgrp.cast_unsigned()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use std::net::{Ipv4Addr, TcpListener, TcpStream};
-
-    #[test]
-    fn addresses_are_written_as_the_kernel_prints_them() {
-        let address = SocketAddr::from(([127, 0, 0, 1], 20160));
-        if cfg!(target_endian = "little") {
-            assert_eq!(in_hex(address, false).as_deref(), Some("0100007F:4EC0"));
-            let mapped = "0000000000000000FFFF00000100007F:4EC0";
-            assert_eq!(in_hex(address, true).as_deref(), Some(mapped));
-        }
-    }
 
     #[test]
     fn a_connection_is_its_processs_and_a_closed_one_nobodys() {

@@ -9,7 +9,7 @@
 //! remove
 //! ```
 
-use super::{Now, regions::Region, saved::hex};
+use super::{Now, regions::Region};
 use crate::pd::go_text;
 use proto::{eraftpb::ConfChangeType, metapb, pdpb};
 use std::time::Duration;
@@ -403,7 +403,7 @@ impl Operator {
                 Some(Step::Split { policy, keys }) => {
                     let policy = policy.as_str_name();
                     let brief = format!("split: region {} use policy {policy}", self.region);
-                    let keys: Vec<_> = keys.iter().map(|key| hex(key)).collect();
+                    let keys: Vec<_> = keys.iter().map(hex::encode_upper).collect();
                     let at = if keys.is_empty() {
                         String::new()
                     } else {

@@ -13,7 +13,7 @@ use super::{
 };
 use proto::metapb;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt::Write, time::Duration};
+use std::{collections::BTreeMap, time::Duration};
 
 /// The version of both documents.
 pub const FORMAT: u32 = 1;
@@ -71,22 +71,6 @@ pub struct SavedRegion {
     pub version: u64,
     /// Peer id, store id, role.
     pub peers: Vec<(u64, u64, i32)>,
-}
-
-/// Upper-case hex, as PD writes keys.
-pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02X}");
-        text
-    })
-}
-
-/// Decodes hex, upper or lower case.
-pub fn unhex(text: &str) -> Option<Vec<u8>> {
-    let digits: Option<Vec<u8>> =
-        text.chars().map(|c| c.to_digit(16).map(|digit| digit as u8)).collect();
-    let digits = digits.filter(|digits| digits.len() % 2 == 0)?;
-    Some(digits.chunks_exact(2).map(|pair| pair[0] << 4 | pair[1]).collect())
 }
 
 impl From<&Store> for SavedStore {
@@ -151,8 +135,8 @@ impl From<&Regions> for SavedRegions {
     fn from(regions: &Regions) -> Self {
         let saved = |region: &Region| SavedRegion {
             id: region.meta.id,
-            start_key: hex(&region.meta.start_key),
-            end_key: hex(&region.meta.end_key),
+            start_key: hex::encode_upper(&region.meta.start_key),
+            end_key: hex::encode_upper(&region.meta.end_key),
             conf_ver: region.epoch().conf_ver,
             version: region.epoch().version,
             peers: region.meta.peers.iter().map(|p| (p.id, p.store_id, p.role)).collect(),
@@ -168,8 +152,8 @@ impl SavedRegion {
         Some(Region {
             meta: metapb::Region {
                 id: self.id,
-                start_key: unhex(&self.start_key)?,
-                end_key: unhex(&self.end_key)?,
+                start_key: hex::decode(&self.start_key).ok()?,
+                end_key: hex::decode(&self.end_key).ok()?,
                 region_epoch: Some(metapb::RegionEpoch {
                     conf_ver: self.conf_ver,
                     version: self.version,
@@ -178,18 +162,5 @@ impl SavedRegion {
             },
             ..Region::default()
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn hex_there_and_back() {
-        assert_eq!(hex(&[0x72, 0, 0xFB]), "7200FB");
-        assert_eq!(unhex("7200fB"), Some(vec![0x72, 0, 0xFB]));
-        assert_eq!(unhex("7"), None);
-        assert_eq!(unhex("zz"), None);
     }
 }

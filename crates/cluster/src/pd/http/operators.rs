@@ -4,7 +4,7 @@ use super::{
     Context,
     answer::{compact, object, outcome, pretty, refused, text},
 };
-use crate::pd::core::{Refusal, admin::Order, saved::unhex};
+use crate::pd::core::{Refusal, admin::Order};
 use axum::{
     Router,
     body::Bytes,
@@ -162,7 +162,7 @@ fn split_of(request: &Map<String, Value>) -> Result<Order, Said> {
     for key in request.get("keys").and_then(Value::as_array).into_iter().flatten() {
         let key =
             key.as_str().ok_or_else(|| (StatusCode::BAD_REQUEST, "bad format keys".to_owned()))?;
-        let bytes = unhex(key).ok_or_else(|| {
+        let bytes = hex::decode(key).map_err(|_| {
             let said = format!("split key {key} is not in hex format");
             (StatusCode::INTERNAL_SERVER_ERROR, said)
         })?;

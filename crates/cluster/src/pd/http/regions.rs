@@ -4,11 +4,7 @@ use super::{
     Context,
     answer::{compact, pretty, refused, text},
 };
-use crate::pd::core::{
-    Core, Refusal,
-    regions::Region,
-    saved::{hex, unhex},
-};
+use crate::pd::core::{Core, Refusal, regions::Region};
 use axum::{
     Router,
     extract::{Path, Query, State},
@@ -66,7 +62,7 @@ async fn scan(State(context): State<Context>, Query(query): Arguments, uri: Uri)
     let is_hex = query.get("format").is_some_and(|format| format == "hex");
     let key = |name: &str| {
         let given = argument(&uri, name);
-        if is_hex { unhex(std::str::from_utf8(&given).ok()?) } else { Some(given) }
+        if is_hex { hex::decode(given).ok() } else { Some(given) }
     };
     let (Some(start), Some(end)) = (key("key"), key("end_key")) else { return bad_hex() };
     let limit = query.get("limit").and_then(|limit| limit.parse::<i64>().ok());
@@ -130,12 +126,15 @@ async fn holes(State(context): State<Context>) -> Response {
         for region in core.regions().scan(b"", b"", 0) {
             if end.as_ref().is_some_and(|end| *end != region.meta.start_key) {
                 let from = end.unwrap_or_default();
-                holes.push(json!([hex(&from), hex(&region.meta.start_key)]));
+                holes.push(json!([
+                    hex::encode_upper(&from),
+                    hex::encode_upper(&region.meta.start_key)
+                ]));
             }
             end = Some(region.meta.end_key.clone()).filter(|end| !end.is_empty());
         }
         if let Some(end) = end {
-            holes.push(json!([hex(&end), ""]));
+            holes.push(json!([hex::encode_upper(&end), ""]));
         }
         Value::Array(holes)
     })
@@ -192,9 +191,9 @@ async fn by_key(State(context): State<Context>, Query(query): Arguments, uri: Ur
     let encoded = uri.path().split_once("/region/key/").map_or("", |(_, key)| key);
     let mut key = percent_decoded(encoded);
     if query.get("format").is_some_and(|format| format == "hex") {
-        match std::str::from_utf8(&key).ok().and_then(unhex) {
-            Some(bytes) => key = bytes,
-            None => return bad_hex(),
+        match hex::decode(&key) {
+            Ok(bytes) => key = bytes,
+            Err(_) => return bad_hex(),
         }
     }
     view(&context, |core| region_json(core.regions().by_key(&key)))
@@ -238,23 +237,9 @@ fn argument(uri: &Uri, name: &str) -> Vec<u8> {
     pairs.find(|(its_name, _)| *its_name == name).map_or_else(Vec::new, |it| percent_decoded(it.1))
 }
 
+/// Decodes like Go's `url.QueryUnescape`, which PD applies to the path too: `+` is a space.
 fn percent_decoded(text: &str) -> Vec<u8> {
-    let bytes = text.as_bytes();
-    let mut decoded = Vec::with_capacity(bytes.len());
-    let mut at = 0;
-    while at < bytes.len() {
-        let escaped =
-            (bytes[at] == b'%').then(|| text.get(at + 1..at + 3).and_then(unhex)).flatten();
-        if let Some(byte) = escaped {
-            decoded.extend(byte);
-            at += 3;
-        } else {
-            // Decoded like Go's `url.QueryUnescape`, which PD applies to the path.
-            decoded.push(if bytes[at] == b'+' { b' ' } else { bytes[at] });
-            at += 1;
-        }
-    }
-    decoded
+    percent_encoding::percent_decode_str(&text.replace('+', " ")).collect()
 }
 
 fn list<'a>(regions: impl Iterator<Item = &'a Region>) -> Value {
@@ -280,8 +265,8 @@ fn region_json(region: Option<&Region>) -> Value {
     let nobody = json!({ "role_name": "" });
     if let Some(region) = region {
         json["id"] = json!(region.meta.id);
-        json["start_key"] = json!(hex(&region.meta.start_key));
-        json["end_key"] = json!(hex(&region.meta.end_key));
+        json["start_key"] = json!(hex::encode_upper(&region.meta.start_key));
+        json["end_key"] = json!(hex::encode_upper(&region.meta.end_key));
         let epoch = region.epoch();
         json["epoch"] = json!({ "conf_ver": epoch.conf_ver, "version": epoch.version });
         json["peers"] = region.meta.peers.iter().map(peer_json).collect();

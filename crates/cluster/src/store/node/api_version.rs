@@ -81,12 +81,12 @@ fn mismatch(
         return Some(Mismatch::ApiVersionNotMatched { cmd, storage_api_version, req_api_version });
     }
     if let Some(key) = checked.keys.iter().find(|key| !is_right(key.first().copied())) {
-        let key = hexadecimal(key);
+        let key = hex::encode_upper(key);
         return Some(Mismatch::InvalidKeyMode { cmd, storage_api_version, key });
     }
     let is_invalid = |range: &&(&[u8], &[u8])| !is_right(first_of_range(**range));
     let (start, end) = checked.ranges.iter().find(is_invalid)?;
-    let range = (Some(hexadecimal(start)), Some(hexadecimal(end)));
+    let range = (Some(hex::encode_upper(start)), Some(hex::encode_upper(end)));
     Some(Mismatch::InvalidKeyRangeMode { cmd, storage_api_version, range })
 }
 
@@ -94,10 +94,6 @@ fn mismatch(
 fn first_of_range((start, end): (&[u8], &[u8])) -> Option<u8> {
     let first = *start.first()?;
     (end.first() == Some(&first) || end == [first.wrapping_add(1)]).then_some(first)
-}
-
-fn hexadecimal(key: &[u8]) -> String {
-    key.iter().fold(String::new(), |hex, byte| format!("{hex}{byte:02X}"))
 }
 
 /// The keys of a request with TiKV's name for its command; `None` if TiKV does not check it.

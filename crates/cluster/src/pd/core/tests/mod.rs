@@ -3,11 +3,7 @@
 mod world;
 
 use super::{
-    Core, Refusal,
-    admin::Order,
-    operator::Progress,
-    saved::{SavedRegions, hex},
-    stores::Condition,
+    Core, Refusal, admin::Order, operator::Progress, saved::SavedRegions, stores::Condition,
 };
 use crate::profile::Profile;
 use proptest::prelude::*;
@@ -34,7 +30,7 @@ fn a_new_cluster_has_five_regions_of_three_replicas_spread_out_and_then_rests() 
         .regions()
         .scan(b"", b"", 0)
         .into_iter()
-        .map(|region| (hex(&region.meta.start_key), region.meta.id))
+        .map(|region| (hex::encode_upper(&region.meta.start_key), region.meta.id))
         .collect();
     let starts: Vec<_> = bounds.iter().map(|(start, _)| start.as_str()).collect();
     let expected = [
