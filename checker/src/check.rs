@@ -10,11 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::counterexample;
 use crate::engine::{self, Decision, Judgement};
 use crate::findings;
-use crate::history::{History, KeyHistory};
+use crate::history::History;
 use crate::key_count::key_counts;
+use crate::key_history::KeyHistory;
 use crate::options::Options;
-use crate::transactions::{self, TransactionsVerdict};
-use crate::verdict::{Contradiction, KeyCount, KeyVerdict, Validity, Verdict};
+use crate::transactions;
+use crate::verdict::{Contradiction, KeyCount, KeyVerdict, TransactionsVerdict, Validity, Verdict};
 
 /// Judges a history.
 pub fn check(history: &History, options: &Options) -> Verdict {

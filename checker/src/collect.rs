@@ -33,8 +33,9 @@ use rayon::prelude::*;
 use rustc_hash::FxBuildHasher;
 
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NEVER, NOTHING, PRESENT, UNLIKE, ValueId};
-use crate::history::{History, KeyHistory};
+use crate::history::History;
 use crate::intern::Interner;
+use crate::key_history::KeyHistory;
 use crate::range::{DeleteRange, Scan, covered};
 use crate::settle::CALLS_MIN;
 use crate::transactions::When;

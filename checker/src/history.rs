@@ -6,13 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use histories::{Answer, ClientId, Key, Operation, import::number_in_file};
+use histories::{Answer, ClientId, Operation, import::number_in_file};
 
-use crate::call::Call;
 use crate::faults::Faults;
 use crate::intern::Interner;
+use crate::key_history::KeyHistory;
 use crate::range::{DeleteRange, Scan};
-use crate::settle::Settled;
 use crate::transactions::Recorded;
 use crate::verdict::{Contradiction, KeyCount, OperationCounts};
 
@@ -43,24 +42,6 @@ pub struct History {
     pub(crate) is_late: bool,
     /// The transactions, which are judged apart from all other operations.
     pub(crate) transactions: Recorded,
-}
-
-/// The calls on one key.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct KeyHistory {
-    pub(crate) key: Key,
-    /// The key's number in the interner of values.
-    pub(crate) number: u32,
-    /// The calls, in the order of invocation.
-    pub(crate) calls: Vec<Call>,
-    /// Writes that are said to have had no effect, CAS that did not swap among them.
-    pub(crate) failed: Vec<Call>,
-    /// The number of different values that the key had; they are numbered from 1.
-    pub(crate) values: u32,
-    /// True if nobody asks for the key: its calls are not held.
-    pub(crate) is_excluded: bool,
-    /// The part of the key's history that is judged already.
-    pub(crate) settled: Settled,
 }
 
 impl History {

@@ -32,14 +32,18 @@ mod call;
 mod check;
 mod collect;
 mod counterexample;
+mod deprecated;
 mod engine;
 mod faults;
 mod findings;
 mod history;
 mod intern;
 mod key_count;
+mod key_history;
+mod lanes;
 mod near_linear;
 mod options;
+mod padding;
 mod presence;
 mod proof;
 mod range;
@@ -49,15 +53,14 @@ mod verdict;
 
 pub use check::{ReadAgain, check};
 pub use collect::Collector;
-pub use counterexample::{Counterexample, Explained};
-pub use findings::{CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant};
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use deprecated::Operations;
 pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
 pub use proof::{KeyProof, Proof, ProofLine, prove};
-pub use transactions::{
-    Anomalous, AnomalyKind, Timestamps, TransactionsProof, TransactionsVerdict,
-};
+pub use transactions::TransactionsProof;
 pub use verdict::{
-    Contradiction, DecidedBy, KeyCount, KeyVerdict, OperationCounts, Searched, Stretch, Undecided,
-    Validity, Verdict,
+    Anomalous, AnomalyKind, CallKind, Content, Contradiction, Counterexample, DecidedBy, Explained,
+    Finding, FindingKind, FindingRole, KeyCount, KeyVerdict, OlderState, OperationCounts,
+    Participant, Searched, Stretch, Timestamps, TransactionsVerdict, Undecided, Validity, Verdict,
 };

@@ -72,7 +72,7 @@ pub fn prove(history: &History, verdict: &Verdict, options: &Options) -> Vec<Pro
 
 fn prove_keys(history: &History, verdict: &Verdict) -> Vec<KeyProof> {
     let keys = history.keys.par_iter().zip(&verdict.keys);
-    let proof = |(key, judged): (&crate::history::KeyHistory, &crate::verdict::KeyVerdict)| {
+    let proof = |(key, judged): (&crate::key_history::KeyHistory, &crate::verdict::KeyVerdict)| {
         let proof = match (judged.validity, &judged.counterexample) {
             (Validity::Valid, _) => order(&key.calls).map(Proof::Order),
             (Validity::Invalid, Some(found)) => Some(Proof::NoOrder(found.operations.clone())),

@@ -6,7 +6,7 @@
 use histories::{Key, Operation};
 
 use crate::call::Call;
-use crate::history::KeyHistory;
+use crate::key_history::KeyHistory;
 
 /// A completed scan.
 #[derive(Debug, Clone)]

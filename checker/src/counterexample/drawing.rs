@@ -8,8 +8,8 @@
 //! In: calls. Out: lines of text, from [`super::lanes`].
 
 use super::Names;
-use super::lanes::{self, Drawn};
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE};
+use crate::lanes::{self, Drawn};
 
 /// Draws the calls, one of them marked.
 pub(super) fn draw(calls: &[Call], marked: Option<usize>, names: &Names<'_>) -> Vec<String> {

@@ -10,7 +10,8 @@ use histories::{Answer, ClientId, Event, Operation, Outcome, Process, What};
 
 use super::Names;
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NEVER, NOTHING, PRESENT, UNLIKE};
-use crate::history::{History, KeyHistory};
+use crate::history::History;
+use crate::key_history::KeyHistory;
 
 const NANOSECONDS_PER_SECOND: u64 = 1_000_000_000;
 

@@ -13,7 +13,6 @@ mod core;
 mod drawing;
 mod events;
 mod explained;
-pub(crate) mod lanes;
 mod minimize;
 mod sentence;
 mod support;
@@ -22,57 +21,16 @@ mod tests;
 
 use std::cell::Cell;
 
-use histories::Event;
 use histories::jsonl::Text;
-use serde::{Deserialize, Serialize};
 
 use crate::call::Call;
 use crate::engine::{self, Decision};
-use crate::history::{History, KeyHistory};
+use crate::history::History;
+use crate::key_history::KeyHistory;
 use crate::options::{Budget, Engine};
-use crate::verdict::DecidedBy;
+use crate::padding::unpadded;
+use crate::verdict::{Counterexample, DecidedBy, Explained};
 pub(crate) use sentence::lasting;
-
-/// The reason why a key is invalid, in as few operations as possible.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Counterexample {
-    /// One sentence that says why no order of the operations explains their answers.
-    pub sentence: String,
-    /// The event that invoked the operation that the sentence is about, if it is about one.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub about: Option<u64>,
-    /// The events of the judged history that invoked the operations, by index, in the order of
-    /// invocation.
-    pub operations: Vec<u64>,
-    /// True if some of the operations may not be needed: the work that minimizing may do was used
-    /// up before every one of them was looked at.
-    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
-    pub may_be_smaller: bool,
-    /// The operations as lanes over time, a line for each client; not to scale. The operation that
-    /// the sentence is about is marked (✗).
-    pub drawing: Vec<String>,
-    /// The longest beginning that can be explained: these operations, in this order. No other
-    /// operation can follow them. Empty if there is none, or if the counterexample is too large to
-    /// look for it.
-    #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    pub explained: Vec<Explained>,
-    /// The operations as a history of their own, which is judged invalid as well. Not part of
-    /// `verdict.json`.
-    #[serde(skip)]
-    pub events: Vec<Event>,
-}
-
-/// An operation of the beginning that can be explained.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Explained {
-    /// The index of the event that invoked the operation.
-    pub operation: u64,
-    /// The request and its answer, in a few words; for a value that expired, the expiry.
-    #[serde(rename = "words")]
-    pub label: String,
-    /// The key's state after the operation.
-    pub state: String,
-}
 
 /// Finds a counterexample in a key that is not linearizable, which took `explored` configurations
 /// to find out. A part that a search cannot decide within a few times that work counts as
@@ -140,15 +98,6 @@ pub(crate) struct Names<'a> {
 
 /// The length beyond which a value is cut in texts for a person.
 const SHOWN_CHARACTERS_MAX: usize = 40;
-
-/// The smallest number of dots at a value's end that count as padding.
-const PADDING_MIN: usize = 4;
-
-/// A value's text without the dots that pad it to its length.
-pub(crate) fn unpadded(text: &str) -> &str {
-    let trimmed = text.trim_end_matches('.');
-    if trimmed.is_empty() || text.len() - trimmed.len() < PADDING_MIN { text } else { trimmed }
-}
 
 impl<'a> Names<'a> {
     pub(crate) fn new(history: &'a History, key: &KeyHistory) -> Self {

@@ -7,7 +7,7 @@ use super::Names;
 use super::drawing::label;
 use crate::call::{ABSENT, Call, IMPOSSIBLE};
 use crate::engine::unique;
-use crate::history::KeyHistory;
+use crate::key_history::KeyHistory;
 use crate::near_linear::Clash;
 
 /// Returns the reason, and the call that the sentence is about, if there is one.

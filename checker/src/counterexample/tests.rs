@@ -10,7 +10,8 @@ use crate::call::{ANYTHING, Call, NOTHING};
 use crate::check::check;
 use crate::collect::Collector;
 use crate::engine::{self, Decision};
-use crate::history::{History, KeyHistory};
+use crate::history::History;
+use crate::key_history::KeyHistory;
 use crate::options::{Budget, Engine, Options};
 use crate::verdict::Validity;
 

@@ -10,7 +10,6 @@
 
 use std::collections::BTreeMap;
 
-use super::search::is_only_writer;
 use crate::call::{ABSENT, Call, NEVER, ValueId};
 
 /// A proof that a value came after others: its writer, or somebody who saw it, was invoked after
@@ -196,4 +195,9 @@ pub(super) fn there_by(
 ) -> u64 {
     let written = writers.get(&value).copied().flatten().map_or(0, |writer| writer.finish);
     first_seen.get(&value).map_or(written, |first| written.min(first.finish))
+}
+
+/// Returns true if nobody else wrote the call's value while it was looked at.
+pub(super) fn is_only_writer(writers: &BTreeMap<ValueId, Option<&Call>>, call: &Call) -> bool {
+    matches!(writers.get(&call.writes), Some(Some(writer)) if std::ptr::eq(*writer, call))
 }

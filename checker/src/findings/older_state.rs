@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use super::changes::Change;
-use super::search::{Search, is_only_writer, observes};
-use super::{Finding, FindingKind, FindingRole, OlderState};
+use super::changes::{Change, is_only_writer};
+use super::search::{Search, observes};
 use crate::call::{ABSENT, Call, PRESENT, ValueId};
 use crate::counterexample::lasting;
+use crate::verdict::{Finding, FindingKind, FindingRole, OlderState};
 
 /// The newer values by which a read of older state is named.
 struct Newer<'a> {

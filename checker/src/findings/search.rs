@@ -7,12 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use histories::jsonl::Text;
 
-use super::changes::{Changes, there_by};
-use super::{CallKind, Content, Finding, FindingKind, FindingRole, Participant};
+use super::changes::{Changes, is_only_writer, there_by};
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
 use crate::counterexample::Names;
-use crate::history::{History, KeyHistory};
+use crate::history::History;
+use crate::key_history::KeyHistory;
 use crate::presence::Presence;
+use crate::verdict::{CallKind, Content, Finding, FindingKind, FindingRole, Participant};
 
 /// The most findings that are named for a key.
 const FINDINGS_MAX: usize = 10;
@@ -244,11 +245,6 @@ fn kind(call: &Call) -> CallKind {
         (_, ABSENT) => CallKind::Expiry,
         _ => CallKind::Cas,
     }
-}
-
-/// Returns true if nobody else wrote the call's value while it was looked at.
-pub(super) fn is_only_writer(writers: &BTreeMap<ValueId, Option<&Call>>, call: &Call) -> bool {
-    matches!(writers.get(&call.writes), Some(Some(writer)) if std::ptr::eq(*writer, call))
 }
 
 /// The CAS that replaced values that were there at most once, by these values.

@@ -36,23 +36,10 @@ mod tests;
 
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, ValueId};
 use crate::engine::unique;
-use crate::history::KeyHistory;
+use crate::key_history::KeyHistory;
 
 /// The smallest number of a key's calls that are settled at once; fewer are not worth the trouble.
 pub(crate) const CALLS_MIN: usize = 16;
-
-/// The settled part of a key's history.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Settled {
-    /// Calls that were judged and forgotten.
-    pub(crate) calls: u64,
-    /// The time before which no further call may be invoked; 0 if nothing is settled.
-    pub(crate) until: u64,
-    /// True if the held calls have no order, whatever follows.
-    pub(crate) condemned: bool,
-    /// True if the held calls differ from those of the history.
-    pub(crate) altered: bool,
-}
 
 /// Settles as much of a key as possible, at least `calls_min` calls at once. Nothing that is
 /// invoked before `before` may come any more.

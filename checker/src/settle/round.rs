@@ -9,8 +9,9 @@
 use rayon::prelude::*;
 
 use crate::call::{ABSENT, Call, IMPOSSIBLE, ValueId};
-use crate::history::{History, KeyHistory};
+use crate::history::History;
 use crate::key_count::key_counts;
+use crate::key_history::KeyHistory;
 use crate::settle;
 
 impl History {

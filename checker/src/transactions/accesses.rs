@@ -10,9 +10,9 @@
 //! only if nobody wrote its keys since its start, so both states are the same.
 
 use crate::call::{ABSENT, ValueId};
+use crate::verdict::AnomalyKind;
 
 use super::Anomaly;
-use super::anomaly::AnomalyKind;
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What};
 
 /// A write of a key, the last one of its transaction.

@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::Link;
-use super::anomaly::AnomalyKind;
 use super::graph::{Circle, Edge};
 use super::order::{Why, start};
 use super::recorded::Recorded;
 use super::versions::Versions;
+use crate::verdict::AnomalyKind;
 
 /// The name of a circle.
 pub(super) fn kind(versions: &Versions, circle: &Circle<Why>) -> AnomalyKind {

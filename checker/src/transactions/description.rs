@@ -6,15 +6,15 @@
 use histories::jsonl::Text;
 use histories::{Seen, Step, import::number_in_file};
 
-use super::anomaly::AnomalyKind;
 use super::order::Why;
 use super::part::Part;
 use super::recorded::{Fate, Recorded, Saw};
 use super::versions::{NONE, Version};
 use super::{Anomaly, Clock, Found, Link};
 use crate::call::{ABSENT, NEVER, ValueId};
-use crate::counterexample::lanes::{self, Drawn};
-use crate::counterexample::{Counterexample, unpadded};
+use crate::lanes::{self, Drawn};
+use crate::padding::unpadded;
+use crate::verdict::{AnomalyKind, Counterexample};
 
 /// The most elements of a list that are shown.
 const SHOWN_MAX: usize = 8;

@@ -5,12 +5,11 @@
 
 use std::cell::Cell;
 
-use super::anomaly::AnomalyKind;
 use super::part::Part;
 use super::recorded::Recorded;
-use super::verdict::Anomalous;
 use super::versions::Versions;
 use super::{Anomaly, Effort, Found, circle, description};
+use crate::verdict::{Anomalous, AnomalyKind};
 
 /// The most transactions of a history that is made smaller as a whole.
 const WHOLE_MAX: usize = 300;

@@ -14,7 +14,6 @@
 //! While the timestamps explain everything, [`settle`] forgets what is judged.
 
 mod accesses;
-mod anomaly;
 mod circle;
 mod description;
 mod explain;
@@ -27,21 +26,19 @@ mod settle;
 mod skew;
 mod stale;
 mod timestamps;
-mod verdict;
 mod versions;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-pub use anomaly::AnomalyKind;
 pub use prove::TransactionsProof;
 pub(crate) use prove::prove;
 pub(crate) use recorded::{Recorded, When};
-use verdict::FOLLOWED_MAX;
-pub use verdict::{Anomalous, Timestamps, TransactionsVerdict};
 
 use crate::options::Options;
-use crate::verdict::Validity;
+use crate::verdict::{
+    Anomalous, AnomalyKind, FOLLOWED_MAX, Timestamps, TransactionsVerdict, Validity,
+};
 use graph::Circle;
 use order::{Demands, Order, Why};
 use timestamps::{Judged, Right};

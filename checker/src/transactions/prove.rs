@@ -6,13 +6,13 @@
 
 use serde::Serialize;
 
+use super::Effort;
 use super::accesses::Wrote;
 use super::order::{self, Demands, Order};
 use super::recorded::{Fate, Recorded, Txn, What};
 use super::versions::Versions;
-use super::{AnomalyKind, Effort, Timestamps, TransactionsVerdict};
 use crate::options::Options;
-use crate::verdict::Validity;
+use crate::verdict::{AnomalyKind, Timestamps, TransactionsVerdict, Validity};
 
 /// The most transactions of which the verifier tries every order.
 const TRIED_MAX: usize = 8;

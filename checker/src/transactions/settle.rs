@@ -34,11 +34,11 @@ use histories::Committed;
 use super::accesses::{Kind, Wrote};
 use super::part::Part;
 use super::recorded::{Act, Fate, Recorded, Txn, What};
+use super::skew;
 use super::timestamps::{self, Judged, LOGICAL_BITS, Moment, Right, TS_MAX};
 use super::versions::Versions;
-use super::{Anomalous, Timestamps, TransactionsVerdict, skew};
 use crate::options::Options;
-use crate::verdict::Validity;
+use crate::verdict::{Anomalous, Timestamps, TransactionsVerdict, Validity};
 
 /// The transactions that were judged and forgotten.
 #[derive(Debug, Clone, Default)]

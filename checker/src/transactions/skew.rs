@@ -6,11 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use super::anomaly::AnomalyKind;
 use super::graph::{Edge, Graph};
 use super::order::Why;
 use super::versions::{NONE, Version, Versions};
 use super::{Anomaly, Link};
+use crate::verdict::AnomalyKind;
 
 /// The most circles that are returned.
 const CIRCLES_MAX: usize = 16;

@@ -6,8 +6,8 @@
 //! must not see the first one any more. No order of all transactions is needed to say so.
 
 use crate::call::NEVER;
+use crate::verdict::AnomalyKind;
 
-use super::anomaly::AnomalyKind;
 use super::order::Why;
 use super::recorded::{Fate, Recorded, Txn};
 use super::versions::{NONE, Version, Versions};

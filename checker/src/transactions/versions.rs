@@ -12,10 +12,10 @@
 //! is as right as with it, for nobody saw it, and one writer less is in the way.
 
 use crate::call::{ABSENT, ValueId};
+use crate::verdict::AnomalyKind;
 
 use super::Anomaly;
 use super::accesses::{Accesses, Kind, Read, Wrote};
-use super::anomaly::AnomalyKind;
 use super::recorded::{Fate, Recorded, Saw, Txn};
 
 /// A version: the index of a write, or a number behind all writes for the first version of a key,

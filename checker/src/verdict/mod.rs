@@ -4,45 +4,22 @@
 //! Pure data. Verdicts merge by priority: invalid over unknown over valid. It does not know how a
 //! verdict is reached.
 
-use crate::counterexample::Counterexample;
-use crate::findings::Finding;
+mod anomaly;
+mod counterexample;
+mod finding;
+mod transactions;
+mod validity;
+
+pub use anomaly::AnomalyKind;
+pub use counterexample::{Counterexample, Explained};
+pub use finding::{CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant};
+pub(crate) use transactions::FOLLOWED_MAX;
+pub use transactions::{Anomalous, Timestamps, TransactionsVerdict};
+pub use validity::Validity;
+
 use crate::options::OVERLAP_MAX;
-use crate::transactions::TransactionsVerdict;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
-
-/// The validity of a history, or of a key of it. Ordered by priority.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum Validity {
-    /// The promise is kept.
-    #[default]
-    Valid,
-    /// Undecided; the reason says why.
-    Unknown,
-    /// The promise is broken.
-    Invalid,
-}
-
-impl Validity {
-    /// Returns the worse of two validities.
-    #[must_use]
-    pub fn merge(self, other: Self) -> Self {
-        self.max(other)
-    }
-}
-
-impl std::fmt::Display for Validity {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            Self::Valid => "valid",
-            Self::Unknown => "unknown",
-            Self::Invalid => "invalid",
-        })
-    }
-}
 
 /// The engine that decided a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,11 +5,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::anomaly::AnomalyKind;
-use crate::counterexample::Counterexample;
-use crate::verdict::Validity;
+use super::counterexample::Counterexample;
+use super::validity::Validity;
 
 /// The largest number of transactions that a person can follow.
-pub(super) const FOLLOWED_MAX: usize = 6;
+pub(crate) const FOLLOWED_MAX: usize = 6;
 
 /// The verdict on the transactions of a history.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
