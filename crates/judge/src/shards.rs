@@ -4,7 +4,7 @@
 //! all keys at once. Each shard read the whole history, so all say the same of traffic and faults,
 //! and each has the verdicts on its own keys. A missing shard makes the whole unknown.
 
-use crate::{JudgeError, Judgement, KeysJudged, read_judgement};
+use crate::{JudgeError, Judgement, KeysJudged, judgement::read_judgement};
 use checker::{Options, Validity, Verdict};
 use histories::Shard;
 use std::{fs::File, path::PathBuf};

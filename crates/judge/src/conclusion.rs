@@ -1,0 +1,161 @@
+//! Combines the checker's verdict with the other results of a run into one [`Judgement`].
+
+use crate::{
+    coverage::RunCoverage,
+    crashes::{self, ServerCrash},
+    ended_early::EndedEarly,
+    ended_processes::EndedByItself,
+    endless_calls::EndlessCalls,
+    experiment::{ExperimentResult, Weight},
+    fault_effect::FaultJudged,
+    judgement::{Judgement, KeysJudged, Places},
+    key_count::KeyCounts,
+    leaders_under_faults::LeadersUnderFaults,
+    modes,
+    not_whole::NotWhole,
+    recovery::Recovery,
+    servers::Servers,
+    timestamps::TimestampsJudged,
+    traffic::Traffic,
+    transactions::TransactionsSeen,
+    vacuity::vacuous,
+    versions::TestedVersion,
+};
+use checker::{Validity, Verdict};
+use histories::{Header, Shard, fault::ModeEffect, jsonl::Text};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The findings of a history beside its operations.
+pub(crate) struct Found {
+    pub(crate) faults: Vec<FaultJudged>,
+    pub(crate) modes: Vec<ModeEffect>,
+    pub(crate) coverage: RunCoverage,
+    pub(crate) leaders: LeadersUnderFaults,
+    pub(crate) experiment: Vec<ExperimentResult>,
+    pub(crate) recovery: Option<Recovery>,
+    pub(crate) endless: Vec<EndlessCalls>,
+    pub(crate) ended: Vec<EndedByItself>,
+    pub(crate) not_whole: Option<NotWhole>,
+    pub(crate) timestamps: Option<TimestampsJudged>,
+    pub(crate) transactions: Option<TransactionsSeen>,
+    pub(crate) early: Option<EndedEarly>,
+    pub(crate) counts: Option<KeyCounts>,
+    pub(crate) ended_ns: Option<u64>,
+}
+
+pub(crate) fn conclude(
+    header: &Header,
+    traffic: &Traffic,
+    found: Found,
+    checked: Verdict,
+) -> Judgement {
+    let Found {
+        faults,
+        modes,
+        coverage,
+        leaders,
+        experiment,
+        recovery,
+        endless,
+        ended,
+        not_whole,
+        timestamps,
+        transactions,
+        early,
+        counts,
+        ended_ns,
+    } = found;
+    let mut reasons = checked.reasons.clone();
+    let mut vacuous = vacuous(header, traffic, &faults, counts);
+    vacuous.extend(transactions.iter().flat_map(TransactionsSeen::vacuous));
+    vacuous.extend(modes::vacuous(&modes));
+    let mut validity = checked.validity;
+    let crashes = crashes::grouped(&ended, &faults);
+    if !crashes.is_empty() {
+        validity = validity.merge(Validity::Invalid);
+    }
+    reasons.extend(crashes.iter().map(ServerCrash::reason));
+    for ExperimentResult { weight, said } in &experiment {
+        let worse = match weight {
+            Weight::Good | Weight::Note => continue,
+            Weight::Unknown => Validity::Unknown,
+            Weight::Invalid => Validity::Invalid,
+        };
+        validity = validity.merge(worse);
+        reasons.push(said.clone());
+    }
+    let mut stuck = recovery.as_ref().map_or_else(Vec::new, Recovery::reasons);
+    stuck.extend(endless.iter().map(EndlessCalls::reason));
+    if !stuck.is_empty() {
+        validity = validity.merge(Validity::Invalid);
+    }
+    reasons.extend(stuck);
+    if let Some(broken) = timestamps.as_ref().and_then(TimestampsJudged::reason) {
+        validity = validity.merge(Validity::Invalid);
+        reasons.push(broken);
+    }
+    if let Some(broken) = transactions.as_ref().and_then(TransactionsSeen::broken) {
+        validity = validity.merge(Validity::Invalid);
+        reasons.push(broken);
+    }
+    if !ended.is_empty() {
+        validity = validity.merge(Validity::Unknown);
+    }
+    reasons.extend(ended.iter().filter(|it| it.finding().is_none()).map(EndedByItself::reason));
+    if let Some(not_whole) = &not_whole {
+        validity = validity.merge(Validity::Unknown);
+        reasons.push(not_whole.reason());
+    }
+    if !vacuous.is_empty() {
+        validity = validity.merge(Validity::Unknown);
+    }
+    let is_vacuous = !vacuous.is_empty();
+    reasons.extend(vacuous);
+    let text = |name: &str| header.fields.get(name).and_then(|it| it.as_str()).map(str::to_owned);
+    Judgement {
+        validity,
+        reasons,
+        vacuous: is_vacuous,
+        shard: Shard::default(),
+        target: text("target").unwrap_or_default(),
+        versions: TestedVersion::all_of(header),
+        crashes,
+        modes,
+        operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
+        parts: None,
+        planned: header.fields.get("planned").map(planned).unwrap_or_default(),
+        faults,
+        leaders,
+        split_at: header.fields.get("split-at").map(split_at).unwrap_or_default(),
+        experiment,
+        recovery,
+        endless_calls: endless,
+        ended_by_themselves: ended,
+        not_whole,
+        idle_clients: BTreeSet::new(),
+        timestamps,
+        transactions,
+        ended_early: early,
+        // The waiting times of other programs' histories are unknown.
+        served: header.fields.contains_key("concurrency").then(|| traffic.served()).flatten(),
+        coverage,
+        key_counts: counts.unwrap_or_default(),
+        ended_ns,
+        keys_judged: Some(KeysJudged::of(&checked)),
+        places: Places::new(),
+        servers: Servers::default(),
+        checked,
+    }
+}
+
+/// The numbers of a header's field; other values are left out.
+fn planned(kinds: &serde_json::Value) -> BTreeMap<String, u64> {
+    let kinds = kinds.as_object().into_iter().flatten();
+    kinds.filter_map(|(kind, times)| Some((kind.clone(), times.as_u64()?))).collect()
+}
+
+/// The keys of a header's field; other values are left out.
+fn split_at(keys: &serde_json::Value) -> Vec<Text> {
+    let keys = keys.as_array().into_iter().flatten();
+    keys.filter_map(|key| serde_json::from_value(key.clone()).ok()).collect()
+}

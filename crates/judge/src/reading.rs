@@ -1,0 +1,299 @@
+//! Reads a history file and passes each event to the checker and to every finder.
+
+use crate::{
+    JudgeError,
+    conclusion::{Found, conclude},
+    coverage::{CoverageFinder, RunCoverage},
+    ended_early::EarlyFinder,
+    ended_processes::EndedFinder,
+    endless_calls::EndlessFinder,
+    experiment::ExperimentFinder,
+    fault_effect::{FaultJudged, judged},
+    faults_seen::FaultFinder,
+    judgement::{Judgement, Places},
+    key_count::CountFinder,
+    leaders_under_faults::LeadersUnderFaults,
+    modes,
+    not_whole::NotWholeFinder,
+    recovery::RecoveryFinder,
+    servers,
+    timestamps::TimestampFinder,
+    traffic::Traffic,
+    transactions::PromiseFinder,
+    vacuity::TRANSACTION,
+};
+use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
+use histories::{
+    FaultStep, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
+    fault::field, import::FilePosition, jsonl::Position,
+};
+use plan::key_range::CountedRange;
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+    sync::OnceLock,
+};
+
+/// Settings for reading and judging a history.
+#[derive(Debug, Clone, Default)]
+pub struct Judging {
+    /// The engine that decides, and its budget.
+    pub options: Options,
+    /// The model that the history must satisfy.
+    pub model: Model,
+    /// The part of the keys that is judged.
+    pub shard: Shard,
+    /// The user's options for reading the file; without them the file itself decides.
+    pub reading: ReadOptions,
+    /// The initial value of every key, as the user writes it; absent otherwise.
+    pub initial: Option<String>,
+    /// True if the user named the file itself, which may then be a pipe or a link; false if it was
+    /// found in a run directory.
+    pub named: bool,
+}
+
+/// Judges the history of a run. A run whose directory somebody removed is a failure that says so.
+pub fn of_run(
+    run: &run_directory::RunDirectory,
+    judging: &Judging,
+) -> Result<Judgement, JudgeError> {
+    if !run.history().exists() {
+        return Err(JudgeError::HistoryLost(run.history()));
+    }
+    let mut judgement = judge(&run.history(), judging)?;
+    judgement.servers = servers::read(run, &judgement);
+    Ok(judgement)
+}
+
+/// The reason why a history is not judged.
+#[derive(Debug, thiserror::Error)]
+enum Refusal {
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    #[error("{0}")]
+    Event(MalformedReason),
+    #[error("event {event}: the model has no {operation}")]
+    Model { event: u64, operation: &'static str },
+    #[error(
+        "event {0} is a transaction: --initial is for single operations; write nil for that value in the file"
+    )]
+    Initial(u64),
+}
+
+/// Judges the history in a file. It is read once, on rayon's current pool.
+pub fn judge(path: &Path, judging: &Judging) -> Result<Judgement, JudgeError> {
+    judge_watched(path, judging, &OnceLock::new())
+}
+
+/// Judges the history in a file, and puts the reading position into `watch`.
+pub fn judge_watched(
+    path: &Path,
+    judging: &Judging,
+    watch: &OnceLock<Position>,
+) -> Result<Judgement, JudgeError> {
+    let mut source = opened(path, judging)?;
+    watch.get_or_init(|| source.position.clone());
+    let header = with_target(source.header.clone(), path);
+    let all_places = std::mem::take(&mut source.places);
+    let initial = judging.initial.as_ref().and_then(|initial| source.format.value(initial));
+    let mut collector = collector(path, judging, initial);
+    let mut faults = FaultFinder::default();
+    let mut leaders = LeadersUnderFaults::default();
+    let mut recovery = RecoveryFinder::default();
+    let (mut ended, mut early) = (EndedFinder::default(), EarlyFinder::default());
+    let mut not_whole = NotWholeFinder::default();
+    let mut timestamps = TimestampFinder::default();
+    let mut transactions = PromiseFinder::of(&header);
+    let mut endless = EndlessFinder::of(&header);
+    let mut coverage = coverage_finder_for(path, judging);
+    let mut ended_ns = None;
+    let mut modes = Vec::new();
+    let mut experiment = ExperimentFinder::of(&header);
+    // A scenario is short, and asks for times that are no marks.
+    let mut traffic = if experiment.is_some() { Traffic::default() } else { Traffic::summed_up() };
+    let range = header.fields.get("key-count").cloned();
+    let mut counts = range
+        .and_then(|range| serde_json::from_value::<CountedRange>(range).ok())
+        .map(CountFinder::new);
+    let mut idle_clients = BTreeSet::new();
+    let visited = source.visit(|event| {
+        if let WhatRef::Invoke(operation) = event.what {
+            if !judging.model.admits(operation) {
+                return Err(Refusal::Model { event: event.index, operation: operation.name() });
+            }
+            if judging.initial.is_some() && operation.name() == TRANSACTION {
+                return Err(Refusal::Initial(event.index));
+            }
+        }
+        ended_ns = ended_ns.max(Some(event.time_ns));
+        coverage.observe(event, traffic.observe(event));
+        faults.observe(event);
+        leaders.observe(event);
+        recovery.observe(event);
+        ended.observe(event);
+        early.observe(event);
+        modes::observe(&mut modes, event);
+        not_whole.observe(event);
+        timestamps.observe(event);
+        let idle = event.observed(&FaultStep::IdleClients);
+        idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
+        if let Some(transactions) = &mut transactions {
+            transactions.observe(event);
+        }
+        if let Some(endless) = &mut endless {
+            endless.observe(event);
+        }
+        if let Some(experiment) = &mut experiment {
+            experiment.observe(event);
+        }
+        if let Some(counts) = &mut counts {
+            counts.observe(event);
+        }
+        collector.observe(event).map_err(Refusal::Event)
+    });
+    visited.map_err(|refusal| refused(path, &refusal))?;
+    let traffic = traffic.finish();
+    let checked = checked(path, judging, collector)?;
+    let faults: Vec<FaultJudged> =
+        faults.finish().into_iter().map(|seen| judged(seen, &traffic)).collect();
+    // Only a run of ours says when its faults struck.
+    let of_ours = header.fields.contains_key("nemesis");
+    let coverage = if of_ours { coverage.finish(&faults) } else { RunCoverage::default() };
+    let counts = counts.map(|counts| counts.counts());
+    let experiment = experiment.map_or_else(Vec::new, |experiment| experiment.finish(&traffic));
+    let (recovery, ended, early) = (recovery.finish(), ended.finish(), early.finish());
+    let (not_whole, timestamps) = (not_whole.finish(), timestamps.finish());
+    let endless = endless.map_or_else(Vec::new, |endless| endless.finish(&faults));
+    let found = Found {
+        faults,
+        modes,
+        coverage,
+        leaders,
+        experiment,
+        recovery,
+        endless,
+        ended,
+        not_whole,
+        timestamps,
+        transactions: transactions.map(PromiseFinder::finish),
+        early,
+        counts,
+        ended_ns,
+    };
+    let mut judgement = conclude(&header, &traffic, found, checked);
+    judgement.shard = judging.shard;
+    judgement.idle_clients = idle_clients;
+    judgement.places = places_of(&judgement.checked, &all_places);
+    Ok(judgement)
+}
+
+/// Completes the name of the target in the header of an imported history.
+fn with_target(mut header: Header, path: &Path) -> Header {
+    if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
+        header.fields.insert("target".into(), file_name(path).into());
+    }
+    if let Some(left_out) = header.fields.get("left-out").and_then(|it| it.as_str()) {
+        let target = format!("{}, imported without {left_out}", file_name(path));
+        header.fields.insert("target".into(), target.into());
+    }
+    header
+}
+
+/// A finder of coverage, with the samples and logs in the history's run directory.
+fn coverage_finder_for(path: &Path, judging: &Judging) -> CoverageFinder {
+    match path.parent() {
+        Some(run) if !judging.named => {
+            CoverageFinder::of(&run_directory::RunDirectory::at(run.to_owned()))
+        }
+        _ => CoverageFinder::default(),
+    }
+}
+
+/// The name of the target if the history itself does not name one.
+fn file_name(path: &Path) -> String {
+    if path == Path::new("-") {
+        return "standard input".to_owned();
+    }
+    // The path "." has no file name.
+    let named = path.file_name().map(PathBuf::from).or_else(|| path.canonicalize().ok());
+    named.as_deref().unwrap_or(path).display().to_string()
+}
+
+/// The places of the counterexamples' operations.
+fn places_of(checked: &Verdict, all: &[FilePosition]) -> Places {
+    let found = checked.keys.iter().filter_map(|key| key.counterexample.as_ref());
+    let transactions = checked.transactions.iter().flat_map(|it| &it.anomalies);
+    let found = found.chain(transactions.map(|it| &it.counterexample));
+    let operations = found.flat_map(|found| &found.operations);
+    let place = |event: &u64| Some((*event, all.get(usize::try_from(*event).ok()?)?.clone()));
+    operations.filter_map(place).collect()
+}
+
+fn refused(path: &Path, refusal: &Refusal) -> JudgeError {
+    match refusal {
+        Refusal::Read(error) => unreadable(path, error),
+        _ => JudgeError::MalformedHistory(format!("{}: {refusal}", path.display())),
+    }
+}
+
+/// The failure of a history that cannot be read, whoever reads it.
+pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
+    match error {
+        ReadError::Io(_) => JudgeError::UnreadableHistory(error.in_history(history)),
+        _ => JudgeError::MalformedHistory(error.in_history(history)),
+    }
+}
+
+fn opened(path: &Path, judging: &Judging) -> Result<Source, JudgeError> {
+    let open = if judging.named { histories::source::open } else { histories::source::open_found };
+    let source = open(path, judging.reading);
+    source.map_err(|error| refused(path, &Refusal::Read(error)))
+}
+
+/// The collector of the calls. It forgets judged calls on the way if the history can be read again
+/// when more of it is needed, and if the engine allows it.
+fn collector(path: &Path, judging: &Judging, initial: Option<Value>) -> Collector {
+    let collector = match initial {
+        Some(value) => Collector::with_initial(value),
+        // A pipe can be read only once.
+        None if !(path.is_file() || path.is_dir()) || judging.options.engine != Engine::Auto => {
+            Collector::new()
+        }
+        None => Collector::settling(Collector::HELD_CALLS),
+    };
+    collector.of_shard(judging.shard)
+}
+
+/// The checker's verdict. If it needs forgotten calls, the history is read a second time.
+fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdict, JudgeError> {
+    let history = collector.finish();
+    let verdict = checker::check(&history, &judging.options);
+    let again = history.read_again(&verdict, &judging.options);
+    drop(history);
+    let collect = |mut collector: Collector| {
+        let visited = opened(path, judging)?
+            .visit(|event| collector.observe(event).map_err(Refusal::Event))
+            .map_err(|refusal| refused(path, &refusal));
+        visited.map(|()| checker::check(&collector.finish(), &judging.options))
+    };
+    match again {
+        None => Ok(verdict),
+        Some(ReadAgain::Keys(keys)) => {
+            let again = collect(Collector::of_keys(keys))?;
+            Ok(verdict.with_keys_of(again, &judging.options))
+        }
+        Some(ReadAgain::Everything) => collect(Collector::new().of_shard(judging.shard)),
+    }
+}
+
+/// Returns the proof of each key's verdict, and of that on transactions. The history is read and
+/// judged once more, and nothing of it is forgotten on the way.
+pub fn prove(path: &Path, judging: &Judging) -> Result<Vec<ProofLine>, JudgeError> {
+    let mut collector = Collector::new();
+    opened(path, judging)?
+        .visit(|event| collector.observe(event).map_err(Refusal::Event))
+        .map_err(|refusal| refused(path, &refusal))?;
+    let history = collector.finish();
+    let verdict = checker::check(&history, &judging.options);
+    Ok(checker::prove(&history, &verdict, &judging.options))
+}
