@@ -11,6 +11,7 @@ mod explanation;
 mod facts;
 mod panels;
 mod process_lanes;
+mod process_stretches;
 mod scale;
 mod sentences;
 mod spacetime;

@@ -4,7 +4,7 @@
 
 use super::{
     facts::Facts,
-    panels::{ProcessStretch, all_stretches},
+    process_stretches::{ProcessStretch, all_stretches},
     scale::{LEFT, LETTER, NAMES, RIGHT, Scale, WIDTH, px},
 };
 use histories::cluster_sample::ProcessWord;

@@ -8,8 +8,8 @@
 use super::{
     explanation::OrderStep,
     facts::{Facts, WholeOperation},
-    panels::stretches,
     process_lanes::{axis, process_bar, stores_concerned},
+    process_stretches::stretches,
     scale::{LEFT, LETTER, NAMES, RIGHT, Scale, WIDTH, px},
     stores_said,
 };

@@ -1,0 +1,88 @@
+//! Faults: a panel with a lane for each kind, and bands across all panels.
+
+use super::units::{DRAWN_MAX, LANES_MAX, seconds};
+use crate::{figures::length, frame::JOINT};
+use judge::Judgement;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Returns the panel of faults, with a lane for each kind.
+pub fn faults(judgement: &Judgement) -> Option<Value> {
+    let names: BTreeSet<&str> =
+        judgement.faults.iter().map(|fault| fault.seen.name.as_str()).collect();
+    let mut lanes: BTreeMap<&str, usize> = names.into_iter().zip(0..).collect();
+    // The nemesis has fewer kinds than this. A history with more is not readable as a picture
+    // anyway.
+    lanes.retain(|_, lane| *lane < LANES_MAX);
+    let segments: Vec<Value> = judgement
+        .faults
+        .iter()
+        .filter_map(|fault| Some((fault, lanes.get(fault.seen.name.as_str())?)))
+        .take(DRAWN_MAX)
+        .map(|(fault, lane)| {
+            json!({ "lane": lane, "from": seconds(fault.seen.begin_ns),
+                "to": seconds(fault.seen.end_ns), "tone": 3, "label": gap_first(fault),
+                "short": gap(fault), "faint": !fault.seen.confirmed })
+        })
+        .collect();
+    (!segments.is_empty()).then(|| {
+        let all = judgement.faults.len();
+        let more = if segments.len() < all { format!(" ({} of {all})", segments.len()) } else { String::new() };
+        let title = format!("Faults, with the longest time without a success{more}");
+        json!({ "id": "faults", "title": title, "lanes": lanes.keys().collect::<Vec<_>>(), "segments": segments, "legend": [] })
+    })
+}
+
+/// Returns the faults as bands over all panels.
+pub fn bands(judgement: &Judgement) -> Vec<Value> {
+    judgement
+        .faults
+        .iter()
+        .take(DRAWN_MAX)
+        .map(|fault| {
+            json!({ "from": seconds(fault.seen.begin_ns), "to": seconds(fault.seen.end_ns), "label": label(fault) })
+        })
+        .collect()
+}
+
+fn label(fault: &judge::FaultJudged) -> String {
+    let stores = fault.seen.store_names();
+    let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
+    format!("{}{of}, gap {:.0} ms", fault.seen.name, fault.longest_gap_ns as f64 / 1e6)
+}
+
+/// Returns the gap, then the stores. The fault's name is left out, because its lane has it.
+fn gap_first(fault: &judge::FaultJudged) -> String {
+    let stores = fault.seen.store_names();
+    let of = if stores.is_empty() { String::new() } else { format!(", {}", stores.join(" ")) };
+    format!("{} gap{of}", gap(fault))
+}
+
+fn gap(fault: &judge::FaultJudged) -> String {
+    length(fault.longest_gap_ns).replace(JOINT, " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn as_many_names_of_faults_as_faults_are_drawn_in_bounded_lanes() {
+        let mut judgement = Judgement::of_nothing("");
+        judgement.faults = (0..200_000_u64)
+            .map(|fault| {
+                let mut seen = judge::faults_seen::FaultSeen::default();
+                (seen.fault, seen.name) = (fault, format!("fault-{fault}"));
+                judge::FaultJudged {
+                    seen,
+                    ok_during: 0,
+                    longest_gap_ns: 0,
+                    first_success_after_ns: None,
+                }
+            })
+            .collect();
+        let panel = faults(&judgement).expect("a panel");
+        assert_eq!(panel["lanes"].as_array().map(Vec::len), Some(LANES_MAX));
+        assert_eq!(panel["segments"].as_array().map(Vec::len), Some(LANES_MAX));
+    }
+}

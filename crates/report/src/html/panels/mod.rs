@@ -1,0 +1,18 @@
+//! The panels of a report that come from the history: faults, throughput, latency, processes, key
+//! counts.
+//!
+//! In: `Facts` and the judgement. Out: panels as `panels.js` understands them, times in seconds.
+//! Operations are thinned (`thinned`). The evidence (counterexamples, faults, key counts) is drawn
+//! whole, up to bounds beyond which a page is unreadable.
+
+mod faults;
+mod operations;
+mod processes;
+mod units;
+mod violations;
+
+pub use faults::{bands, faults};
+pub use operations::{latency, throughput};
+pub use processes::processes;
+pub use units::seconds;
+pub use violations::{chances, key_counts, marks};
