@@ -133,7 +133,7 @@ impl Slot {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::local_cluster::loopback;
+    use crate::local_cluster::addresses::loopback;
     use std::path::PathBuf;
 
     #[test]

@@ -3,7 +3,7 @@
 //! In: a place (address, data, log), and the cluster's shape. Out: the place with a process that
 //! serves. It does not know the other processes.
 
-use super::{cluster_file::ProcessEntry, exits::Incarnation, loopback};
+use super::{addresses::loopback, cluster_file::ProcessEntry, exits::Incarnation};
 use crate::{
     UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
