@@ -4,7 +4,7 @@
 use crate::{
     capability::Capability,
     families::FaultKind,
-    spec::{Family, Role, Victims, VotersLost},
+    spec::{Family, Victim, Victims, VotersLost},
 };
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use std::borrow::Cow;
@@ -77,7 +77,7 @@ impl FaultKind {
     /// Returns true if it affects PD, and so may disturb the order of timestamps.
     pub fn hurts_timestamps(self) -> bool {
         let spec = self.spec();
-        spec.victims.roles().contains(&Role::Pd) || spec.voters_lost == VotersLost::AllAndPd
+        spec.victims.roles().contains(&Victim::Pd) || spec.voters_lost == VotersLost::AllAndPd
     }
 
     /// Returns true if it needs several PD members.

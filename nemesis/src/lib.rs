@@ -53,7 +53,7 @@ pub use run::{NemesisReport, Observer, run};
 pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule};
 pub use shared_state::SharedState;
 pub use spec::{
-    Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost,
+    Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,
 };
 pub use target::{
     BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,

@@ -132,14 +132,14 @@ impl VotersLost {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Victims {
     /// By the roles that stores have when the fault begins.
-    ByRole(&'static [Role]),
+    ByRole(&'static [Victim]),
     /// The fault transfers leadership first, so that each store is its victim as a leader in turn.
-    EachLeader(&'static [Role]),
+    EachLeader(&'static [Victim]),
 }
 
 impl Victims {
     /// Returns the roles that the victims can have.
-    pub fn roles(self) -> &'static [Role] {
+    pub fn roles(self) -> &'static [Victim] {
         match self {
             Self::ByRole(roles) | Self::EachLeader(roles) => roles,
         }
@@ -148,7 +148,7 @@ impl Victims {
 
 /// The role of a fault's victims in its region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Role {
+pub enum Victim {
     /// The leader.
     Leader,
     /// One or more followers.

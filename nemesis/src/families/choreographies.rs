@@ -16,7 +16,7 @@ use crate::{
     injection::{Ended, Injection},
     select::choose_next_leader,
     shared_state::{Down, SharedState},
-    spec::{Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost},
+    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -45,7 +45,7 @@ pub(super) const PAUSE_OVERLAP: FaultSpec = FaultSpec {
     requires: &[Capability::Pause],
     topology: Topology::replicas(3),
     voters_lost: VotersLost::AllButOne,
-    victims: Victims::EachLeader(&[Role::Leader, Role::Both]),
+    victims: Victims::EachLeader(&[Victim::Leader, Victim::Both]),
     search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: true },
     confirmed_by: Confirmation::ProcessState,
     draw: |draw| Action::PauseOverlap {
@@ -63,7 +63,7 @@ pub(super) const KILL_LEADER_LAST: FaultSpec = FaultSpec {
     requires: &[Capability::Kill],
     topology: Topology::replicas(2),
     voters_lost: VotersLost::All,
-    victims: Victims::EachLeader(&[Role::Leader, Role::Follower]),
+    victims: Victims::EachLeader(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: false },
     confirmed_by: Confirmation::ProcessState,
     draw: |draw| Action::KillLeaderLast {
@@ -80,7 +80,7 @@ pub(super) const KILL_FOLLOWERS: FaultSpec = FaultSpec {
     requires: &[Capability::Pause, Capability::Kill],
     topology: Topology::replicas(3),
     voters_lost: VotersLost::All,
-    victims: Victims::EachLeader(&[Role::Leader, Role::Follower]),
+    victims: Victims::EachLeader(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: false },
     confirmed_by: Confirmation::ProcessState,
     draw: |draw| Action::KillFollowers {

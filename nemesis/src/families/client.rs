@@ -3,7 +3,7 @@
 use crate::{
     action::{Action, Shape},
     capability::Capability,
-    spec::{Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost},
+    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
 };
 
 pub(super) const PARTITION_CLIENT: FaultSpec = FaultSpec {
@@ -13,7 +13,7 @@ pub(super) const PARTITION_CLIENT: FaultSpec = FaultSpec {
     requires: &[Capability::ClientProxy],
     topology: Topology::ANY,
     voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Role::Leader]),
+    victims: Victims::ByRole(&[Victim::Leader]),
     search: Search { weight: 2, guided: (Layer::Ambient, 1), nightly: false },
     confirmed_by: Confirmation::Measured("bytes or connections held back"),
     draw: |draw| Action::Partition { shape: Shape::Client, length_ms: draw.length_ms },
@@ -27,7 +27,7 @@ pub(super) const ABANDON_TRANSACTION: FaultSpec = FaultSpec {
     requires: &[Capability::DirectTransactions],
     topology: Topology::ANY,
     voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Role::Nobody]),
+    victims: Victims::ByRole(&[Victim::Nobody]),
     search: Search { weight: 2, guided: (Layer::Ambient, 1), nightly: false },
     confirmed_by: Confirmation::Measured("commits abandoned"),
     draw: |draw| Action::AbandonTransactions { length_ms: draw.length_ms },

@@ -6,7 +6,7 @@ use crate::{
     disturb::{Aim, Disturbing},
     disturbance::Disturbance,
     draw::Draw,
-    spec::{Confirmation, Family, FaultSpec, Layer, Role, Search, Topology, Victims, VotersLost},
+    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::BendableClocks,
 };
 use rand::RngExt;
@@ -23,7 +23,7 @@ pub(super) const CLOCK_SKEW: FaultSpec = FaultSpec {
     requires: &[Capability::Clocks],
     topology: Topology::ANY,
     voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Role::Leader, Role::Follower]),
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 1, guided: (Layer::Ambient, 1), nightly: true },
     confirmed_by: Confirmation::Measured("the process's clock reading"),
     draw: draw_skew,
@@ -36,7 +36,7 @@ pub(super) const CLOCK_JUMP: FaultSpec = FaultSpec {
     requires: &[Capability::Clocks],
     topology: Topology::ANY,
     voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Role::Leader, Role::Follower, Role::Pd]),
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower, Victim::Pd]),
     search: Search { weight: 1, guided: (Layer::Ambient, 1), nightly: false },
     confirmed_by: Confirmation::Measured("the process's clock reading"),
     draw: draw_jump,

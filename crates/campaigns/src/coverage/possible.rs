@@ -4,7 +4,7 @@
 //! specification. A read that fails took no effect, so its fate is never unknown.
 
 use judge::coverage::{CoverageCell, OperationFate, RegionState, VictimRole};
-use nemesis::{BendableClocks, Capability, FaultKind, Role};
+use nemesis::{BendableClocks, Capability, FaultKind, Victim};
 use plan::{
     can_suffer,
     config::{OperationName, TargetConfig},
@@ -51,11 +51,11 @@ fn fates(operation: OperationName) -> impl Iterator<Item = (OperationName, Opera
 /// The parts that a fault's victims can have in its region.
 fn victims(kind: FaultKind) -> impl Iterator<Item = VictimRole> {
     kind.spec().victims.roles().iter().map(|role| match role {
-        Role::Leader => VictimRole::Leader,
-        Role::Follower => VictimRole::Follower,
-        Role::Both => VictimRole::Both,
-        Role::Pd => VictimRole::Pd,
-        Role::Nobody => VictimRole::Nobody,
+        Victim::Leader => VictimRole::Leader,
+        Victim::Follower => VictimRole::Follower,
+        Victim::Both => VictimRole::Both,
+        Victim::Pd => VictimRole::Pd,
+        Victim::Nobody => VictimRole::Nobody,
     })
 }
 
