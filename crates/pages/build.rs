@@ -16,7 +16,7 @@ const CARRIER: &str = "charming";
 
 fn main() {
     println!("cargo:rerun-if-changed=build.rs");
-    println!("cargo:rerun-if-changed=../Cargo.lock");
+    println!("cargo:rerun-if-changed=../../Cargo.lock");
     let carrier = carrier_in(&metadata()).expect("Cargo.toml names the carrier");
     let script = script_in(&carrier).expect("the carrier has ECharts inside");
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets it"));
