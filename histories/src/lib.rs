@@ -16,6 +16,7 @@ mod beginning;
 pub mod borrowed;
 pub mod cluster_sample;
 mod compressed;
+mod deprecated;
 pub mod error;
 pub mod event;
 pub mod export;
@@ -38,6 +39,8 @@ mod torn_end;
 pub mod transaction;
 
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use deprecated::Record;
 pub use error::{MalformedReason, ReadError};
 pub use event::{Attempt, ClientId, Event, Header, Outcome, Process, What};
 pub use fault::{FaultEvent, FaultStep, StepKind};

@@ -14,6 +14,8 @@ use std::collections::HashMap;
 use rustc_hash::FxBuildHasher;
 
 use crate::borrowed::OperationRef;
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use crate::deprecated::Order;
 use crate::error::MalformedReason;
 use crate::event::{ClientId, Event, Process, What};
 use crate::open_operation::OpenOperation;

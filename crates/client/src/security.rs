@@ -72,7 +72,7 @@ impl Security {
     }
 
     /// The configuration for HTTP: only this authority is trusted, as in TiKV.
-    fn http(&self, builder: reqwest::ClientBuilder) -> reqwest::ClientBuilder {
+    pub fn http(&self, builder: reqwest::ClientBuilder) -> reqwest::ClientBuilder {
         builder.tls_certs_only(self.authorities.clone()).identity(self.identity.clone())
     }
 }
@@ -91,7 +91,7 @@ pub fn http_client(security: Option<&Security>) -> reqwest::ClientBuilder {
 
 /// Lets every user of rustls in this process use ring, which the HTTP library needs with TLS or
 /// without. A provider that was installed before stays.
-fn use_ring() {
+pub(crate) fn use_ring() {
     let _ = rustls::crypto::ring::default_provider().install_default();
 }
 

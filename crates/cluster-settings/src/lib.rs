@@ -3,5 +3,6 @@
 
 pub mod api_version;
 pub mod defects;
+mod deprecated;
 pub mod profile;
 pub mod read_mode;

@@ -32,6 +32,8 @@ mod text_log;
 mod timed;
 mod tipocket;
 
+#[expect(deprecated, reason = "exported for programs of earlier releases")]
+pub use crate::deprecated::EtcdHistory;
 pub(crate) use edn::{Edn, EdnError, EdnReader};
 pub use edn_history::read_edn;
 pub use etcd::read_etcd;
