@@ -4,11 +4,12 @@
 //! one that runs. If several run, the tag is required.
 
 use super::{
+    adoption,
     directory::ClusterDirectory,
     spec::{Life, Spec},
 };
 use crate::failure::{Exit, Failure};
-use std::path::Path;
+use std::{net::IpAddr, path::Path};
 use targets::consent;
 
 /// Returns the cluster of a tag; without a tag the only one that runs or whose supervisor was
@@ -70,19 +71,28 @@ pub fn foreign(directory: &ClusterDirectory) -> Failure {
 
 /// Refuses to start a cluster in a directory that somebody else may have made, unless the user
 /// agrees at the terminal. Data and logs are written there, and its file names may lead anywhere.
-pub fn refuse_foreign(directory: &ClusterDirectory) -> Result<(), Failure> {
+/// A stopped cluster of a release without state records is started if it passes [`adoption::check`].
+pub fn refuse_foreign(directory: &ClusterDirectory, host: IpAddr) -> Result<(), Failure> {
     directory.check_no_link()?;
-    if Life::of(directory).0 != Life::Foreign || agrees(directory, "to start it all the same")? {
+    let (life, None) = Life::of(directory) else { return Ok(()) };
+    let reason = match (life, adoption::predates_records(directory)) {
+        (Life::Foreign, false) => "it is no cluster that you started before, or not with this \
+            XDG_STATE_HOME; look into it and remove it by hand, or use another --tag"
+            .to_owned(),
+        (Life::Foreign, true) => "it is running under an earlier release; stop it with \
+            `cluster down` of that release first"
+            .to_owned(),
+        (_, true) => match adoption::check(directory, host) {
+            Ok(()) => return Ok(()),
+            Err(reason) => format!("an earlier release created it, but {reason}"),
+        },
+        (_, false) => return Ok(()),
+    };
+    if agrees(directory, "to start it all the same")? {
         return Ok(());
     }
     let path = directory.path().display();
-    Err(Failure::new(
-        Exit::Unknown,
-        format!(
-            "{path} is not started: it is no cluster that you started before, or not with this version or this \
-             XDG_STATE_HOME; look into it and remove it by hand, or use another --tag"
-        ),
-    ))
+    Err(Failure::new(Exit::Unknown, format!("{path} is not started: {reason}")))
 }
 
 /// Asks at the terminal; returns true if the user agrees to an action on a foreign directory.

@@ -3,7 +3,7 @@
 //! In: a tag, or all. Out: directories that are gone. Never removes a cluster that runs, a
 //! directory that is not a cluster's, or anything behind a symbolic link.
 
-use super::{choice, directory::ClusterDirectory, spec::Life};
+use super::{adoption, choice, directory::ClusterDirectory, spec::Life};
 use crate::{
     cli::CleanArgs,
     failure::{Exit, Failure},
@@ -56,6 +56,8 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
                 return Err(Failure::target_or_disk(format!("the data of {tag} stays: {trouble}")));
             }
         }
+        // It only looks as if it ran because this process holds its lock.
+        Life::Foreign if adoption::predates_records(directory) => {}
         Life::Foreign => {
             if !choice::agrees(directory, "to remove it all the same")? {
                 return Err(choice::foreign(directory));

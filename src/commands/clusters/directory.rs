@@ -124,6 +124,12 @@ impl ClusterDirectory {
         }
     }
 
+    /// Returns true if a process holds the lock. Unlike [`Self::lock`], it creates no file.
+    pub fn is_locked(&self) -> bool {
+        let file = plain_file::open_with(&self.path.join("lock"), File::options().read(true));
+        file.is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+    }
+
     /// Returns true if the directory exists.
     pub fn exists(&self) -> bool {
         is_folder(&self.path)

@@ -44,8 +44,14 @@ pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
 
 fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
     let tag = directory.tag();
-    let (life, Some(left)) = Life::of(directory) else {
-        return Err(choice::foreign(directory));
+    let report_stopped = || {
+        terminal::result(format_args!("the cluster {tag} does not run"));
+        Ok(())
+    };
+    let (life, left) = match Life::of(directory) {
+        (life, Some(left)) => (life, left),
+        (Life::Down, None) => return report_stopped(),
+        (_, None) => return Err(choice::foreign(directory)),
     };
     let supervisor = &left.record.tester;
     let mut running = left.record.started.clone();
@@ -61,10 +67,7 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
             "the supervisor of {tag} (PID {}) was killed before, and its processes ended with it",
             supervisor.pid
         )),
-        Life::Down | Life::Foreign => {
-            terminal::result(format_args!("the cluster {tag} does not run"));
-            return Ok(());
-        }
+        Life::Down | Life::Foreign => return report_stopped(),
     }
     // The record as the supervisor left it.
     let healed = state::of_directory(directory.path()).map(|left| heal::heal_record(&left));

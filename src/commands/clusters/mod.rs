@@ -7,6 +7,7 @@
 //! through the supervisor's [`control`] socket, and end it by a signal to the supervisor. Knows
 //! nothing of tests, histories or verdicts.
 
+mod adoption;
 mod choice;
 mod clean;
 mod config;
@@ -38,7 +39,7 @@ pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
     match command {
         ClusterCommand::Up(args) => {
             let options = options::ClusterOptions::checked(args)?;
-            choice::refuse_foreign(&options.directory)?;
+            choice::refuse_foreign(&options.directory, args.host)?;
             targets::heal::before_a_run()?;
             if args.detach {
                 block_on(detach::up(&options))

@@ -2,14 +2,16 @@
 //!
 //! Version 1 is a [`Spec`] as JSON: `{"format":"jepsen-tikv cluster
 //! spec","version":1,"tag":…,"keep-data":…,"shape":…,"host":…,
-//! "started-at":…,"pd":"HOST:PORT","dashboard":"http://…"}`. `pd` and `dashboard` are absent until
-//! the cluster serves. The processes and addresses are in `cluster.json` beside it
+//! "started-at":…,"supervisor":{"pid":…},"pd":"HOST:PORT","dashboard":"http://…"}`. `pd` and
+//! `dashboard` are absent until the cluster serves, and `supervisor` after it was shut down.
+//! The processes and addresses are in `cluster.json` beside it
 //! (`crates/targets/src/local_cluster/cluster_file.rs`). The cluster's life and its supervisor are
-//! recorded only in the user's state directory ([`targets::state`]), because a directory may come
+//! taken only from the user's state directory ([`targets::state`]), because a directory may come
 //! from somebody else.
 
-use super::{directory::ClusterDirectory, options::ClusterOptions};
+use super::{adoption, directory::ClusterDirectory, options::ClusterOptions};
 use crate::failure::Failure;
+use nemesis::ProcessIdentity;
 use plan::config::ClusterShape;
 use run_directory::{
     plain_file::{self, CLUSTER_BYTES_MAX},
@@ -38,6 +40,9 @@ pub struct Spec {
     pub host: IpAddr,
     /// The time of the last start, UTC.
     pub started_at: String,
+    /// The running supervisor, for other programs. It is never read back.
+    #[serde(skip_serializing_if = "Option::is_none", skip_deserializing)]
+    pub supervisor: Option<ProcessIdentity>,
     /// PD's address, once the cluster serves; those of several PDs are separated by commas.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pd: Option<String>,
@@ -72,6 +77,7 @@ impl Spec {
             shape,
             host: options.flags.host,
             started_at: jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string(),
+            supervisor: ProcessIdentity::own(),
             pd: None,
             dashboard: None,
         }
@@ -103,6 +109,12 @@ impl Spec {
         Ok(Some(spec))
     }
 
+    /// Rewrites the file of a cluster that was shut down without its supervisor.
+    pub fn remove_supervisor(directory: &ClusterDirectory) -> Result<(), Failure> {
+        let spec = Self::read(directory)?;
+        spec.map_or(Ok(()), |spec| Self { supervisor: None, ..spec }.write(directory))
+    }
+
     /// Writes the whole file.
     pub fn write(&self, directory: &ClusterDirectory) -> Result<(), Failure> {
         let text = serde_json::to_vec_pretty(self).map_err(Failure::software)?;
@@ -112,13 +124,14 @@ impl Spec {
 
 impl Life {
     /// Returns the life of the cluster in a directory, and its record. A cluster without a record
-    /// in this user's state directory is somebody else's.
+    /// in this user's state directory is somebody else's, unless it is stopped and can be adopted.
     pub fn of(directory: &ClusterDirectory) -> (Self, Option<LeftRecord>) {
         let record = state::of_directory(directory.path());
         let life = match &record {
             Some(record) if record.lives() => Self::Up,
             Some(record) if record.record.is_settled() => Self::Down,
             Some(_) => Self::SupervisorGone,
+            None if adoption::predates_records(directory) && !directory.is_locked() => Self::Down,
             None if directory.spec().exists() => Self::Foreign,
             None => Self::Down,
         };

@@ -5,12 +5,13 @@
 //! once on a second one. However it ends, the kernel ends its processes with it. Data is kept if
 //! the cluster has a tag, otherwise removed at the end, as `tiup playground` does.
 
-use super::{control, options::ClusterOptions, ports, spec::Spec};
+use super::{adoption, control, options::ClusterOptions, ports, spec::Spec};
 use crate::{
     commands::block_on,
     failure::{Exit, Failure},
     watch::live::{self, Live, PageSubject},
 };
+use nemesis::ProcessIdentity;
 use plan::config::{ClusterShape, TargetConfig};
 use run::interrupt::{Interrupt, Urgency};
 use std::{fs, path::Path, sync::Arc, time::Duration};
@@ -47,7 +48,11 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
              another --tag"
         )));
     };
-    let earlier = Spec::read(directory)?;
+    let mut earlier = Spec::read(directory)?;
+    if let Some(spec) = earlier.as_mut().filter(|_| adoption::predates_records(directory)) {
+        spec.shape = adoption::migrated(&spec.shape);
+        terminal::result(format_args!("Adopting the cluster {tag} of an earlier release"));
+    }
     if earlier.is_none() && directory.data().exists() {
         return Err(Failure::usage(format!(
             "{} holds something that is no cluster's: use another --tag",
@@ -60,7 +65,7 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
     let _ = fs::remove_file(directory.path().join("control.sock"));
     // The message of a failed start names its logs; a start that did not even begin left none.
     let keeps = directory.data().exists() && (ended.is_err() || options.keeps_data());
-    let removed = if keeps { Ok(()) } else { directory.remove(&lock) };
+    let removed = if keeps { Spec::remove_supervisor(directory) } else { directory.remove(&lock) };
     // The reason of the end comes first, failures to tidy up after it.
     ended.and(removed)?;
     if options.keeps_data() {
@@ -175,6 +180,7 @@ impl Supervisor<'_> {
         let (pd, dashboard) = (cluster.pd_endpoints().join(","), live.as_ref().map(Live::url));
         if let Some(mut spec) = Spec::read(directory)? {
             (spec.pd, spec.dashboard) = (Some(pd.clone()), dashboard.clone());
+            spec.supervisor = ProcessIdentity::own();
             spec.write(directory)?;
         }
         self.print_addresses(&pd, dashboard.as_deref().unwrap_or("none (--without-monitor)"));

@@ -56,6 +56,9 @@ pub struct ClusterFile {
     pub version: u32,
     /// The kind of target: `embedded` or `binaries`.
     pub target: String,
+    /// The tester that started the cluster; absent if the file was read.
+    #[serde(skip_serializing_if = "Option::is_none", skip_deserializing)]
+    pub tester: Option<ProcessIdentity>,
     /// The starting tester's record in the state directory.
     #[serde(default)]
     pub record: String,
@@ -75,8 +78,8 @@ impl ClusterFile {
         (pd, more_pds): (ProcessEntry, Vec<ProcessEntry>),
         stores: Vec<ProcessEntry>,
     ) -> Self {
-        let target = "embedded".into();
-        Self { format: FORMAT.into(), version: VERSION, target, record, pd, more_pds, stores }
+        let (format, target, tester) = (FORMAT.into(), "embedded".into(), ProcessIdentity::own());
+        Self { format, version: VERSION, target, tester, record, pd, more_pds, stores }
     }
 
     /// Reads the description from a file; None if it holds none.
