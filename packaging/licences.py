@@ -29,6 +29,8 @@ Apache ECharts, the script in the pages: Apache-2.0 (the text is that of the fil
 
 def metadata(target):
     command = ["cargo", "metadata", "--format-version", "1", "--locked", "--filter-platform", target]
+    # The features of the release workflow's build.
+    command += ["--features", "parquet"]
     return json.loads(subprocess.check_output(command, cwd=ROOT))
 
 
