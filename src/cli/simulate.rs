@@ -5,7 +5,10 @@ use crate::failure::{Exit, Failure};
 use clap::{ArgMatches, Args, Command, parser::ValueSource};
 use histories::Shard;
 use plan::{Plan, config::TargetConfig};
-use std::path::PathBuf;
+use std::{
+    path::PathBuf,
+    sync::atomic::{AtomicBool, Ordering},
+};
 
 /// The flags of `simulate`.
 #[derive(Debug, Args)]
@@ -62,7 +65,7 @@ impl SimulateArgs {
 const OF_REAL_RUNS: [&str; 6] =
     ["rotate_keys", "history_segment", "fail_fast", "live", "metrics", "tui"];
 
-/// Hides flags that a simulation refuses from the short help.
+/// Hides flags that do not apply to a simulation from the short help.
 pub fn hide_flags_of_real_runs(command: Command) -> Command {
     let is_refused = |id: &str| id == "target" || OF_REAL_RUNS.contains(&id);
     command.mut_args(|arg| {
@@ -70,20 +73,25 @@ pub fn hide_flags_of_real_runs(command: Command) -> Command {
     })
 }
 
-/// Refuses flags that a simulation would silently ignore.
-pub fn refuse_flags_of_real_runs(matches: &ArgMatches) -> Result<(), Failure> {
-    let is_given = |id: &&&str| matches.value_source(id) == Some(ValueSource::CommandLine);
-    let client = matches.get_raw("client").and_then(|mut values| values.next());
-    if is_given(&&"client") && client.is_some_and(|client| client != "direct") {
-        return Err(Failure::usage(
-            "virtual time has no sockets, which other clients bring: leave --client out of a simulation",
-        ));
+/// Warns about flags that a simulation ignores. They are no error, because scripts pass the same
+/// flags to `test` and `simulate`.
+pub fn warn_of_ignored_flags(matches: &ArgMatches) {
+    // With `--config` the arguments are parsed twice.
+    static WARNED: AtomicBool = AtomicBool::new(false);
+    if WARNED.swap(true, Ordering::Relaxed) {
+        return;
     }
-    let Some(id) = OF_REAL_RUNS.iter().find(is_given) else { return Ok(()) };
-    Err(Failure::usage(format!(
-        "--{} applies to runs on real processes only: leave it out of a simulation",
-        id.replace('_', "-")
-    )))
+    let is_given = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
+    let is_given_other_than = |id: &str, value: &str| {
+        is_given(id) && matches.get_raw(id).into_iter().flatten().any(|given| given != value)
+    };
+    if is_given_other_than("client", "direct") || is_given_other_than("client_retries", "off") {
+        terminal::note("warning: a simulation always uses --client direct");
+    }
+    for id in OF_REAL_RUNS.iter().filter(|id| is_given(id)) {
+        let flag = id.replace('_', "-");
+        terminal::note(format_args!("warning: a simulation ignores --{flag}"));
+    }
 }
 
 /// Refuses flags that a plan would silently override.

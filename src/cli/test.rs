@@ -8,7 +8,7 @@ use crate::{
     cli::RunOptions,
     failure::{Exit, Failure},
 };
-use clap::Args;
+use clap::{Args, ValueEnum};
 use nemesis::Faults;
 use plan::config::{
     AtomicMode, ClientName, ClusterShape, Config, Distribution, FaultTimes, Lie, NemesisConfig,
@@ -17,6 +17,13 @@ use plan::config::{
 };
 use run::{HISTORY_SEGMENT_MIB, pace::Free};
 use std::path::PathBuf;
+
+/// The value of a flag that is `on` or `off`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Switch {
+    On,
+    Off,
+}
 
 /// The flags of `test`.
 #[derive(Debug, Args)]
@@ -72,6 +79,10 @@ pub struct TestArgs {
     /// Reads from followers (--replica-read, --read-staleness) need the client direct.
     #[arg(long, value_enum, help_heading = "Workload")]
     pub client: Option<ClientName>,
+    /// Keep tikv-client's own retries; `on` is the same as --client tikv-client-stock
+    #[arg(long, value_enum, default_value = "off", help_heading = "Workload")]
+    #[arg(hide_short_help = true)]
+    pub client_retries: Switch,
     /// A program of yours that carries out the operations, in any language (docs/clients.md)
     #[arg(long, value_name = "COMMAND", help_heading = "Workload", conflicts_with = "client")]
     #[arg(hide_short_help = true)]
@@ -160,6 +171,25 @@ impl TestArgs {
         Free { interval: self.nemesis_interval.is_none(), pause_max: self.pause_ms_max.is_none() }
     }
 
+    /// Returns the client that the flags select.
+    fn client(&self) -> Result<ClientName, Failure> {
+        let client = self.client.unwrap_or(match self.replica_read {
+            _ if self.client_command.is_some() => ClientName::Command,
+            _ if self.workload.is_transactional() => ClientName::Direct,
+            ReplicaRead::Leader => ClientName::TikvClient,
+            ReplicaRead::Follower | ReplicaRead::Any => ClientName::Direct,
+        });
+        match (self.client_retries, client) {
+            (Switch::Off, _) => Ok(client),
+            (Switch::On, ClientName::TikvClient | ClientName::TikvClientStock) => {
+                Ok(ClientName::TikvClientStock)
+            }
+            (Switch::On, ClientName::Direct | ClientName::Command) => Err(Failure::usage(
+                "--client-retries on applies to tikv-client only, and this run uses another client",
+            )),
+        }
+    }
+
     /// Returns the checked configuration, with a seed drawn if none was given.
     pub fn config(&self) -> Result<Config, Failure> {
         let times = FaultTimes::of_profile(self.shape.profile);
@@ -178,12 +208,7 @@ impl TestArgs {
                 keys: self.keys.unwrap_or(self.workload.default_keys()),
                 distribution: self.distribution,
                 value_bytes: self.value_bytes,
-                client: self.client.unwrap_or(match self.replica_read {
-                    _ if self.client_command.is_some() => ClientName::Command,
-                    _ if self.workload.is_transactional() => ClientName::Direct,
-                    ReplicaRead::Leader => ClientName::TikvClient,
-                    ReplicaRead::Follower | ReplicaRead::Any => ClientName::Direct,
-                }),
+                client: self.client()?,
                 client_command: self.client_command.clone(),
                 lie: self.lie,
                 client_retries: false,
@@ -268,6 +293,15 @@ mod tests {
             let failure = config(&flags).expect_err(named);
             assert!(failure.sentence.contains(named), "{named}: {failure}");
         }
+    }
+
+    #[test]
+    fn client_retries_select_the_stock_client() {
+        let client = |flags: &[&str]| config(flags).map(|it| it.workload.client).ok();
+        assert_eq!(client(&["--client-retries", "on"]), Some(ClientName::TikvClientStock));
+        assert_eq!(client(&["--client-retries", "off"]), Some(ClientName::TikvClient));
+        let direct = |switch| client(&["--client", "direct", "--client-retries", switch]);
+        assert_eq!((direct("off"), direct("on")), (Some(ClientName::Direct), None));
     }
 
     #[test]
