@@ -1,6 +1,7 @@
 //! The systems under test. [`under_test`] is a run's view of any target; `cluster_processes` is
 //! its interface to the processes. [`local_cluster`] starts its own out of [`processes`].
 
+mod api_mismatch;
 mod attached;
 mod attached_logs;
 mod binaries;

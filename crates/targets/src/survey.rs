@@ -17,6 +17,8 @@ use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
 use workload::Workload;
 
+pub use crate::api_mismatch::refuse_other_api;
+
 const PD_PATIENCE: Duration = Duration::from_secs(5);
 
 /// Adds the facts found about the target to a configuration.
@@ -89,17 +91,4 @@ async fn refuse_taken_prefix(
          them if an earlier run left them",
         String::from_utf8_lossy(&key)
     )))
-}
-
-/// Refuses a cluster that speaks another version of TiKV's API, as this error of a store shows.
-pub fn refuse_other_api(error: &str) -> Result<(), UnderTestError> {
-    let flag = match client::spoken_api(error) {
-        Some(client::ApiVersion::V2) => "2 of TiKV's API: add --api-version 2",
-        Some(_) if error.contains("V1ttl") && !error.contains("V2") => {
-            "1 of TiKV's API with TTL, which has no transactions: use --workload register"
-        }
-        Some(_) => "1 of TiKV's API: leave --api-version out",
-        None => return Ok(()),
-    };
-    Err(UnderTestError::OtherApi(flag))
 }

@@ -85,7 +85,7 @@ async fn retry<T, F: Future<Output = Result<T, ClientError>>>(
                 Ok(response) => return Ok(response),
                 Err(error) => last_error = error.message,
             }
-            crate::survey::refuse_other_api(&last_error)?;
+            crate::api_mismatch::refuse_other_api(&last_error)?;
             sleep(RETRY_AFTER).await;
         }
     };
