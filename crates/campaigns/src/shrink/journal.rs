@@ -10,8 +10,10 @@
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
 //! equal steps. A torn last line is cut off.
 
+use super::plan_hash::PlanText;
 use crate::CampaignError;
 use judge::anomalies::Anomalies;
+use plan::Plan;
 use run_directory::plain_file::{self, JOURNAL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -84,6 +86,7 @@ pub struct ShrinkJournal {
     file: File,
     head: Head,
     steps: Steps,
+    plan_text: PlanText,
 }
 
 type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
@@ -112,7 +115,21 @@ impl Head {
 impl ShrinkJournal {
     /// Creates a journal, or opens an existing one, which must be about the same plan with the same
     /// number of attempts. `begin` finds the wanted anomalies for a new journal.
-    pub fn open(
+    pub fn of_plan(
+        path: &Path,
+        plan: &Plan,
+        attempts_per_step: u32,
+        begin: impl FnOnce() -> Result<Anomalies, CampaignError>,
+    ) -> Result<Self, CampaignError> {
+        let plan_text = match read(path)? {
+            Some((head, ..)) => PlanText::with_hash(plan, &head.plan_hash)?,
+            None => PlanText::Current,
+        };
+        let journal = Self::open(path, &plan_text.hash(plan)?, attempts_per_step, begin)?;
+        Ok(Self { plan_text, ..journal })
+    }
+
+    fn open(
         path: &Path,
         plan_hash: &str,
         attempts_per_step: u32,
@@ -137,7 +154,12 @@ impl ShrinkJournal {
             (head, BTreeMap::new())
         };
         let file = plain_file::open_with(path, OpenOptions::new().append(true)).map_err(cannot)?;
-        Ok(Self { path: path.to_owned(), file, head, steps })
+        Ok(Self { path: path.to_owned(), file, head, steps, plan_text: PlanText::Current })
+    }
+
+    /// Returns the hash by which this journal identifies a plan.
+    pub fn hash(&self, plan: &Plan) -> Result<String, CampaignError> {
+        self.plan_text.hash(plan)
     }
 
     /// Returns the anomalies of which every kept step must show a part.

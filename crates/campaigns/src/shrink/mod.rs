@@ -9,6 +9,7 @@
 //! replaces its step, and the steps are repeated from the journal without it.
 
 mod journal;
+mod plan_hash;
 mod trees;
 mod trial;
 
@@ -59,9 +60,8 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let runs_dir = if virtual_time { folder.join("attempts") } else { args.runs_dir.clone() };
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
-    let plan_hash = plan::hash(&plan.to_json()?);
     let per_step = args.attempts_per_step;
-    let journal = ShrinkJournal::open(&folder.join("journal.jsonl"), &plan_hash, per_step, || {
+    let journal = ShrinkJournal::of_plan(&folder.join("journal.jsonl"), &plan, per_step, || {
         wanted(args, &plan, &attempts, &runs_dir, per_step)
     })?;
     terminal::result(format_args!("shrinking {}", plan.describe()));

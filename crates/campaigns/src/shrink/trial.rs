@@ -83,7 +83,7 @@ impl<'a> Trial<'a> {
         if candidate.check().is_err() {
             return Ok(None);
         }
-        let plan_hash = plan::hash(&candidate.to_json()?);
+        let plan_hash = self.journal.hash(candidate)?;
         if let Some(step) = self.journal.answer(&plan_hash) {
             return Ok(self.kept(candidate, step));
         }
@@ -119,7 +119,7 @@ impl<'a> Trial<'a> {
         }
         // This measurement is not a part of the search, so the search's time limit does not end it.
         let until = self.until.take();
-        let mut step = self.begun(plan, plan::hash(&plan.to_json()?), TrialPurpose::Step);
+        let mut step = self.begun(plan, self.journal.hash(plan)?, TrialPurpose::Step);
         for _ in 0..self.journal.attempts_per_step() {
             let attempt = self.attempt(plan)?;
             self.count(&mut step, plan, &attempt);
@@ -138,7 +138,7 @@ impl<'a> Trial<'a> {
     /// Runs a kept plan `times` times, or until its rate is certainly too low. The last failed
     /// attempt is kept.
     pub fn rate(&mut self, plan: &Plan, times: u32) -> Result<Rated, Stop> {
-        let plan_hash = plan::hash(&plan.to_json()?);
+        let plan_hash = self.journal.hash(plan)?;
         if let Some(step) = self.journal.tried(&plan_hash, TrialPurpose::Rate) {
             let often_enough = self.is_often(step.failed, step.attempts);
             let description = vec![format!("failed in {} of {}", step.failed, runs(step.attempts))];
