@@ -37,6 +37,7 @@ mod place;
 mod plans;
 mod proofs;
 mod real_tikv;
+mod releases;
 mod simulation;
 mod style;
 mod targets;

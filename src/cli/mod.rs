@@ -27,6 +27,8 @@ mod nightly;
 mod pd;
 pub(crate) mod plan;
 mod reading;
+#[cfg(test)]
+mod released;
 mod replay;
 mod report;
 mod run_options;

@@ -1,0 +1,246 @@
+#!/usr/bin/env python3
+"""Records the fixtures of a release: tests/releases/record.py BINARY COMMIT
+
+In: the binary of a released commit. Out, in the folder COMMIT next to this script:
+
+- commands.txt: every command, flag and value that its help and completions list.
+- files.tar.zst: a folder for each step below, with the files that the release wrote. NAME.out is
+  the standard output of a command and NAME.code its exit code.
+
+HTML reports, zip archives and the stores' data of test runs are left out, and the identifiers
+of the machine are replaced. Steps that need a command which the release does not have are omitted.
+Needs bash, GNU tar and zstd.
+"""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import time
+import urllib.request
+
+# The tests replace both with their own (fixture.rs).
+ROOT = pathlib.Path("/tmp/jepsen-tikv-release")
+HOST = "127.35.0.1"
+
+BINARY = ROOT / "bin/jepsen-tikv"
+SMALL = "--stores 3 --concurrency 4 --keys 4 --value-bytes 16 --rate 20"
+SETTINGS = """\
+[simulate]
+stores = 3
+keys = 7
+time = 2
+seed = 11
+rate = 20
+nemesis = ["pause-leader", "kill-all"]
+
+[self-test]
+quick = true
+"""
+NIGHTLY = """\
+budget = "20m"
+time = "5"
+self-test = "quick"
+keep = "failing"
+workloads = ["register --stores 3 --concurrency 4 --rate 50"]
+nemeses = ["none"]
+targets = ["embedded", "embedded --defect failed-cas-writes"]
+profiles = ["fast"]
+clients = ["direct"]
+"""
+
+
+def start(folder, arguments, **options):
+    place = ROOT / folder
+    place.mkdir(parents=True, exist_ok=True)
+    environment = {"PATH": "/usr/bin:/bin", "HOME": str(place), "XDG_STATE_HOME": str(place / "state")}
+    command = [BINARY, *arguments.split()]
+    return subprocess.Popen(command, cwd=place, env=environment, stdin=subprocess.DEVNULL, text=True, **options)
+
+
+def run(folder, arguments, name=None, codes=(0,)):
+    process = start(folder, arguments, stdout=subprocess.PIPE)
+    output = process.communicate()[0]
+    if process.returncode not in codes:
+        sys.exit(f"{output}\n{arguments}: exit code {process.returncode}")
+    if name:
+        (ROOT / folder / f"{name}.out").write_text(output)
+        (ROOT / folder / f"{name}.code").write_text(f"{process.returncode}\n")
+    return output
+
+
+def wait_for(condition):
+    deadline = time.monotonic() + 300
+    while time.monotonic() < deadline:
+        try:
+            if result := condition():
+                return result
+        except OSError:
+            pass
+        time.sleep(0.2)
+    sys.exit("timed out")
+
+
+def get(address, path):
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    return opener.open(f"http://{address}{path}", timeout=30).read().decode()
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def completions(path, flag):
+    """Returns the values that the release's bash completion offers for a flag."""
+    words = " ".join(["jepsen-tikv", *path, flag, "''"])
+    script = f"""source {ROOT}/bin/completion; function=$(complete -p jepsen-tikv | grep -o -- '-F [^ ]*')
+        COMP_WORDS=({words}); COMP_CWORD={len(path) + 2}; ${{function#-F }} jepsen-tikv '' {flag}
+        echo "${{COMPREPLY[@]}}" """
+    return subprocess.run(["bash", "-c", script], cwd=ROOT / "help", capture_output=True, text=True).stdout.split()
+
+
+def command_lines(path):
+    """Yields `COMMAND`, `COMMAND --switch` and `COMMAND --flag= VALUE ...`, then the subcommands."""
+    text = run("help", " ".join([*path, "--help"]))
+    prefix = " ".join(["jepsen-tikv", *path])
+    yield prefix
+    flags = re.finditer(r"^ {2,6}(?:(-\w), )?(--[\w.-]*\w)(?:\.\.\.)?( \[?<|\[=)?", text, re.MULTILINE)
+    for short, long, value in sorted(flag.groups("") for flag in flags):
+        for flag in filter(None, [short, long]):
+            yield " ".join([prefix, f"{flag}=", *completions(path, long)]) if value else f"{prefix} {flag}"
+    if re.search(r"^(Usage:| {6}) \S+.* <COMMAND>$", text, re.MULTILINE):
+        listing = re.split(r"^Options:", text.split("Usage:")[1], flags=re.MULTILINE)[0]
+        for name in sorted(set(re.findall(r"^  ([a-z][\w-]*)  ", listing, re.MULTILINE)) - {"help"}):
+            yield from command_lines([*path, name])
+
+
+def runs(has):
+    run("valid", f"simulate {SMALL} --workload register --nemesis mix --time 20 --seed 1", "run")
+    failing = f"simulate {SMALL} --workload register --nemesis pause-leader --defect stale-read --time 20"
+    for seed in range(1, 50):
+        shutil.rmtree(ROOT / "invalid", ignore_errors=True)
+        run("invalid", f"{failing} --seed {seed}", "run", codes=(0, 1, 2))
+        if (ROOT / "invalid/run.code").read_text() == "1\n":
+            break
+    shutil.copytree(ROOT / "invalid", ROOT / "shrink", symlinks=True)
+    run("shrink", "shrink runs/latest --attempts-per-step 2", "shrink", codes=(0, 1))
+    if has("when"):
+        run("invalid", "when runs/latest --branches 2 --moments 2", codes=(0, 1, 2))
+    if has("test --txn-mode="):
+        run("transactions", f"simulate {SMALL} --workload append --nemesis kill-one --time 15 --seed 1", "run")
+
+
+def real(_):
+    address = f"127.0.0.1:{free_port()}"
+    test = start("real", f"test {SMALL} --nemesis pause-one --time 15 --seed 1 --metrics {address}")
+    metrics = ""
+    while test.poll() is None:
+        try:
+            metrics = get(address, "/metrics")
+        except OSError:
+            pass
+        time.sleep(0.5)
+    (ROOT / "real/run.code").write_text(f"{test.returncode}\n")
+    (ROOT / "real/metrics.out").write_text(metrics)
+    server = start("real", f"serve runs --port {address.split(':')[1]}")
+    (ROOT / "real/runs.json.out").write_text(wait_for(lambda: get(address, "/runs.json")))
+    server.kill()
+    server.wait()
+    run("real", "doctor --json", "doctor")
+
+
+def plans(has):
+    retries = "--client-retries on" if has("test --client-retries=") else "--client tikv-client-stock"
+    run("plans", f"plan draw {SMALL} --nemesis mix --time 10 --seed 1", "mix")
+    run("plans", f"plan draw {SMALL} {retries} --time 10 --seed 1", "retries")
+    run("plans", "plan schema", "schema")
+    retries = 'client-retries = "off"\n' if has("test --client-retries=") else ""
+    (ROOT / "plans/jepsen-tikv.toml").write_text(SETTINGS.replace("\n", "\n" + retries, 1))
+    run("plans", "simulate --config jepsen-tikv.toml", "settings", codes=(0, 2))
+
+
+def campaigns(has):
+    run("fuzz", "fuzz --simulate --defect stale-read --time-max 10 --seed 1", "fuzz", codes=(1,))
+    for run_directory in (ROOT / "fuzz/runs").glob("*/20*"):
+        shutil.rmtree(run_directory)
+    if has("simulate --shard="):
+        for shard in (1, 2):
+            flags = f"--nemesis none --time 2 --seed 1 --runs 2 --shard {shard}/2 --runs-dir {shard}"
+            run("shards", f"simulate {SMALL} {flags}")
+        run("shards", "nightly merge 1 2 --out merged", "merge")
+
+
+def nightly(_):
+    (ROOT / "nightly").mkdir()
+    (ROOT / "nightly/nightly.toml").write_text(NIGHTLY)
+    run("nightly", "nightly --config nightly.toml --seed 7", "nightly", codes=(0, 1, 2))
+
+
+def cluster(has):
+    run("cluster", f"cluster up --tag old --kv 3 --regions 2 --host {HOST} --without-monitor --detach")
+    try:
+        run("cluster", "load --tag old -p recordcount=50 -p fieldcount=1 -p fieldlength=16")
+        status = json.loads(run("cluster", "cluster status --tag old --json", "status"))
+        store = next(it for it in status["instances"] if it["component"] == "tikv")
+        (ROOT / "cluster/pd-metrics.out").write_text(get(status["pd"], "/metrics"))
+        (ROOT / "cluster/store-metrics.out").write_text(get(store["status_address"], "/metrics"))
+        run("cluster", "count --tag old", "count")
+        if has("monitor"):
+            run("monitor", f"monitor --target attach --pd {status['pd']} --part 5 --parts 1", "monitor", codes=(0, 2))
+        # A tester that is killed leaves keys in the cluster, and an undo record for them.
+        flags = "--keys 5 --concurrency 2 --rate 5 --nemesis none --time 120 --prefix undo/"
+        tester = start("undo", f"test --target attach --pd {status['pd']} {flags}")
+        history = ROOT / "undo/runs/latest/history.jsonl"
+        wait_for(lambda: history.read_text().count('"ok"') >= 10)
+        tester.kill()
+        tester.wait()
+    finally:
+        run("cluster", "cluster down --tag old")
+
+
+STEPS = [runs, real, plans, campaigns, cluster, nightly]
+
+
+def anonymise():
+    identifiers = [os.readlink("/proc/self/ns/pid")]
+    for path in map(pathlib.Path, ["/etc/machine-id", "/proc/sys/kernel/random/boot_id"]):
+        identifiers += path.read_text().split() if path.exists() else []
+    for path in ROOT.rglob("*"):
+        if path.is_file() and path.suffix in (".json", ".jsonl", ".journal", ".log", ".out"):
+            text = path.read_text()
+            for identifier in identifiers:
+                text = text.replace(identifier, "recorded")
+            path.write_text(text)
+
+
+def pack(out):
+    anonymise()
+    for data in list(ROOT.rglob("20*/data")):
+        shutil.rmtree(data)
+    left_out = [f"--exclude={it}" for it in ["./bin", "./help", "*.html", "*.zip"]]
+    archive = ["--create", "--file", out / "files.tar.zst", "--use-compress-program", "zstd -19", "--sparse"]
+    subprocess.run(["tar", *archive, "--sort=name", "--owner=0", "--group=0", *left_out, "-C", ROOT, "."], check=True)
+
+
+def main():
+    binary, commit = sys.argv[1:]
+    out = pathlib.Path(__file__).resolve().parent / commit
+    BINARY.parent.mkdir(parents=True)
+    shutil.copy(binary, BINARY)
+    (ROOT / "bin/completion").write_text(run("help", "completions bash"))
+    lines = list(command_lines([]))
+    out.mkdir(exist_ok=True)
+    (out / "commands.txt").write_text("\n".join(lines) + "\n")
+    for step in STEPS:
+        step(lambda words: any(line.startswith(f"jepsen-tikv {words}") for line in lines))
+    pack(out)
+    shutil.rmtree(ROOT)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,215 @@
+//! Run directories, plans and settings of the releases.
+
+use super::{
+    AFTER_FIRST, FIRST, RELEASES,
+    fixture::{Fixture, http_get},
+    json_fields::{assert_fields_kept, assert_fields_kept_except, assert_metrics_kept},
+};
+use serde_json::{Value, json};
+use std::{fs, process::Child};
+
+/// Fields of the first release's plans and history headers that are read, but not written: they
+/// would change the hash of every plan of the second.
+const REPLACED_BY_STOCK_CLIENT: [&str; 2] = [".config.workload.client-retries", ".client-retries"];
+
+/// Returns the recorded runs of all releases.
+fn recorded_runs() -> impl Iterator<Item = Fixture> {
+    let raw = RELEASES.into_iter().flat_map(|it| [(it, "valid"), (it, "invalid"), (it, "real")]);
+    let transactional = AFTER_FIRST.iter().map(|it| (*it, "transactions"));
+    raw.chain(transactional).map(|(release, folder)| Fixture::of(release, folder))
+}
+
+/// A command that serves pages until this is dropped.
+struct Server(Child);
+
+impl Server {
+    /// Starts the command. Returns it with the first address that it prints.
+    fn start(fixture: &Fixture, arguments: &str) -> (Self, String) {
+        let server = Self(fixture.place.start(arguments));
+        let address = || {
+            let output = fixture.place.said();
+            Some(output.split_once("http://")?.1.split_once('/')?.0.to_owned())
+        };
+        fixture.place.await_that("an address", || address().is_some());
+        (server, address().expect("it was printed"))
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+#[test]
+fn old_runs_get_the_same_verdict_with_all_its_fields() {
+    for fixture in recorded_runs() {
+        let code = fixture.recorded_code("run");
+        let run = run_directory::RunDirectory::at(fixture.at("runs/latest"));
+        assert!(judge::read_verdict(&run).is_some(), "{}", fixture.release);
+        let old = fixture.text("runs/latest/verdict.json");
+        let new = fixture.run("check runs/latest --json", code);
+        // Only a run adds the servers' log lines, not `check`: the replay below compares them.
+        assert_fields_kept_except(fixture.release, &old, &new, &[".servers"]);
+        let [old, new] = [old, new].map(|it| serde_json::from_str::<Value>(&it).expect("JSON"));
+        assert_eq!(old["operations"], new["operations"], "{}", fixture.release);
+        assert_eq!(old["validity"], new["validity"]);
+    }
+}
+
+#[test]
+fn old_runs_get_a_report_and_an_export() {
+    for fixture in recorded_runs() {
+        fixture.run("report runs/latest", 0);
+        assert!(fixture.at("runs/latest/report.html").is_file());
+        fixture.run("export runs/latest --out edn", 0);
+    }
+}
+
+#[test]
+fn old_counterexamples_are_still_invalid() {
+    for release in RELEASES {
+        let fixture = Fixture::of(release, "invalid");
+        let counterexamples = fixture.files(|name| name.starts_with("counterexample-"));
+        assert!(!counterexamples.is_empty());
+        for file in counterexamples {
+            fixture.run(&format!("check {}", file.display()), 1);
+        }
+    }
+}
+
+#[test]
+fn old_runs_are_served_on_the_same_routes() {
+    for release in RELEASES {
+        let fixture = Fixture::of(release, "real");
+        let (_server, address) = Server::start(&fixture, "serve runs --port 0");
+        let get = |path: &str| http_get(&address, path).unwrap_or_else(|| panic!("{path} failed"));
+        assert_fields_kept("/runs.json", &fixture.text("runs.json.out"), &get("/runs.json"));
+        let run = fs::read_link(fixture.at("runs/latest")).expect("a link");
+        let run = run.display();
+        for path in [
+            "/".to_owned(),
+            format!("/runs/{run}/"),
+            format!("/runs/{run}/verdict.json"),
+            format!("/archive/{run}"),
+            format!("/panels/{run}"),
+            format!("/compare?a={run}&b={run}"),
+        ] {
+            get(&path);
+        }
+    }
+}
+
+/// Replays a run, and compares the files of both. Their histories differ, so optional fields may.
+fn assert_replay_keeps_fields(fixture: &Fixture, files: &[&str], replay: impl FnOnce()) {
+    let read = |file: &&str| fixture.text(format!("runs/latest/{file}"));
+    let old: Vec<String> = files.iter().map(read).collect();
+    let old_plan = fixture.json("runs/latest/plan.json");
+    replay();
+    assert_eq!(fixture.json("runs/latest/plan.json")["schedule"], old_plan["schedule"]);
+    for (file, old) in files.iter().zip(&old) {
+        let what = format!("{file} of {}", fixture.release);
+        assert_fields_kept_except(&what, old, &read(file), &REPLACED_BY_STOCK_CLIENT);
+    }
+}
+
+#[test]
+#[ignore = "long: simulates 20 seconds for each recorded run"]
+fn old_simulations_replay_and_write_the_same_fields() {
+    for release in RELEASES {
+        for folder in ["valid", "invalid"] {
+            let fixture = Fixture::of(release, folder);
+            let old_servers = fixture.json("runs/latest/verdict.json").get("servers").cloned();
+            assert_replay_keeps_fields(&fixture, &["plan.json", "history.jsonl"], || {
+                fixture.run("replay runs/latest", fixture.recorded_code("run"));
+            });
+            if let Some(old) = old_servers {
+                let new = &fixture.json("runs/latest/verdict.json")["servers"];
+                assert_fields_kept("servers", &old.to_string(), &new.to_string());
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "long: a run on real processes for each release"]
+fn old_runs_replay_on_real_processes_with_the_same_metrics() {
+    for release in RELEASES {
+        let fixture = Fixture::of(release, "real");
+        assert_replay_keeps_fields(
+            &fixture,
+            &["plan.json", "cluster.json", "cluster-samples.jsonl"],
+            || {
+                let (mut run, address) = Server::start(&fixture, "replay runs/latest --metrics");
+                let mut metrics = String::new();
+                fixture.place.await_that("the end of the run", || {
+                    metrics.extend(http_get(&address, "/metrics"));
+                    run.0.try_wait().expect("a child").is_some()
+                });
+                // A busy machine may serve too few operations for a verdict.
+                let code = run.0.wait().expect("it exited").code();
+                assert!(matches!(code, Some(0 | 2)), "{}", fixture.place.said());
+                assert_metrics_kept(release, &fixture.text("metrics.out"), &metrics);
+            },
+        );
+    }
+}
+
+#[test]
+fn old_plans_are_accepted() {
+    for release in RELEASES {
+        let fixture = Fixture::of(release, "plans");
+        for plan in ["mix.out", "retries.out"] {
+            fixture.run(&format!("plan check {plan}"), 0);
+        }
+    }
+}
+
+#[test]
+fn client_retries_work_as_a_flag_a_variable_and_in_a_plan() {
+    let fixture = Fixture::of(FIRST, "plans");
+    let client = |plan: &[u8]| {
+        let plan: Value = serde_json::from_slice(plan).expect("a plan");
+        plan["config"]["workload"]["client"].clone()
+    };
+    let by_flag = fixture.run("plan draw --client-retries on", 0);
+    assert_eq!(client(by_flag.as_bytes()), "tikv-client-stock");
+    let mut command = fixture.place.command("plan draw");
+    let by_variable = command.env("JEPSEN_TIKV_CLIENT_RETRIES", "on").output().expect("it runs");
+    assert_eq!(client(&by_variable.stdout), "tikv-client-stock");
+    let old_plan = plan::Plan::named(&fixture.at("retries.out")).expect("a plan");
+    assert_eq!(client(&old_plan.to_json().expect("JSON")), "tikv-client-stock");
+}
+
+#[test]
+fn a_simulation_accepts_the_flags_of_test_that_it_ignores() {
+    let fixture = Fixture::of(FIRST, "plans");
+    let small = "--stores 3 --keys 4 --rate 120 --nemesis none --time 2 --seed 1";
+    let ignored = "--client tikv-client --client-retries on --fail-fast --history-segment 1";
+    fixture.run(&format!("simulate {small} {ignored}"), 0);
+}
+
+#[test]
+fn old_settings_give_the_same_configuration() {
+    for release in RELEASES {
+        let fixture = Fixture::of(release, "plans");
+        let configuration = || {
+            let config = &fixture.json("runs/latest/plan.json")["config"];
+            let (cluster, workload) = (&config["cluster"], &config["workload"]);
+            json!([config["seed"], config["nemesis"], cluster, workload["keys"], workload["rate"]])
+        };
+        let old = configuration();
+        fs::remove_dir_all(fixture.at("runs")).expect("removed");
+        fixture.run("simulate --config jepsen-tikv.toml", fixture.recorded_code("settings"));
+        assert_eq!(configuration(), old, "{release}");
+    }
+}
+
+#[test]
+fn doctor_prints_the_same_fields() {
+    let new = Fixture::of(FIRST, "real").run("doctor --json", 0);
+    for release in RELEASES {
+        assert_fields_kept(release, &Fixture::of(release, "real").text("doctor.out"), &new);
+    }
+}
