@@ -1,9 +1,8 @@
 //! The suites of other checkers, whose values repeat: the time of each engine for all their
 //! histories together.
 //!
-//! `cargo bench -p checker --bench suites`, with the folders of the histories beside the workspace
-//! (see `tests/shared_histories.rs`); without them there is nothing to measure. Histories are read
-//! beforehand. `bench/porcupine` measures Porcupine itself on the same files.
+//! `JEPSEN_TIKV_HISTORY_SUITES=DIR cargo bench -p checker --bench suites` (see docs/testing.md).
+//! Histories are read beforehand. `bench/porcupine` measures Porcupine itself on the same files.
 
 #![allow(missing_docs)]
 #![allow(clippy::disallowed_methods)] // The ban on files is for the checker, not for its benches.
@@ -15,10 +14,8 @@ use checker::{Collector, Engine, History, Options, Validity, check};
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
 
 fn histories(suite: &str, initial: Option<&str>) -> Vec<History> {
-    let workspace = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..");
-    let places = ["../shared/data/histories", "../../shared/data/histories"];
-    let mut folders = places.iter().map(|place| workspace.join(place).join(suite));
-    let Some(folder) = folders.find(|folder| folder.is_dir()) else { return Vec::new() };
+    let suites = std::env::var_os("JEPSEN_TIKV_HISTORY_SUITES");
+    let folder = PathBuf::from(suites.expect("JEPSEN_TIKV_HISTORY_SUITES is set")).join(suite);
     let entries = std::fs::read_dir(folder).expect("a folder");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     files.retain(|file| file.extension().is_some_and(|it| it == "log" || it == "edn"));
@@ -41,12 +38,12 @@ fn histories(suite: &str, initial: Option<&str>) -> Vec<History> {
 }
 
 fn suites(criterion: &mut Criterion) {
+    if std::env::var_os("JEPSEN_TIKV_HISTORY_SUITES").is_none() {
+        eprintln!("nothing to measure: JEPSEN_TIKV_HISTORY_SUITES is not set");
+        return;
+    }
     for (suite, initial) in [("porcupine-etcd", None), ("knossos-cas-register", Some("0"))] {
         let histories = histories(suite, initial);
-        if histories.is_empty() {
-            eprintln!("skipped: there is no ../shared/data/histories/{suite} beside the workspace");
-            continue;
-        }
         let mut group = criterion.benchmark_group(format!("{suite}, {} files", histories.len()));
         group.sample_size(10);
         for engine in [Engine::Auto, Engine::Search, Engine::Porcupine] {

@@ -8,7 +8,7 @@ mod exported;
 mod imported;
 mod judgement;
 mod lost_answers;
-mod shared_histories;
+mod recorded_histories;
 mod simulated;
 mod threads;
 mod transactions;

@@ -316,15 +316,10 @@ mod tests {
     use super::*;
     use std::path::PathBuf;
 
-    /// An answer of a real PD, if this checkout has them beside it.
-    fn real_answer(name: &str) -> Option<String> {
-        let folder = "../../../shared/data/pd-http";
-        let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(folder).join(name);
-        let text = std::fs::read_to_string(&path).ok();
-        if text.is_none() {
-            eprintln!("skipped: {} is not there", path.display());
-        }
-        text
+    /// A recorded response of a real PD.
+    fn real_answer(name: &str) -> String {
+        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../cluster/fixtures/pd-http");
+        std::fs::read_to_string(folder.join(name)).expect(name)
     }
 
     fn regions(text: &str) -> Vec<PdRegion> {
@@ -376,7 +371,7 @@ mod tests {
 
     #[test]
     fn a_real_pds_regions_are_read() {
-        let Some(text) = real_answer("regions.json") else { return };
+        let text = real_answer("regions.json");
         let mut regions = regions(&text);
         regions.sort_by(|a, b| a.start_key.cmp(&b.start_key));
         assert_eq!(regions.len(), 5);
@@ -392,23 +387,22 @@ mod tests {
 
     #[test]
     fn a_real_pds_other_answers_are_read() {
-        let Some(stores) = real_answer("stores.json") else { return };
+        let stores = real_answer("stores.json");
         let answer: StoresAnswer = serde_json::from_str(&stores).expect("PD's shape");
         let stores: Vec<PdStore> = answer.stores.into_iter().map(PdStore::from).collect();
         assert_eq!(stores.len(), 6);
         assert!(stores.iter().all(|store| store.state == "Up" && !store.address.is_empty()));
-        let read = |name| real_answer(name).expect("it stands beside stores.json");
         let config: ReplicationAnswer =
-            serde_json::from_str(&read("config-replicate.json")).expect("PD's shape");
+            serde_json::from_str(&real_answer("config-replicate.json")).expect("PD's shape");
         assert_eq!(config.max_replicas, 5);
         let members: MembersAnswer =
-            serde_json::from_str(&read("members.json")).expect("PD's shape");
+            serde_json::from_str(&real_answer("members.json")).expect("PD's shape");
         assert_eq!(members.members[0].client_urls, ["http://127.0.0.1:2379"]);
         let health: Vec<MemberHealth> =
-            serde_json::from_str(&read("health.json")).expect("PD's shape");
+            serde_json::from_str(&real_answer("health.json")).expect("PD's shape");
         assert!(health[0].health);
         let unknown: RegionAnswer =
-            serde_json::from_str(&read("region-id-unknown.json")).expect("PD's shape");
+            serde_json::from_str(&real_answer("region-id-unknown.json")).expect("PD's shape");
         assert_eq!(unknown.id, 0);
     }
 }

@@ -1,8 +1,7 @@
 //! Compares our HTTP answers with real PD's, member by member: the same names in the same order
 //! with the same kinds of values.
 //!
-//! Real PD's answers are in `../shared/data/pd-http/` beside the repository; if they are missing,
-//! the test says so.
+//! Real PD's recorded responses are in `fixtures/pd-http`.
 
 use super::{Running, any_port, bootstrap, client, get, http, start};
 use proto::{metapb, pdpb};
@@ -64,11 +63,7 @@ fn compare(real: &Value, ours: &Value, path: &str, differences: &mut Vec<String>
 
 #[tokio::test(flavor = "multi_thread")]
 async fn answers_have_real_pds_shapes() {
-    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/pd-http");
-    if !data.is_dir() {
-        eprintln!("skipped: real PD's answers are not at {}", data.display());
-        return;
-    }
+    let data = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/pd-http");
     let dir = TempDir::new().expect("a directory");
     let pd = start(dir.path(), any_port()).await;
     let _leader = two_replicas(&pd).await;
@@ -115,7 +110,7 @@ async fn answers_have_real_pds_shapes() {
 }
 
 /// Creates a cluster of three stores and one region on the first two of them. While the sender is
-/// kept, the region's leader sends heartbeats.
+/// kept, the stores and the region's leader send heartbeats.
 pub(super) async fn two_replicas(pd: &Running) -> mpsc::Sender<pdpb::RegionHeartbeatRequest> {
     let mut client = client(pd).await;
     let (header, mut region) = bootstrap(&mut client).await;
@@ -143,6 +138,17 @@ pub(super) async fn two_replicas(pd: &Running) -> mpsc::Sender<pdpb::RegionHeart
     let answers = client.region_heartbeat(ReceiverStream::new(stream)).await.expect("a stream");
     // An answer to the heartbeat: from here on PD knows the region.
     answers.into_inner().message().await.expect("open").expect("a step");
+    let kept = beats.downgrade();
+    // Without heartbeats the stores count as disconnected before a slow machine finishes the test.
+    tokio::spawn(async move {
+        while kept.strong_count() > 0 {
+            for store_id in 1..=3 {
+                let stats = Some(pdpb::StoreStats { store_id, ..Default::default() });
+                let _ = client.store_heartbeat(pdpb::StoreHeartbeatRequest { header, stats }).await;
+            }
+            tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+        }
+    });
     beats
 }
 
@@ -184,18 +190,13 @@ fn parts(line: &str) -> Vec<&str> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn requests_are_answered_as_real_pd_answered_them() {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/pd-http/posts.txt");
-    let Ok(posts) = std::fs::read_to_string(&file) else {
-        eprintln!("skipped: real PD's answers are not at {}", file.display());
-        return;
-    };
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("fixtures/pd-http/posts.txt");
+    let posts = std::fs::read_to_string(&file).expect("a file");
     let dir = TempDir::new().expect("a directory");
     let pd = start(dir.path(), any_port()).await;
     let _leader = two_replicas(&pd).await;
     let requested = requested(&posts);
     assert_eq!(requested.len(), posts.lines().count() / 3);
-    // One client for all: each new one reads the machine's certificates, and meanwhile the stores,
-    // which send no further heartbeat, would count as disconnected.
     let http = http();
     for real in requested {
         // The recorded request is sent with this cluster's region and its free store.
