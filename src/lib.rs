@@ -15,10 +15,12 @@ mod logging;
 mod watch;
 
 use crate::failure::{Exit, Failure, ending};
+#[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 use std::process::ExitCode;
 use targets::survey::surveyed;
 
 /// All of the program: reads the command line, does what it says, and tells how it ended.
+#[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run::open_files::allow_all();
     let ended = cli::parse().and_then(|cli| {

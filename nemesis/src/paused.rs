@@ -8,6 +8,8 @@
 //!
 //! Nothing here needs a runtime. Knows nothing of stores.
 
+#![expect(clippy::disallowed_types, reason = "real processes are not simulated")]
+
 use crate::{
     journal::{Journal, JournalError, await_resumed},
     process::{ProcessIdentity, ProcessState, signal_all},

@@ -4,6 +4,8 @@
 //! from `/proc`; signals, sent only to the intended process. A process on another host is reached
 //! by `remote`. Knows nothing of stores.
 
+#![expect(clippy::disallowed_types, reason = "real processes are not simulated")]
+
 use crate::remote::RemoteHost;
 
 use nix::{

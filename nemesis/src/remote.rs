@@ -6,6 +6,8 @@
 //! side needs nothing but `/proc`, `sh` and `kill`. No password is ever asked for (`BatchMode`),
 //! and every call is bounded in time. Knows nothing of stores.
 
+#![expect(clippy::disallowed_types, reason = "only real runs use ssh")]
+
 use crate::process::{ProcessIdentity, ProcessState, Stat, state_of};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -167,6 +169,7 @@ impl RemoteHost {
 struct PipeOutput(mpsc::Receiver<String>);
 
 impl PipeOutput {
+    #[expect(clippy::disallowed_methods, reason = "only real runs use ssh")]
     fn of(pipe: Option<impl Read + Send + 'static>) -> Self {
         let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || {

@@ -5,6 +5,8 @@
 //! Stores are named by id everywhere. The answer to a fault is the *observed* state of the process,
 //! not the fact that a signal was sent.
 
+#![expect(clippy::disallowed_types, reason = "the time of a signal to a real process")]
+
 use crate::{action::DiskErrors, disturbance::Disturbance, process::ProcessState};
 use serde::Serialize;
 use std::{pin::Pin, sync::Arc, time::Instant};

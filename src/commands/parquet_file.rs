@@ -196,11 +196,11 @@ mod tests {
         let rows: Vec<_> =
             reader.get_row_iter(None).expect("rows").map(|row| row.expect("a row")).collect();
         assert_eq!(rows.len(), 3);
-        assert_eq!((rows[1].get_long(0), rows[1].get_long(1)), (Ok(1), Ok(9)));
+        assert_eq!([0, 1].map(|at| rows[1].get_long(at).expect("a number")), [1, 9]);
         let texts: Vec<&str> =
             (3..7).map(|at| rows[1].get_string(at).expect("a string").as_str()).collect();
         assert_eq!(texts, ["ok", "put", "a", "\"x\""]);
         assert!(rows[2].get_string(5).is_err(), "an operation on several keys has none");
-        assert_eq!(rows[2].get_string(6).map(String::as_str), Ok(r#"["a","b"]"#));
+        assert_eq!(rows[2].get_string(6).expect("a string"), r#"["a","b"]"#);
     }
 }

@@ -59,6 +59,7 @@ pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalLis
 
 /// Quits the process at the next signal, with the sentence, for as long as the value lives: for
 /// work that no longer has anything to heal, which tokio's handlers would let nobody interrupt.
+#[expect(clippy::disallowed_methods, reason = "the program knows exit codes")]
 fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
     let listener = SignalListener::start()?;
     let failure = Failure::new(Exit::Interrupted, sentence);

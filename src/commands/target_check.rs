@@ -124,7 +124,7 @@ async fn check(
         config.workload.client = client;
         match &skipped.raw {
             Some(reason) => {
-                table.add(format!("{name}: raw operations"), Ok(Limits(reason.clone())))
+                table.add(format!("{name}: raw operations"), Ok(Limits(reason.clone())));
             }
             None => clients(config.clone(), target, name, table).await,
         }

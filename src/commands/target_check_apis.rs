@@ -46,7 +46,7 @@ pub fn survey(raw: Config) -> Result<(Config, SkippedApis), Failure> {
     if skipped.transactions.is_none() {
         match surveyed(transactional) {
             Err(error @ UnderTestError::OtherApi(_)) => {
-                skipped.transactions = Some(error.to_string())
+                skipped.transactions = Some(error.to_string());
             }
             other => drop(other?),
         }

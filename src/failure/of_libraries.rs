@@ -2,6 +2,8 @@
 //!
 //! Every match is exhaustive, so a new cause does not compile until it has its exit code.
 
+#![warn(clippy::wildcard_enum_match_arm)]
+
 use super::{Exit, Failure};
 use campaigns::{CampaignError, CommandEnd};
 use judge::{JudgeError, RunVerdict};

@@ -108,6 +108,7 @@ fn is_open(all: &[FaultSeen], place: usize, in_force: &[String]) -> bool {
 }
 
 /// Returns the present time, milliseconds since 1970.
+#[expect(clippy::disallowed_methods, reason = "a date for people to read")]
 fn unix_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis() as u64)
 }

@@ -9,6 +9,8 @@
 //! Its requests run on tasks of their own and go on when a call is dropped, so a write that missed
 //! its deadline is unknown once it was handed over.
 
+#![expect(clippy::disallowed_types, reason = "tikv-client is not simulated")]
+
 use crate::attempts::AttemptLog;
 use crate::fate::{Sent, fate};
 use crate::request::may_span_regions;

@@ -150,6 +150,7 @@ impl Filesystem for Mounted {
         answer!(reply, known, it => reply.attr(&REMEMBERED, &it));
     }
 
+    #[expect(clippy::disallowed_methods, reason = "file times")]
     fn setattr(
         &self,
         _: &Request,

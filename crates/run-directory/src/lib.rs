@@ -124,6 +124,7 @@ impl RunDirectory {
 }
 
 /// Creates a run's folder and returns its name: the time now, or the next one that is free.
+#[expect(clippy::disallowed_methods, reason = "the date names the directory")]
 fn claim(folder: &Path) -> io::Result<String> {
     let mut at = jiff::Timestamp::now();
     loop {

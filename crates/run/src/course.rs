@@ -4,6 +4,11 @@
 //! healing. Faults come from the plan's schedule, or from its scenario. Every wait on the target is
 //! bounded, and ends when somebody asks for an end.
 
+#![expect(
+    clippy::disallowed_methods,
+    reason = "`select!` in real runs; `simulate` has its own course"
+)]
+
 use super::{
     Purpose, RunSettings,
     event_lines::EventLines,

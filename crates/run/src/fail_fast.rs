@@ -12,6 +12,8 @@
 //! wrong. After each look it rests nine times as long as the look took, so it uses at most a tenth
 //! of a core. If too many operations are open to be forgotten, it gives up and says so.
 
+#![expect(clippy::disallowed_types, reason = "only real runs are checked while they go")]
+
 use checker::{Budget, Collector, Options, Validity};
 use histories::Event;
 use std::{

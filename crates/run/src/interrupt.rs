@@ -30,6 +30,7 @@ pub struct Interrupt {
 
 impl Interrupt {
     /// Listens for SIGINT, SIGTERM and SIGHUP from now on.
+    #[expect(clippy::disallowed_methods, reason = "only real runs wait for signals")]
     pub fn listen() -> std::io::Result<Self> {
         let (sender, urgency) = watch::channel(Urgency::None);
         let mut interrupt = signal(SignalKind::interrupt())?;

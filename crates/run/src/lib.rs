@@ -104,6 +104,7 @@ impl Run<'_> {
     }
 
     /// Starts the target with its files in a directory, or finds it.
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub fn start<'a>(
         &'a self,
         directory: &'a RunDirectory,
@@ -126,6 +127,7 @@ impl Run<'_> {
     }
 
     /// Carries the plan out on a target that was started, and leaves it running.
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub fn carry_out_on<'a>(
         &'a self,
         target: &'a Arc<UnderTest>,

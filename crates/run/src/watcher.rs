@@ -51,6 +51,7 @@ pub struct Watcher<'a> {
 impl Watcher<'_> {
     /// Waits until the time is over (`None`: never) or somebody asks for an early end. Returns
     /// which of the two; fails when recording failed.
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub async fn watch(
         &self,
         time: Option<Duration>,

@@ -8,6 +8,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 pub struct Before1970;
 
 /// Refuses a clock before 1970: the storage engine and the HTTP servers abort on it.
+#[expect(clippy::disallowed_methods, reason = "the wall clock itself is checked")]
 pub fn refuse_before_1970() -> Result<(), Before1970> {
     refuse(SystemTime::now())
 }

@@ -67,6 +67,7 @@ mod tests {
         let copy = former.try_clone().expect("a copy, as a forked child has it");
         drop(former);
         assert!(TcpListener::bind(addr).is_err(), "the copy still listens");
+        #[expect(clippy::disallowed_methods, reason = "real ports are not simulated")]
         let end = std::thread::spawn(move || {
             sleep(LISTEN_AGAIN * 5);
             drop(copy);

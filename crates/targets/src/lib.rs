@@ -1,6 +1,8 @@
 //! The systems under test. [`under_test`] is a run's view of any target; `cluster_processes` is
 //! its interface to the processes. [`local_cluster`] starts its own out of [`processes`].
 
+#![allow(clippy::disallowed_types, reason = "a simulation runs only `observed_cluster`")]
+
 mod api_mismatch;
 mod attached;
 mod attached_logs;
@@ -8,6 +10,7 @@ mod binaries;
 mod client_programs;
 pub mod clocks;
 mod cluster_processes;
+mod configuration_check;
 mod configuration_files;
 pub mod consent;
 mod disks;

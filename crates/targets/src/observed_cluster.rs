@@ -4,6 +4,8 @@
 //! cluster, or the first missing part. This is the only waiting and the only splitting; clusters
 //! differ in what they look at, how often, and in the words for it.
 
+#![warn(clippy::disallowed_types, reason = "simulations run this module")]
+
 use crate::UnderTestError;
 use histories::Key;
 use std::time::Duration;

@@ -268,6 +268,7 @@ impl Spawner {
 
 /// Reads the one line that reports readiness; `None` if the process ended or took too long. The
 /// lines after it follow.
+#[expect(clippy::disallowed_methods, reason = "real processes are not simulated")]
 fn wait_until_ready(child: &mut Child) -> Option<(Ready, mpsc::Receiver<String>)> {
     let stdout = child.stdout.take()?;
     let (sender, lines) = mpsc::channel();

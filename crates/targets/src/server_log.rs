@@ -62,6 +62,7 @@ where
     S: Subscriber + for<'a> LookupSpan<'a>,
     N: for<'a> FormatFields<'a> + 'static,
 {
+    #[expect(clippy::disallowed_methods, reason = "the date of a log line")]
     fn format_event(
         &self,
         _: &FmtContext<'_, S, N>,

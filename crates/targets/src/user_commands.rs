@@ -57,6 +57,7 @@ pub fn filled(words: &[String], store: StoreId, address: &str) -> Result<Vec<Str
 }
 
 /// Carries a command out, and ends it and its children if it takes too long.
+#[expect(clippy::disallowed_methods, reason = "real processes are not simulated")]
 pub fn carry_out(words: &[String]) -> Result<(), String> {
     let shown = words.join(" ");
     let (program, arguments) = words.split_first().ok_or("the command is empty")?;

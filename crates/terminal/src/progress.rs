@@ -91,6 +91,7 @@ impl Progress {
     }
 
     /// Keeps a line if the TUI has the terminal. Returns false otherwise.
+    #[expect(clippy::disallowed_methods, reason = "a date for people to read")]
     fn keep(&self, line: &str, is_result: bool) -> bool {
         let Some(kept) = &self.kept else { return false };
         let since = SystemTime::now().duration_since(UNIX_EPOCH);

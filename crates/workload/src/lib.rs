@@ -324,7 +324,7 @@ mod tests {
         AtomicMode, ClientName, Distribution, OperationName, OperationWeights, ReplicaRead,
         TransactionConfig, parse_weight,
     };
-    use std::collections::HashSet;
+    use std::collections::BTreeSet;
 
     fn config(name: WorkloadName, distribution: Distribution) -> WorkloadConfig {
         WorkloadConfig {
@@ -369,7 +369,7 @@ mod tests {
     fn no_value_is_written_twice_also_over_renewed_clients() {
         for name in [WorkloadName::YcsbA, WorkloadName::Register] {
             let workload = Workload::new(&config(name, Distribution::Zipfian), ApiVersion::V1, 3);
-            let mut seen = HashSet::new();
+            let mut seen = BTreeSet::new();
             for worker in 0..4_u32 {
                 let mut generator = workload.generator(worker);
                 for step in 0..400_u64 {
@@ -389,17 +389,17 @@ mod tests {
         let given = ["batch-get", "batch-put", "batch-delete"].map(parse_weight);
         config.operations = Some(OperationWeights::new(given.into_iter().flatten()));
         let mut generator = Workload::new(&config, ApiVersion::V1, 3).generator(0);
-        let mut lengths = HashSet::new();
+        let mut lengths = BTreeSet::new();
         for _ in 0..400 {
             let keys = match next(&mut generator, 1) {
                 Operation::BatchGet { keys } | Operation::BatchDelete { keys } => keys,
                 Operation::BatchPut { pairs } => pairs.into_iter().map(|(key, _)| key).collect(),
                 other => panic!("not asked for: {other:?}"),
             };
-            assert_eq!(keys.iter().collect::<HashSet<_>>().len(), keys.len());
+            assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len());
             lengths.insert(keys.len());
         }
-        assert_eq!(lengths, HashSet::from([1, 2, 3, 4]));
+        assert_eq!(lengths, BTreeSet::from([1, 2, 3, 4]));
 
         config.operations = Some(OperationWeights::new([(OperationName::Cas, 1)]));
         config.keys = 1;
@@ -451,7 +451,7 @@ mod tests {
         for name in [WorkloadName::YcsbA, WorkloadName::Register] {
             let workload = Workload::new(&config(name, Distribution::Uniform), ApiVersion::V1, 1);
             let (start, end) = workload.range();
-            let distinct: HashSet<&Key> = workload.keys().iter().collect();
+            let distinct: BTreeSet<&Key> = workload.keys().iter().collect();
             assert_eq!(distinct.len(), 50);
             assert!(workload.keys().iter().all(|key| *key >= start && *key < end));
             let extra = workload.extra_key();

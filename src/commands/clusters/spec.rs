@@ -68,6 +68,7 @@ pub enum Life {
 
 impl Spec {
     /// The options of a cluster that starts now.
+    #[expect(clippy::disallowed_methods, reason = "a date for people to read")]
     pub fn new(options: &ClusterOptions, shape: ClusterShape) -> Self {
         Self {
             format: FORMAT.into(),

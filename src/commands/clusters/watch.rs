@@ -35,6 +35,7 @@ pub async fn command(args: &StatusArgs) -> Result<Exit, Failure> {
     Ok(Exit::Valid)
 }
 
+#[expect(clippy::disallowed_methods, reason = "the time of day on the screen")]
 async fn watch(
     look: impl AsyncFn() -> Result<ClusterStatus, Failure>,
     is_gone: impl Fn() -> bool,

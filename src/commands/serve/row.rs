@@ -145,6 +145,7 @@ pub fn is_plain_file(path: &Path) -> bool {
 
 /// Returns true if the run's tester lives, by this user's own records. A run without a record
 /// counts as in progress if its history was written to a moment ago.
+#[expect(clippy::disallowed_methods, reason = "file times")]
 fn is_running(run: &RunDirectory) -> bool {
     if let Some(record) = state::of_directory(run.path()) {
         return record.lives();
@@ -225,6 +226,7 @@ mod tests {
     }
 
     #[test]
+    #[expect(clippy::disallowed_methods, reason = "file times")]
     fn a_torn_run_without_a_verdict_is_listed_as_such() {
         let place = tempfile::tempdir().expect("a directory");
         let run = RunDirectory::at(place.path().to_owned());

@@ -202,6 +202,7 @@ pub fn cells_that_ended(path: &Path) -> Vec<String> {
     text.lines().filter_map(cell).collect()
 }
 
+#[expect(clippy::disallowed_methods, reason = "a date for people to read")]
 fn now() -> String {
     jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
 }

@@ -84,6 +84,7 @@ impl Nights {
     }
 
     /// Creates a new night.
+    #[expect(clippy::disallowed_methods, reason = "the date names the directory")]
     pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), CampaignError> {
         let name = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string();
         let night = self.path.join(&name);

@@ -17,6 +17,8 @@
 //! - It checks its own cache by assertions, which may end in a panic if a server contradicts
 //!   itself.
 
+#![expect(clippy::disallowed_types, reason = "tikv-client is not simulated")]
+
 mod fate;
 
 use crate::attempts::AttemptLog;

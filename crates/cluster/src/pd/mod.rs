@@ -100,6 +100,7 @@ const GROUP_POLL_INTERVAL: Duration = Duration::from_millis(20);
 const REGIONS_SAVED_EVERY: Duration = Duration::from_secs(1);
 
 /// Serves until told to end (SIGTERM, SIGINT).
+#[expect(clippy::disallowed_methods, reason = "only a real PD runs this")]
 pub fn run(config: PdConfig) -> Result<(), PdError> {
     let runtime =
         tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
@@ -121,6 +122,7 @@ pub fn run(config: PdConfig) -> Result<(), PdError> {
 }
 
 /// Serves until `until`, and announces its address through `ready`.
+#[expect(clippy::disallowed_methods, reason = "only a real PD runs this")]
 async fn serve(
     config: PdConfig,
     ready: impl FnOnce(SocketAddr) -> io::Result<()>,

@@ -135,6 +135,7 @@ fn shared_memory(pid: u32) -> [PathBuf; 2] {
         .map(|name| Path::new("/dev/shm").join(name))
 }
 
+#[expect(clippy::disallowed_methods, reason = "the clock that faults skew")]
 fn now_us() -> i64 {
     since_epoch_us(SystemTime::now())
 }

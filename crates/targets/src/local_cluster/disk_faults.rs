@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 impl LocalCluster {
     /// Kills stores in the same instant, and takes from their disks what was not synced. PD is at
     /// the same site as all of them, and has its power back first: no store starts without it.
+    #[expect(clippy::disallowed_methods, reason = "real disks are not simulated")]
     pub(super) fn cut_power(&mut self, ids: &[u64]) -> Result<Lost, UnderTestError> {
         self.notice_ended();
         let is_whole_site = self.stores.keys().all(|id| ids.contains(id));

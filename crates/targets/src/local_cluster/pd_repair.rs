@@ -33,6 +33,7 @@ pub fn restart(launcher: &Launcher, pd: &mut Slot) -> Result<(), UnderTestError>
 }
 
 /// Moves the databases to a new folder next to the data directory, and returns its name.
+#[expect(clippy::disallowed_methods, reason = "real disks are not simulated")]
 fn move_aside(pd: &Slot) -> io::Result<String> {
     if let Some(disk) = &pd.disk {
         // A later power failure could not undo the failed start's changes to files that moved.

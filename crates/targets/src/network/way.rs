@@ -298,6 +298,7 @@ async fn pass<R: AsyncRead + Unpin, W: AsyncWrite + Unpin>(
 
 impl Line<'_> {
     /// Takes a piece, and draws how long it takes.
+    #[expect(clippy::disallowed_methods, reason = "the proxy is not simulated")]
     fn take(&mut self, bytes: &[u8], condition: &Condition) {
         let (way, mut random) = (self.way, rand::rng());
         let now = Instant::now();

@@ -250,6 +250,7 @@ fn region_seen(region: &client::pd_http::PdRegion) -> RegionSeen {
 }
 
 /// The time now, in milliseconds since 1970.
+#[expect(clippy::disallowed_methods, reason = "a date for people to read")]
 fn unix_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
     since.map_or(0, |since| since.as_millis() as u64)

@@ -149,6 +149,7 @@ fn is_unfinished(name: &str) -> bool {
     is_stamp && matches!(numbers.len(), 1 | 2) && numbers.iter().all(|it| is_number(it))
 }
 
+#[expect(clippy::disallowed_methods, reason = "the user's state directory")]
 fn wanted() -> Result<PathBuf, UnderTestError> {
     let home = || std::env::home_dir().map(|home| home.join(".local").join("state"));
     let given = std::env::var_os("XDG_STATE_HOME").filter(|it| !it.is_empty());

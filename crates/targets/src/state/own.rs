@@ -42,6 +42,7 @@ impl OwnRecord {
         Self::begin(&StateDirectory::make()?, TesterRecord::begin(directory, true)?)
     }
 
+    #[expect(clippy::disallowed_methods, reason = "the date names the record")]
     pub(super) fn begin(
         state: &StateDirectory,
         record: TesterRecord,

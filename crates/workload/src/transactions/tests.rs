@@ -5,7 +5,7 @@ use plan::{
     config::{ApiVersion, WorkloadConfig},
     numbered::number_of,
 };
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 
 const ALL: [WorkloadName; 5] = [
     WorkloadName::Bank,
@@ -78,7 +78,7 @@ fn values_are_unique_and_keys_lie_in_the_range_as_regions_have_it() {
     for name in ALL {
         let (workload, done, _) = worked(name);
         let (start, end) = workload.range();
-        let (mut values, mut reads) = (HashSet::new(), 0);
+        let (mut values, mut reads) = (BTreeSet::new(), 0);
         for (operation, _) in &done {
             let Operation::Transaction(request) = operation else { panic!("a transaction") };
             for step in &request.steps {

@@ -36,6 +36,7 @@ impl DirectTransactions {
                 key_only: true,
                 ..Default::default()
             };
+            #[expect(clippy::result_large_err, reason = "the error is the protocol's")]
             let entries = |response: ScanResponse| {
                 let pairs = response.pairs.into_iter().map(|it| it.error.map_or(Ok(it.key), Err));
                 response.error.map(Err).into_iter().chain(pairs).collect()

@@ -5,6 +5,8 @@
 //! requests, so that a test knows what was applied while the client is told something else. It
 //! replicates nothing.
 
+#![expect(clippy::disallowed_types, reason = "a fake server is not simulated")]
+
 mod pd;
 mod store;
 

@@ -14,6 +14,7 @@ impl Script {
 }
 
 impl Drop for Script {
+    #[expect(clippy::disallowed_methods, reason = "scenarios are not simulated")]
     fn drop(&mut self) {
         if !self.faults.down().is_empty() {
             self.parts.target.resume_all_now();

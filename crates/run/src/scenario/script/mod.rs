@@ -117,6 +117,7 @@ impl Script {
     }
 
     /// Awaits `something` unless the run is to end first.
+    #[expect(clippy::disallowed_methods, reason = "scenarios are not simulated")]
     pub async fn unless_over<T>(&self, something: impl Future<Output = T>) -> Result<T, ScriptEnd> {
         let mut stop_signal = self.parts.stop_signal.clone();
         tokio::select! {

@@ -13,7 +13,7 @@ use plan::config::{
     ApiVersion, AtomicMode, ClientName, Distribution, WorkloadConfig, WorkloadName,
 };
 use std::{
-    collections::{BTreeMap, HashSet},
+    collections::{BTreeMap, BTreeSet},
     sync::{Mutex, atomic::AtomicU64},
 };
 use tempfile::TempDir;
@@ -279,7 +279,7 @@ async fn a_client_is_retired_after_an_unknown_outcome() {
     let events = bench(WorkloadName::YcsbA, mishaps(), vec![], None)
         .work(true, Duration::from_secs(1))
         .await;
-    let mut retired = HashSet::new();
+    let mut retired = BTreeSet::new();
     for event in &events {
         let Process::Client(client) = event.process else { continue };
         assert!(!retired.contains(&client), "client {client} works after its end");
@@ -296,7 +296,7 @@ async fn no_value_is_written_twice_by_load_and_work() {
     let events = bench(WorkloadName::YcsbA, mishaps(), vec![], None)
         .work(true, Duration::from_secs(1))
         .await;
-    let mut seen = HashSet::new();
+    let mut seen = BTreeSet::new();
     for operation in invoked(&events) {
         if let Operation::Put { value, .. } = operation {
             assert!(seen.insert(value.clone()));
