@@ -9,6 +9,7 @@ const SMALL: &str =
 const USAGE: i32 = 64;
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn both_clients_speak_it_with_single_operations_and_with_transactions() {
     let place = Place::new();
     for client in ["tikv-client", "direct"] {
@@ -30,16 +31,20 @@ fn both_clients_speak_it_with_single_operations_and_with_transactions() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn real_programs_are_started_with_it() {
     let place = Place::new();
     let flags = format!("test {SMALL} --keys 300 --api-version 2 {}", place.programs());
     let (code, said) = place.run(&flags);
     assert_eq!(code, Some(0), "{said}");
     let config = std::fs::read_to_string(place.latest().join("config/tikv.toml")).expect("text");
-    assert!(config.contains("api-version = 2\nenable-ttl = true"), "{config}");
+    let config: toml::Table = toml::from_str(&config).expect("TOML");
+    assert_eq!(config["storage"]["api-version"], 2.into());
+    assert_eq!(config["storage"]["enable-ttl"], true.into());
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_running_cluster_must_speak_the_version_of_the_run() {
     let place = Place::new();
     let (code, said) = place.run("cluster up --kv 3 --api-version 2 --detach --tag v2");

@@ -1,13 +1,14 @@
 //! Bad input, tried on the built binary: one clear sentence on stderr, its exit code, nothing left
 //! behind.
 
+use crate::transcript::Transcript;
+use insta::assert_snapshot;
 use std::{
     net::TcpListener,
     path::Path,
     process::{Command, Output},
 };
 
-const USAGE: i32 = 64;
 const MALFORMED: i32 = 65;
 const NO_INPUT: i32 = 66;
 const TARGET_OR_DISK: i32 = 74;
@@ -45,21 +46,16 @@ fn assert_nothing_runs_in(dir: &Path) {
 
 #[test]
 fn wrong_usage_is_one_sentence_and_64() {
-    let dir = tempfile::tempdir().expect("a directory");
-    for (arguments, named) in [
-        (vec!["test", "--nemesis", "earthquake"], "jepsen-tikv nemeses"),
-        (vec!["test", "--stores", "0"], "--stores"),
-        (vec!["test", "--stores", "3", "--replicas", "5"], "--replicas"),
-        (vec!["test", "--time", "0"], "--time"),
-        (vec!["test", "--time", "soon"], "--time"),
-        (vec!["test", "--no-such-flag"], "--no-such-flag"),
-        (vec!["test", "--defect", "gremlins"], "jepsen-tikv defects"),
-        (vec!["no-such-command"], "no-such-command"),
-    ] {
-        let said = refused(dir.path(), &arguments, USAGE);
-        assert!(said.contains(named), "{arguments:?} should name {named}: {said}");
-        assert!(!dir.path().join("runs").exists(), "{arguments:?} must leave nothing behind");
-    }
+    assert_snapshot!(Transcript::of_usage_errors(&[
+        "test --nemesis earthquake",
+        "test --stores 0",
+        "test --stores 3 --replicas 5",
+        "test --time 0",
+        "test --time soon",
+        "test --no-such-flag",
+        "test --defect gremlins",
+        "no-such-command",
+    ]));
 }
 
 #[test]
@@ -78,10 +74,8 @@ fn help_lists_the_exit_codes() {
 
 #[test]
 fn histories_that_are_none_are_refused() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let write = |name: &str, text: &str| {
-        std::fs::write(dir.path().join(name), text).expect("written");
-    };
+    let mut transcript = Transcript::new();
+    let write = |name: &str, text: &str| transcript.write(name, text);
     let header = r#"{"format":"jepsen-tikv history","version":1}"#;
     let invoke =
         r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"a","value":null}"#;
@@ -92,13 +86,11 @@ fn histories_that_are_none_are_refused() {
         "return-without-invoke.jsonl",
         &format!("{header}\n{}\n", invoke.replace("invoke", "ok")),
     );
-    let torn = refused(dir.path(), &["check", "torn.jsonl"], MALFORMED);
-    assert!(torn.contains("line 3"), "the torn line is named: {torn}");
-    refused(dir.path(), &["check", "foreign.jsonl"], MALFORMED);
-    refused(dir.path(), &["check", "empty.jsonl"], MALFORMED);
-    let unpaired = refused(dir.path(), &["check", "return-without-invoke.jsonl"], MALFORMED);
-    assert!(unpaired.contains("line 2"), "the line is named: {unpaired}");
-    refused(dir.path(), &["check", "no-such-file.jsonl"], NO_INPUT);
+    for name in ["torn", "foreign", "empty", "return-without-invoke"] {
+        transcript.run(&format!("check {name}.jsonl"), MALFORMED);
+    }
+    transcript.run("check no-such-file.jsonl", NO_INPUT);
+    assert_snapshot!(transcript);
 }
 
 #[test]
@@ -112,27 +104,24 @@ fn a_port_in_use_is_named_and_nothing_is_left_running() {
 
 #[test]
 fn a_place_that_cannot_be_written_is_said() {
-    let dir = tempfile::tempdir().expect("a directory");
-    std::fs::write(dir.path().join("file"), "").expect("written");
-    let said =
-        refused(dir.path(), &["test", "--time", "1", "--runs-dir", "file/runs"], TARGET_OR_DISK);
-    assert!(said.contains("--runs-dir"), "what to do is said: {said}");
+    let mut transcript = Transcript::new();
+    transcript.write("file", "");
+    transcript.run("test --time 1 --seed 1 --runs-dir file/runs", TARGET_OR_DISK);
+    assert_snapshot!(transcript);
 }
 
 #[test]
 fn a_cluster_that_did_not_recover_is_stuck_for_check_too() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let mut transcript = Transcript::new();
     let history = [
         r#"{"format":"jepsen-tikv history","version":1}"#,
         r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"a","value":"1"}"#,
         r#"{"index":1,"time":2,"process":0,"type":"ok","f":"put","key":"a","value":"1"}"#,
         r#"{"index":2,"time":3,"process":"nemesis","type":"info","f":"recovery","value":{"serves_after_ms":120000,"whole_after_ms":120000,"stuck":["region 7"],"missing":null}}"#,
     ];
-    std::fs::write(dir.path().join("stuck.jsonl"), history.join("\n") + "\n").expect("written");
-    let output = jepsen_tikv(dir.path(), &["check", "stuck.jsonl"]);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert_eq!(output.status.code(), Some(3), "{said}");
-    assert!(said.contains("region 7"), "{said}");
+    transcript.write("stuck.jsonl", history.join("\n") + "\n");
+    transcript.run("check stuck.jsonl", 3);
+    assert_snapshot!(transcript);
 }
 
 /// Returns a history of keys whose newer value is not read, each with clients of its own.
@@ -183,18 +172,17 @@ fn many_invalid_keys_are_counted_and_the_first_are_explained() {
 
 #[test]
 fn a_folder_that_cannot_be_written_hides_no_verdict() {
-    let dir = tempfile::tempdir().expect("a directory");
-    std::fs::write(dir.path().join("stale.jsonl"), stale_keys(1)).expect("written");
-    std::fs::write(dir.path().join("a-file"), "").expect("written");
-    for also in [&[][..], &["--json"], &["stale.jsonl"]] {
-        let command = [&["check", "stale.jsonl", "--counterexamples", "a-file"], also].concat();
-        let judged = jepsen_tikv(dir.path(), &command);
-        let said = String::from_utf8_lossy(&judged.stdout).to_lowercase();
-        let complained = String::from_utf8_lossy(&judged.stderr).into_owned();
-        assert_eq!(judged.status.code(), Some(1), "{complained}");
-        assert!(said.contains("invalid"), "{said}");
-        assert!(complained.contains("cannot write counterexamples to a-file"), "{complained}");
-    }
+    let mut transcript = Transcript::new();
+    transcript.write("stale.jsonl", stale_keys(1));
+    transcript.write("a-file", "");
+    let check = "check stale.jsonl --counterexamples a-file";
+    transcript.run(check, 1);
+    transcript.run(&format!("{check} stale.jsonl"), 1);
+    assert_snapshot!(transcript);
+    let output = transcript.place.command(&format!("{check} --json")).output().expect("it runs");
+    let verdict: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    assert_eq!((output.status.code(), &verdict["validity"]), (Some(1), &"invalid".into()));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("a-file"), "{output:?}");
 }
 
 #[test]
@@ -270,16 +258,15 @@ fn keys_with_one_file_name_have_a_counterexample_each() {
 
 #[test]
 fn keys_are_said_to_be_accounted_for_only_where_they_were_counted() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let mut transcript = Transcript::new();
     let history = [
         r#"{"format":"jepsen-tikv history","version":1}"#,
         r#"{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"a","value":"1"}"#,
         r#"{"index":1,"time":2,"process":0,"type":"ok","f":"put","key":"a","value":"1"}"#,
     ];
-    std::fs::write(dir.path().join("one.jsonl"), history.join("\n") + "\n").expect("written");
-    let judged = jepsen_tikv(dir.path(), &["check", "one.jsonl"]);
-    let said = String::from_utf8_lossy(&judged.stdout).into_owned();
-    assert!(said.contains("1 operation on 1 key is linearizable\n"), "{said}");
+    transcript.write("one.jsonl", history.join("\n") + "\n");
+    transcript.run("check one.jsonl", 0);
+    assert_snapshot!(transcript);
 }
 
 #[test]
@@ -295,7 +282,7 @@ fn an_invalid_history_leaves_a_counterexample_that_is_judged_invalid_too() {
     let judged = jepsen_tikv(dir.path(), &["check", "stale.edn"]);
     let said = String::from_utf8_lossy(&judged.stdout).into_owned();
     assert_eq!(judged.status.code(), Some(1), "{said}");
-    assert!(said.contains("├ get → 1 ┤ ✗"), "{said}");
+    assert_snapshot!(said);
     let written = || std::fs::read_dir(dir.path()).expect("a folder").count();
     assert_eq!(written(), 1, "nothing is written unasked");
     let judged = jepsen_tikv(dir.path(), &["check", "--counterexamples", ".", "stale.edn"]);
@@ -362,17 +349,12 @@ fn bash_completes_commands_flags_and_the_names_of_faults() {
 
 #[test]
 fn the_advice_for_a_spent_budget_is_the_same_check_with_a_larger_one() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let mut transcript = Transcript::new();
     let history = "{:process 0, :type :invoke, :f :read, :value nil, :index 0}\n\
                    {:process 0, :type :ok, :f :read, :value 0, :index 1}\n";
-    std::fs::write(dir.path().join("a read; of zero.edn"), history).expect("a file");
-    let line = ["check", "a read; of zero.edn", "--initial", "0", "--engine", "search"];
-    let known = jepsen_tikv(dir.path(), &line);
-    assert_eq!(known.status.code(), Some(0), "{}", String::from_utf8_lossy(&known.stdout));
-    let spent = jepsen_tikv(dir.path(), &[&line[..], &["--budget=0"]].concat());
-    assert_eq!(spent.status.code(), Some(2));
-    let said = String::from_utf8_lossy(&spent.stdout).into_owned();
-    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
-    let advice = "jepsen-tikv check 'a read; of zero.edn' --initial 0 --engine search --budget 5";
-    assert!(said.contains(advice) && !said.contains("--budget=0"), "{said}");
+    transcript.write("a read; of zero.edn", history);
+    let check = "check 'a read; of zero.edn' --initial 0 --engine search";
+    transcript.run(check, 0);
+    transcript.run(&format!("{check} --budget=0"), 2);
+    assert_snapshot!(transcript);
 }

@@ -17,6 +17,7 @@ fn run(place: &Place, program: &str, more: &str) -> (Option<i32>, String) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
@@ -29,6 +30,7 @@ fn a_program_carries_out_every_operation() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_program_learns_of_the_api_that_stores_speak() {
     let place = Place::new();
     let program = format!("{BINARY} internal-client");
@@ -48,6 +50,7 @@ fn a_program_learns_of_the_api_that_stores_speak() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_client_that_reports_a_failure_for_a_success_is_caught() {
     let place = Place::new();
     // Every tenth answer to a write is turned around.
@@ -60,6 +63,7 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
     let place = Place::new();
     // Each process carries out some operations, and ends.
@@ -70,6 +74,7 @@ fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_program_that_cannot_be_used_is_named_before_the_run() {
     let place = Place::new();
     for (program, why) in [
@@ -89,6 +94,7 @@ fn a_program_that_cannot_be_used_is_named_before_the_run() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_plan_does_not_choose_the_program() {
     let place = Place::new();
     let program = format!("{BINARY} internal-client");

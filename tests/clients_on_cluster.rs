@@ -190,6 +190,7 @@ async fn both_clients_are_served_over_a_split_and_a_moved_leader() {
 
 /// The crate acknowledges a batch put that it never sent if PD does not say where the keys are.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "long: runs real clusters"]
 async fn a_batch_put_without_pd_is_not_acknowledged() {
     let timeout = Duration::from_secs(5);
     for as_shipped in [false, true] {
@@ -303,6 +304,7 @@ fn direct_transactions(pd: &str) -> Arc<DirectTransactions> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "long: runs real clusters"]
 async fn a_lock_whose_primary_key_was_never_locked_is_ended_for_the_crate() {
     let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
     let endpoints = vec![cluster.pd.clone()];
@@ -317,11 +319,14 @@ async fn a_lock_whose_primary_key_was_never_locked_is_ended_for_the_crate() {
     }
     refused.commit().await.expect_err("the primary key is locked by another one");
     holder.rollback().await.expect("it ends");
-    // The time of the lock is over after three seconds.
-    tokio::time::sleep(Duration::from_secs(4)).await;
-    let mut reader = crate_alone.begin_with_options(options).await.expect("a transaction");
-    let error = reader.get("z".to_owned()).await.expect_err("the crate ends such locks by now");
-    assert!(error.to_string().contains("txn_not_found: Some"), "{error}");
+    // The crate cannot resolve the lock even after it has expired.
+    until("the crate fails on the expired lock", || async {
+        let reader = crate_alone.begin_with_options(options.clone()).await;
+        let read = reader.expect("a transaction").get("z".to_owned()).await;
+        let error = read.expect_err("the crate ends such locks by now");
+        error.to_string().contains("txn_not_found: Some")
+    })
+    .await;
 
     let direct = direct_transactions(&cluster.pd);
     let client = TransactionalClient::new(endpoints, None, OPTIONS, Some(direct));
@@ -334,6 +339,7 @@ async fn a_lock_whose_primary_key_was_never_locked_is_ended_for_the_crate() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "long: runs real clusters"]
 async fn stock_transactions_hold_over_regions_and_moved_leaders() {
     let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
     let pd = PdHttp::new(&cluster.pd, OP_TIMEOUT).expect("a client");

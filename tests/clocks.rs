@@ -2,7 +2,7 @@
 //! also with lease reads, and the processes themselves say what their clocks showed.
 //! `every_fault.rs` ends the tester in other ways.
 
-use crate::place::Place;
+use crate::{needs, place::Place};
 use serde_json::{Value, json};
 use std::{
     io::{BufRead, BufReader, Write},
@@ -17,6 +17,7 @@ fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
     let place = Place::new();
     let (code, said) = place.run(
@@ -36,6 +37,7 @@ fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
 /// The slow clock is the leader's, whose lease it makes longest, and the leader is paused
 /// meanwhile, so that it wakes with an old lease while another one leads.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_slow_leader_that_was_paused_serves_nothing_stale() {
     let place = Place::new();
     let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -40_000,
@@ -56,6 +58,7 @@ fn a_slow_leader_that_was_paused_serves_nothing_stale() {
 
 /// PD's wall clock jumps back and forth, and a store that is killed meanwhile serves again.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
     let place = Place::new();
     let jump = |ms: i64| json!({"action": "clock-jump", "wall_offset_ms": ms, "length_ms": 2_000});
@@ -85,6 +88,7 @@ fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
 
 /// Returns the lead of each store's wall clock over this machine's, in seconds. Their status pages
 /// tell the second, which may have begun a moment ago.
+#[expect(clippy::disallowed_methods, reason = "wall clocks are compared")]
 fn leads_s(place: &Place) -> Vec<i64> {
     let lead = |(_, line): (String, String)| {
         let addr = line.split_once("--status-addr=")?.1.split(' ').next()?;
@@ -108,14 +112,11 @@ fn only_one_is_behind(leads_s: &[i64]) -> bool {
 
 /// It runs at half its rate, so that it is behind by more than the seconds that pages tell.
 #[test]
+#[ignore = "needs libfaketime"]
 fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester_ends() {
     let place = Place::new();
     let programs = place.programs();
-    let nothing = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-    if let (Some(64), said) = place.run(&format!("test --nemesis clock-skew {nothing}")) {
-        println!("skipped: {said}");
-        return;
-    }
+    needs::support_for("--nemesis clock-skew");
     let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -500_000,
                       "wall_offset_ms": 0, "length_ms": 14_000});
     let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 30");
@@ -125,10 +126,10 @@ fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester
     let mut tester = place.start(&replay);
     place.await_that("a clock that is behind", || only_one_is_behind(&leads_s(&place)));
     place.await_that("the end of the fault", || place.said().contains("the clock is right again"));
-    // The library reads its file once a second.
-    std::thread::sleep(Duration::from_secs(2));
-    let healed_s = leads_s(&place);
-    assert!(healed_s.len() == 3 && healed_s.iter().all(|lead_s| lead_s.abs() <= 1), "{healed_s:?}");
+    place.await_that("three correct clocks", || {
+        let healed_s = leads_s(&place);
+        healed_s.len() == 3 && healed_s.iter().all(|lead_s| lead_s.abs() <= 1)
+    });
     let status = tester.wait().expect("it ends");
     assert_eq!(status.code(), Some(0), "{}", place.said());
     let confirmed = place.confirmed("clock-skew");
@@ -147,29 +148,34 @@ fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester
 }
 
 /// The programs end at once, so nothing is tested but what comes before.
+const NO_SERVERS: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+
 #[test]
-fn of_other_programs_only_wall_clocks_are_bent_and_only_by_a_library() {
-    let place = Place::new();
-    let with = |nemesis: &str| {
-        format!(
-            "--target binaries --tikv-server /bin/false --pd-server /bin/false --nemesis {nemesis}"
-        )
-    };
+#[ignore = "needs libfaketime"]
+fn of_other_programs_only_wall_clocks_are_bent() {
     for nemesis in ["clock-skew", "clock-jump"] {
-        match place.run(&format!("test {}", with(nemesis))) {
-            (Some(64), said) => assert!(said.contains("apt-get install faketime"), "{said}"),
-            // It is installed here.
-            (code, said) => {
-                assert!(code == Some(74) && said.contains("ended at its start"), "{said}");
-            }
-        }
+        needs::support_for(&format!("--nemesis {nemesis}"));
     }
-    let (code, mix) = place.run(&format!("plan draw --time 600 {}", with("mix")));
+    let draw = format!("plan draw --time 600 {NO_SERVERS} --nemesis");
+    let (code, mix) = Place::new().run(&format!("{draw} mix"));
     assert!(code == Some(0) && mix.contains("partition-") && !mix.contains("clock-"), "{mix}");
-    let (code, drawn) = place.run(&format!("plan draw --time 600 {}", with("clock-skew")));
-    if targets::clocks::find_library().is_some() {
-        assert!(code == Some(0) && drawn.contains("\"wall_offset_ms\": 0"), "{drawn}");
-    } else {
-        assert!(code == Some(64) && drawn.contains("apt-get install faketime"), "{drawn}");
+    let (code, drawn) = Place::new().run(&format!("{draw} clock-skew"));
+    assert!(code == Some(0) && drawn.contains("\"wall_offset_ms\": 0"), "{drawn}");
+}
+
+#[test]
+#[ignore = "needs root and libfaketime"]
+fn clock_faults_of_other_programs_are_rejected_without_the_library() {
+    needs::root();
+    let library = targets::clocks::find_library().expect("this test needs libfaketime");
+    let folder = library.parent().expect("a folder").display();
+    for command in ["test", "plan draw"] {
+        for nemesis in ["clock-skew", "clock-jump"] {
+            let (code, output) = Place::new().run_with_mount(
+                &format!("-t tmpfs none {folder}"),
+                &format!("{command} {NO_SERVERS} --nemesis {nemesis}"),
+            );
+            assert!(code == Some(64) && output.contains("apt-get install faketime"), "{output}");
+        }
     }
 }

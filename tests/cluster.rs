@@ -1,6 +1,7 @@
 //! The life of a user's own cluster, on the built binary: started, shown, disturbed, ended,
 //! removed. However it ends, it leaves no process.
 
+use crate::transcript::Transcript;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -255,6 +256,7 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn what_was_written_outlives_down_and_up_and_a_taken_port_gives_way() {
     let runs = Runs::new();
     runs.up(&["--tag", "kept"]);
@@ -288,6 +290,7 @@ fn what_was_written_outlives_down_and_up_and_a_taken_port_gives_way() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_killed_supervisor_takes_everything_along_and_is_told_of() {
     let runs = Runs::new();
     runs.up(&["--tag", "a"]);
@@ -333,6 +336,7 @@ fn a_store_that_ends_by_itself_is_told_of_and_started_again() {
 
 /// In the foreground and without a tag, each of these signals ends a cluster and removes its data.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn every_signal_ends_a_cluster_in_the_foreground() {
     let runs = Runs::new();
     for signal in [Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP] {
@@ -363,23 +367,20 @@ fn every_signal_ends_a_cluster_in_the_foreground() {
 
 #[test]
 fn wrong_usage_and_bad_places_are_refused_and_leave_nothing() {
+    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+        "cluster up --pd 9",
+        "cluster up --kv 0",
+        "cluster up --tag ../up",
+        "cluster up --host 0.0.0.0 --detach",
+        "cluster down --tag ..",
+        "cluster clean --tag a/b",
+        "cluster clean",
+        "cluster clean --tag nowhere",
+        "cluster status --tag nowhere",
+        "cluster kill",
+    ]));
     let runs = Runs::new();
-    for (arguments, named) in [
-        (vec!["up", "--pd", "9"], "--pd is 9"),
-        (vec!["up", "--kv", "0"], "--kv is 0"),
-        (vec!["up", "--tag", "../up"], "--tag"),
-        (vec!["up", "--host", "0.0.0.0", "--detach"], "--host"),
-        (vec!["down", "--tag", ".."], "--tag"),
-        (vec!["clean", "--tag", "a/b"], "--tag"),
-        (vec!["clean"], "--tag"),
-        (vec!["clean", "--tag", "nowhere"], "nowhere"),
-        (vec!["status", "--tag", "nowhere"], "nowhere"),
-        (vec!["kill"], "STORE"),
-        (vec![], "Usage"),
-    ] {
-        let said = runs.refused(&arguments, USAGE);
-        assert!(said.contains(named), "{arguments:?}: {said}");
-    }
+    assert!(runs.refused(&[], USAGE).contains("Usage"));
     let foreign_host = ["up", "--host", "192.0.2.1", "--detach", "--tag", "far"];
     assert!(runs.refused(&foreign_host, TARGET_OR_DISK).contains("--host"));
     assert!(!runs.path().join("clusters/far").exists());
@@ -458,6 +459,7 @@ fn answer(address: &str, request: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
     let runs = Runs::new();
     let typed = "v8.5.4 --mode tikv-slim --db 0 --tiflash 0 --pd 1 --host 127.0.0.1 --tag slim";

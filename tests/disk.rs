@@ -1,14 +1,17 @@
 //! Faults of disks on real processes, on the built binary. Each has its effect, and is healed after
-//! a normal end, Ctrl-C and kill -9; a correct cluster is valid under all of them. Where no file
-//! system can be mounted, the tests say so and pass, and the tester refuses these faults.
+//! a normal end, Ctrl-C and kill -9; a correct cluster is valid under all of them.
 
-use crate::place::{BINARY, Place, STAND_IN, assert_confirmed};
+use crate::{
+    needs,
+    place::{Place, STAND_IN, assert_confirmed},
+    transcript::Transcript,
+};
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
-use std::{fs, os::unix::fs::symlink, path::PathBuf, process::Command, time::Duration};
+use std::{fs, os::unix::fs::symlink, time::Duration};
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
 const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1000 --pause-ms-max 2000 \
@@ -19,15 +22,10 @@ const LARGE_VALUES: &str = "--value-bytes 20000 --workload register";
 const LONG: &str = "--keys 20 --rate 200 --pause-ms-min 60000 --pause-ms-max 90000 \
                     --nemesis-interval 1 --time 120 --stores 3 --seed 1";
 
-/// A place, or nothing where no file system can be mounted.
-fn with_mounts() -> Option<Place> {
-    let place = Place::new();
-    let empty = tempfile::tempdir().expect("a directory");
-    let (code, said) = place.run(&format!("internal-probe {}", empty.path().display()));
-    if code != Some(0) {
-        println!("skipped: {}", said.trim());
-    }
-    (code == Some(0)).then_some(place)
+/// A place on a machine with FUSE.
+fn with_mounts() -> Place {
+    needs::fuse();
+    Place::new()
 }
 
 /// Returns the number of servers whose data lie on a disk of the tester's.
@@ -46,8 +44,9 @@ fn assert_nothing_left(place: &Place, what: &str) {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
-    let Some(place) = with_mounts() else { return };
+    let place = with_mounts();
     let kinds = "power-failure,slow-disk,hung-disk,disk-full,disk-error";
     let (code, said) =
         place.run(&format!("test --nemesis {kinds} --time 50 {SMALL} --workload register"));
@@ -67,9 +66,9 @@ fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
 }
 
 #[test]
+#[ignore = "needs root and FUSE"]
 fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
     for (mode, place) in [("fuse", with_mounts()), ("system", with_disks_in_memory())] {
-        let Some(place) = place else { continue };
         // With an even seed the first disk is almost full.
         let (target, small) = (place.programs(), SMALL.replace("--seed 1", "--seed 2"));
         let faults = format!("--nemesis disk-full --disk-faults {mode} --time 8");
@@ -82,8 +81,9 @@ fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn reads_writes_and_syncs_fail_in_turn() {
-    let Some(place) = with_mounts() else { return };
+    let place = with_mounts();
     let small = SMALL.replace("--seed 1", "--seed 6");
     let (code, said) = place.run(&format!("test --nemesis disk-error --time 45 {small}"));
     assert_eq!(code, Some(0), "{said}");
@@ -92,27 +92,19 @@ fn reads_writes_and_syncs_fail_in_turn() {
     assert_nothing_left(&place, "after the run");
 }
 
-/// A place, or nothing where nobody can mount a disk in memory.
-fn with_disks_in_memory() -> Option<Place> {
-    let mount =
-        Command::new("unshare").args(["-m", "mount", "-t", "tmpfs", "none", "/mnt"]).output();
-    let can = mount.is_ok_and(|it| it.status.success()) && nix::unistd::geteuid().is_root();
-    if !can {
-        println!("skipped: this user cannot mount a disk in memory");
-    }
-    can.then(Place::new)
+/// A place on a machine where a tmpfs can be mounted.
+fn with_disks_in_memory() -> Place {
+    needs::root();
+    Place::new()
 }
 
 #[test]
+#[ignore = "needs root and cgroups"]
 fn without_fuse_a_disk_can_be_full_or_slow() {
     for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " a second at most")] {
-        let Some(place) = with_disks_in_memory() else { return };
+        let place = with_disks_in_memory();
         let arguments = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
         let (code, said) = place.run(&arguments);
-        if code == Some(64) && said.contains("slow-disk cannot be used here") {
-            println!("skipped: {}", said.trim());
-            continue;
-        }
         assert_eq!(code, Some(0), "{said}");
         assert_confirmed(&place, &[(kind, effect)], &said);
         assert_nothing_left(&place, kind);
@@ -120,9 +112,10 @@ fn without_fuse_a_disk_can_be_full_or_slow() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn disks_in_memory_are_unmounted_after_ctrl_c_and_by_heal_after_kill_9() {
     for signal in [Signal::SIGINT, Signal::SIGKILL] {
-        let Some(place) = with_disks_in_memory() else { return };
+        let place = with_disks_in_memory();
         let mounts = || {
             let mounts = fs::read_to_string("/proc/mounts").expect("read");
             let needle = place.0.path().to_string_lossy().into_owned();
@@ -147,9 +140,10 @@ fn disks_in_memory_are_unmounted_after_ctrl_c_and_by_heal_after_kill_9() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
     for pds in [1, 3] {
-        let Some(place) = with_mounts() else { return };
+        let place = with_mounts();
         let kinds = "flip-bit,slow-pd-disk,hung-pd-disk";
         // PD writes every few seconds, so a short fault would meet nothing.
         let arguments = format!(
@@ -170,8 +164,9 @@ fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn real_programs_have_such_disks_too() {
-    let Some(place) = with_mounts() else { return };
+    let place = with_mounts();
     let programs = tempfile::tempdir().expect("a directory");
     let program = |name: &str| {
         let path = programs.path().join(name);
@@ -194,6 +189,7 @@ fn real_programs_have_such_disks_too() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn ctrl_c_heals_disks() {
     for (kind, begun, healed) in [
         ("hung-disk", " hangs", "stop-hung-disk"),
@@ -204,10 +200,10 @@ fn ctrl_c_heals_disks() {
         ("power-failure", "cut the power", "start"),
         ("disk-error", "let the disk of ", "start"),
     ] {
-        let Some(place) = with_mounts() else { return };
+        let place = with_mounts();
         let mut tester = place.start(&format!("test --nemesis {kind} {LONG}"));
         place.await_that(kind, || place.said().contains(begun));
-        std::thread::sleep(Duration::from_secs(2));
+        place.await_history_time(Duration::from_secs(2));
         let pid = Pid::from_raw(tester.id().cast_signed());
         kill(pid, Signal::SIGINT).expect("it runs");
         let status = tester.wait().expect("it ends");
@@ -220,6 +216,7 @@ fn ctrl_c_heals_disks() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn kill_9_of_the_tester_leaves_no_mount_and_no_process() {
     for (kind, begun) in [
         ("hung-disk", " hangs"),
@@ -228,7 +225,7 @@ fn kill_9_of_the_tester_leaves_no_mount_and_no_process() {
         ("slow-pd-disk", "slowed the disk"),
         ("flip-bit", "flipped a bit"),
     ] {
-        let Some(place) = with_mounts() else { return };
+        let place = with_mounts();
         let mut tester = place.start(&format!("test --nemesis {kind} {LONG}"));
         place.await_that(kind, || place.said().contains(begun));
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGKILL).expect("it runs");
@@ -243,50 +240,28 @@ fn kill_9_of_the_tester_leaves_no_mount_and_no_process() {
 
 #[test]
 fn disks_that_cannot_be_hurt_are_told_before_anything_starts() {
-    let place = Place(tempfile::tempdir().expect("a directory"));
-    for (arguments, reason) in [
-        ("test --nemesis power-failure --disk-faults off", "cannot stand under its disks"),
-        (
-            "test --nemesis power-failure --disk-faults system",
-            "cannot do that to its disks without",
-        ),
-        (
-            "test --nemesis none --disk-faults fuse --target attach --pd 127.0.0.1:1 --allow-faults",
-            "--disk-faults fuse needs processes that the run starts",
-        ),
-    ] {
-        let (code, said) = place.run(arguments);
-        assert!(said.contains(reason), "{arguments}: {said}");
-        assert_eq!(code, Some(64), "{arguments}: {said}");
-    }
-    // Another file in the place of the device, which only root can put there.
-    let without_fuse = |arguments: &str| {
-        let hidden = format!("mount --bind /etc/hostname /dev/fuse && exec {BINARY} {arguments}");
-        Command::new("unshare").args(["-m", "sh", "-c", &hidden]).output()
-    };
-    if with_disks_in_memory().is_some() {
-        let drawn = without_fuse("plan draw --nemesis disk-full").expect("it runs");
-        let drawn = String::from_utf8_lossy(&drawn.stdout).into_owned();
-        assert!(drawn.contains("\"disk-faults\": \"system\""), "{drawn}");
-    }
-    match without_fuse("test --nemesis power-failure") {
-        Ok(output) if output.status.code() == Some(64) => {
-            let said = String::from_utf8_lossy(&output.stderr);
-            assert!(said.contains("since they need FUSE: "), "{said}");
-        }
-        other => {
-            let root = nix::unistd::geteuid().is_root();
-            println!("skipped: the device cannot be hidden here: {other:?}");
-            let mounts = PathBuf::from("/dev/fuse").exists() && root;
-            let may_mount = Command::new("unshare").args(["-m", "true"]).status();
-            assert!(!(mounts && may_mount.is_ok_and(|it| it.success())), "it was not refused");
-        }
-    }
+    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+        "test --nemesis power-failure --disk-faults off",
+        "test --nemesis power-failure --disk-faults system",
+        "test --nemesis none --disk-faults fuse --target attach --pd 127.0.0.1:1 --allow-faults",
+    ]));
 }
 
 #[test]
+#[ignore = "needs root and FUSE"]
+fn without_the_fuse_device_faults_use_the_system_or_are_rejected() {
+    let place = with_disks_in_memory();
+    let run = |arguments| place.run_with_mount("--bind /etc/hostname /dev/fuse", arguments);
+    let (_, drawn) = run("plan draw --nemesis disk-full");
+    assert!(drawn.contains("\"disk-faults\": \"system\""), "{drawn}");
+    let (code, output) = run("test --nemesis power-failure");
+    assert!(code == Some(64) && output.contains("since they need FUSE: "), "{output}");
+}
+
+#[test]
+#[ignore = "needs FUSE"]
 fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
-    let Some(place) = with_mounts() else { return };
+    let place = with_mounts();
     let kinds = |arguments: &str| {
         let (code, said) = place.run(&format!("plan draw --nemesis mix --time 300 {arguments}"));
         assert_eq!(code, Some(0), "{said}");
@@ -300,8 +275,9 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
 }
 
 #[test]
+#[ignore = "needs FUSE"]
 fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
-    let Some(place) = with_mounts() else { return };
+    let place = with_mounts();
     let arguments = "test --stores 3 --keys 200 --time 15 --nemesis-interval 1 --pause-ms-max 1500 \
                  --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.

@@ -21,6 +21,7 @@ fn said(place: &Place, arguments: &str, code: i32) -> String {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn shards_of_seeds_say_together_what_one_machine_says() {
     let simulate = format!("simulate {SMALL} --nemesis pause-leader --runs 4");
     for command in ["fuzz --simulate --seed 7 --runs 4 --time-max 8", &simulate] {
@@ -51,6 +52,7 @@ fn a_failure_in_one_shard_fails_the_merge_and_names_its_run() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_guided_search_finds_a_lost_lock_by_a_plan_that_a_correct_cluster_passes() {
     let place = Place::new();
     said(&place, "fuzz --simulate --guided --seed 12 --runs 16 --defect lock-lost-in-split", 1);
@@ -61,6 +63,7 @@ fn a_guided_search_finds_a_lost_lock_by_a_plan_that_a_correct_cluster_passes() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn coverage_has_the_events_that_stores_logged_and_the_end_of_a_lease() {
     let place = Place::new();
     let coverage = |flags: &str| {
@@ -85,6 +88,7 @@ fn coverage_has_the_events_that_stores_logged_and_the_end_of_a_lease() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_cluster_is_used_again_with_fresh_keys_unless_a_run_failed_on_it() {
     let profile = "stores = [3, 3]\nreplicas = [3, 3]\nregions = [1, 1]\nkeys = [3, 3]\n\
         rate = [60, 60]\nclients = [4, 4]\nidle-clients = [0, 0]\ntime-ms = [5000, 5000]\n\

@@ -1,6 +1,8 @@
 //! Commands around the runs, tried on the built binary: completions, manual pages, settings,
 //! exports, a night's bad input.
 
+use crate::transcript::Transcript;
+use insta::assert_snapshot;
 use std::{
     path::Path,
     process::{Command, Output},
@@ -48,45 +50,35 @@ fn every_shell_gets_completions_and_every_command_a_page() {
 
 #[test]
 fn flags_come_from_the_environment_and_a_file_and_the_command_line_wins() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let file = "[test]\nstores = 2\nreplicas = 3\n";
-    std::fs::write(dir.path().join("jepsen-tikv.toml"), file).expect("written");
-    let stores = [("JEPSEN_TIKV_STORES", "0")];
-    let of_variable = refused(dir.path(), &["test"], &stores, USAGE);
-    assert!(of_variable.contains("--stores is 0"), "{of_variable}");
-    let with_file = ["test", "--config", "jepsen-tikv.toml"];
-    let of_file = refused(dir.path(), &with_file, &[], USAGE);
-    assert!(of_file.contains("more than --stores 2"), "{of_file}");
-    let over_file = refused(dir.path(), &with_file, &stores, USAGE);
-    assert!(over_file.contains("--stores is 0"), "the variable wins over the file: {over_file}");
-    let typed = [&with_file[..], &["--stores", "1"]].concat();
-    let over_both = refused(dir.path(), &typed, &stores, USAGE);
-    assert!(over_both.contains("more than --stores 1"), "{over_both}");
-    refused(dir.path(), &["test", "--config", "no-such-file.toml"], &[], NO_INPUT);
-    std::fs::write(dir.path().join("slip.toml"), "[test]\nstore = 2\n").expect("written");
-    let slip = refused(dir.path(), &["test", "--config", "slip.toml"], &[], USAGE);
-    assert!(slip.contains("slip.toml") && slip.contains("--store"), "{slip}");
+    let mut transcript = Transcript::new();
+    transcript.write("jepsen-tikv.toml", "[test]\nstores = 2\nreplicas = 3\n");
+    transcript.write("slip.toml", "[test]\nstore = 2\n");
+    // Each error names the number of stores that took effect.
+    transcript.run("JEPSEN_TIKV_STORES=0 test", USAGE);
+    transcript.run("test --config jepsen-tikv.toml", USAGE);
+    transcript.run("JEPSEN_TIKV_STORES=0 test --config jepsen-tikv.toml", USAGE);
+    transcript.run("JEPSEN_TIKV_STORES=0 test --config jepsen-tikv.toml --stores 1", USAGE);
+    transcript.run("test --config no-such-file.toml", NO_INPUT);
+    transcript.run("test --config slip.toml", USAGE);
+    assert_snapshot!(transcript);
 }
 
 #[test]
 fn a_night_that_cannot_be_is_refused_before_anything_is_made() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let write =
-        |text: &str| std::fs::write(dir.path().join("nightly.toml"), text).expect("written");
-    let nightly = ["nightly", "--config", "nightly.toml"];
-    for (text, named) in [
-        ("nemeses = [\"earthquake\"]", "earthquake"),
-        ("nemesis = [\"none\"]", "nemesis"),
-        ("clients = []", "client"),
-        ("targets = [\"attach\"]", "--pd"),
-        ("budget = \"0\"", "budget"),
+    let mut transcript = Transcript::new();
+    for (name, text) in [
+        ("unknown-fault", "nemeses = [\"earthquake\"]"),
+        ("unknown-setting", "nemesis = [\"none\"]"),
+        ("no-client", "clients = []"),
+        ("attach-without-pd", "targets = [\"attach\"]"),
+        ("no-budget", "budget = \"0\""),
     ] {
-        write(text);
-        let said = refused(dir.path(), &nightly, &[], USAGE);
-        assert!(said.contains(named), "{text}: {said}");
-        assert!(!dir.path().join("nights").exists(), "{text} must leave nothing behind");
+        transcript.write(&format!("{name}.toml"), text);
+        transcript.run(&format!("nightly --config {name}.toml"), USAGE);
+        assert!(!transcript.place.0.path().join("nights").exists(), "{name}");
     }
-    refused(dir.path(), &["nightly", "--config", "no-such-file.toml"], &[], NO_INPUT);
+    transcript.run("nightly --config no-such-file.toml", NO_INPUT);
+    assert_snapshot!(transcript);
 }
 
 #[test]
@@ -116,6 +108,7 @@ fn an_exported_history_is_judged_as_before() {
 
 /// The small container image and the machines of a static binary have no certificates.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_run_needs_no_certificates_of_the_machine() {
     let dir = tempfile::tempdir().expect("a directory");
     let none = [("SSL_CERT_FILE", "/dev/null"), ("SSL_CERT_DIR", "/nonexistent")];

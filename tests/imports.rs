@@ -1,6 +1,8 @@
 //! Histories of other projects, on the built binary: each file of `histories/imported` by its path
 //! and through a pipe, folders of Jepsen and etcd, and the messages about them.
 
+use crate::transcript::Transcript;
+use insta::assert_snapshot;
 use std::{
     collections::{BTreeMap, BTreeSet},
     io::Write,
@@ -111,16 +113,17 @@ fn every_file_has_its_verdict_by_its_path_and_on_a_pipe() {
 
 #[test]
 fn folders_of_others_are_read_as_what_they_hold() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let mut transcript = Transcript::new();
+    let dir = transcript.place.0.path().to_owned();
     let copy = |from: &str, to: &str| {
-        let to = dir.path().join(to);
+        let to = dir.join(to);
         std::fs::create_dir_all(to.parent().expect("a folder")).expect("made");
         std::fs::copy(imported().join(from), to).expect("copied");
     };
     copy("edn/tagged.edn", "store/history.edn");
     copy("jepsen-text/stale.txt", "store/history.txt");
     copy("jepsen-text/stale.txt", "text/history.txt");
-    let check = |arguments: &[&str]| jepsen_tikv(dir.path(), &[&["check"], arguments].concat());
+    let check = |arguments: &[&str]| jepsen_tikv(&dir, &[&["check"], arguments].concat());
     assert_eq!(check(&["store"]).status.code(), Some(0), "history.edn comes first");
     assert_eq!(check(&["--counterexamples", ".", "text"]).status.code(), Some(1));
 
@@ -129,7 +132,7 @@ fn folders_of_others_are_read_as_what_they_hold() {
     let text = std::fs::read_to_string(imported().join("etcd/limit.json")).expect("readable");
     let lines: Vec<&str> = text.lines().collect();
     for (client, line) in [(1, lines[0]), (2, lines[1]), (10, lines[2])] {
-        let folder = dir.path().join(format!("report/client-{client}"));
+        let folder = dir.join(format!("report/client-{client}"));
         std::fs::create_dir_all(&folder).expect("made");
         // People compress what is large.
         let is_large = client == 2;
@@ -138,34 +141,19 @@ fn folders_of_others_are_read_as_what_they_hold() {
         std::fs::write(folder.join(name), bytes).expect("written");
         std::fs::write(folder.join("watch.json"), "{}").expect("written");
     }
-    let whole = check(&["report"]);
-    let said = String::from_utf8_lossy(&whole.stdout).into_owned();
-    assert_eq!(whole.status.code(), Some(0), "{said}");
-    assert!(said.contains("report"), "{said}");
-    for one in ["report/client-10/operations.json", "report/client-2/operations.json.gz"] {
-        let one = check(&[one]);
-        let said = String::from_utf8_lossy(&one.stderr).into_owned();
-        assert_eq!(one.status.code(), Some(MALFORMED), "{said}");
-        assert!(said.contains("one of several clients") && said.contains("report"), "{said}");
-    }
+    transcript.run("check report", 0);
+    transcript.run("check report/client-10/operations.json", MALFORMED);
+    transcript.run("check report/client-2/operations.json.gz", MALFORMED);
 
     // etcd's tests write no file for a client without operations.
-    std::fs::create_dir(dir.path().join("report/client-3")).expect("made");
+    std::fs::create_dir(dir.join("report/client-3")).expect("made");
     assert_eq!(check(&["report"]).status.code(), Some(0));
-    std::fs::write(dir.path().join("report/client-3/operations.json"), "").expect("written");
-    let cut = check(&["report"]);
-    let said = String::from_utf8_lossy(&cut.stderr).into_owned();
-    assert_eq!(cut.status.code(), Some(MALFORMED), "{said}");
-    assert!(
-        said.contains("client-3/operations.json is empty: etcd's tests write no file"),
-        "{said}"
-    );
+    transcript.write("report/client-3/operations.json", "");
+    transcript.run("check report", MALFORMED);
 
-    std::fs::create_dir(dir.path().join("nothing")).expect("made");
-    let nothing = check(&["nothing"]);
-    let said = String::from_utf8_lossy(&nothing.stderr).into_owned();
-    assert_eq!(nothing.status.code(), Some(NO_INPUT), "{said}");
-    assert!(said.contains("holds no history"), "{said}");
+    std::fs::create_dir(dir.join("nothing")).expect("made");
+    transcript.run("check nothing", NO_INPUT);
+    assert_snapshot!(transcript);
 }
 
 #[test]
@@ -221,8 +209,7 @@ fn the_initial_value_is_spelled_as_the_file_spells_values() {
 
 #[test]
 fn a_counterexample_is_found_again_in_its_file() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let path = dir.path().join("stale.edn");
+    let mut transcript = Transcript::new();
     let event = |index: u32, process: u32, kind: &str, f: &str, value: &str| {
         let time = 1000 * (index + 1);
         format!(
@@ -240,18 +227,12 @@ fn a_counterexample_is_found_again_in_its_file() {
         event(6, 2, "ok", "read", "1"),
     ]
     .concat();
-    std::fs::write(&path, text).expect("written");
-    let output = jepsen_tikv(dir.path(), &["check", "--counterexamples", ".", "stale.edn"]);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("line 1 (:index 40)"), "{said}");
-    assert!(said.contains("line 7 (:index 43)") && said.contains("line 11 (:index 45)"), "{said}");
-    assert!(said.contains("0.000006 s"), "its own times are told: {said}");
-    assert!(said.contains("stale.edn"), "{said}");
-    let minimal = jepsen_tikv(dir.path(), &["minimize", "stale.edn", "-o", "minimal.jsonl"]);
-    let said = String::from_utf8_lossy(&minimal.stdout).into_owned();
-    assert!(said.contains("line 11 (:index 45)"), "{said}");
-    let text = std::fs::read_to_string(dir.path().join("minimal.jsonl")).expect("written");
+    transcript.write("stale.edn", text);
+    transcript.run("check --counterexamples . stale.edn", 1);
+    transcript.run("minimize stale.edn -o minimal.jsonl", 1);
+    assert_snapshot!(transcript);
+    let minimal = transcript.place.0.path().join("minimal.jsonl");
+    let text = std::fs::read_to_string(minimal).expect("written");
     let header: serde_json::Value =
         serde_json::from_str(text.lines().next().expect("a header")).expect("JSON");
     assert_eq!(header["original-places"][2]["line"], 11, "{header}");
@@ -437,7 +418,7 @@ fn every_engine_judges_many_observers_at_once() {
 
 #[test]
 fn an_engine_that_cannot_decide_says_why() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let mut transcript = Transcript::new();
     // Two writes of one value are open at the same time, so time does not tell them apart.
     let mut lines: Vec<String> = Vec::new();
     for kind in ["invoke", "ok"] {
@@ -448,17 +429,10 @@ fn an_engine_that_cannot_decide_says_why() {
             lines.extend(reads);
         }
     }
-    std::fs::write(dir.path().join("h.log"), lines.join("\n") + "\n").expect("written");
-    let judged = jepsen_tikv(dir.path(), &["check", "--engine", "near-linear", "h.log"]);
-    let said = String::from_utf8_lossy(&judged.stdout).into_owned();
-    assert_eq!(judged.status.code(), Some(2), "{said}");
-    assert!(said.contains("could not be decided by the near-linear check alone"), "{said}");
-    assert!(said.contains("do       jepsen-tikv check h.log\n"), "{said}");
-    let judged =
-        jepsen_tikv(dir.path(), &["check", "--engine", "porcupine", "--budget", "1", "h.log"]);
-    let said = String::from_utf8_lossy(&judged.stdout).into_owned();
-    assert_eq!(judged.status.code(), Some(2), "{said}");
-    assert!(said.contains("could not be decided within the budget"), "{said}");
+    transcript.write("h.log", lines.join("\n") + "\n");
+    transcript.run("check --engine near-linear h.log", 2);
+    transcript.run("check --engine porcupine --budget 1 h.log", 2);
+    assert_snapshot!(transcript);
 }
 
 /// Returns the advice of a judgement that gave up, without the program's name.
@@ -524,6 +498,7 @@ fn a_spent_budget_is_told_in_a_sentence_and_the_advice_decides() {
 }
 
 #[test]
+#[ignore = "long: a large search"]
 fn a_counterexample_that_may_be_larger_than_minimal_says_so() {
     let dir = tempfile::tempdir().expect("a directory");
     let shape = |operations, unknown, seed| Shape {

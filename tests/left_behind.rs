@@ -7,7 +7,7 @@
 //! `max-replicas` back and deletes the keys; that it reports this once; and that no process is
 //! left.
 
-use crate::place::STAND_IN;
+use crate::{place::STAND_IN, transcript::Transcript};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -204,6 +204,7 @@ fn await_that(holds: impl Fn() -> bool, otherwise: impl Fn() -> String) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_any_killed_command_changed() {
     let place = Place::new();
     for arguments in [
@@ -222,6 +223,7 @@ fn heal_puts_back_what_any_killed_command_changed() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_a_killed_replay_or_shrink_changed() {
     let place = Place::new();
     let (code, plan) = place.run(&format!("plan draw ATTACH --allow-faults --time 120 {HURT}"));
@@ -253,6 +255,7 @@ fn killing(place: &Place, arguments: &str) -> Command {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn stores_of_others_are_killed_and_started_by_the_users_commands() {
     let place = Place::new();
     let arguments = "test ATTACH --allow-faults --nemesis kill-one,kill-all --time 20 --keys 20 \
@@ -276,6 +279,7 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
     let place = Place::new();
     let arguments = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 \
@@ -299,20 +303,12 @@ fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
 
 #[test]
 fn commands_for_kills_are_refused_without_each_other_or_without_a_store() {
-    let place = tempfile::tempdir().expect("a directory");
-    for (more, reason) in [
-        (&["--kill-command", "x {store}"][..], "need each other"),
-        (&["--kill-command", "x", "--start-command", "y {store}"], "names no store"),
-        (&["--kill-command", "'{store}", "--start-command", "y {store}"], "names no store"),
-    ] {
-        let mut command = Command::new(BINARY);
-        command.args(["test", "--target", "attach", "--pd", "127.0.0.1:1", "--allow-faults"]);
-        command.args(more).current_dir(place.path()).stdin(Stdio::null());
-        let output = command.output().expect("it runs");
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert_eq!(output.status.code(), Some(64), "{said}");
-        assert!(said.contains(reason), "{said}");
-    }
+    let test = "test --target attach --pd 127.0.0.1:1 --allow-faults";
+    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+        &format!("{test} --kill-command 'x {{store}}'"),
+        &format!("{test} --kill-command x --start-command 'y {{store}}'"),
+        &format!("{test} --kill-command \"'{{store}}\" --start-command 'y {{store}}'"),
+    ]));
 }
 
 /// The ssh command, which resumes nothing before the file `go` exists.
@@ -330,6 +326,7 @@ exec "$@"
 "#;
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_a_killed_target_check_changed() {
     let place = Place::new();
     let folder = place.folder.path().display().to_string();
@@ -415,6 +412,7 @@ impl Home {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn nothing_is_left_of_what_a_killed_command_started_itself() {
     let hurt = "--nemesis pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
     for arguments in [
@@ -436,6 +434,7 @@ fn nothing_is_left_of_what_a_killed_command_started_itself() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn nothing_is_left_of_what_was_killed_at_its_start() {
     for arguments in [
         "self-test --quick --jobs 1 --seed 1",
@@ -453,6 +452,7 @@ fn nothing_is_left_of_what_was_killed_at_its_start() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_killed_supervisor_takes_its_paused_stores_along() {
     let home = Home::new();
     let run = |arguments: &str| {
@@ -473,6 +473,7 @@ fn a_killed_supervisor_takes_its_paused_stores_along() {
 
 /// The process of the night dies, and the run that it started dies with it.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
     let place = Place::new();
     let settings = format!(
@@ -512,6 +513,7 @@ fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn another_cluster_at_the_same_address_is_left_as_it_is() {
     let place = Place::new();
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 120 {HURT}"));
@@ -536,6 +538,7 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
 
 /// The processes that a playground's tiup started do not end with it.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn what_a_killed_playground_left_running_is_ended() {
     let folder = tempfile::tempdir().expect("a directory");
     for name in ["tikv-server", "pd-server"] {

@@ -28,6 +28,7 @@ fn run(lie: &str, seed: u64, more: &str) -> (Option<i32>, String, String) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn every_lie_is_caught_with_either_client() {
     for client in ["direct", "tikv-client"] {
         for lie in LIES {
@@ -39,6 +40,7 @@ fn every_lie_is_caught_with_either_client() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
     let (code, said, lie_log) = run("lose-answer", 1, "--client direct --workload register");
     assert_eq!(code, Some(0), "{said}");
@@ -46,6 +48,7 @@ fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn late_answers_accuse_nobody() {
     let (code, said, lie_log) = run("delay-answer", 1, "--client direct");
     assert_eq!(code, Some(0), "{said}");
@@ -54,6 +57,7 @@ fn late_answers_accuse_nobody() {
 
 /// The crate as shipped sends a write again whose answer was lost.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn lost_answers_show_that_the_stock_crate_repeats_writes() {
     let caught = (2..8).any(|seed| {
         let more = "--client tikv-client-stock --workload register --operations get=3,cas=5,put=2";
@@ -63,6 +67,7 @@ fn lost_answers_show_that_the_stock_crate_repeats_writes() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn the_self_test_shows_on_an_attached_cluster_that_it_can_fail() {
     let place = Place::new();
     let (code, up) = place.run("cluster up --kv 3 -d --without-monitor --port-offset 21000");
@@ -79,12 +84,14 @@ fn the_self_test_shows_on_an_attached_cluster_that_it_can_fail() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn stale_reads_are_told_between_batch_writes_at_a_low_rate() {
     let (code, output, _) = run("stale-read", 1, "--workload register --rate 150");
     assert_eq!(code, Some(1), "{output}");
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_run_whose_lie_or_read_mode_never_took_effect_is_unknown() {
     let (code, output, lies) = run("stale-read", 1, "--workload register --operations get=1,cas=1");
     assert_eq!((code, lies.as_str()), (Some(2), ""), "{output}");

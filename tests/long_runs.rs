@@ -27,6 +27,7 @@ fn verdict(dir: &Path) -> serde_json::Value {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let dir = tempfile::tempdir().expect("a directory");
     let common = ["test", "--nemesis", "none", "--stores", "3", "--rotate-keys", "5"];
@@ -69,6 +70,7 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_history_in_segments_is_judged_as_one() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = ["--time", "10", "--keys", "50", "--value-bytes", "4000", "--history-segment", "1"];
@@ -95,6 +97,7 @@ fn a_history_in_segments_is_judged_as_one() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let dir = tempfile::tempdir().expect("a directory");
     let run = |line: &str| {

@@ -1,5 +1,5 @@
-//! Tests of the whole program: most run the built binary, and the others hold the documents, the
-//! arrows between the crates and the style.
+//! Tests of the whole program: most run the built binary, and the others check the documents and
+//! the dependencies between the crates. docs/testing.md describes the tiers.
 //!
 //! They are one test binary, because each further one links the whole program again, and because
 //! tests that wait for clusters then run beside all others. `cargo test --test program -- NAME`
@@ -29,6 +29,7 @@ mod imports;
 mod left_behind;
 mod lies;
 mod long_runs;
+mod main_job;
 mod namespaces;
 mod needs;
 mod network;
@@ -38,9 +39,10 @@ mod plans;
 mod proofs;
 mod real_tikv;
 mod releases;
+mod server_settings;
 mod simulation;
-mod style;
 mod targets;
 mod tiup;
+mod transcript;
 mod walkthrough;
 mod ways_out;

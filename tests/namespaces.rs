@@ -1,8 +1,11 @@
 //! Processes with network namespaces of their own, on the built binary: faults are seen to act and
-//! to be healed, and nothing is left. Where root, `ip` or `nft` is missing, each test says so and
-//! ends.
+//! to be healed, and nothing is left.
 
-use crate::place::{Place, assert_confirmed};
+use crate::{
+    needs,
+    place::{Place, assert_confirmed},
+    transcript::Transcript,
+};
 use histories::cluster_sample::Sample;
 use nix::{
     sys::signal::{Signal, kill},
@@ -17,17 +20,10 @@ use std::{
 const SMALL: &str = "--network namespaces --stores 3 --workload register --keys 20 --rate 200 \
                      --op-timeout 5 --nemesis-interval 1 --seed 1";
 
-/// A place, unless this machine cannot have such a network.
-fn place() -> Option<Place> {
-    let place = Place::new();
-    // The tester says what is missing before it starts a program, and these end at once.
-    let arguments = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
-    let (code, said) = place.run(&format!("test {arguments} --network namespaces --nemesis none"));
-    if code == Some(64) {
-        println!("left out: {}", said.trim());
-        return None;
-    }
-    Some(place)
+/// A place on a machine that can have such a network.
+fn place() -> Place {
+    needs::support_for("--network namespaces --nemesis none");
+    Place::new()
 }
 
 /// Returns true if the leader of a region moved in the latest run, as PD saw it.
@@ -42,8 +38,9 @@ fn has_moved_a_leader(place: &Place) -> bool {
 }
 
 #[test]
+#[ignore = "needs root, iproute2 and nftables"]
 fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
-    let Some(place) = place() else { return };
+    let place = place();
     let arguments = "test --nemesis partition-leader,partition-one-way,lose-messages,slow-network";
     // A slow network drops nothing of a load that it can carry.
     let lengths = "--time 50 --pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 2000";
@@ -61,8 +58,9 @@ fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
 }
 
 #[test]
+#[ignore = "needs root, iproute2 and nftables"]
 fn real_programs_are_cut_off_and_killed_and_come_back_at_their_addresses() {
-    let Some(place) = place() else { return };
+    let place = place();
     let arguments =
         format!("test {} --nemesis partition-leader,partition-pd,kill-one", place.programs());
     let lengths = "--time 40 --pause-ms-min 4000 --pause-ms-max 5000";
@@ -77,8 +75,9 @@ fn real_programs_are_cut_off_and_killed_and_come_back_at_their_addresses() {
 /// The tester's interface goes with the namespace of its other end, which nothing but the tester
 /// holds.
 #[test]
+#[ignore = "needs root, iproute2 and nftables"]
 fn nothing_is_left_after_kill_9_of_the_tester() {
-    let Some(place) = place() else { return };
+    let place = place();
     let lengths = "--time 600 --pause-ms-min 300000 --pause-ms-max 300000";
     let mut tester = place.start(&format!("test --nemesis partition-leader {lengths} {SMALL}"));
     place.await_that("a fault", || place.said().contains("cut "));
@@ -97,19 +96,11 @@ fn nothing_is_left_after_kill_9_of_the_tester() {
 }
 
 #[test]
+#[ignore = "needs root, iproute2 and nftables"]
 fn faults_and_targets_without_namespaces_are_refused() {
-    let place = Place::new();
-    for (arguments, reason) in [
-        ("--nemesis delay-messages", "cannot delay messages between network namespaces"),
-        (
-            "--nemesis none --target attach --pd 127.0.0.1:1 --allow-faults",
-            "--network namespaces needs processes that the run starts",
-        ),
-    ] {
-        let (code, said) = place.run(&format!("test --network namespaces {arguments}"));
-        // A machine without the means says that first.
-        let lacks_means = said.contains("--network namespaces cannot be used here");
-        assert!(said.contains(reason) || lacks_means, "{arguments}: {said}");
-        assert_eq!(code, Some(64), "{arguments}: {said}");
-    }
+    needs::support_for("--network namespaces --nemesis none");
+    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+        "test --network namespaces --nemesis delay-messages",
+        "test --network namespaces --nemesis none --target attach --pd 127.0.0.1:1 --allow-faults",
+    ]));
 }

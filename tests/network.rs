@@ -2,7 +2,10 @@
 //! correct cluster is valid under all of them, and leaders that do not confirm their leadership are
 //! caught. `every_fault.rs` ends the tester in other ways.
 
-use crate::place::{Place, assert_confirmed};
+use crate::{
+    place::{Place, assert_confirmed},
+    transcript::Transcript,
+};
 use serde_json::Value;
 use std::fs;
 
@@ -11,6 +14,7 @@ const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1500 --p
                      --nemesis-interval 1 --seed 1";
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_correct_cluster_is_valid_under_every_partition() {
     let place = Place::new();
     let kinds = "partition-one,partition-leader,partition-halves,partition-ring,\
@@ -29,6 +33,7 @@ fn a_correct_cluster_is_valid_under_every_partition() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
     let place = Place::new();
     let kinds = "delay-messages,lose-messages,slow-network,pause-pd,kill-pd";
@@ -56,6 +61,7 @@ const OF_PD_LEADER: [(&str, &str); 4] = [
 
 /// The clients are the crate tikv-client's, which follow the leader by themselves.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let place = Place::new();
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
@@ -70,6 +76,7 @@ fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_pd_that_forgets_its_timestamps_is_caught() {
     let place = Place::new();
     let arguments = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
@@ -82,6 +89,7 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
 /// Another leader is elected at about the same time, so most partitions have no time with two
 /// leaders.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     let place = Place::new();
     let arguments = "--nemesis partition-leader --pause-ms-min 2500 --pause-ms-max 3500 \
@@ -97,6 +105,7 @@ fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
     let place = Place::new();
     let target = place.programs();
@@ -128,21 +137,14 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
 
 #[test]
 fn a_network_that_cannot_be_hurt_is_told_before_anything_starts() {
-    let place = Place::new();
-    for (arguments, reason) in [
-        ("test --nemesis partition-one --network direct", "cannot stand between its processes"),
-        (
-            "test --nemesis none --network proxy --target attach --pd 127.0.0.1:1 --allow-faults",
-            "--network proxy needs processes that the run starts",
-        ),
-    ] {
-        let (code, said) = place.run(arguments);
-        assert!(said.contains(reason), "{arguments}: {said}");
-        assert_eq!(code, Some(64), "{arguments}: {said}");
-    }
+    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+        "test --nemesis partition-one --network direct",
+        "test --nemesis none --network proxy --target attach --pd 127.0.0.1:1 --allow-faults",
+    ]));
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn the_plan_says_how_processes_reach_each_other() {
     let place = Place::new();
     let plan = |arguments: &str| {

@@ -1,6 +1,8 @@
 //! Plans as a user meets them, tried on the built binary: drawn, edited, executed again, shrunk, in
 //! virtual time and on real processes. Errors are one sentence, and no file is lost.
 
+use crate::transcript::Transcript;
+use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
@@ -47,6 +49,12 @@ fn draw(dir: &Path, file: &str, more: &str) -> PathBuf {
     path
 }
 
+/// Returns the verdict of the latest run.
+fn verdict(dir: &Path) -> Value {
+    let text = std::fs::read(dir.join("runs/latest/verdict.json")).expect("a verdict");
+    serde_json::from_slice(&text).expect("JSON")
+}
+
 fn edited(path: &Path, edit: impl FnOnce(&mut Value)) {
     let text = std::fs::read(path).expect("a plan");
     let mut plan: Value = serde_json::from_slice(&text).expect("JSON");
@@ -56,36 +64,36 @@ fn edited(path: &Path, edit: impl FnOnce(&mut Value)) {
 
 #[test]
 fn a_plan_is_drawn_edited_and_carried_out_as_it_is_written() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let path = draw(dir.path(), "plan.json", "--stores 3 --concurrency 4 --time 9");
-    let before = said(dir.path(), &["plan", "check", "plan.json"], 0);
-    assert!(before.contains("(transfer-leader), 4 clients (1 idle), 3 stores"), "{before}");
+    let mut transcript = Transcript::new();
+    let dir = transcript.place.0.path().to_owned();
+    let path = draw(&dir, "plan.json", "--stores 3 --concurrency 4 --time 9");
+    transcript.run("plan check plan.json", 0);
     // One fault that no flags would draw.
     let fault = json!({"begin-ms": 1_500, "kind": "kill-one", "overlaps": false, "required": false,
         "draw": 7, "what": {"action": "kill", "whom": "one", "length_ms": 777}});
     edited(&path, |plan| plan["schedule"] = json!([fault]));
-    let output = said(dir.path(), &["simulate", "plan.json", "--details"], 0);
-    assert!(output.contains("fault 0: kill-one"), "{output}");
-    assert!(!output.contains("fault 1"), "{output}");
+    let output = said(&dir, &["simulate", "plan.json"], 0);
+    let faults = transcript.place.faults();
+    assert_eq!(faults.iter().map(|fault| &fault["name"]).collect::<Vec<_>>(), ["kill-one"]);
     // The plan's flags would draw another schedule.
     assert!(output.contains("repeat   jepsen-tikv replay runs/"), "{output}");
-    let history = std::fs::read_to_string(dir.path().join("runs/latest/history.jsonl"));
+    let history = std::fs::read_to_string(dir.join("runs/latest/history.jsonl"));
     assert!(history.expect("a history").contains("\"length_ms\":777"));
 
     edited(&path, |plan| plan["config"]["cluster"]["stores"] = json!("three"));
-    let reason = refused(dir.path(), &["replay", "plan.json"], 65);
-    assert!(reason.contains("config.cluster.stores: invalid type"), "{reason}");
-    assert_eq!(refused(dir.path(), &["plan", "check", "none.json"], 66).lines().count(), 1);
-    let with_flags = refused(dir.path(), &["simulate", "plan.json", "--keys", "5"], 64);
-    assert!(with_flags.contains("--keys says what the plan says already"), "{with_flags}");
+    transcript.run("replay plan.json", 65);
+    transcript.run("plan check none.json", 66);
+    transcript.run("simulate plan.json --keys 5", 64);
+    assert_snapshot!(transcript);
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let dir = tempfile::tempdir().expect("a directory");
     draw(dir.path(), "plan.json", "--stores 3 --concurrency 4 --time 4 --defect failed-cas-writes");
-    let found = said(dir.path(), &["simulate", "plan.json"], 1);
-    assert!(found.contains("failed write observed"), "{found}");
+    said(dir.path(), &["simulate", "plan.json"], 1);
+    assert_eq!(verdict(dir.path())["checked"]["findings"][0]["kind"], "dirty");
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
     let run = run.display().to_string();
     let again = said(dir.path(), &["replay", &run, "--times", "3"], 1);
@@ -96,9 +104,16 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let steps = refused(dir.path(), &["shrink", &run], 1);
     assert!(steps.contains(": did not fail in 10 runs\n"), "{steps}");
     let shrunk = said(dir.path(), &["shrink", &run], 1);
-    assert!(shrunk.contains("no faults, 2 clients (0 idle), 1 store"), "{shrunk}");
     assert!(shrunk.contains("the smallest plan failed again"), "{shrunk}");
     let smallest = format!("{run}-shrink/smallest-plan.json");
+    let plan: Value =
+        serde_json::from_slice(&std::fs::read(&smallest).expect("a plan")).expect("JSON");
+    assert_eq!(plan["schedule"], json!([]));
+    let size = ["/workload/concurrency", "/workload/idle-clients", "/cluster/stores"];
+    assert_eq!(
+        size.map(|field| plan["config"].pointer(field).and_then(Value::as_u64)),
+        [2, 0, 1].map(Some)
+    );
     said(dir.path(), &["replay", &smallest, "--times", "1"], 1);
     let journal = std::fs::read_to_string(format!("{run}-shrink/journal.jsonl")).expect("there");
     // All results are in the journal now, so nothing is tried again.
@@ -110,6 +125,7 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_race_shrinks_to_the_two_clients_that_it_needs() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "plan draw --workload register --keys 1 --rate 400 --seed 1 --nemesis none --stores 3 \
@@ -117,8 +133,7 @@ fn a_race_shrinks_to_the_two_clients_that_it_needs() {
     let drawn = said(dir.path(), &flags.split_whitespace().collect::<Vec<_>>(), 0);
     std::fs::write(dir.path().join("plan.json"), drawn).expect("written");
     said(dir.path(), &["simulate", "plan.json"], 1);
-    let verdict = std::fs::read(dir.path().join("runs/latest/verdict.json")).expect("written");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let verdict = verdict(dir.path());
     let findings = verdict["checked"]["findings"].as_array().expect("findings");
     let race = findings.iter().find(|it| it["kind"] == "lost-update").expect("two winners");
     let roles: Vec<&Value> =
@@ -128,14 +143,16 @@ fn a_race_shrinks_to_the_two_clients_that_it_needs() {
 
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
     let run = run.display().to_string();
-    let shrunk = said(dir.path(), &["shrink", &run, "--attempts-per-step", "2"], 1);
-    assert!(shrunk.contains("no faults, 2 clients (0 idle), "), "{shrunk}");
+    said(dir.path(), &["shrink", &run, "--attempts-per-step", "2"], 1);
     let smallest = std::fs::read(format!("{run}-shrink/smallest-plan.json")).expect("a plan");
     let smallest: Value = serde_json::from_slice(&smallest).expect("JSON");
+    assert_eq!(smallest["schedule"], json!([]));
     assert_eq!(smallest["config"]["workload"]["concurrency"], 2);
+    assert_eq!(smallest["config"]["workload"]["idle-clients"], 0);
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn an_interrupted_shrink_goes_on_where_it_was_and_ends_with_the_same_plan() {
     const SHRINK: [&str; 5] = ["shrink", "plan.json", "--simulate", "--attempts-per-step", "2"];
     let dir = tempfile::tempdir().expect("a directory");
@@ -173,26 +190,25 @@ fn an_interrupted_shrink_goes_on_where_it_was_and_ends_with_the_same_plan() {
 
 #[test]
 fn what_cannot_be_shrunk_or_fuzzed_is_refused_in_one_sentence() {
-    let dir = tempfile::tempdir().expect("a directory");
-    draw(dir.path(), "sound.json", "--stores 3 --time 1");
-    let none = refused(dir.path(), &["shrink", "sound.json", "--simulate"], 2);
-    assert!(none.contains("did not fail, so there is nothing to shrink"), "{none}");
-    refused(dir.path(), &["shrink", "none.json"], 66);
-    std::fs::write(dir.path().join("profile.toml"), "stores = [5, 3]\n").expect("written");
-    let profile = refused(dir.path(), &["fuzz", "--profile", "profile.toml"], 65);
-    assert!(profile.contains("stores: 5 is more than 3"), "{profile}");
-    let both = refused(dir.path(), &["fuzz", "--simulate", "--target", "embedded"], 64);
-    assert!(both.contains("--target"), "{both}");
-    std::fs::create_dir_all(dir.path().join("runs")).expect("made");
-    let seeds = dir.path().join("runs/fuzz-regressions.jsonl");
+    let mut transcript = Transcript::new();
+    let dir = transcript.place.0.path().to_owned();
+    draw(&dir, "sound.json", "--stores 3 --time 1");
+    transcript.run("-q shrink sound.json --simulate", 2);
+    transcript.run("shrink none.json", 66);
+    transcript.write("profile.toml", "stores = [5, 3]\n");
+    transcript.run("fuzz --profile profile.toml", 65);
+    transcript.run("fuzz --simulate --target embedded", 64);
+    std::fs::create_dir_all(dir.join("runs")).expect("made");
+    let seeds = dir.join("runs/fuzz-regressions.jsonl");
     let old = "{\"format\":\"jepsen-tikv fuzz regressions\",\"version\":1}\n";
     std::fs::write(&seeds, old).expect("written");
-    let version = refused(dir.path(), &["fuzz", "--simulate"], 65);
-    assert!(version.contains("move it away to begin anew"), "{version}");
+    transcript.run("fuzz --simulate --seed 1", 65);
+    assert_snapshot!(transcript);
     assert_eq!(std::fs::read_to_string(&seeds).expect("there"), old);
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn real_processes_are_fuzzed_replayed_and_shrunk() {
     let dir = tempfile::tempdir().expect("a directory");
     let profile = "stores = [3, 3]\nreplicas = [3, 3]\nregions = [1, 1]\nclients = [4, 6]\nkeys = [1, 3]\n\

@@ -4,6 +4,7 @@
 use crate::place::Place;
 
 #[test]
+#[ignore = "long: many simulations"]
 fn what_check_proves_verify_confirms() {
     let place = Place::new();
     let line = "simulate --workload register --keys 8 --nemesis pause-leader --stores 3 --time 20 --rate 200";

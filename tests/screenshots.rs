@@ -1,11 +1,19 @@
 //! Pictures of the pages for the book: a run that fails and one that does not, watched, reported,
 //! listed and compared, each page at 1280 or 400 pixels.
 //!
-//! `JEPSEN_TIKV_BOOK=docs/images cargo test --test program pictures_for_the_book -- --nocapture`
-//! takes them anew (some two minutes); without the variable nothing is done. Look at them before
-//! they are kept.
+//! `cargo test --features screenshots --test screenshots -- docs/images` takes them anew. Look at
+//! them before they are kept. This is no test; it is a test target because only those know the path
+//! of the built binary.
 
-use super::{browser::Browser, served::Server, watched::Run};
+#[expect(dead_code, reason = "the tests of pages use the rest")]
+#[path = "pages/browser.rs"]
+mod browser;
+#[expect(dead_code, reason = "the tests of pages use the rest")]
+#[path = "pages/processes.rs"]
+mod processes;
+
+use browser::Browser;
+use processes::{Run, Server};
 use std::path::{Path, PathBuf};
 
 /// The flags of a run of a cluster that is wrong on purpose.
@@ -19,39 +27,18 @@ const SIMULATED: &str = "simulate --nemesis pause-overlap --time 20 --keys 500 -
 /// The flags of a run in which a majority is paused. It serves a live page.
 const WATCHED: &str = "test --nemesis pause-two --nemesis-interval 4 --pause-ms-min 8000 --pause-ms-max 9000 --time 60 --keys 500 --seed 3 --live";
 
-/// Returns the folder for pictures, a browser, and a folder for runs; none if no pictures are
-/// wanted.
-fn begin() -> Option<(PathBuf, Browser, tempfile::TempDir)> {
-    let Some(folder) = std::env::var_os("JEPSEN_TIKV_BOOK").map(PathBuf::from) else {
-        println!("skipped: JEPSEN_TIKV_BOOK names no folder for pictures");
-        return None;
-    };
-    let browser = Browser::start().expect("a browser for the pictures");
-    Some((folder, browser, tempfile::tempdir().expect("a directory")))
+fn main() {
+    let folder = PathBuf::from(std::env::args_os().nth(1).expect("a folder for the pictures"));
+    for take in [report, list, live] {
+        let runs = tempfile::tempdir().expect("a directory");
+        take(&mut Browser::start(), runs.path(), &folder);
+    }
 }
 
-#[test]
-fn pictures_for_the_book_of_a_report() {
-    let Some((folder, mut browser, runs)) = begin() else { return };
-    let defective = Run::of(DEFECTIVE, runs.path()).rest();
+fn report(browser: &mut Browser, runs: &Path, folder: &Path) {
+    let defective = Run::of(DEFECTIVE, runs).rest();
     assert!(defective.starts_with("INVALID"), "{defective}");
-    let run = std::fs::canonicalize(runs.path().join("latest")).expect("a run");
-    report(&mut browser, &run.join("report.html"), &folder);
-}
-
-#[test]
-fn pictures_for_the_book_of_many_runs() {
-    let Some((folder, mut browser, runs)) = begin() else { return };
-    list(&mut browser, runs.path(), &folder);
-}
-
-#[test]
-fn pictures_for_the_book_of_a_live_page() {
-    let Some((folder, mut browser, runs)) = begin() else { return };
-    live(&mut browser, runs.path(), &folder);
-}
-
-fn report(browser: &mut Browser, page: &Path, folder: &Path) {
+    let page = std::fs::canonicalize(runs.join("latest/report.html")).expect("a report");
     let url = format!("file://{}", page.display());
     let drawn = "!!window.panels && document.querySelectorAll('#panels canvas').length > 0";
     browser.open(&url, 1280, false);

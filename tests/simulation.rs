@@ -56,6 +56,7 @@ fn a_seed_gives_the_same_history_in_every_process_and_locale() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn disturbances_are_met_healed_and_repeated_by_the_seed() {
     let dir = tempfile::tempdir().expect("a directory");
     let simulate = |name: &str, locale: &str| {
@@ -98,6 +99,7 @@ const OF_PD_AND_FILES: [(&str, &str); 7] = [
 ];
 
 #[test]
+#[ignore = "long: many simulations"]
 fn several_pds_and_files_suffer_their_faults_and_keep_their_promises() {
     for (seed, (kind, effect)) in (1..).zip(OF_PD_AND_FILES) {
         let flags = format!(
@@ -125,6 +127,7 @@ fn a_plan_is_simulated_again_from_its_run_directory() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "simulate --defect stale-read --nemesis pause-leader --workload register --keys 3 \
@@ -230,6 +233,7 @@ fn batches_alone_are_judged_and_show_a_defect() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn transactions_keep_their_promises_and_a_defect_of_theirs_shows() {
     let workloads = [
         "bank --txn-mode pessimistic",
@@ -257,6 +261,7 @@ fn transactions_keep_their_promises_and_a_defect_of_theirs_shows() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_leader_that_was_stopped_takes_writes_before_it_hears_that_it_is_deposed() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "simulate --nemesis pause-leader --pause-ms-min 2500 --op-timeout 8 --keys 500 --rate 400 --time 20 \
@@ -287,6 +292,7 @@ fn what_cannot_be_simulated_is_refused_in_one_sentence() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn a_correct_cluster_is_never_accused_and_always_recovers() {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments =
@@ -309,6 +315,7 @@ fn judged(flags: &str, code: i32) -> serde_json::Value {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn overlaps_alone_find_the_one_store_whose_leadership_is_wrong_whichever_it_is() {
     for (defect, read) in [("stale-read", "read-index"), ("long-lease", "lease")] {
         for store in 1..=3 {
@@ -329,6 +336,7 @@ fn overlaps_alone_find_the_one_store_whose_leadership_is_wrong_whichever_it_is()
 /// Without its preconditions a defect must not show: a race needs two clients, a deposed leader a
 /// fault.
 #[test]
+#[ignore = "long: many simulations"]
 fn with_less_than_its_nature_needs_no_defect_shows() {
     let run = |defect: &str, clients: u32, seed: u32, more: &str| {
         judged(
@@ -365,6 +373,7 @@ fn with_less_than_its_nature_needs_no_defect_shows() {
 /// shows only if reads go to followers. A correct follower asks the leader first, under faults as
 /// well.
 #[test]
+#[ignore = "long: many simulations"]
 fn replicas_answer_reads_and_a_correct_one_is_never_behind() {
     let dir = tempfile::tempdir().expect("a directory");
     let simulate = |reads: &str, more: &str| {

@@ -67,6 +67,7 @@ fn path(folder: &TempDir, name: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn everything_that_the_embedded_cluster_offers_works() {
     let runs = tempfile::tempdir().expect("a directory");
     let output = run(runs.path(), &["target-check", "--enable-ttl"]);
@@ -84,6 +85,7 @@ fn everything_that_the_embedded_cluster_offers_works() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn stand_ins_that_take_the_real_flags_and_files_are_a_target() {
     let (runs, programs) = (tempfile::tempdir().expect("a directory"), stand_ins());
     let (tikv, pd) = (path(&programs, "tikv-server"), path(&programs, "pd-server"));
@@ -121,6 +123,7 @@ fn what_the_real_ones_would_refuse_is_refused() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     let cluster = Cluster::up();
     let runs = tempfile::tempdir().expect("a directory");
@@ -169,13 +172,9 @@ struct Sshd {
 }
 
 impl Sshd {
-    /// Starts the sshd. Returns `None` where there is no sshd.
-    fn start() -> Option<(Self, u16)> {
+    fn start() -> Self {
         let sshd = PathBuf::from("/usr/sbin/sshd");
-        if !sshd.is_file() {
-            eprintln!("skipped: there is no /usr/sbin/sshd");
-            return None;
-        }
+        assert!(sshd.is_file(), "this test needs {}", sshd.display());
         let folder = tempfile::tempdir().expect("a directory");
         let at = |name: &str| folder.path().join(name);
         for name in ["host", "user"] {
@@ -208,15 +207,12 @@ impl Sshd {
         command.args(["-D", "-e", "-f"]).arg(at("sshd_config"));
         let child = command.stdin(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
         let sshd = Self { folder, child };
-        let deadline = Instant::now() + Duration::from_secs(10);
+        let deadline = Instant::now() + Duration::from_mins(1);
         while !sshd.ssh(&["true"]) {
-            if Instant::now() >= deadline {
-                eprintln!("skipped: this sshd lets nobody in");
-                return None;
-            }
+            assert!(Instant::now() < deadline, "this sshd lets nobody in");
             std::thread::sleep(Duration::from_millis(100));
         }
-        Some((sshd, port))
+        sshd
     }
 
     fn command(&self) -> String {
@@ -239,8 +235,9 @@ impl Drop for Sshd {
 }
 
 #[test]
+#[ignore = "needs sshd and ssh"]
 fn stores_behind_ssh_are_stopped_and_resumed_there() {
-    let Some((sshd, _)) = Sshd::start() else { return };
+    let sshd = Sshd::start();
     let cluster = Cluster::up();
     let runs = tempfile::tempdir().expect("a directory");
     let ssh = sshd.command();

@@ -68,6 +68,7 @@ fn a_missing_tiup_is_reported_with_the_way_to_install_it() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_playground_is_a_target_and_gets_sigint_at_the_end() {
     let tiup = WithTiup::new();
     let text = tiup.run("target-check --target playground --version v8.5.4 --stores 3", 0);
@@ -86,6 +87,7 @@ fn a_playground_whose_stores_cannot_start_is_torn_down() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_release_is_installed_once_and_then_works_offline() {
     let tiup = WithTiup::new();
     // An interrupted download leaves this.

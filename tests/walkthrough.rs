@@ -86,8 +86,7 @@ fn run(directory: &Path, command: &str) -> Output {
         .expect("the binary runs")
 }
 
-/// Runs the document's own line with the store's port. Without lsof it pauses the store by name,
-/// and prints that.
+/// Runs the document's own line with the store's port.
 fn pause_by_hand(directory: &Path, line: &str) -> Output {
     let status = run(directory, "jepsen-tikv cluster status --json");
     let status: serde_json::Value = serde_json::from_slice(&status.stdout).expect("JSON");
@@ -95,10 +94,7 @@ fn pause_by_hand(directory: &Path, line: &str) -> Output {
     let first = instances.iter().find(|it| it["name"] == "store-1").expect("the first store");
     let port = first["status_address"].as_str().and_then(|it| it.rsplit(':').next());
     let line = line.replace("20180", port.expect("a port"));
-    if Command::new("lsof").arg("-v").output().is_err() {
-        eprintln!("skipped: there is no lsof for {line}");
-        return run(directory, "jepsen-tikv cluster pause store-1");
-    }
+    Command::new("lsof").arg("-v").output().expect("this test needs lsof");
     println!("$ {line}");
     Command::new("sh").args(["-c", &line]).current_dir(directory).output().expect("a shell")
 }
@@ -113,6 +109,7 @@ impl Drop for Down<'_> {
 }
 
 #[test]
+#[ignore = "long, and needs lsof"]
 fn every_command_of_the_walk_through_shows_what_it_says() {
     let document = include_str!("../docs/walkthrough.md");
     let steps = steps(document);

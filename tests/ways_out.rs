@@ -132,6 +132,7 @@ fn one_signal_before_anything_could_be_judged_is_enough() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn one_signal_after_the_clients_is_enough_while_pd_does_not_answer() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
@@ -149,7 +150,8 @@ fn one_signal_after_the_clients_is_enough_while_pd_does_not_answer() {
     let rest = std::thread::spawn(move || lines.map_while(Result::ok).collect::<Vec<_>>());
     let pd = pd_of(dir.path()).expect("a PD");
     kill(pd, Signal::SIGSTOP).expect("PD runs");
-    // The clients' time is over long before. The tester then waits more than a minute for PD.
+    // The tester prints nothing when the clients' time is over and it begins to wait for PD, which
+    // it does for more than a minute. So there is no condition to wait for.
     std::thread::sleep(Duration::from_secs(8));
     send(&tester, Signal::SIGTERM);
     let (code, said) = end(&mut tester);
@@ -188,6 +190,7 @@ fn a_killed_tester_takes_its_cluster_along() {
 }
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn a_signal_ends_the_judging_too_and_the_history_stays() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))

@@ -375,6 +375,7 @@ fn every_proof_holds_and_every_valid_key_of_unique_values_has_one() {
 }
 
 #[test]
+#[ignore = "long: many random histories"]
 fn every_kind_of_operation_is_judged_as_the_oracle_judges_it() {
     on_one_thread(verdicts_are_the_oracles);
 }

@@ -66,6 +66,7 @@ fn every_engine_says_what_is_expected_of_imports() {
 }
 
 #[test]
+#[ignore = "long: many random histories"]
 fn a_missing_end_accuses_nobody() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let mut cuts = 0;

@@ -44,12 +44,14 @@ fn verdicts(operations: &[u64], unknown: &[u64], seeds: u64) -> [u32; 2] {
 }
 
 #[test]
+#[ignore = "long: large searches"]
 fn registers_with_many_lost_answers_are_judged_in_little_work() {
     let [valid, invalid] = verdicts(&[60, 140, 300], &[5, 10, 20, 30, 40], 4);
     assert!(valid > 100 && invalid > 10, "{valid} are valid, {invalid} are not");
 }
 
 #[test]
+#[ignore = "long: large searches"]
 fn long_registers_with_many_lost_answers_are_judged_in_little_work() {
     verdicts(&[1_000, 3_000], &[10, 30], 3);
 }

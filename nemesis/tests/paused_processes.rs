@@ -1,6 +1,8 @@
 //! Stopping and resuming real processes, on every way out, and healing what a killed tester left
 //! stopped.
 
+#![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "tests of real processes")]
+
 use nemesis::{
     Machine, PauseError, PausedProcesses, ProcessIdentity, ProcessState, Signalled, heal,
 };
@@ -71,15 +73,13 @@ fn two_are_stopped_and_resumed() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn all_threads_of_a_process_are_seen_stopped() {
     let (_folder, path) = journal();
     let script = "import threading,time\n\
                   for _ in range(8): threading.Thread(target=time.sleep, args=(600,), daemon=True).start()\n\
                   time.sleep(600)";
-    let Ok(child) = Command::new("python3").args(["-c", script]).spawn() else {
-        eprintln!("skipped: no python3 to make a process of several threads");
-        return;
-    };
+    let child = Command::new("python3").args(["-c", script]).spawn().expect("python3 starts");
     let many = Sleeper(child);
     let tasks = format!("/proc/{}/task", many.0.id());
     while fs::read_dir(&tasks).expect("it runs").count() < 9 {

@@ -100,16 +100,19 @@ fn unused_cluster(servers: &Servers) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn transactional_data_is_unharmed() {
     transactional_bystander(Servers::stand_ins());
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn raw_data_is_unharmed() {
     raw_bystander(Servers::stand_ins());
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn an_unused_cluster_takes_either_api() {
     unused_cluster(&Servers::stand_ins());
 }

@@ -53,6 +53,7 @@ fn documented() -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "long: runs every documented command"]
 fn every_command_of_the_documents_is_carried_out() {
     let documented = documented();
     assert!(documented.len() > 60, "only {} commands were found", documented.len());

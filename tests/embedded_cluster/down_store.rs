@@ -73,6 +73,7 @@ async fn write(pd: &str, keys: &BTreeSet<String>) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn replicas_of_a_store_that_is_down_move_away_and_its_old_peers_end_when_told() {
     let runtime = Runtime::new().expect("a runtime");
     let cluster = Cluster::of_stores(STORES);

@@ -102,6 +102,7 @@ pub async fn lost(pd: &str, written: &BTreeSet<String>) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn no_kill_of_all_stores_and_pd_loses_an_acknowledged_write() {
     let runtime = Runtime::new().expect("a runtime");
     let mut cluster = Cluster::start();

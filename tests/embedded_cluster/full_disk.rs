@@ -1,8 +1,7 @@
 //! A disk that fills up: writes are refused and reads are answered; with room again writes succeed
 //! too.
 //!
-//! The disk is a small tmpfs, which only root can mount. If it cannot be mounted, the test prints
-//! that and is skipped.
+//! The disk is a small tmpfs, which only root can mount.
 
 use super::{
     cluster::{Cluster, PATIENCE},
@@ -87,14 +86,9 @@ async fn put_until(
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_full_disk_refuses_writes_and_recovers() {
-    let disk = match SmallDisk::mount() {
-        Ok(disk) => disk,
-        Err(reason) => {
-            eprintln!("skipped: no small disk can be mounted here: {reason}");
-            return;
-        }
-    };
+    let disk = SmallDisk::mount().expect("root can mount a tmpfs");
     let runtime = Runtime::new().expect("a runtime");
     let mut cluster = Cluster::start_in(disk.path());
     let mut written = BTreeSet::new();

@@ -4,8 +4,7 @@
 //! The same clients carry out the operations of a run by the programs in `clients/`.
 //!
 //! The other programs are in `tests/stock_clients/`. Python's libraries are installed into a venv
-//! below `target/tmp`, which is used again; Go's program is built there. Where Python, Go or their
-//! registries are absent, a line says so.
+//! below `target/tmp`, which is used again; Go's program is built there.
 
 use super::cluster::{Cluster, PATIENCE, until};
 use client::PdHttp;
@@ -14,7 +13,7 @@ use std::{
     path::{Path, PathBuf},
     process::{Child, Command, Output, Stdio},
     sync::{
-        Arc, Mutex,
+        Arc, LazyLock, Mutex,
         atomic::{AtomicUsize, Ordering},
     },
     thread::{self, JoinHandle},
@@ -25,7 +24,7 @@ use tokio::runtime::Runtime;
 const PYTHON_LIBRARIES: [&str; 2] = ["tikv-client==0.0.4", "tikv-python==0.1.1"];
 /// The number of acknowledged puts that show a client's progress.
 const PROGRESS: usize = 20;
-/// Held while a client is installed or built: the tests share a venv and Go's cache.
+/// Held while a Go program is built, so that the second build uses the cache of the first.
 static BUILDING: Mutex<()> = Mutex::new(());
 
 fn programs() -> PathBuf {
@@ -50,59 +49,58 @@ fn succeed(command: &mut Command) -> Result<Output, String> {
     if done.status.success() {
         return Ok(done);
     }
-    let said = String::from_utf8_lossy(&done.stderr).trim().to_owned();
+    let said = String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).trim().to_owned();
     Err(format!("{} {}: {said}", command.get_program().display(), done.status))
 }
 
-/// Returns a Python with both libraries, or the reason why there is none.
-fn python() -> Result<PathBuf, String> {
-    let _turn = BUILDING.lock();
-    let venv = folder("venv");
-    let python = venv.join("bin/python");
-    let has_both =
-        |python: &Path| succeed(Command::new(python).args(["-c", "import tikv, tikv_client"]));
-    if has_both(&python).is_err() {
-        succeed(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&venv))?;
-        let pip = ["-m", "pip", "install", "--quiet", "--retries", "1", "--timeout", "15"];
-        succeed(Command::new(&python).args(pip).args(PYTHON_LIBRARIES))?;
-        has_both(&python)?;
+/// Runs a program that must succeed.
+#[track_caller]
+fn must(command: &mut Command) {
+    if let Err(reason) = succeed(command) {
+        panic!("{reason}");
     }
-    Ok(python)
 }
 
-/// Returns the Go program of this source, or the reason why there is none. A program that does not
-/// compile is a failure.
-fn go(source: &Path) -> Result<PathBuf, String> {
+/// Returns a Python with both libraries.
+fn python() -> &'static Path {
+    static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
+        let venv = folder("venv");
+        let python = venv.join("bin/python");
+        let has_both = || succeed(Command::new(&python).args(["-c", "import tikv, tikv_client"]));
+        if has_both().is_err() {
+            must(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&venv));
+            must(Command::new(&python).args(["-m", "pip", "install", "-q"]).args(PYTHON_LIBRARIES));
+            has_both().expect("both libraries are installed");
+        }
+        python
+    });
+    &PYTHON
+}
+
+/// Builds the Go program of this source, and returns its path.
+fn go(source: &Path) -> PathBuf {
     let _turn = BUILDING.lock();
-    let folder = folder("go");
     let name = if source.starts_with(workers()) { "worker" } else { "stock-client" };
-    let program = folder.join(name);
-    let go = |arguments: &[&str]| {
-        let mut go = Command::new("go");
-        // Go uses no other toolchain, and does not change go.mod.
-        go.env("GOTOOLCHAIN", "local").env("GOFLAGS", "-mod=readonly");
-        go.current_dir(source).args(arguments);
-        succeed(&mut go)
-    };
-    go(&["mod", "download"])?;
+    let program = folder("go").join(name);
+    let mut go = Command::new("go");
+    // Go uses no other toolchain, and does not change go.mod.
+    go.env("GOTOOLCHAIN", "local").env("GOFLAGS", "-mod=readonly").current_dir(source);
     // Without optimisation and debug information, which cost more than these short runs.
-    let out = program.display().to_string();
-    let built = go(&["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-w", "-o", &out, "."]);
-    built.expect("the Go program compiles");
-    Ok(program)
+    go.args(["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-w", "-o"]);
+    must(go.arg(&program).arg("."));
+    program
 }
 
-/// Returns the command of the Java program, or the reason why there is none.
-fn java() -> Result<String, String> {
-    succeed(Command::new("java").arg("-version"))?;
+/// Builds the Java program, and returns its command.
+fn java() -> String {
     // Maven builds beside the sources, which belong to the user.
     let (source, built) = (workers().join("java"), folder("java"));
     std::fs::create_dir_all(built.join("src")).expect("the build's own folder");
     for name in ["pom.xml", "src/Worker.java"] {
         std::fs::copy(source.join(name), built.join(name)).expect("a copy");
     }
-    succeed(Command::new("mvn").args(["-q", "-B", "package"]).current_dir(&built))?;
-    Ok(format!("java -cp '{}/*' Worker", built.join("target/jars").display()))
+    must(Command::new("mvn").args(["-q", "-B", "package"]).current_dir(&built));
+    format!("java -cp '{}/*' Worker", built.join("target/jars").display())
 }
 
 /// A client that writes until it is told to stop.
@@ -177,36 +175,23 @@ fn until_exit(process: &mut Child, name: &str) -> std::process::ExitStatus {
 }
 
 #[test]
+#[ignore = "needs Python, Go and their registries"]
 fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
     let (python, go) = (python(), go(&programs().join("go")));
-    for (what, program) in [("PyPI's clients", &python), ("client-go", &go)] {
-        if let Err(reason) = program {
-            eprintln!("skipped: {what}: {reason}");
-        }
-    }
-    if python.is_err() && go.is_err() {
-        return;
-    }
     let cluster = Cluster::start();
     let mut loads = Vec::new();
     let of_python = |script: &str| {
-        let mut command = Command::new(python.as_ref().expect("asked only if it is there"));
+        let mut command = Command::new(python);
         command.arg(programs().join(script));
         command
     };
-    if python.is_ok() {
-        let smoke = succeed(of_python("python_smoke.py").arg(&cluster.pd));
-        smoke.expect("every answer as expected");
-        for library in ["tikv-client", "tikv-python"] {
-            let mut command = of_python("python_load.py");
-            loads.push(Load::start(library, command.arg(library).arg(&cluster.pd)));
-        }
+    must(of_python("python_smoke.py").arg(&cluster.pd));
+    for library in ["tikv-client", "tikv-python"] {
+        let mut command = of_python("python_load.py");
+        loads.push(Load::start(library, command.arg(library).arg(&cluster.pd)));
     }
-    if let Ok(go) = &go {
-        let smoke = succeed(Command::new(go).args(["smoke", &cluster.pd]));
-        smoke.expect("every answer as expected");
-        loads.push(Load::start("client-go", Command::new(go).args(["load", &cluster.pd])));
-    }
+    must(Command::new(&go).args(["smoke", &cluster.pd]));
+    loads.push(Load::start("client-go", Command::new(&go).args(["load", &cluster.pd])));
     for load in &loads {
         load.progress("before the fault");
     }
@@ -230,39 +215,41 @@ fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
 }
 
 #[test]
-fn stock_clients_carry_out_a_run_in_which_a_leader_is_paused() {
+#[ignore = "needs Python and PyPI"]
+fn python_clients_execute_a_run_in_which_a_leader_is_paused() {
     let worker = workers().join("python/worker.py");
-    let of_python = |library: &str| {
-        let python = python()?;
-        Ok(format!("{} {} {library}", python.display(), worker.display()))
-    };
-    let commands = [
-        ("tikv-client", of_python("tikv-client")),
-        ("tikv-python", of_python("tikv-python")),
-        ("client-go", go(&workers().join("go")).map(|it| it.display().to_string())),
-        ("client-java", java()),
-    ];
-    for (name, command) in commands {
-        let command: String = match command {
-            Ok(command) => command,
-            Err(reason) => {
-                eprintln!("skipped: {name}: {reason}");
-                continue;
-            }
-        };
-        // A client that breaks a promise is found; these keep theirs where every value is unique.
-        let line = "--nemesis pause-leader --nemesis-interval 2 --time 12";
-        let (code, said) = carried_out(line, &command);
-        assert_eq!(code, Some(0), "{name}: {said}");
-        println!("{name}: {said}");
-        let (code, said) = carried_out("--nemesis none --time 3 --api-version 2", &command);
-        if matches!(name, "client-go" | "client-java") {
-            assert_eq!(code, Some(0), "{name}: {said}");
-        } else {
-            assert_eq!(code, Some(74), "{name}: {said}");
-            assert!(said.contains("speaks version 1 of TiKV's API only"), "{name}: {said}");
-        }
+    for library in ["tikv-client", "tikv-python"] {
+        let command = format!("{} {} {library}", python().display(), worker.display());
+        assert_valid(PAUSED_LEADER, &command);
+        let (code, said) = carried_out(API_V2, &command);
+        assert_eq!(code, Some(74), "{library}: {said}");
+        assert!(said.contains("speaks version 1 of TiKV's API only"), "{library}: {said}");
     }
+}
+
+#[test]
+#[ignore = "needs Go and its module proxy"]
+fn client_go_executes_a_run_in_which_a_leader_is_paused() {
+    let command = go(&workers().join("go")).display().to_string();
+    assert_valid(PAUSED_LEADER, &command);
+    assert_valid(API_V2, &command);
+}
+
+#[test]
+#[ignore = "needs Java, Maven and Maven Central"]
+fn client_java_executes_a_run_in_which_a_leader_is_paused() {
+    let command = java();
+    assert_valid(PAUSED_LEADER, &command);
+    assert_valid(API_V2, &command);
+}
+
+/// These clients are linearizable where every value is unique.
+const PAUSED_LEADER: &str = "--nemesis pause-leader --nemesis-interval 2 --time 12";
+const API_V2: &str = "--nemesis none --time 3 --api-version 2";
+
+fn assert_valid(flags: &str, command: &str) {
+    let (code, said) = carried_out(flags, command);
+    assert_eq!(code, Some(0), "{command}: {said}");
 }
 
 /// Runs a test whose clients are this program. Returns its exit code and output.

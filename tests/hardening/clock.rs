@@ -2,6 +2,7 @@
 //! from another clock.
 
 use super::tester::{PROGRAM, Tester, judged, words};
+use crate::place::await_history_time;
 use std::{
     path::{Path, PathBuf},
     process::Command,
@@ -12,10 +13,10 @@ const TROUBLE: i32 = 74;
 const HOUR_MS: i64 = 3_600_000;
 
 /// Returns the path of Debian's `libfaketime` for programs with threads.
-fn faketime() -> Option<PathBuf> {
+fn faketime() -> PathBuf {
     let places = ["x86_64-linux-gnu/", "aarch64-linux-gnu/", ""];
     let path = |place| PathBuf::from(format!("/usr/lib/{place}faketime/libfaketimeMT.so.1"));
-    places.map(path).into_iter().find(|path| path.is_file())
+    places.map(path).into_iter().find(|path| path.is_file()).expect("this test needs libfaketime")
 }
 
 /// Returns the largest jump of the wall clock between two samples of the cluster, milliseconds.
@@ -28,11 +29,9 @@ fn jump_max_ms(run: &Path) -> i64 {
 
 /// The functions that read the clock have unit tests, which also run without the library.
 #[test]
+#[ignore = "needs libfaketime"]
 fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
-    let Some(library) = faketime() else {
-        eprintln!("left out: there is no libfaketime here (Debian: apt-get install faketime)");
-        return;
-    };
+    let library = faketime();
     let dir = tempfile::tempdir().expect("a directory");
     let run = |line: &str| {
         let mut command = Command::new(PROGRAM);
@@ -58,11 +57,9 @@ fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
 }
 
 #[test]
+#[ignore = "needs libfaketime"]
 fn a_wall_clock_that_steps_by_hours_changes_nothing() {
-    let Some(library) = faketime() else {
-        eprintln!("left out: there is no libfaketime here (Debian: apt-get install faketime)");
-        return;
-    };
+    let library = faketime();
     let dir = tempfile::tempdir().expect("a directory");
     let stamp = dir.path().join("stamp");
     let set = |offset: &str| std::fs::write(&stamp, format!("{offset}\n")).expect("written");
@@ -76,7 +73,7 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     let mut tester = Tester::start(dir.path(), &mut command);
     tester.await_output("clients and faults");
     for offset in ["+3600", "-3600", "+7200", "+0", "-86400", "+3600"] {
-        std::thread::sleep(Duration::from_secs(2));
+        await_history_time(&dir.path().join("runs/latest"), Duration::from_millis(1_500));
         set(offset);
     }
     let ended = tester.end();

@@ -48,6 +48,7 @@ fn assert_prints(output: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_pd_that_cannot_restart_is_a_finding_and_the_stores_are_still_tested() {
     let place = Place::new();
     let body = r#"if [ -d "$data/region-meta" ]; then
@@ -80,6 +81,7 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn the_record_of_a_store_decides_between_crash_divergence_and_machine_trouble() {
     for (message, wanted, headline) in [
         ("to_commit 9 is out of range", 3, "CRASHED store-"),
@@ -103,6 +105,7 @@ fatal '[lib.rs:563] ["{message}"] [location=src/peer.rs:75]'; exit 1"#
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_never_restarts_is_a_finding_even_if_its_record_is_lost() {
     let place = Place::new();
     let body = r#"if [ -e "$data.ran" ]; then echo starting >> "$log"; exit 1; fi

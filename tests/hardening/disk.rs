@@ -33,22 +33,21 @@ fn a_history_that_cannot_grow_is_whole_up_to_its_last_line() {
 const FILLED: &str = "mkdir full && mount -t tmpfs -o size=48m none full || exit 99
 here=$PWD; cd full
 { until grep -q 'clients and faults' ../said.txt; do sleep 0.1; done
-  sleep 2; dd if=/dev/zero of=filler bs=64k 2> /dev/null; } &
+  until [ $(wc -l < runs/latest/history.jsonl) -gt 500 ]; do sleep 0.1; done
+  dd if=/dev/zero of=filler bs=64k 2> /dev/null; } &
 \"$0\" test --runs-dir \"$here/full/runs\" --nemesis pause-one --time 60 --keys 100 --stores 3 --seed 1
 code=$?
 cp -rL runs/latest \"$here/left\"
 exit $code";
 
 #[test]
+#[ignore = "needs root"]
 fn a_full_disk_ends_the_run_and_its_cluster() {
+    crate::needs::root();
     let dir = tempfile::tempdir().expect("a directory");
     let mut command = Command::new("unshare");
     command.args(["-m", "sh", "-c", FILLED, PROGRAM]);
     let ended = Tester::start(dir.path(), &mut command).end();
-    if ended.code == Some(99) || ended.said.contains("unshare") {
-        eprintln!("left out: this user cannot mount a small disk here: {}", ended.said);
-        return;
-    }
     assert_eq!(ended.code, Some(TROUBLE), "{}", ended.said);
     assert!(ended.said.contains("No space left"), "{}", ended.said);
     assert!(ended.said.contains("make room"), "{}", ended.said);
@@ -70,6 +69,7 @@ fn removed_meanwhile(line: &str) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_run_whose_directory_vanishes_says_that_its_history_is_lost() {
     removed_meanwhile("test --nemesis none --time 60 --keys 50 --stores 3 --seed 3");
     removed_meanwhile(

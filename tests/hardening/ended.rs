@@ -2,7 +2,7 @@
 //! history, the judge and the report say so.
 
 use super::tester::{PROGRAM, Tester, judged, words};
-use crate::place::STAND_IN;
+use crate::place::{STAND_IN, await_history_time};
 use nix::sys::signal::Signal;
 use serde_json::Value;
 use std::{
@@ -64,11 +64,13 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_somebody_kills_is_a_reason() {
     signalled("--nemesis none", "/data/store-2", Signal::SIGKILL, "store-2");
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_aborts_is_not_told_as_killed_by_the_faults_that_kill() {
     let flags = "--nemesis kill-all --nemesis-interval 1 --pause-ms-min 200 --pause-ms-max 400";
     let said = signalled(flags, "/data/store-1", Signal::SIGABRT, "store-1");
@@ -76,6 +78,7 @@ fn a_store_that_aborts_is_not_told_as_killed_by_the_faults_that_kill() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn pd_and_stores_of_real_binaries_are_watched_too() {
     let flags =
         "--nemesis none --target binaries --tikv-server ./tikv-server --pd-server ./pd-server";
@@ -85,6 +88,7 @@ fn pd_and_stores_of_real_binaries_are_watched_too() {
 
 /// Without PD no killed store comes back: the run does not wait for each of them.
 #[test]
+#[ignore = "long: runs real clusters"]
 fn pd_that_somebody_kills_while_stores_are_down_is_the_reason() {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "test --nemesis kill-all --nemesis-interval 1 --pause-ms-min 4000 --pause-ms-max 5000 --time 8 --keys 50 \
@@ -109,6 +113,7 @@ fn flat(said: &str) -> String {
 const LONG_LOAD: &str = "test --nemesis none --time 8 --keys 200000 --stores 3 --seed 3";
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(LONG_LOAD)));
@@ -157,22 +162,25 @@ fn paused(word: &str, name: &str) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn pd_that_hangs_is_a_reason() {
     paused("internal-pd", "pd1");
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_hangs_is_a_reason() {
     paused("/data/store-2", "store-2");
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn an_interrupted_run_says_how_much_of_it_there_was() {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "test --nemesis none --time 60 --keys 50 --stores 3 --concurrency 4 --seed 3";
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
     tester.await_output("clients and faults");
-    std::thread::sleep(Duration::from_secs(2));
+    await_history_time(&dir.path().join("runs/latest"), Duration::from_secs(2));
     tester.interrupt();
     let ended = tester.end();
     let at = ended.said.find("ended early: ").unwrap_or_else(|| panic!("{}", ended.said));
@@ -185,6 +193,7 @@ fn an_interrupted_run_says_how_much_of_it_there_was() {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn what_an_interrupted_search_did_is_said() {
     let dir = tempfile::tempdir().expect("a directory");
     let line = "fuzz --simulate --seed 1 --runs 1000 --time-max 5";

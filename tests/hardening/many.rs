@@ -20,6 +20,7 @@ fn simulated(dir: &Path, flags: &str) -> (i32, String) {
 }
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn ten_thousand_clients_are_recorded_and_judged() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "--concurrency 10000 --rate 5000 --nemesis pause-leader --time 5 --keys 200 --stores 3 --seed 1";
@@ -39,6 +40,7 @@ fn ten_thousand_clients_are_recorded_and_judged() {
 }
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn a_thousand_regions_are_loaded_scanned_counted_and_shown() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "--regions 1000 --rate 200 --nemesis pause-leader --nemesis-interval 2 --time 10 --keys 1000 --stores 3 --seed 1";

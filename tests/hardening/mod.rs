@@ -3,8 +3,7 @@
 //!
 //! In every case the run ends with a clear verdict, or with a clear sentence and its exit code. It
 //! leaves a history that `check` accepts and no process, does not panic, and never calls a run
-//! valid that tested nothing. Tests that need something the machine does not offer (mounts, the
-//! `faketime` library) say so and are skipped.
+//! valid that tested nothing.
 
 mod clock;
 mod crashes;

@@ -48,6 +48,7 @@ fn killed_in_its_self_test(dir: &Path) {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn a_night_that_was_killed_goes_on_and_does_nothing_twice() {
     let dir = tempfile::tempdir().expect("a directory");
     std::fs::write(dir.path().join("nightly.toml"), SETTINGS).expect("written");
@@ -107,6 +108,7 @@ fn past_its_self_test(dir: &Path, out: &str, shard: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn shards_of_a_night_say_together_what_one_machine_says() {
     let dir = tempfile::tempdir().expect("a directory");
     let dir = dir.path();

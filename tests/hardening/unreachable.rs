@@ -2,38 +2,44 @@
 //! valid, and comes soon.
 
 use super::tester::{PROGRAM, Tester, jepsen_tikv, judged, words};
+use serde_json::Value;
 use std::process::Command;
 
 const UNKNOWN: i32 = 2;
 
 /// Starts a run without faults, and kills the processes with this word in their command line once
 /// the keys are loaded.
-fn without(word: &str, how_many: usize) -> String {
+fn without(word: &str, processes: &[&str]) -> String {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments = words("test --nemesis none --time 8 --keys 50 --stores 3 --seed 3");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(arguments));
     tester.await_output("clients and faults");
-    assert_eq!(tester.kill_processes(word), how_many);
+    assert_eq!(tester.kill_processes(word), processes.len());
     let ended = tester.end();
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(ended.said.contains("ended though no fault killed"), "{}", ended.said);
+    let verdict = std::fs::read(dir.path().join("runs/latest/verdict.json")).expect("a verdict");
+    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
+    let exits = verdict["ended-by-themselves"].as_array().expect("exits");
+    let mut exited: Vec<&str> = exits.iter().filter_map(|it| it["process"].as_str()).collect();
+    exited.sort_unstable();
+    assert_eq!(exited, processes);
     judged(&dir.path().join("runs/latest"), UNKNOWN);
     ended.said
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn without_pd_a_run_is_unknown_and_says_that_pd_ended() {
-    let said = without("internal-pd", 1);
+    let said = without("internal-pd", &["pd1"]);
     assert!(said.contains("why?     pd1 ended by itself"), "{said}");
     assert!(said.contains("         the keys were not counted to the end"), "{said}");
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
 fn without_stores_a_run_is_unknown_and_says_which_ended() {
-    let said = without("internal-store", 3);
-    for store in ["store-1", "store-2", "store-3"] {
-        assert!(said.contains(&format!("     {store} ended by itself")), "{said}");
-    }
+    let said = without("internal-store", &["store-1", "store-2", "store-3"]);
     assert!(said.contains("operations succeeded, fewer than"), "{said}");
 }
 

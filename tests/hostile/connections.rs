@@ -58,6 +58,7 @@ fn assert_guarded(addr: &str, path: &str) {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn the_list_of_runs_is_guarded() {
     let runs = tempfile::tempdir().expect("a directory");
     let server = Server::start(runs.path());
@@ -107,6 +108,7 @@ impl Shown {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn live_page_and_metrics_are_guarded() {
     let runs = tempfile::tempdir().expect("a directory");
     let (_shown, [live, metrics]) = Shown::start(runs.path());

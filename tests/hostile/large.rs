@@ -50,6 +50,7 @@ fn judged_and_drawn(shape: &str, steps: impl Iterator<Item = (&'static str, &'st
 }
 
 #[test]
+#[ignore = "long: a history of 200,000 lines"]
 fn as_many_names_as_faults_one_after_the_other() {
     judged_and_drawn(
         "names",
@@ -69,6 +70,7 @@ fn as_many_names_as_faults_one_after_the_other() {
 }
 
 #[test]
+#[ignore = "long: a history of 200,000 lines"]
 fn faults_that_are_all_in_force_at_one_time() {
     judged_and_drawn(
         "overlap",
@@ -87,6 +89,7 @@ fn faults_that_are_all_in_force_at_one_time() {
 }
 
 #[test]
+#[ignore = "long: a history of 200,000 lines"]
 fn one_fault_of_many_stores() {
     judged_and_drawn(
         "stores",
@@ -99,6 +102,7 @@ fn one_fault_of_many_stores() {
 }
 
 #[test]
+#[ignore = "long: a history of 200,000 lines"]
 fn one_fault_of_many_effects_and_errors() {
     judged_and_drawn(
         "effects",

@@ -125,12 +125,8 @@ fn a_report_shows_what_it_was_given() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn the_pages_scripts_show_what_they_are_told() {
-    let Ok(version) = Command::new("node").arg("--version").output() else {
-        eprintln!("left out: there is no node here");
-        return;
-    };
-    assert!(version.status.success(), "{version:?}");
     let script = format!(
         "{}\nconsole.log(JSON.parse({}, visible)[0])",
         include_str!("../../crates/pages/src/theme.js"),
@@ -190,6 +186,7 @@ fn hostile_pd(with_json: bool) -> String {
 }
 
 #[test]
+#[ignore = "long: waits for timeouts"]
 fn what_a_cluster_says_is_shown_as_escapes() {
     let dir = tempfile::tempdir().expect("a directory");
     for with_json in [true, false] {

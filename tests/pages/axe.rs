@@ -1,22 +1,22 @@
 //! axe-core, which judges pages for people who cannot see or point: taken from npm's registry by
-//! npm itself, once a machine, since it is no part of this repository. Skips, with the reason
-//! printed, where it cannot be had.
+//! npm itself, once a machine, since it is no part of this repository.
 
 use super::browser::Browser;
 use serde_json::Value;
 use std::{
     path::{Path, PathBuf},
     process::{Command, Stdio},
+    sync::LazyLock,
     time::{Duration, Instant},
 };
 
 const VERSION: &str = "4.14.1";
 /// npm may take so long; a test does not wait for a network for ever.
-const PATIENCE: Duration = Duration::from_secs(45);
+const PATIENCE: Duration = Duration::from_mins(3);
 
 /// Asserts that axe finds nothing wrong with the page that is open.
 pub fn assert_accessible(browser: &mut Browser, name: &str) {
-    let Some(script) = script() else { return };
+    let script = &*SCRIPT;
     browser.evaluate(&format!("{script}\n;void 0"));
     let found = browser.evaluate(
         "axe.run(document, { resultTypes: ['violations'] }).then(found => found.violations.map(it => \
@@ -27,29 +27,18 @@ pub fn assert_accessible(browser: &mut Browser, name: &str) {
     assert!(found.is_empty(), "{name}:\n{}", found.join("\n"));
 }
 
-/// The script, if this machine has it or npm can get it.
-fn script() -> Option<String> {
+/// The script, which npm fetches at its first use in a build directory.
+static SCRIPT: LazyLock<String> = LazyLock::new(|| {
     let kept = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("axe-core-{VERSION}.js"));
-    if let Ok(script) = std::fs::read_to_string(&kept) {
-        return Some(script);
-    }
-    match fetched() {
-        Ok(script) => {
-            // Whole or not at all: tests run side by side.
-            let fresh = kept.with_extension(format!("{}.part", std::process::id()));
-            let written =
-                std::fs::write(&fresh, &script).and_then(|()| std::fs::rename(&fresh, &kept));
-            written.expect("the target folder can be written");
-            Some(script)
-        }
-        Err(why) => {
-            println!(
-                "accessibility was not checked: axe-core {VERSION} cannot be had from npm: {why}"
-            );
-            None
-        }
-    }
-}
+    std::fs::read_to_string(&kept).unwrap_or_else(|_| {
+        let script = fetched().expect("this test needs axe-core from npm");
+        // Written atomically, because another test process may read it.
+        let fresh = kept.with_extension(format!("{}.part", std::process::id()));
+        let written = std::fs::write(&fresh, &script).and_then(|()| std::fs::rename(&fresh, &kept));
+        written.expect("the target folder can be written");
+        script
+    })
+});
 
 fn fetched() -> Result<String, String> {
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;

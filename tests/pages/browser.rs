@@ -32,17 +32,14 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts one; `None`, with the reason printed, if this machine has none.
-    pub fn start() -> Option<Self> {
+    /// Starts one.
+    pub fn start() -> Self {
         let names = ["chromium", "chromium-browser", "google-chrome"];
         let exists = |name: &&str| {
             let version = Command::new(name).arg("--version").stderr(Stdio::null()).output();
             version.is_ok_and(|output| output.status.success())
         };
-        let Some(name) = names.into_iter().find(exists) else {
-            println!("skipped: no Chromium on this machine ({})", names.join(", "));
-            return None;
-        };
+        let name = names.into_iter().find(exists).expect("this test needs Chromium");
         let profile = tempfile::tempdir().expect("a directory");
         // The pipe is at the descriptors 3 and 4, which a shell can put there.
         let line = format!(
@@ -93,7 +90,7 @@ impl Browser {
             browser.call(&format!("{domain}.enable"), json!({}));
         }
         browser.call("Page.setLifecycleEventsEnabled", json!({ "enabled": true }));
-        Some(browser)
+        browser
     }
 
     /// Says something, and waits for the answer.
@@ -249,6 +246,7 @@ impl Browser {
     }
 
     /// Saves a picture of a part of the page, from the upper edge of an element on.
+    #[allow(dead_code, reason = "only tests/screenshots.rs uses it")]
     pub fn clip(&mut self, selector: &str, width: u32, height: u32, path: &Path) {
         let edge = format!(
             "document.querySelector('{selector}').getBoundingClientRect().top + window.scrollY"

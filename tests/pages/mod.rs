@@ -1,12 +1,11 @@
 //! The pages in a real browser: reports of runs of every kind are drawn without an error and
-//! without asking anybody, fit their window, and can be hovered over and zoomed. Skips, with the
-//! reason printed, where there is no Chromium.
+//! without asking anybody, fit their window, and can be hovered over and zoomed.
 //!
 //! With `JEPSEN_TIKV_SCREENSHOTS=DIR` pictures of every page are kept, to be looked at.
 
 mod axe;
-mod book;
 mod browser;
+mod processes;
 mod served;
 mod watched;
 
@@ -130,8 +129,9 @@ fn screenshots() -> Option<PathBuf> {
 }
 
 #[test]
+#[ignore = "needs Chromium and npm"]
 fn reports_of_every_kind_are_drawn_without_an_error() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let torn = busy(400, false);
     let torn = &torn[..torn.len() - 40];
@@ -162,8 +162,9 @@ fn reports_of_every_kind_are_drawn_without_an_error() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_failing_run_opens_on_what_went_wrong() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "stale", &busy(4_000, true));
     browser.open(&format!("file://{}", page.display()), 1280, false);
@@ -228,8 +229,9 @@ fn stale_keys(keys: u64) -> String {
 /// One picture for a cause, the other keys in a list, every operation of the drawn key behind a
 /// fold: at both widths.
 #[test]
+#[ignore = "needs Chromium and npm"]
 fn failures_are_told_by_cause_and_the_whole_key_is_there() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "causes", &stale_keys(12));
     for (width, dark) in [(1280, false), (400, true)] {
@@ -265,8 +267,9 @@ fn failures_are_told_by_cause_and_the_whole_key_is_there() {
 /// Tab reaches a bar, and what it says is read on the page; in a narrow window the names of the
 /// lanes stay, and every cell of the table of faults is as wide as its words need.
 #[test]
+#[ignore = "needs Chromium"]
 fn bars_are_read_by_keyboard_and_names_stay_in_a_narrow_window() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "narrow", &busy(120_000, true));
     for (width, dark) in [(1280, true), (400, false)] {
@@ -300,8 +303,9 @@ fn bars_are_read_by_keyboard_and_names_stay_in_a_narrow_window() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn keys_that_are_missing_are_named_with_who_wrote_them() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let history = format!(
         "{HEADER}\n{}\n",
@@ -328,8 +332,9 @@ fn keys_that_are_missing_are_named_with_who_wrote_them() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn panels_are_hovered_over_and_zoomed_together() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let page = report(runs.path(), "zoom", &busy(60_000, false));
     browser.open(&format!("file://{}", page.display()), 1280, false);

@@ -1,44 +1,18 @@
 //! `serve` as a browser and as an attacker see it: the list, the pages behind it, and no other
 //! files.
 
-use super::{axe, browser::Browser, busy, look_at, make_run, screenshots};
+use super::{axe, browser::Browser, busy, look_at, make_run, processes::Server, screenshots};
 use serde_json::json;
 use std::{
-    io::{BufRead, BufReader, Read, Write},
+    io::{Read, Write},
     net::TcpStream,
-    path::Path,
-    process::{Child, Command, Stdio},
+    process::Command,
     time::Duration,
 };
 
 const HANGING: Duration = Duration::from_mins(1);
 
-/// A server over a folder of runs. It ends with this value.
-pub struct Server {
-    child: Child,
-    /// The server's host and port.
-    pub addr: String,
-}
-
 impl Server {
-    /// Starts a server on any port.
-    pub fn start(runs: &Path) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .arg("serve")
-            .arg(runs)
-            .args(["--port", "0"])
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("it starts");
-        let mut lines =
-            BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
-        let url =
-            lines.find_map(|line| line.split_once("http://").map(|(_, rest)| rest.to_owned()));
-        let addr = url.expect("it says where").trim_end_matches('/').to_owned();
-        Self { child, addr }
-    }
-
     /// Asks for exactly this path. Returns the answer's status, headers and body.
     fn ask(&self, path: &str, host: &str) -> (u16, String, Vec<u8>) {
         let mut stream = TcpStream::connect(&self.addr).expect("it listens");
@@ -55,13 +29,6 @@ impl Server {
 
     fn get(&self, path: &str) -> (u16, String, Vec<u8>) {
         self.ask(path, &self.addr)
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
     }
 }
 
@@ -175,8 +142,10 @@ fn what_cannot_be_served_is_one_sentence() {
 }
 
 #[test]
+#[ignore = "needs Chromium and npm"]
+#[expect(clippy::disallowed_methods, reason = "file times")]
 fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
-    let Some(mut browser) = Browser::start() else { return };
+    let mut browser = Browser::start();
     let runs = tempfile::tempdir().expect("a directory");
     let nasty = "<script>alert(1)<!--&'\"";
     for (name, history) in

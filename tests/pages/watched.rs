@@ -1,82 +1,21 @@
 //! A run that is observed while it goes: the live page in a browser, and the metrics as Prometheus
 //! and Grafana ask for them.
 
-use super::{axe, browser::Browser, look_at};
+use super::{axe, browser::Browser, look_at, processes::Run};
 use serde_json::Value;
 use std::{
     collections::BTreeSet,
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
-    process::{Child, ChildStdout, Command, Stdio},
+    process::{Child, Command, Stdio},
     time::Duration,
 };
 
 const HANGING: Duration = Duration::from_mins(2);
 
-/// A running program, killed when this value is dropped.
-pub struct Run {
-    child: Child,
-    lines: BufReader<ChildStdout>,
-}
-
-impl Run {
-    fn start(runs: &std::path::Path) -> Self {
-        Self::of(
-            "test --nemesis pause-one --time 900 --stores 3 --keys 200 --concurrency 4 --seed 3 --live --metrics",
-            runs,
-        )
-    }
-
-    /// Starts the program with these flags.
-    pub fn of(flags: &str, runs: &std::path::Path) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .args(flags.split(' '))
-            .arg("--runs-dir")
-            .arg(runs)
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("it starts");
-        let lines = BufReader::new(child.stdout.take().expect("piped"));
-        Self { child, lines }
-    }
-
-    /// Returns the rest of the first line with this beginning.
-    pub fn said(&mut self, beginning: &str) -> String {
-        let mut line = String::new();
-        loop {
-            line.clear();
-            assert!(
-                self.lines.read_line(&mut line).expect("text") > 0,
-                "it ended before it said {beginning}"
-            );
-            if let Some(rest) = line.strip_prefix(beginning) {
-                return rest.trim().to_owned();
-            }
-        }
-    }
-
-    /// Ends the run early, as Ctrl-C does.
-    fn interrupt(&self) {
-        let pid = nix::unistd::Pid::from_raw(self.child.id() as i32);
-        nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT).expect("it lives");
-    }
-
-    /// Waits for the run's end. Returns the rest of its output.
-    pub fn rest(mut self) -> String {
-        let mut rest = String::new();
-        self.lines.read_to_string(&mut rest).expect("text");
-        self.child.wait().expect("it ends");
-        rest
-    }
-}
-
-impl Drop for Run {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
+/// The flags of a run that lasts until it is interrupted.
+const WATCHED: &str = "test --nemesis pause-one --time 900 --stores 3 --keys 200 --concurrency 4 \
+                       --seed 3 --live --metrics";
 
 /// Returns the answer to `http://host:port/path`, or an empty text if nobody serves it.
 fn fetch(url: &str) -> String {
@@ -90,38 +29,31 @@ fn fetch(url: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs Chromium and npm"]
 fn a_run_is_watched_in_a_browser_and_by_prometheus() {
     let runs = tempfile::tempdir().expect("a directory");
-    let mut run = Run::start(runs.path());
+    let mut run = Run::of(WATCHED, runs.path());
     let metrics = run.said("metrics: ");
     let live = run.said("live:   ");
-    if let Some(mut browser) = Browser::start() {
-        browser.open(&live, 1280, false);
-        // The page draws, the clients work, and a fault came.
-        browser
-            .wait_for("!!window.panels && document.querySelectorAll('#operations tr').length > 0");
-        browser.wait_for(
-            "/in force: pause-one/.test(document.getElementById('progress').textContent)",
-        );
-        browser.wait_for("document.querySelectorAll('#events li time').length > 0");
-        assert_eq!(browser.evaluate("document.querySelectorAll('#stores tr').length"), 3);
-        axe::assert_accessible(&mut browser, "the live page");
-        look_at(&mut browser, "live", 1280, &live);
-        browser.open(&live, 400, true);
-        browser
-            .wait_for("!!window.panels && document.querySelectorAll('#operations tr').length > 0");
-        // A region shows its range, its leader and its number of keys.
-        browser.wait_for("[...document.querySelectorAll('#ranges tr')].some(row => /^store-[0-9]+$/.test(row.cells[1].textContent) && row.cells.length === 5)");
-        // The shaded stretches have names.
-        browser.wait_for("window.panels.chart.getOption().yAxis.some(axis => (axis.data || []).includes('pause-one'))");
-        look_at(&mut browser, "live", 400, &live);
-        every_panel_of_the_dashboard_finds_its_metrics(runs.path(), &metrics);
-        run.interrupt();
-        assert_page_shows_the_end(&mut browser);
-    } else {
-        every_panel_of_the_dashboard_finds_its_metrics(runs.path(), &metrics);
-        run.interrupt();
-    }
+    let mut browser = Browser::start();
+    browser.open(&live, 1280, false);
+    // The page draws, the clients work, and a fault came.
+    browser.wait_for("!!window.panels && document.querySelectorAll('#operations tr').length > 0");
+    browser.wait_for("/in force: pause-one/.test(document.getElementById('progress').textContent)");
+    browser.wait_for("document.querySelectorAll('#events li time').length > 0");
+    assert_eq!(browser.evaluate("document.querySelectorAll('#stores tr').length"), 3);
+    axe::assert_accessible(&mut browser, "the live page");
+    look_at(&mut browser, "live", 1280, &live);
+    browser.open(&live, 400, true);
+    browser.wait_for("!!window.panels && document.querySelectorAll('#operations tr').length > 0");
+    // A region shows its range, its leader and its number of keys.
+    browser.wait_for("[...document.querySelectorAll('#ranges tr')].some(row => /^store-[0-9]+$/.test(row.cells[1].textContent) && row.cells.length === 5)");
+    // The shaded stretches have names.
+    browser.wait_for("window.panels.chart.getOption().yAxis.some(axis => (axis.data || []).includes('pause-one'))");
+    look_at(&mut browser, "live", 400, &live);
+    every_panel_of_the_dashboard_finds_its_metrics(runs.path(), &metrics);
+    run.interrupt();
+    assert_page_shows_the_end(&mut browser);
     let rest = run.rest();
     assert!(rest.contains("report   "), "{rest}");
 }
@@ -152,7 +84,7 @@ fn assert_page_shows_the_end(browser: &mut Browser) {
 #[test]
 fn the_end_of_a_run_is_told_to_its_page() {
     let runs = tempfile::tempdir().expect("a directory");
-    let mut run = Run::start(runs.path());
+    let mut run = Run::of(WATCHED, runs.path());
     let live = run.said("live:   ");
     let host = live.trim_start_matches("http://").trim_end_matches('/').to_owned();
     let mut stream = TcpStream::connect(&host).expect("it listens");
@@ -247,13 +179,10 @@ impl Drop for Terminal {
     }
 }
 
-/// A pseudo-terminal comes from util-linux' `script`; skips, saying so, where there is none.
+/// A pseudo-terminal comes from util-linux' `script`.
 #[test]
+#[ignore = "needs util-linux's script"]
 fn a_screen_gives_the_terminal_back_when_ctrl_c_ends_the_run() {
-    if Command::new("script").arg("--version").output().is_err() {
-        println!("skipped: no `script` on this machine to make a terminal");
-        return;
-    }
     let runs = tempfile::tempdir().expect("a directory");
     let line = format!(
         "trap : INT; stty rows 30 cols 100; {} test --tui --nemesis none --time 120 --stores 3 --keys 100 --concurrency 4 --seed 3 \

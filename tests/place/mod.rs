@@ -41,6 +41,17 @@ impl Place {
         (output.status.code(), String::from_utf8_lossy(&said).into_owned())
     }
 
+    /// Like [`Self::run`], in a private mount namespace after `mount` with these arguments. Needs
+    /// root.
+    pub fn run_with_mount(&self, mount: &str, arguments: &str) -> (Option<i32>, String) {
+        let script = format!("mount {mount} && exec \"$0\" {arguments} 2>&1");
+        let mut command = Command::new("unshare");
+        command.args(["-m", "sh", "-c", &script, BINARY]).current_dir(self.0.path());
+        command.env("XDG_STATE_HOME", self.0.path().join("state"));
+        let output = command.output().expect("it runs");
+        (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
     /// Starts a command, whose output is that of [`Self::said`].
     pub fn start(&self, arguments: &str) -> Child {
         let said = File::create(self.0.path().join("said.txt")).expect("a file");
@@ -143,7 +154,7 @@ pub fn await_history_time(run: &Path, length: Duration) {
         history.lines().rev().find_map(time).map(Duration::from_nanos)
     };
     let (until, mut first) = (Instant::now() + PATIENCE, None);
-    while !last_time().is_some_and(|last| last >= *first.get_or_insert(last) + length) {
+    while last_time().is_none_or(|last| last < *first.get_or_insert(last) + length) {
         assert!(Instant::now() < until, "the history in {} does not grow", run.display());
         std::thread::sleep(Duration::from_millis(100));
     }

@@ -1,10 +1,10 @@
 //! The file system as a process sees it: what RocksDB, fjall and etcd need of a file system, each
 //! condition of the disk, and power failures.
 //!
-//! The checks run inside the mount, in processes of their own: this program starts itself. If
-//! mounting is impossible, the test says so and passes.
+//! The checks run inside the mount, in processes of their own: this program starts itself.
 
 use disk::{Disk, DiskCondition, DiskOperation, Failing};
+use libtest_mimic::{Arguments, Trial};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 use std::{
@@ -34,50 +34,36 @@ fn main() {
     let arguments: Vec<String> = std::env::args().collect();
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
     match words[1..] {
-        ["probe", directory] => match disk::probe(Path::new(directory)) {
-            Ok(()) => {}
-            Err(error) => {
-                println!("{error}");
-                std::process::exit(1);
-            }
-        },
         ["enter", directory, check] => {
             disk::enter(Path::new(directory), io::stdin().as_fd()).expect("mounted");
             let error = Command::new(words[0]).args(["inside", directory, check]).exec();
             panic!("cannot become the check: {error}");
         }
         ["inside", directory, check] => inside(Path::new(directory), check),
-        // A test runner's list of tests.
-        ["--list", ..] => {}
         _ => outside(),
     }
 }
 
 fn outside() {
-    let place = tempfile::tempdir().expect("a directory");
-    let probe = Command::new(std::env::current_exe().expect("a path"))
-        .args(["probe".as_ref(), place.path()])
-        .output()
-        .expect("it runs");
-    if !probe.status.success() {
-        println!("skipped: {}", String::from_utf8_lossy(&probe.stdout).trim());
-        return;
-    }
-    for (name, check) in [
+    let checks = [
         ("posix", posix as fn(&Place)),
         ("conditions", conditions),
-        ("a remembered file meets the disk again", remembered),
+        ("a_remembered_file_meets_the_disk_again", remembered),
         ("hung", hung),
-        ("power failure", power_failure),
-        ("a kill keeps what was written", kill_keeps),
-        ("a flipped bit", flipped),
-    ] {
-        println!("test {name} ...");
-        check(&Place::new());
-        println!("test {name} ... ok");
-    }
-    let mounts = fs::read_to_string("/proc/self/mounts").expect("read");
-    assert!(!mounts.contains("jepsen-tikv"), "{mounts}");
+        ("power_failure", power_failure),
+        ("a_kill_keeps_what_was_written", kill_keeps),
+        ("a_flipped_bit", flipped),
+    ];
+    let trials = checks.map(|(name, check)| {
+        let trial = Trial::test(name, move || {
+            check(&Place::new());
+            let mounts = fs::read_to_string("/proc/self/mounts").expect("read");
+            assert!(!mounts.contains("jepsen-tikv"), "{mounts}");
+            Ok(())
+        });
+        trial.with_kind("needs FUSE").with_ignored_flag(true)
+    });
+    libtest_mimic::run(&Arguments::from_args(), trials.into()).exit_if_failed();
 }
 
 /// A disk, and where it lies.

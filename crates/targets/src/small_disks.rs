@@ -226,13 +226,11 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs root"]
     fn a_full_disk_takes_nothing_until_its_last_fault_is_over() {
         let place = tempfile::tempdir().expect("a directory");
         let disk = Arc::new(SmallDisk::new(place.path().join("store-1")));
-        if let Err(error) = disk.mount() {
-            println!("skipped: {error}");
-            return;
-        }
+        disk.mount().expect("root can mount a tmpfs");
         let mounted = Mounted(Arc::clone(&disk));
         let write = |name: &str| fs::write(disk.directory().join(name), [1; 8192]);
         write("before").expect("there is space");

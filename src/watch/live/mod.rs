@@ -4,7 +4,7 @@
 //! tester's clients. Out: a page on a loopback address, with server-sent events behind it. The
 //! caller of [`serve`] keeps the [`Live`] as long as the page is needed:
 //!
-//! ```ignore
+//! ```text
 //! let source = Source {
 //!     title: "six stores".into(),
 //!     pd_endpoints: vec!["127.0.0.1:2379".into()],

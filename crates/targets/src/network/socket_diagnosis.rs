@@ -83,15 +83,14 @@ mod tests {
     };
 
     #[test]
+    #[ignore = "needs a kernel with sock_diag"]
     fn the_kernel_knows_a_socket_by_its_addresses() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a listener");
         let there = listener.local_addr().expect("an address");
         let stream = TcpStream::connect(there).expect("a connection");
         let here = stream.local_addr().expect("an address");
         let descriptor = format!("/proc/self/fd/{}", stream.as_raw_fd());
-        match inode(here, there) {
-            Ok(inode) => assert_eq!(inode, fs::metadata(descriptor).expect("a socket").ino()),
-            Err(error) => println!("left out, this kernel answers no such questions: {error}"),
-        }
+        let inode = inode(here, there).expect("the kernel responds");
+        assert_eq!(inode, fs::metadata(descriptor).expect("a socket").ino());
     }
 }

@@ -114,6 +114,7 @@ fn state(timestamp_bound_ms: i64) -> Saved {
 }
 
 #[test]
+#[ignore = "long: many random schedules"]
 fn one_leads_at_a_time_and_begins_with_everything_that_was_saved() {
     let mut changes = 0;
     for seed in 0..8 {
