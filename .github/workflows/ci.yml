@@ -35,4 +35,7 @@ jobs:
         with:
           tool: cargo-deny
       - name: Everything that a change must pass
-        run: .ci/run
+        # The long tier needs root.
+        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run
+      - name: Give the build back to the runner's user, for the cache
+        run: sudo chown -R "$USER" target ~/.cargo
