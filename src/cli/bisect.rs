@@ -12,7 +12,7 @@ use campaigns::{
 use clap::Args;
 use plan::{
     Plan,
-    config::{BinariesConfig, PlaygroundConfig, TargetConfig},
+    config::{BinariesConfig, PlaygroundConfig, ServerSetting, TargetConfig},
 };
 use std::path::{Path, PathBuf};
 
@@ -40,12 +40,16 @@ pub struct BisectArgs {
 impl BisectArgs {
     /// Searches for the first bad version.
     pub fn run(&self) -> Result<Exit, Failure> {
-        let (mut plan, versions) = (Plan::named(&self.run)?, self.versions()?);
+        let (mut plan, mut versions) = (Plan::named(&self.run)?, self.versions()?);
+        let settings = plan.config.target.settings().to_vec();
         // Only the versions say what is started.
         if plan.config.target != TargetConfig::Simulated {
             plan.config.target = TargetConfig::Embedded;
         }
         NamedArgs::of_client(self.client_command.clone()).name_in(&mut plan)?;
+        for version in &mut versions {
+            keep_settings(version, &settings)?;
+        }
         let original = shown_by(&self.run);
         Ok(command_for(&plan, original.as_ref(), &versions, self.runs, &self.runs_dir)?.into())
     }
@@ -64,6 +68,21 @@ impl BisectArgs {
     }
 }
 
+/// Gives a version the plan's server settings, without which the failure may not occur.
+fn keep_settings(version: &mut Version, settings: &[ServerSetting]) -> Result<(), Failure> {
+    match &mut version.target {
+        TargetConfig::Binaries(binaries) => binaries.settings = settings.to_vec(),
+        _ if settings.is_empty() => {}
+        _ => {
+            return Err(Failure::usage(format!(
+                "the plan has server settings, so {} must be a folder with tikv-server and pd-server",
+                version.name
+            )));
+        }
+    }
+    Ok(())
+}
+
 fn version(line: &str) -> Result<Version, Failure> {
     let of = |target, defects| Version { name: line.to_owned(), target, defects };
     let (first, others) = line.split_once(' ').unwrap_or((line, ""));
@@ -78,6 +97,7 @@ fn version(line: &str) -> Result<Version, Failure> {
             tikv_server: named("tikv-server")?,
             pd_server: named("pd-server")?,
             region_split_size: None,
+            settings: Vec::new(),
         };
         return Ok(of(TargetConfig::Binaries(binaries), Vec::new()));
     }

@@ -35,6 +35,7 @@ mod run_options;
 mod scenario;
 mod self_test;
 mod serve;
+mod server_settings;
 mod shape;
 mod shell;
 mod shrink;

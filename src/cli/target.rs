@@ -1,5 +1,6 @@
 //! The flags that name the cluster under test, which several commands share.
 
+use super::server_settings::ServerSettingsArgs;
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
 use plan::config::{
@@ -40,6 +41,8 @@ pub struct TargetArgs {
     #[arg(long, value_name = "SIZE")]
     #[arg(hide_short_help = true)]
     pub region_split_size: Option<String>,
+    #[command(flatten)]
+    settings: ServerSettingsArgs,
     /// binaries, playground: version of TiKV and PD, which tiup installs if needed: v8.5.4, latest
     /// or nightly
     #[arg(long, value_name = "VERSION")]
@@ -110,6 +113,7 @@ impl TargetArgs {
                     tikv_server,
                     pd_server,
                     region_split_size: self.region_split_size.clone(),
+                    settings: self.settings.settings()?,
                 }))
             }
             TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
@@ -193,7 +197,9 @@ impl TargetArgs {
     fn refuse_foreign_flags(&self) -> Result<(), Failure> {
         let (binaries, playground) = (TargetName::Binaries, TargetName::Playground);
         let attach = TargetName::Attach;
-        let given: [(&str, bool, &[TargetName]); 15] = [
+        let settings = self.settings.first_given();
+        let given: [(&str, bool, &[TargetName]); 16] = [
+            (settings.unwrap_or_default(), settings.is_some(), &[binaries]),
             ("--tikv-server", self.tikv_server.is_some(), &[binaries]),
             ("--pd-server", self.pd_server.is_some(), &[binaries]),
             ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),

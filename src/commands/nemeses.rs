@@ -156,7 +156,12 @@ pub(super) fn targets() -> [TargetConfig; 5] {
     let (tikv_server, pd_server) = ("tikv-server".into(), "pd-server".into());
     [
         TargetConfig::Embedded,
-        TargetConfig::Binaries(BinariesConfig { tikv_server, pd_server, region_split_size: None }),
+        TargetConfig::Binaries(BinariesConfig {
+            tikv_server,
+            pd_server,
+            region_split_size: None,
+            settings: Vec::new(),
+        }),
         TargetConfig::Playground(PlaygroundConfig {
             tiup: "tiup".into(),
             version: None,

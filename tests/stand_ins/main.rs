@@ -5,6 +5,8 @@
 //! and `playground` without TiKV. They honour addresses, directories, the log file, `max-replicas`,
 //! and, as far as the two profiles go, the length of a tick.
 
+#![expect(clippy::disallowed_types, reason = "a program of its own")]
+
 use clap::Parser;
 use cluster::{
     api_version::ApiVersion,
@@ -94,7 +96,13 @@ struct TikvFlags {
 
 fn main() -> ExitCode {
     let program = std::env::args_os().next().unwrap_or_default();
-    let ended = match Path::new(&program).file_name().and_then(OsStr::to_str).unwrap_or_default() {
+    let name = Path::new(&program).file_name().and_then(OsStr::to_str).unwrap_or_default();
+    if let [check, _, file] = &*std::env::args().skip(1).collect::<Vec<_>>()
+        && check == "--config-check"
+    {
+        return check_configuration(name == "pd-server", Path::new(file));
+    }
+    let ended = match name {
         "pd-server" => PdFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_pd),
         "tikv-server" => TikvFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_store),
         _ => Err("call this program by a link named pd-server or tikv-server".into()),
@@ -107,6 +115,25 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// Reports on a configuration file as the real programs do: PD exits with 0 in any case, and TiKV
+/// overlooks unknown keys of `raftstore`.
+fn check_configuration(is_pd: bool, file: &Path) -> ExitCode {
+    let checked = settings(Some(file), if is_pd { &PD_KEYS } else { TIKV_KEYS });
+    let objection = match checked {
+        Ok(known) if known.values().any(toml::Value::is_array) => "invalid type: sequence".into(),
+        Err(reason) if is_pd => {
+            reason.replace("unknown configuration options", "Config contains undefined item")
+        }
+        Err(reason) if !reason.contains("options: raftstore.") => reason,
+        Ok(_) | Err(_) => {
+            terminal::result("config check successful");
+            return ExitCode::SUCCESS;
+        }
+    };
+    terminal::result(objection);
+    if is_pd { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 fn serve_pd(flags: PdFlags) -> Result<(), String> {

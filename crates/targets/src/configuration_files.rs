@@ -1,18 +1,24 @@
 //! The configuration files of real PD and TiKV, sized so that many stores fit one small machine.
 //!
-//! In: profile and sizes. Out: TOML for pd-server and tikv-server. Profile `tikv` leaves all timing
-//! at TiKV's defaults. Profile `fast` has shorter ticks, a lease below the election timeout, and no
-//! hibernating regions: with hibernation a short tick alone does not make failover fast.
+//! In: profile, sizes and the user's settings, which win. Out: TOML for pd-server and tikv-server.
+//!
+//! Profile `tikv` leaves all timing at TiKV's defaults. Profile `fast` has shorter ticks, a lease
+//! below the election timeout, and no hibernating regions: with hibernation a short tick alone does
+//! not make failover fast.
 
 use cluster::profile::Profile;
-use plan::config::{ApiVersion, ClusterShape, DiskMode};
+use plan::config::{ApiVersion, ClusterShape, DiskMode, ServerSetting};
 use toml::{Table, Value};
 
 /// A dotted key and its value.
 type Setting = (&'static str, Value);
 
 /// TiKV's configuration file.
-pub fn tikv(shape: &ClusterShape, region_split_size: Option<&str>) -> String {
+pub fn tikv(
+    shape: &ClusterShape,
+    region_split_size: Option<&str>,
+    given: &[&ServerSetting],
+) -> String {
     let mut settings = small();
     if shape.profile == Profile::Fast {
         settings.extend(fast());
@@ -28,12 +34,12 @@ pub fn tikv(shape: &ClusterShape, region_split_size: Option<&str>) -> String {
         settings.push(("storage.enable-ttl", true.into()));
     }
     settings.extend(region_split_size.map(|size| ("coprocessor.region-split-size", size.into())));
-    file(settings)
+    file(settings, given)
 }
 
 /// PD's configuration file.
-pub fn pd(max_replicas: u32) -> String {
-    file(vec![("replication.max-replicas", max_replicas.into())])
+pub fn pd(max_replicas: u32, given: &[&ServerSetting]) -> String {
+    file(vec![("replication.max-replicas", max_replicas.into())], given)
 }
 
 /// Settings for several stores on one small machine: few files, little memory, no reserved space. A
@@ -80,23 +86,35 @@ fn reserved_space() -> Vec<Setting> {
 }
 
 /// Renders settings. The last value of a key wins.
-fn file(settings: Vec<Setting>) -> String {
+fn file(settings: Vec<Setting>, given: &[&ServerSetting]) -> String {
     let mut root = Table::new();
     for (key, value) in settings {
         insert(&mut root, key, value);
+    }
+    for setting in given {
+        insert(&mut root, setting.key(), setting.value());
     }
     format!("# Written by jepsen-tikv; a new one is written at every start.\n{root}")
 }
 
 fn insert(table: &mut Table, key: &str, value: Value) {
-    let Some((section, rest)) = key.split_once('.') else {
-        table.insert(key.to_owned(), value);
+    let (name, value) = match key.split_once('.') {
+        Some((section, rest)) => (section, Value::Table(Table::from_iter([(rest.into(), value)]))),
+        None => (key, value),
+    };
+    let Value::Table(settings) = value else {
+        table.insert(name.to_owned(), value);
         return;
     };
-    match table.entry(section).or_insert_with(|| Table::new().into()) {
-        Value::Table(inner) => insert(inner, rest, value),
-        _ => unreachable!("{section} is both a setting and a section"),
+    // A section is merged. If it replaces a value, the server reports the wrong type.
+    let mut section = match table.remove(name) {
+        Some(Value::Table(section)) => section,
+        _ => Table::new(),
+    };
+    for (key, value) in settings {
+        insert(&mut section, &key, value);
     }
+    table.insert(name.to_owned(), section.into());
 }
 
 #[cfg(test)]
@@ -119,22 +137,33 @@ mod tests {
             (DiskMode::System, true, "32MB"),
         ] {
             let shape = ClusterShape { disk_faults, small_disks, ..ClusterShape::default() };
-            let file = parsed(&tikv(&shape, None));
+            let file = parsed(&tikv(&shape, None, &[]));
             assert_eq!(file["storage"]["reserve-space"].as_str(), Some(reserved));
         }
     }
 
     #[test]
+    fn the_users_settings_replace_single_keys() {
+        let given = ["raftstore.capacity=1GB", "storage={ block-cache = { num-shard-bits = 2 } }"];
+        let given = given.map(|it| it.parse::<ServerSetting>().expect("a setting"));
+        let file = parsed(&tikv(&ClusterShape::default(), None, &given.each_ref()));
+        assert_eq!(file["raftstore"]["capacity"].as_str(), Some("1GB"));
+        assert_eq!(file["raftstore"]["raft-heartbeat-ticks"].as_integer(), Some(2));
+        assert_eq!(file["storage"]["block-cache"]["num-shard-bits"].as_integer(), Some(2));
+        assert_eq!(file["storage"]["block-cache"]["capacity"].as_str(), Some("64MB"));
+    }
+
+    #[test]
     fn api_v2_has_ttl() {
         let shape = ClusterShape { api_version: ApiVersion::V2, ..ClusterShape::default() };
-        let storage = parsed(&tikv(&shape, None))["storage"].clone();
+        let storage = parsed(&tikv(&shape, None, &[]))["storage"].clone();
         assert_eq!(storage["api-version"].as_integer(), Some(2));
         assert_eq!(storage["enable-ttl"].as_bool(), Some(true));
     }
 
     #[test]
     fn the_fast_profile_has_its_lease_below_the_election_timeout_and_no_hibernation() {
-        let fast = parsed(&tikv(&shape(Profile::Fast, true), Some("1MB")));
+        let fast = parsed(&tikv(&shape(Profile::Fast, true), Some("1MB"), &[]));
         let raftstore = fast["raftstore"].as_table().expect("a section");
         assert_eq!(raftstore["raft-base-tick-interval"].as_str(), Some("100ms"));
         assert_eq!(raftstore["raft-store-max-leader-lease"].as_str(), Some("900ms"));
@@ -149,7 +178,7 @@ mod tests {
     #[test]
     fn a_store_that_is_asked_to_end_does_not_wait_for_its_leaders() {
         for profile in [Profile::Fast, Profile::Tikv] {
-            let text = tikv(&shape(profile, false), None);
+            let text = tikv(&shape(profile, false), None, &[]);
             let timeout = parsed(&text)["server"]["graceful-shutdown-timeout"].clone();
             assert_eq!(timeout.as_str(), Some("1s"));
         }
@@ -157,9 +186,9 @@ mod tests {
 
     #[test]
     fn the_tikv_profile_leaves_timing_at_tikvs_defaults() {
-        let tikv = parsed(&tikv(&shape(Profile::Tikv, false), None));
+        let tikv = parsed(&tikv(&shape(Profile::Tikv, false), None, &[]));
         assert!(tikv["raftstore"].get("raft-base-tick-interval").is_none());
         assert!(tikv.get("coprocessor").is_none() && tikv["storage"].get("enable-ttl").is_none());
-        assert_eq!(parsed(&pd(5))["replication"]["max-replicas"].as_integer(), Some(5));
+        assert_eq!(parsed(&pd(5, &[]))["replication"]["max-replicas"].as_integer(), Some(5));
     }
 }

@@ -104,9 +104,9 @@ impl Playground {
         let folder = run_path.join("config");
         fs::create_dir_all(&folder).map_err(UnderTestError::Io)?;
         let (pd, kv) = (folder.join("pd.toml"), folder.join("tikv.toml"));
-        write_whole(&pd, configuration_files::pd(shape.replicas).as_bytes())?;
+        write_whole(&pd, configuration_files::pd(shape.replicas, &[]).as_bytes())?;
         let size = config.region_split_size.as_deref();
-        write_whole(&kv, configuration_files::tikv(shape, size).as_bytes())?;
+        write_whole(&kv, configuration_files::tikv(shape, size, &[]).as_bytes())?;
         let tag = format!("jepsen-tikv-{}", std::process::id());
         let logs = run_path.join("logs");
         let output = logs.join("tiup.log");
@@ -297,6 +297,7 @@ impl ClusterProcesses for Playground {
 }
 
 /// Copies the logs out of tiup's data before it is removed.
+#[expect(clippy::disallowed_methods, reason = "tiup's own variables")]
 fn keep_logs(tag: &str, logs: &Path) {
     let home = std::env::var_os("TIUP_HOME").map(PathBuf::from);
     let home = home.or_else(|| Some(PathBuf::from(std::env::var_os("HOME")?).join(".tiup")));

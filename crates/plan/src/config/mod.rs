@@ -9,6 +9,7 @@ mod defaults;
 mod defects;
 mod flags;
 mod operations;
+mod settings;
 mod target;
 mod transactions;
 mod workloads;
@@ -17,6 +18,7 @@ pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use flags::{shell_word, value_name};
 pub use operations::{OperationName, OperationWeights, parse_weight};
+pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
@@ -439,6 +441,7 @@ impl Config {
         self.check_bounds()?;
         self.cluster.check()?;
         self.target.check()?;
+        self.target.check_settings(self.cluster.stores)?;
         if !self.cluster.defects.is_empty() && !self.target.offers().defects {
             return Err(PlanError::Config(format!(
                 "--defect makes the embedded cluster wrong; --target {} cannot be made wrong: leave it out",

@@ -3,7 +3,7 @@
 //! In: values as the command line gives them. Out: a [`TargetConfig`], part of the plan, and its
 //! [`Offers`], against which a plan is checked before anything starts.
 
-use super::flags::shell_word;
+use super::{ServerSetting, Servers, flags::shell_word};
 use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
@@ -42,6 +42,11 @@ pub struct BinariesConfig {
     /// default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region_split_size: Option<String>,
+    /// Settings merged over the tester's own: `KEY=VALUE` for all stores, `N:KEY=VALUE` for the
+    /// N-th store, `pd:KEY=VALUE` for PD.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<String>")]
+    pub settings: Vec<ServerSetting>,
 }
 
 /// `tiup playground`.
@@ -309,6 +314,21 @@ impl TargetConfig {
         version.map_or(Ok(()), |version| Self::check_version(version))
     }
 
+    /// Returns the user's settings for TiKV and PD.
+    pub fn settings(&self) -> &[ServerSetting] {
+        if let Self::Binaries(binaries) = self { &binaries.settings } else { &[] }
+    }
+
+    /// Rejects a setting for a store that the cluster does not have.
+    pub(super) fn check_settings(&self, stores: u32) -> Result<(), PlanError> {
+        let is_absent = |setting: &&ServerSetting| matches!(setting.servers(), Servers::Store(number) if !(1..=stores).contains(&number));
+        self.settings().iter().find(is_absent).map_or(Ok(()), |setting| {
+            Err(PlanError::Config(format!(
+                "--set {setting} names no store: use a number from 1 to {stores}, or more --stores"
+            )))
+        })
+    }
+
     /// Rejects a version that tiup would read as more than a version.
     pub fn check_version(version: &str) -> Result<(), PlanError> {
         check_plain("--version", version, "v8.5.4")
@@ -376,6 +396,8 @@ impl TargetConfig {
             }
         };
         flags.extend(size.map(|size| format!("--region-split-size {size}")));
+        let settings = self.settings().iter().map(|it| shell_word(&it.to_string()));
+        flags.extend(settings.map(|setting| format!("--set {setting}")));
         flags
     }
 }

@@ -386,7 +386,8 @@ fn start_foreign_store(
 ) -> Result<(), UnderTestError> {
     let status_addr = slot.status_addr.unwrap_or_else(|| loopback(0));
     let at = (binaries::settled(slot.addr)?, binaries::settled(status_addr)?);
-    let files = (&*slot.data_dir, &*slot.log, &*foreign.tikv_config);
+    let config = binaries::configuration_of(&foreign.programs, &foreign.tikv_config, slot.number);
+    let files = (&*slot.data_dir, &*slot.log, &*config);
     let called = slot.gate.unwrap_or(at.0);
     let clock_file = foreign.tikv_config.with_file_name(format!("{}.clock", slot.name));
     let bends_clock = launcher.shape.wall_clocks;

@@ -12,6 +12,7 @@
 //!   lengths (`times`).
 
 mod in_turn;
+mod settings;
 mod shapes;
 mod times;
 
@@ -46,6 +47,7 @@ pub enum PlanPart {
     Read,
     ApiVersion,
     Staleness,
+    Settings,
 }
 
 /// The step of a run's time: smaller differences do not matter, and attempts are expensive.
@@ -58,7 +60,7 @@ pub type PlanTree = Box<dyn ValueTree<Value = Plan>>;
 
 impl PlanPart {
     /// All parts.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 18] = [
         Self::Faults,
         Self::Clients,
         Self::Operations,
@@ -76,6 +78,7 @@ impl PlanPart {
         Self::Read,
         Self::ApiVersion,
         Self::Staleness,
+        Self::Settings,
     ];
 
     /// Returns the tree of plans that are simpler than this one in this part.
@@ -142,6 +145,7 @@ impl PlanPart {
             Self::Staleness => {
                 usual(plan, |config| config.workload.transactions.read_staleness_ms = 0)
             }
+            Self::Settings => Box::new(Listed::new(plan, settings::fewer(plan))),
             Self::Distribution => {
                 usual(plan, |config| config.workload.distribution = Distribution::Uniform)
             }

@@ -1,0 +1,61 @@
+//! `--set`, `--tikv-config` and `--pd-config`, on stand-ins for TiKV and PD.
+
+use crate::place::Place;
+use serde_json::{Value, json};
+use std::fs;
+
+const SHORT_RUN: &str = "--stores 3 --keys 10 --rate 50 --time 2 --nemesis none";
+
+#[test]
+fn settings_reach_their_stores_and_the_plan() {
+    let place = Place::new();
+    let file = "\u{feff}[raftstore]\r\ncapacity = '2GB'\r\n[storage]\r\ndata-dir = '/data'\r\n";
+    fs::write(place.0.path().join("production.toml"), file).expect("written");
+    let (code, said) = place.run(&format!(
+        "test {} {SHORT_RUN} --set 2:raftstore.capacity=3GB --tikv-config production.toml",
+        place.programs()
+    ));
+    assert!(matches!(code, Some(0 | 2)), "{said}");
+    let read = |name: &str| fs::read_to_string(place.latest().join(name)).expect(name);
+    for (file, capacity) in [("config/tikv.toml", "2GB"), ("config/tikv-2.toml", "3GB")] {
+        let written: toml::Table = read(file).parse().expect("TOML");
+        assert_eq!(written["raftstore"]["capacity"].as_str(), Some(capacity));
+        assert_eq!(written["storage"].get("data-dir"), None);
+    }
+    let plan: Value = serde_json::from_str(&read("plan.json")).expect("JSON");
+    let settings = json!(["raftstore.capacity=2GB", "2:raftstore.capacity=3GB"]);
+    assert_eq!(plan["config"]["target"]["settings"], settings);
+}
+
+#[test]
+fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
+    let place = Place::new();
+    let programs = place.programs();
+    fs::write(place.0.path().join("broken.toml"), "a = 1\n[b\n").expect("written");
+    for (flags, exit, cause) in [
+        ("--set raftstore.capacty=1GB", 64, "raftstore.capacty"),
+        ("--set 3:storage.reserve-spce=1GB", 64, "storage.reserve-spce"),
+        ("--set pd:schedule.nothing=1", 64, "schedule.nothing"),
+        ("--set 4:raftstore.capacity=1GB", 64, "--stores"),
+        ("--set storage.api-version=2", 64, "--api-version"),
+        ("--tikv-config broken.toml", 65, "line 2"),
+        ("--pd-config absent.toml", 66, "absent.toml"),
+    ] {
+        let (code, said) = place.run(&format!("test {programs} {SHORT_RUN} {flags}"));
+        assert!(code == Some(exit) && said.contains(cause), "{flags}: {code:?} {said}");
+        assert!(!place.latest().join("history.jsonl").exists(), "{flags}");
+    }
+    assert_eq!(place.run("test --set raftstore.capacity=1GB").0, Some(64));
+}
+
+#[test]
+fn a_plan_cannot_set_a_path() {
+    let place = Place::new();
+    let (_, drawn) = place.run(&format!("plan draw {} {SHORT_RUN}", place.programs()));
+    let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
+    plan["config"]["target"]["settings"] = json!(["rocksdb.wal-dir=elsewhere"]);
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    let (code, said) =
+        place.run("replay plan.json --tikv-server tikv-server --pd-server pd-server");
+    assert!(code == Some(65) && said.contains("rocksdb.wal-dir"), "{code:?} {said}");
+}
