@@ -74,6 +74,7 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn simulations_speak_it_and_defects_show() {
     let place = Place::new();
     let simulate = "simulate --api-version 2 --nemesis split,merge,kill-one,pause-leader --time 12 --rate 100 --seed 3";

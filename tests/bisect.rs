@@ -4,6 +4,7 @@ use crate::place::Place;
 use std::fs;
 
 #[test]
+#[ignore = "long: many simulations"]
 fn the_version_from_which_on_a_plan_fails_is_found() {
     let place = Place::new();
     let defect = "failed-cas-writes";

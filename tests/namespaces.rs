@@ -43,7 +43,7 @@ fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
     let place = place();
     let arguments = "test --nemesis partition-leader,partition-one-way,lose-messages,slow-network";
     // A slow network drops nothing of a load that it can carry.
-    let lengths = "--time 50 --pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 2000";
+    let lengths = "--time 50 --pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 10000";
     let (code, said) = place.run(&format!("{arguments} {lengths} {SMALL}"));
     assert_eq!(code, Some(0), "{said}");
     let effects = [

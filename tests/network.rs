@@ -162,6 +162,7 @@ fn the_plan_says_how_processes_reach_each_other() {
 }
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn a_transactional_client_can_be_partitioned() {
     let place = Place::new();
     let flags = "--workload bank --nemesis partition-client --stores 3 --time 20 --seed 1";

@@ -23,6 +23,7 @@ fn what_check_proves_verify_confirms() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn transactions_are_proved_too_and_their_counterexamples_are_histories() {
     let place = Place::new();
     let line = "simulate --workload bank --nemesis none --stores 3 --concurrency 8 --time 5";

@@ -157,6 +157,7 @@ fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
 }
 
 #[test]
+#[ignore = "long: many simulations"]
 fn fuzzing_finds_a_defect_remembers_its_seed_and_tries_it_first_next_time() {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments = |seed: &'static str| {

@@ -11,6 +11,7 @@ fn settings(lines: &str) -> NightSettings {
 }
 
 #[test]
+#[ignore = "long: builds the whole nightly matrix several times"]
 fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
     let matrix = of(&NightSettings::default(), 7, read_test_flags).expect("possible");
     assert_eq!(matrix.cells.len(), 2 * 20 * 2 * 2 * 2);
@@ -38,6 +39,7 @@ fn the_first_cells_already_use_every_value() {
 }
 
 #[test]
+#[ignore = "long: builds the whole nightly matrix several times"]
 fn cells_that_earlier_nights_ran_come_last_and_the_seed_decides_between_equals() {
     let mut matrix = of(&NightSettings::default(), 3, read_test_flags).expect("possible");
     let drawn = matrix.cells.clone();

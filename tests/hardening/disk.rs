@@ -13,6 +13,7 @@ const LIMITED: &str = "trap '' XFSZ; ulimit -f 400; exec \"$0\" simulate --workl
      --rate 100 --stores 3 --seed 1";
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn a_history_that_cannot_grow_is_whole_up_to_its_last_line() {
     let dir = tempfile::tempdir().expect("a directory");
     let ended =

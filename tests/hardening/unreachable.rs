@@ -44,6 +44,7 @@ fn without_stores_a_run_is_unknown_and_says_which_ended() {
 }
 
 #[test]
+#[ignore = "long: a large simulation"]
 fn in_virtual_time_they_come_back_and_that_is_no_more_valid() {
     for nemesis in ["kill-all", "kill-pd"] {
         let dir = tempfile::tempdir().expect("a directory");

@@ -259,19 +259,24 @@ fn a_cluster_that_cannot_be_read_is_not_removed() {
 }
 
 #[test]
-fn a_simulation_refuses_flags_that_it_would_leave_out() {
+fn a_simulation_warns_of_flags_that_it_ignores() {
     let dir = tempfile::tempdir().expect("a directory");
+    let small = "simulate --nemesis none --stores 3 --keys 3 --concurrency 4 --rate 100 --time 1";
     for flag in ["--history-segment=1", "--live", "--metrics", "--rotate-keys=1s"] {
-        let output = run(dir.path(), &["simulate", flag, "--time", "1"]);
-        assert_eq!(output.status.code(), Some(64), "{flag}: {output:?}");
-        assert!(!dir.path().join("runs").exists(), "{flag}");
+        let output = run(dir.path(), &small.split(' ').chain([flag]).collect::<Vec<_>>());
+        assert!(matches!(output.status.code(), Some(0 | 2)), "{flag}: {output:?}");
+        let name = flag.split('=').next().expect("a name");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        let warns = |line: &str| line.contains("warning") && line.ends_with(name);
+        assert!(stderr.lines().any(warns), "{flag}: {stderr}");
     }
 }
 
 #[test]
 fn a_history_that_is_none_ends_check_and_report_alike() {
     let dir = tempfile::tempdir().expect("a directory");
-    let line = "simulate --workload register --keys 3 --stores 3 --time 3 --nemesis none --seed 1";
+    let line = "simulate --workload register --keys 3 --stores 3 --time 3 --nemesis none --seed 1 \
+                --rate 100 --concurrency 4";
     let output = run(dir.path(), &line.split(' ').collect::<Vec<_>>());
     assert_eq!(output.status.code(), Some(0), "{output:?}");
     let latest = dir.path().join("runs/latest");

@@ -118,8 +118,8 @@ fn replace_numbers(value: &mut Value, number: &Value) {
 #[test]
 fn extreme_numbers_in_a_verdict_or_a_header_overflow_nothing() {
     let dir = tempfile::tempdir().expect("a directory");
-    let line =
-        "simulate --workload register --keys 3 --stores 3 --time 8 --nemesis pause-leader --seed 1";
+    let line = "simulate --workload register --keys 3 --stores 3 --time 8 --nemesis pause-leader --seed 1 \
+                --rate 100 --concurrency 4";
     let output = run(dir.path(), &line.split(' ').collect::<Vec<_>>());
     assert_eq!(output.status.code(), Some(0), "{output:?}");
     let latest = dir.path().join("runs/latest");
