@@ -276,6 +276,8 @@ mod tests {
         let line = first.command_line(&config(&[]).expect("usable"));
         let again: Vec<&str> = line.split_whitespace().skip(2).collect();
         assert_eq!(config(&again).expect("usable"), first);
+        config(&["--workload", "set", "--target", "attach", "--pd", "127.0.0.1:1"])
+            .expect("attached clusters take transactions");
         for (flags, named) in [
             ("--1pc", "workload ycsb-a"),
             ("--workload bank --client tikv-client-stock", "--client tikv-client and direct"),
@@ -287,7 +289,6 @@ mod tests {
             ("--workload bank --keys 1001", "--keys up to 1000"),
             ("--workload set --max-txn-length 0", "--max-txn-length"),
             ("--workload set --operations get=1,put=1", "--operations"),
-            ("--workload set --target attach --pd 127.0.0.1:1", "somebody else"),
         ] {
             let flags: Vec<&str> = flags.split_whitespace().collect();
             let failure = config(&flags).expect_err(named);
