@@ -10,8 +10,9 @@ COPY . .
 # The caches stay with the builder, so another build compiles only what changed.
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/source/target \
-    CARGO_PROFILE_RELEASE_STRIP=symbols cargo build --release --locked --features parquet \
-    && install -D target/release/jepsen-tikv LICENSE -t /out
+    cargo build --release --locked --features parquet \
+    && install -D target/release/jepsen-tikv LICENSE -t /out \
+    && strip /out/jepsen-tikv
 
 FROM debian:bookworm-slim
 # ssh reaches the stores of an attached cluster that are on other hosts. Any user may write to /work and to the notes of

@@ -15,7 +15,7 @@ trap 'rm -rf "$work"' EXIT
 folder="$work/$name"
 
 mkdir -p "$folder/completions"
-cp "$binary" "$folder/jepsen-tikv"
+install --strip "$binary" "$folder/jepsen-tikv"
 cp LICENSE README.md CHANGELOG.md "$folder/"
 cp -r packaging/*.service packaging/*.timer "$folder/"
 packaging/licences.py "$target" >"$folder/LICENSES-OF-DEPENDENCIES.txt"

@@ -26,8 +26,6 @@ jobs:
           rustup toolchain install 1.95 --profile minimal --target "$TARGET" && rustup default 1.95
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
       - name: Build
-        env:
-          CARGO_PROFILE_RELEASE_STRIP: symbols
         run: cargo build --release --locked --features parquet --target "$TARGET"
       # Alpine has no glibc, so a binary that runs there needs nothing of the machine.
       - name: The binary runs anywhere
