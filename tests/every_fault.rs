@@ -214,6 +214,12 @@ fn each_kind_of_fault_has_its_place_in_a_table() {
 }
 
 #[test]
+#[ignore = "needs root, FUSE, cgroups, libfaketime and nftables"]
+fn the_cases_for_real_binaries_cover_every_workload_read_mode_and_lie() {
+    crate::real_tikv::assert_options_are_covered();
+}
+
+#[test]
 #[ignore = "long: simulates each fault"]
 fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
     let is_offered = |kind: &FaultKind| can_suffer(&TargetConfig::Simulated, kind.name()).is_ok();

@@ -1,7 +1,8 @@
 //! Every fault, workload, read mode and lie on real TiKV and PD, each with its effect asserted.
 //!
 //! ```text
-//! TIKV_SERVER=… PD_SERVER=… cargo test --test program real_tikv -- --ignored --test-threads 2
+//! TIKV_SERVER=… PD_SERVER=… \
+//!   cargo test --profile optimized --test program real_tikv:: -- --ignored --test-threads 2
 //! ```
 //!
 //! `cases` is the table, `case` turns a row into a plan, `execution` runs it, and `effects` checks
@@ -31,13 +32,16 @@ fn assert_covered<T: PartialEq + Debug>(all: &[T], used: impl Iterator<Item = T>
 }
 
 #[test]
-fn the_cases_cover_every_fault_workload_read_mode_and_lie() {
+fn the_cases_cover_every_fault() {
+    let faults = cases::ALL.iter().flat_map(|case| case.faults);
+    assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
+}
+
+/// Draws the plan of every case, and asserts that together they use every option.
+pub fn assert_options_are_covered() {
     let place = Place::new();
     let target = place.programs();
     let plans: Vec<Plan> = cases::ALL.iter().map(|case| case.write_plan(&place, &target)).collect();
-    let faults = cases::ALL.iter().flat_map(|case| case.faults);
-    assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
-
     let workloads = || plans.iter().map(|plan| &plan.config.workload);
     assert_covered(WorkloadName::value_variants(), workloads().map(|it| it.name));
     assert_covered(&OperationName::ALL, workloads().flat_map(effects::requested_operations));

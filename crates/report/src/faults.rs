@@ -150,7 +150,8 @@ fn not_happened(judgement: &Judgement) -> Vec<String> {
 /// Returns the stores that never led when a fault began, if the run has faults that test the
 /// answers of deposed leaders.
 pub fn never_led(judgement: &Judgement) -> Option<String> {
-    let matters = |fault: &FaultJudged| fault.seen.kind().is_some_and(plan::FaultKind::is_choreography);
+    let matters =
+        |fault: &FaultJudged| fault.seen.kind().is_some_and(plan::FaultKind::is_choreography);
     judgement.faults.iter().any(matters).then(|| judgement.leaders.describe()).flatten()
 }
 
