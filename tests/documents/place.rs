@@ -49,7 +49,9 @@ impl Place {
     pub fn new() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let at = |name: &str| folder.path().join(name);
-        for folder in ["bin", "home/.local/share/bash-completion/completions", "home/.zfunc"] {
+        for folder in
+            ["bin", "home/.local/share/bash-completion/completions", "home/.zfunc", "docs"]
+        {
             fs::create_dir_all(at(folder)).expect("made");
         }
         symlink(BINARY, at("bin/jepsen-tikv")).expect("a link");
@@ -67,6 +69,8 @@ impl Place {
             ("nightly.toml", "workloads = [\"register\"]\n"),
             ("jepsen-tikv.toml", "[test]\nkeys = 50\n"),
             ("history.edn", EDN),
+            ("production.toml", "[raftstore]\ncapacity = \"2GB\"\n"),
+            ("pd.toml", "[replication]\nmax-replicas = 3\n"),
         ] {
             fs::write(at(name), text).expect("written");
         }
