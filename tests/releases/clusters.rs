@@ -100,6 +100,11 @@ fn an_old_cluster_starts_with_its_data_fields_and_metrics() {
         let spec = fixture.json(format!("{DIRECTORY}/spec.json"));
         assert_eq!(spec["supervisor"]["pid"], status["supervisor_pid"]);
         assert_fields_kept(release, &fixture.text("status.out"), &status.to_string());
+        let names = |status: &serde_json::Value| -> Vec<serde_json::Value> {
+            let instances = status["instances"].as_array().expect("instances").iter();
+            instances.map(|it| json!([it["name"], it["store_id"]])).collect()
+        };
+        assert_eq!(names(&status), names(&fixture.json("status.out")), "{release}");
         let store = status["instances"][1]["status_address"].as_str().expect("an address");
         for (file, address) in [("pd-metrics.out", &*cluster.pd()), ("store-metrics.out", store)] {
             let metrics = http_get(address, "/metrics").expect("metrics");

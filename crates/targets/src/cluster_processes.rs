@@ -42,6 +42,11 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
     /// The stores by id.
     fn stores(&self) -> BTreeMap<StoreId, StorePlace>;
 
+    /// The name by which users know a store.
+    fn store_name(&self, id: StoreId) -> String {
+        format!("store-{id}")
+    }
+
     /// The processes known to run, with their names: stores, and PD where it is known.
     fn running(&self) -> Vec<(String, ProcessIdentity)> {
         let named =

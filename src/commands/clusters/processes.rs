@@ -98,7 +98,7 @@ impl Request {
             all.push(Server { name, store: None, member: Some(number), address, process });
         }
         for (id, place) in cluster.stores() {
-            let (name, address, process) = (format!("store-{id}"), place.address, place.process);
+            let (name, address, process) = (cluster.store_name(id), place.address, place.process);
             all.push(Server { name, store: Some(id), member: None, address, process });
         }
         if let Some(name) = self.stores.iter().find(|name| !all.iter().any(|it| it.is(name))) {

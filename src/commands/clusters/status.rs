@@ -209,15 +209,21 @@ impl ClusterStatus {
             self.instance(member.name, "pd", endpoints.join(",")).pd_state = Some(health.into());
         }
         for store in stores {
-            let instance = self.instance(format!("store-{}", store.id), "tikv", store.address);
+            let instance = self.instance(self.store_name(store.id), "tikv", store.address);
             instance.store_id = Some(store.id);
             instance.status_address.get_or_insert(store.status_address);
             instance.leaders = Some(store.leaders);
             instance.regions = Some(store.regions);
             instance.pd_state = Some(store.state);
         }
-        self.regions = regions.iter().map(RegionStatus::of).collect();
+        self.regions = regions.iter().map(|it| RegionStatus::of(it, self)).collect();
         Ok(())
+    }
+
+    /// Returns a store's name. In clusters of the first release it differs from PD's id.
+    fn store_name(&self, id: u64) -> String {
+        let known = self.instances.iter().find(|it| it.store_id == Some(id));
+        known.map_or_else(|| format!("store-{id}"), |it| it.name.clone())
     }
 
     /// Returns the instance of that name, which is added if it is new.
@@ -240,8 +246,8 @@ impl ClusterStatus {
 }
 
 impl RegionStatus {
-    fn of(region: &PdRegion) -> Self {
-        let name = |store: u64| format!("store-{store}");
+    fn of(region: &PdRegion, status: &ClusterStatus) -> Self {
+        let name = |store: u64| status.store_name(store);
         let end = region.end_key.as_deref();
         Self {
             id: region.id,

@@ -26,6 +26,10 @@ impl ClusterProcesses for LocalCluster {
         self.stores.iter().map(|(id, slot)| (*id, place(slot))).collect()
     }
 
+    fn store_name(&self, id: StoreId) -> String {
+        self.stores.get(&id).map_or_else(|| format!("store-{id}"), |slot| slot.name.clone())
+    }
+
     fn running(&self) -> Vec<(String, ProcessIdentity)> {
         let slots = self.pds.iter().chain(self.stores.values());
         let named =

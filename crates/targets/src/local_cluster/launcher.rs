@@ -163,10 +163,12 @@ impl Slot {
 
     /// Names a running store and its logs after its id. The logs' first names remain as links.
     pub fn name_after(&mut self, id: u64) -> std::io::Result<()> {
-        self.name = format!("store-{id}");
+        // An embedded store's id is its number, except in clusters of the first release, whose
+        // users know the stores by number.
         if !self.is_foreign {
             return Ok(());
         }
+        self.name = format!("store-{id}");
         for extension in ["log", "output.log"] {
             let name = format!("{}.{extension}", self.name);
             let (old, new) = (self.log.with_extension(extension), self.log.with_file_name(&name));
