@@ -15,7 +15,10 @@ const NOT_INVALID: &[i32] = &[0, 2];
 
 fn assert_rejected(bystander: &Bystander, line: &str, advised_workload: &str) {
     let output = bystander.run(line, &[64]).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(output.contains(&format!("--workload {advised_workload}`")), "{line}: {output}");
+    assert!(
+        output.contains(&format!("--workload {advised_workload} --nemesis none`")),
+        "{line}: {output}"
+    );
 }
 
 /// Runs the commands that work with either API, then again with a workload of the other API.

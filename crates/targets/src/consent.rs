@@ -41,7 +41,7 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
 }
 
 fn typed() -> Result<(), UnderTestError> {
-    if is_given("this hurts a cluster that somebody else started", "to go on")? {
+    if is_given("faults and splits affect every user of this cluster", "to go on")? {
         return Ok(());
     }
     Err(UnderTestError::NoConsent)

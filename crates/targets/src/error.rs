@@ -7,7 +7,7 @@ use std::{io, path::PathBuf};
 pub enum UnderTestError {
     /// The user did not allow faults.
     #[error(
-        "this hurts a cluster that somebody else started, and nothing was done: give --allow-faults to allow it"
+        "faults and splits affect every user of this cluster, so nothing was done: give --allow-faults to allow them"
     )]
     NoConsent,
     /// This machine lacks the means for a fault.

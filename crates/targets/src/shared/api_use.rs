@@ -49,7 +49,9 @@ impl SharedCluster {
             };
             let advice = match self.conflict(other, prefix).await? {
                 None => format!(
-                    "Use its API: `jepsen-tikv test --target attach --pd {} --workload {workload}`",
+                    "Use its API: `jepsen-tikv test --target attach --pd {} --workload {workload} \
+                     --nemesis none`. `monitor` takes --workload too, and `fuzz` and `nightly` \
+                     take workloads = [\"{workload}\"] in their settings",
                     self.pd_endpoints.join(",")
                 ),
                 Some(evidence) => format!(
