@@ -109,7 +109,15 @@ impl Place {
         kill9(tester);
         // The processes that the tester started end with it and do nothing more.
         await_that(|| self.of_testers().is_empty(), || format!("{:?}", self.of_testers()));
+        // An exiting process loses its command line before its files are closed.
+        await_that(|| !self.has_locked_record(), || "a record is still locked".into());
         assert!(self.paused() > 0, "nobody else resumes it");
+    }
+
+    fn has_locked_record(&self) -> bool {
+        let records = fs::read_dir(self.at("state/jepsen-tikv")).expect("records").flatten();
+        let mut locks = records.filter_map(|record| File::open(record.path().join("lock")).ok());
+        locks.any(|lock| lock.try_lock().is_err())
     }
 
     /// Returns the processes of this place's testers.

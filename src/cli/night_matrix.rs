@@ -14,7 +14,7 @@ fn settings(lines: &str) -> NightSettings {
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
     let matrix = of(&NightSettings::default(), 7, read_test_flags).expect("possible");
-    assert_eq!(matrix.cells.len(), 2 * 20 * 2 * 2 * 2);
+    assert_eq!(matrix.cells.len(), 2 * NightSettings::default().nemeses.len() * 2 * 2 * 2);
     assert!(matrix.impossible.is_empty(), "{:?}", matrix.impossible);
     let again = of(&NightSettings::default(), 7, read_test_flags).expect("possible");
     assert_eq!(again.cells, matrix.cells);

@@ -17,10 +17,10 @@ fn without(word: &str, processes: &[&str]) -> String {
     assert_eq!(tester.kill_processes(word), processes.len());
     let ended = tester.end();
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    assert!(ended.said.contains("ended though no fault killed"), "{}", ended.said);
     let verdict = std::fs::read(dir.path().join("runs/latest/verdict.json")).expect("a verdict");
     let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
     let exits = verdict["ended-by-themselves"].as_array().expect("exits");
+    assert!(exits.iter().all(|it| it["diagnosis"]["kind"] == "machine"), "{exits:?}");
     let mut exited: Vec<&str> = exits.iter().filter_map(|it| it["process"].as_str()).collect();
     exited.sort_unstable();
     assert_eq!(exited, processes);
