@@ -93,7 +93,8 @@ impl Cluster {
         else {
             return;
         };
-        let mut wire = self.simulation.wire(&store_address(1));
+        let mut wire =
+            self.simulation.wire(cluster::simulation::NetworkNode::Clients, &store_address(1));
         self.pass(async {
             let _ = timeout(WITHIN, wire.call(request)).await.expect("it answers");
         });

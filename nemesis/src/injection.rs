@@ -2,7 +2,7 @@
 //!
 //! In: a planned fault and the [`SharedState`]. Out: its [`FaultRecord`], and events for the
 //! observer. The stores that this fault took are healed before it ends, also after an error. The
-//! steps that differ between kinds are in [`crate::actions`].
+//! steps that differ between kinds are in [`crate::families`].
 
 use crate::{
     action::{DiskErrors, PlannedFault},

@@ -5,7 +5,7 @@
 //! client 5              ├ put "b" ┤ ├ get → "b" ┤
 //! ```
 //!
-//! In: calls. Out: lines of text, from [`super::lanes`].
+//! In: calls. Out: lines of text, from [`crate::lanes`].
 
 use super::Names;
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE};
