@@ -3,12 +3,11 @@
 use crate::place::Place;
 use client::PdHttp;
 use std::{
-    net::TcpListener,
     path::Path,
     process::{Child, Command, Stdio},
     time::Duration,
 };
-use tokio::runtime::Runtime;
+use tokio::{net::TcpSocket, runtime::Runtime};
 
 const TIKV_CONFIG: &str = r#"
 memory-usage-limit = "1GB"
@@ -29,6 +28,8 @@ pub struct Servers {
     pub pd: String,
     pub runtime: Runtime,
     children: Vec<Child>,
+    /// Bound without listening, so that the system gives the servers' ports to no other test.
+    ports: Vec<TcpSocket>,
     place: Place,
 }
 
@@ -48,19 +49,27 @@ impl Servers {
     fn start(place: Place, tikv_server: &Path, pd_server: &Path) -> Self {
         std::fs::write(place.0.path().join("tikv.toml"), TIKV_CONFIG).expect("written");
         let runtime = Runtime::new().expect("a runtime");
-        let [pd, peer] = free_addresses();
-        let mut servers = Self { pd: pd.clone(), runtime, children: Vec::new(), place };
+        let mut ports = Vec::new();
+        let [pd, peer] = reserve_addresses(&mut ports);
+        let mut servers = Self { pd: pd.clone(), runtime, children: Vec::new(), ports, place };
         let urls = format!("--client-urls=http://{pd} --peer-urls=http://{peer}");
         servers.spawn(pd_server, &format!("--name=pd1 --data-dir=pd --log-file=pd.log {urls}"));
         let http = servers.http();
         servers.place.await_that("PD", || servers.runtime.block_on(http.max_replicas()).is_ok());
         for store in 1..=3 {
-            let [address, status] = free_addresses();
+            let [address, status] = reserve_addresses(&mut servers.ports);
             let files = format!("--config=tikv.toml --data-dir={store} --log-file={store}.log");
             let flags = format!("--pd={pd} --addr={address} --status-addr={status} {files}");
             servers.spawn(tikv_server, &flags);
+            // The first store bootstraps the cluster before the others start.
+            servers.place.await_that("a region", || {
+                servers.runtime.block_on(http.regions()).is_ok_and(|regions| !regions.is_empty())
+            });
         }
         servers.place.await_that("three replicas", || {
+            for child in &mut servers.children {
+                assert_eq!(child.try_wait().expect("a child"), None, "a server exited");
+            }
             let regions = servers.runtime.block_on(http.regions()).unwrap_or_default();
             !regions.is_empty() && regions.iter().all(|it| it.voter_stores().len() == 3)
         });
@@ -70,7 +79,7 @@ impl Servers {
     fn spawn(&mut self, program: &Path, flags: &str) {
         let mut command = Command::new(program);
         command.args(flags.split(' ')).current_dir(self.place.0.path());
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::inherit());
         self.children.push(command.spawn().expect("a server"));
     }
 
@@ -95,7 +104,11 @@ impl Drop for Servers {
     }
 }
 
-fn free_addresses() -> [String; 2] {
-    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
-    listeners.map(|listener| listener.local_addr().expect("an address").to_string())
+fn reserve_addresses(ports: &mut Vec<TcpSocket>) -> [String; 2] {
+    [(); 2].map(|()| {
+        let socket = ports.push_mut(TcpSocket::new_v4().expect("a socket"));
+        socket.set_reuseaddr(true).expect("an option");
+        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        socket.local_addr().expect("an address").to_string()
+    })
 }
