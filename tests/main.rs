@@ -44,5 +44,6 @@ mod simulation;
 mod targets;
 mod tiup;
 mod transcript;
+mod transport;
 mod walkthrough;
 mod ways_out;

@@ -65,5 +65,6 @@ pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
     plan.config.workload.client = ClientName::Direct;
     plan.config.workload.client_command = None;
     plan.config.workload.lie = None;
+    plan.config.workload.transport = plan::config::Transport::Unary;
     Ok(())
 }

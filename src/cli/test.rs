@@ -12,8 +12,8 @@ use clap::{Args, ValueEnum};
 use nemesis::Faults;
 use plan::config::{
     AtomicMode, ClientName, ClusterShape, Config, Distribution, FaultTimes, Lie, NemesisConfig,
-    OperationName, OperationWeights, ReplicaRead, WorkloadConfig, WorkloadName, default_name,
-    parse_weight,
+    OperationName, OperationWeights, ReplicaRead, Transport, WorkloadConfig, WorkloadName,
+    default_name, parse_weight,
 };
 use run::{HISTORY_SEGMENT_MIB, pace::Free};
 use std::path::PathBuf;
@@ -76,7 +76,7 @@ pub struct TestArgs {
     pub value_bytes: usize,
     /// The client [default: tikv-client; direct for transactions and reads from followers]
     ///
-    /// Reads from followers (--replica-read, --read-staleness) need the client direct.
+    /// --replica-read, --read-staleness and --transport batch need the client direct.
     #[arg(long, value_enum, help_heading = "Workload")]
     pub client: Option<ClientName>,
     /// Keep tikv-client's own retries; `on` is the same as --client tikv-client-stock
@@ -97,6 +97,10 @@ pub struct TestArgs {
     #[arg(long, value_enum, default_value = "leader", help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub replica_read: ReplicaRead,
+    /// The direct client's gRPC transport; `batch` reaches the code that client-go uses
+    #[arg(long, value_enum, default_value = "unary", help_heading = "Workload")]
+    #[arg(hide_short_help = true)]
+    pub transport: Transport,
     /// Transactions
     #[command(flatten)]
     pub transactions: TransactionArgs,
@@ -176,6 +180,7 @@ impl TestArgs {
         let client = self.client.unwrap_or(match self.replica_read {
             _ if self.client_command.is_some() => ClientName::Command,
             _ if self.workload.is_transactional() => ClientName::Direct,
+            _ if self.transport == Transport::Batch => ClientName::Direct,
             ReplicaRead::Leader => ClientName::TikvClient,
             ReplicaRead::Follower | ReplicaRead::Any => ClientName::Direct,
         });
@@ -214,6 +219,7 @@ impl TestArgs {
                 client_retries: false,
                 atomic: self.atomic.unwrap_or(self.workload.atomic()),
                 replica_read: self.replica_read,
+                transport: self.transport,
                 transactions: self.transactions.config(),
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,

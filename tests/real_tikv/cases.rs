@@ -1,6 +1,8 @@
 //! The cases: one cluster for each family of faults, with the workloads spread over them, and one
 //! for each lie and each mode of replica reads.
 
+mod transport;
+
 use super::{case::Case, execution};
 use nemesis::FaultKind;
 

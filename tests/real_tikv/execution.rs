@@ -39,7 +39,8 @@ pub fn run(case: &Case) {
     place.0.disable_cleanup(false);
 }
 
-fn binary(variable: &str) -> String {
+/// The absolute path of the binary that a variable names.
+pub fn binary(variable: &str) -> String {
     let path = std::env::var(variable).unwrap_or_else(|_| panic!("set {variable} to a binary"));
     assert!(fs::metadata(&path).is_ok_and(|it| it.is_file()), "{variable}: {path} is no file");
     std::path::absolute(path).expect("a path").display().to_string()

@@ -31,7 +31,8 @@ use crate::{
 };
 use client::{
     DirectClient, DirectOptions, DirectTransactions, ProgramClient, ProgramOptions, RawKv,
-    TikvClient, TikvClientOptions, TimestampClient, TransactionalClient, direct::Dialed,
+    TikvClient, TikvClientOptions, TimestampClient, TransactionalClient,
+    direct::{BatchCommands, BatchCounts, Dialed},
     pd_http::ServerBuild,
 };
 use cluster::profile::Profile;
@@ -42,7 +43,7 @@ use judge::{
 };
 use nemesis::{NemesisReport, Observer, Target};
 use plan::{
-    config::{AtomicMode, ClientName, Config, TargetConfig},
+    config::{AtomicMode, ClientName, Config, TargetConfig, Transport},
     scenario::ScenarioConfig,
 };
 use run_directory::RunDirectory;
@@ -410,6 +411,10 @@ impl ClusterUnderTest for UnderTest {
         self.builds()
     }
 
+    fn batch_traffic(&self) -> Arc<BatchCounts> {
+        self.batch_counts()
+    }
+
     fn take_lies(&self) -> u64 {
         self.take_lie_count()
     }
@@ -440,7 +445,8 @@ impl ClusterUnderTest for UnderTest {
             let options = transactional_options(config, rpc_timeout);
             let direct = |abandoning| {
                 let client = direct_options(config).with_security(self.security());
-                let client = DirectClient::new(endpoints.clone(), client);
+                let client =
+                    DirectClient::new(endpoints.clone(), with_transport(self, config, client));
                 DirectTransactions::new(client, options.clone(), abandoning)
             };
             if workload.client == ClientName::Direct {
@@ -455,7 +461,7 @@ impl ClusterUnderTest for UnderTest {
             ClientName::Command => Arc::new(program(workload.client_words())),
             ClientName::Direct => {
                 let options = direct_options(config).with_security(self.security());
-                Arc::new(DirectClient::new(endpoints, options))
+                Arc::new(DirectClient::new(endpoints, with_transport(self, config, options)))
             }
             ClientName::TikvClient | ClientName::TikvClientStock => {
                 let as_shipped = workload.client == ClientName::TikvClientStock;
@@ -480,7 +486,18 @@ impl ClusterUnderTest for UnderTest {
     fn lone_library(&self, config: &Config) -> DirectClient {
         let connector = Arc::new(Dialed::new(self.dial(), self.security()));
         let options = DirectOptions { connector, ..direct_options(config) };
-        DirectClient::new(self.pd_endpoints().to_vec(), options)
+        DirectClient::new(self.pd_endpoints().to_vec(), with_transport(self, config, options))
+    }
+}
+
+/// Puts the plan's transport on top of the connector of `options`.
+fn with_transport(target: &UnderTest, config: &Config, options: DirectOptions) -> DirectOptions {
+    match config.workload.transport {
+        Transport::Unary => options,
+        Transport::Batch => {
+            let connector = Arc::new(BatchCommands::new(options.connector, target.batch_counts()));
+            DirectOptions { connector, ..options }
+        }
     }
 }
 

@@ -16,7 +16,7 @@ use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_h
 use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use plan::{
     Plan,
-    config::{Config, ReplicaRead, value_name},
+    config::{Config, ReplicaRead, Transport, value_name},
     key_range::CountedRange,
 };
 use std::{path::Path, sync::Arc, time::Duration};
@@ -63,6 +63,11 @@ pub trait ClusterUnderTest: ObservedCluster {
     /// The builds of the servers, if they are real ones.
     fn server_builds(&self) -> Vec<ServerBuild> {
         Vec::new()
+    }
+
+    /// The traffic of the clients on `BatchCommands` streams.
+    fn batch_traffic(&self) -> Arc<client::direct::BatchCounts> {
+        Arc::default()
     }
 
     /// The number of lies of a proxy since the last call.
@@ -121,7 +126,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         Ok(unhealed)
     }
 
-    /// Counts how often the requested lie and read mode took effect.
+    /// Counts how often the requested lie, read mode and transport took effect.
     fn mode_effects(&self, libraries: &Libraries) -> Vec<ModeEffect> {
         let workload = &self.plan.config.workload;
         let lie = workload.lie.map(|lie| ModeEffect {
@@ -142,7 +147,13 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             times: counts.clone().map(|it| it.served).sum(),
             tries: Some(counts.map(|it| it.sent).sum()),
         });
-        lie.into_iter().chain(reads).collect()
+        let batched = self.cluster.batch_traffic();
+        let transport = (workload.transport == Transport::Batch).then(|| ModeEffect {
+            name: "--transport batch".into(),
+            times: batched.responses(),
+            tries: Some(batched.requests()),
+        });
+        lie.into_iter().chain(reads).chain(transport).collect()
     }
 
     fn lone_library(&self) -> Arc<dyn RawKv> {

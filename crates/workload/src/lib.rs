@@ -339,6 +339,7 @@ mod tests {
             client_retries: false,
             atomic: name.atomic(),
             replica_read: ReplicaRead::Leader,
+            transport: plan::config::Transport::Unary,
             transactions: TransactionConfig::default(),
             prefix: String::new(),
             concurrency: 4,

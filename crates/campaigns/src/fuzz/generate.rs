@@ -184,6 +184,7 @@ fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
                 client_retries: false,
                 atomic: if name.is_transactional() { AtomicMode::Off } else { atomic(name) },
                 replica_read: ReplicaRead::Leader,
+                transport: plan::config::Transport::Unary,
                 transactions: TransactionConfig::default(),
                 prefix: prefix.clone(),
                 concurrency,

@@ -18,7 +18,7 @@ const PARTS: [(&str, &str); 4] = [
 ];
 
 /// The options that random plans never vary, each with the reason.
-const NOT_SEARCHED: [(&str, &str); 13] = [
+const NOT_SEARCHED: [(&str, &str); 14] = [
     ("/cluster/defects", "the user chooses what is under test"),
     ("/cluster/disk-faults", "follows from the faults"),
     ("/cluster/network", "follows from the faults"),
@@ -32,6 +32,7 @@ const NOT_SEARCHED: [(&str, &str); 13] = [
     ("/workload/op-timeout-ms", "the lengths of faults vary around it instead"),
     ("/workload/prefix", "the user chooses where keys may be written"),
     ("/workload/transactions/mode", "the default draws a mode for each transaction"),
+    ("/workload/transport", "simulations lack it, and drawing it would change existing seeds"),
 ];
 
 /// Returns the configurations of random plans from a profile that allows everything.

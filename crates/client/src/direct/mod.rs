@@ -7,6 +7,7 @@
 //! over the same routes.
 
 mod batch;
+mod batch_commands;
 mod connection;
 mod inspect;
 mod pd;
@@ -24,6 +25,7 @@ use crate::{
     Answer, ApiVersion, Cause, ClientError, Operation, RawKv, ReplicaReads, Reply, RequestOutcome,
     Security,
 };
+pub use batch_commands::{BatchCommands, BatchCounts};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use futures::future::BoxFuture;
 use pd::Pd;

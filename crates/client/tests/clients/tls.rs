@@ -110,6 +110,18 @@ async fn both_clients_reach_a_cluster_over_tls_and_not_without() {
 }
 
 #[tokio::test]
+async fn batch_commands_travel_over_tls() {
+    use client::direct::{BatchCommands, Tls};
+    let certificates = Certificates::make();
+    let cluster = FakeCluster::start_over(Some(certificates.grpc_server())).await;
+    let (tls, counts) = (Arc::new(Tls::new(&certificates.security())), Arc::default());
+    let connector = Arc::new(BatchCommands::new(tls, Arc::clone(&counts)));
+    let options = DirectOptions { connector, ..DirectOptions::default() };
+    ok(&DirectClient::new(vec![cluster.pd.clone()], options), put("a", "batched")).await;
+    assert_eq!((cluster.state().writes_applied, counts.responses()), (1, 1));
+}
+
+#[tokio::test]
 async fn pds_admin_api_is_asked_over_tls() {
     let certificates = Certificates::make();
     let security = certificates.security();

@@ -80,6 +80,7 @@ impl Default for WorkloadConfig {
             client_retries: false,
             atomic: AtomicMode::Off,
             replica_read: ReplicaRead::Leader,
+            transport: super::Transport::Unary,
             transactions: TransactionConfig::default(),
             prefix: String::new(),
             concurrency: 16,

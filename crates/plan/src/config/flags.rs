@@ -65,6 +65,7 @@ impl Config {
         flag("lie", work.lie.as_ref().map(value_name).unwrap_or_default(), String::new());
         flag("atomic", value_name(&work.atomic), value_name(&work.name.atomic()));
         flag("replica-read", value_name(&work.replica_read), value_name(&other.replica_read));
+        flag("transport", value_name(&work.transport), value_name(&other.transport));
         let (mine, default) = (&work.transactions, &other.transactions);
         flag("txn-mode", value_name(&mine.mode), value_name(&default.mode));
         flag("max-txn-length", mine.length_max.to_string(), default.length_max.to_string());

@@ -12,6 +12,7 @@ mod operations;
 mod settings;
 mod target;
 mod transactions;
+mod transport;
 mod workloads;
 
 pub use defaults::{FaultTimes, default_name};
@@ -24,6 +25,7 @@ pub use target::{
     TargetConfig,
 };
 pub use transactions::{TransactionConfig, TransactionMode};
+pub use transport::Transport;
 pub use workloads::{WorkloadName, WorkloadSpec};
 
 use crate::PlanError;
@@ -313,6 +315,9 @@ pub struct WorkloadConfig {
     /// The replicas that answer reads.
     #[serde(default, skip_serializing_if = "ReplicaRead::is_leader")]
     pub replica_read: ReplicaRead,
+    /// The gRPC transport of the direct client.
+    #[serde(default, skip_serializing_if = "Transport::is_unary")]
+    pub transport: Transport,
     /// The way in which transactions are made; only workloads of transactions take it.
     #[serde(default, skip_serializing_if = "TransactionConfig::is_default")]
     pub transactions: TransactionConfig,
@@ -551,6 +556,7 @@ impl Config {
             return refuse("--op-timeout is 0: every operation would time out".into());
         }
         workload.check_transactions(&self.target)?;
+        workload.check_transport(&self.target)?;
         if let Some(operations) = &workload.operations {
             operations.check(workload.name, workload.atomic)?;
         }

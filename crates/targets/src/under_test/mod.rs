@@ -36,7 +36,7 @@ use crate::{
 };
 use client::{
     Abandoning, Security, StartProgram,
-    direct::Dial,
+    direct::{BatchCounts, Dial},
     pd_http::{PdHttp, PdHttpError, ServerBuild},
 };
 use disturbances::Disturbances;
@@ -88,6 +88,7 @@ pub struct UnderTest {
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
     abandoning: Arc<Abandoning>,
+    batch_counts: Arc<BatchCounts>,
     range: Mutex<(Key, Key)>,
     /// The workload's keys as regions have them, in order: the places for splits.
     keys: Mutex<Vec<Key>>,
@@ -278,6 +279,11 @@ impl UnderTest {
         Arc::clone(&self.abandoning)
     }
 
+    /// The traffic of all clients on `BatchCommands` streams.
+    pub fn batch_counts(&self) -> Arc<BatchCounts> {
+        Arc::clone(&self.batch_counts)
+    }
+
     /// The network through which the one client goes that can be cut off.
     pub fn dial(&self) -> Arc<dyn Dial> {
         self.network.clone()
@@ -348,6 +354,7 @@ impl UnderTest {
             groups,
             processor: Arc::default(),
             abandoning: Arc::default(),
+            batch_counts: Arc::default(),
             range: Mutex::new(range),
             keys: Mutex::default(),
             // Only the embedded PD guarantees a number; for real ones it depends on the version.

@@ -1,12 +1,18 @@
 //! The fake's stores: they share one map, check leader and epoch, and follow the script.
 
 use super::{State, Step};
+use futures::TryStreamExt;
 use proto::errorpb;
 use proto::kvrpcpb::*;
-use proto::tikvpb::tikv_server::Tikv;
+use proto::tikvpb::{
+    BatchCommandsRequest, BatchCommandsResponse,
+    batch_commands_request::request::Cmd as Command,
+    batch_commands_response::{self, response::Cmd as Reply},
+    tikv_server::Tikv,
+};
 use std::ops::Bound::{Excluded, Included, Unbounded};
 use std::sync::{Arc, Mutex};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Status, Streaming, codegen::BoxStream};
 
 pub struct FakeStore {
     pub id: u64,
@@ -157,6 +163,30 @@ fn scan(state: &State, ask: &RawScanRequest) -> Vec<KvPair> {
 
 #[tonic::async_trait]
 impl Tikv for FakeStore {
+    /// Serves puts only.
+    async fn batch_commands(
+        &self,
+        request: Request<Streaming<BatchCommandsRequest>>,
+    ) -> Result<Response<BoxStream<BatchCommandsResponse>>, Status> {
+        let (id, state) = (self.id, Arc::clone(&self.state));
+        let responses = request.into_inner().and_then(move |batch| {
+            let store = Self { id, state: Arc::clone(&state) };
+            async move {
+                let request_ids = batch.request_ids;
+                let mut served = BatchCommandsResponse { request_ids, ..Default::default() };
+                for request in batch.requests {
+                    let Some(Command::RawPut(put)) = request.cmd else {
+                        return Err(Status::unimplemented("not a put"));
+                    };
+                    let reply = Reply::RawPut(store.raw_put(Request::new(put)).await?.into_inner());
+                    served.responses.push(batch_commands_response::Response { cmd: Some(reply) });
+                }
+                Ok(served)
+            }
+        });
+        Ok(Response::new(Box::pin(responses)))
+    }
+
     async fn raw_get(
         &self,
         ask: Request<RawGetRequest>,

@@ -139,6 +139,7 @@ fn bench(
         client_retries: false,
         atomic: if name.is_transactional() { AtomicMode::Off } else { AtomicMode::On },
         replica_read: config::ReplicaRead::Leader,
+        transport: config::Transport::Unary,
         transactions: config::TransactionConfig::default(),
         prefix: String::new(),
         concurrency: 6,

@@ -1,0 +1,31 @@
+//! `--transport batch` on the built binary. `crates/client` tests the stream itself.
+
+use crate::place::Place;
+use serde_json::Value;
+
+#[test]
+fn only_the_direct_client_of_a_real_run_has_the_batch_transport() {
+    let place = Place::new();
+    let (code, plan) = place.run("plan draw --transport batch --nemesis none");
+    assert_eq!(code, Some(0), "{plan}");
+    let workload = &serde_json::from_str::<Value>(&plan).expect("a plan")["config"]["workload"];
+    assert!(workload["transport"] == "batch" && workload["client"] == "direct", "{workload}");
+    for command in ["plan draw --client tikv-client", "simulate"] {
+        let (code, said) = place.run(&format!("{command} --transport batch"));
+        assert!(code == Some(64) && said.contains("--transport batch"), "{code:?}: {said}");
+    }
+}
+
+#[test]
+#[ignore = "long: runs a real cluster"]
+fn batched_writes_stay_valid_when_their_streams_break() {
+    let place = Place::new();
+    let (code, said) = place.run(
+        "test --transport batch --workload register --stores 3 --nemesis kill-one,partition-leader \
+         --time 8 --rate 300 --nemesis-interval 1 --pause-ms-max 1500 --seed 1",
+    );
+    assert_eq!(code, Some(0), "{said}");
+    let verdict = std::fs::read(place.latest().join("verdict.json")).expect("a verdict");
+    let mode = &serde_json::from_slice::<Value>(&verdict).expect("JSON")["modes"][0];
+    assert!(mode["name"] == "--transport batch" && mode["times"].as_u64() > Some(0), "{mode}");
+}
