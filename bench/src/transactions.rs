@@ -130,7 +130,8 @@ pub fn generate<E>(
                     });
                 }
             }
-            let answer = Committed { start_ts: Some(clock), commit_ts: None, seen };
+            let answer =
+                Committed { start_ts: Some(clock), commit_ts: None, for_update_ts: None, seen };
             let transaction = Transaction { steps, ..Transaction::default() };
             let invoked = Operation::Transaction(Box::new(transaction.clone()));
             open[client as usize] = Some(Open { transaction, writes, answer });

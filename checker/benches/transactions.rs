@@ -57,7 +57,12 @@ fn recorded(transactions: u64, has_timestamps: bool) -> History {
                     store[key] = (client, ts);
                 }
                 let of = |ts| has_timestamps.then_some(ts);
-                let committed = Committed { start_ts: of(start_ts), commit_ts: of(ts), seen };
+                let committed = Committed {
+                    start_ts: of(start_ts),
+                    commit_ts: of(ts),
+                    for_update_ts: None,
+                    seen,
+                };
                 Outcome::Ok(Answer::Committed(Box::new(committed)))
             };
             push(client, What::Complete(request, outcome), 10 * ts);

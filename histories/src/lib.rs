@@ -49,4 +49,4 @@ pub use operation::{Answer, Key, Operation, Value};
 pub use recorder::{RecordError, RecordedEvent, Recorder, RecorderHandle, RecorderOptions};
 pub use shard::Shard;
 pub use source::{Format, ReadOptions, Source};
-pub use transaction::{Committed, Isolation, Mode, Seen, Step, Transaction};
+pub use transaction::{Committed, Isolation, Mode, Scan, Seen, Step, Transaction};

@@ -31,6 +31,9 @@ pub enum Mode {
     /// Nothing is written, and the reads see the state of the past: that of at most so many
     /// milliseconds before the transaction began. TiKV calls it a stale read.
     Stale(u32),
+    /// One [`Step::Read`] at the maximum timestamp, which takes no timestamp from PD. It is
+    /// linearizable with the other operations on its key, but not ordered with those on other keys.
+    Latest,
 }
 
 /// The isolation of a transaction.
@@ -55,6 +58,32 @@ pub enum Step {
     Delete(Key),
     /// Appends a value to a list.
     Append(Key, Value),
+    /// Reads a range of keys as it was at the start, with the transaction's own writes.
+    Scan(Box<Scan>),
+    /// Writes a value. The transaction commits only if the key had none: at the start if it is
+    /// optimistic, in the newest state if it is pessimistic.
+    Insert(Key, Value),
+    /// An optimistic transaction commits only if the key had no value at the start. It neither
+    /// locks nor writes the key. TiKV calls it `CheckNotExists`.
+    AssertAbsent(Key),
+    /// Writes a value without a pessimistic lock, as TiDB writes non-unique index entries. The
+    /// client orders the writers of such a key by the lock on another key.
+    WriteUnlocked(Key, Value),
+    /// Locks a key without reading or writing it.
+    Lock(Key),
+}
+
+/// The arguments of a range read.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+pub struct Scan {
+    /// The lower bound, inclusive (also of a reverse scan).
+    pub start: Key,
+    /// The upper bound, exclusive (also of a reverse scan).
+    pub end: Key,
+    /// The largest number of pairs in the response; 0 for no limit.
+    pub limit: u32,
+    /// True if the scan goes from the upper bound downwards.
+    pub reverse: bool,
 }
 
 /// The answer to a committed transaction.
@@ -64,6 +93,8 @@ pub struct Committed {
     pub start_ts: Option<u64>,
     /// The timestamp of its writes; none if it wrote nothing, or if it is unknown.
     pub commit_ts: Option<u64>,
+    /// The timestamp of a pessimistic transaction's last lock request, if it was recorded.
+    pub for_update_ts: Option<u64>,
     /// The answer to each read, in the order of the reads.
     pub seen: Vec<Seen>,
 }
@@ -75,23 +106,51 @@ pub enum Seen {
     Value(Option<Value>),
     /// A list.
     List(Vec<Value>),
+    /// The pairs of a scan, in the order returned.
+    Pairs(Vec<(Key, Value)>),
 }
 
 impl Step {
-    /// The key.
+    /// The key; of a scan, the lower bound.
     pub fn key(&self) -> &Key {
         match self {
             Self::Read(key)
             | Self::ReadLocked(key)
             | Self::Write(key, _)
             | Self::Delete(key)
-            | Self::Append(key, _) => key,
+            | Self::Append(key, _)
+            | Self::Insert(key, _)
+            | Self::AssertAbsent(key)
+            | Self::WriteUnlocked(key, _)
+            | Self::Lock(key) => key,
+            Self::Scan(scan) => &scan.start,
         }
     }
 
-    /// Returns true if the step reads.
+    /// Returns true if the step reads, and so has an entry in [`Committed::seen`].
     pub fn is_read(&self) -> bool {
-        matches!(self, Self::Read(_) | Self::ReadLocked(_))
+        matches!(self, Self::Read(_) | Self::ReadLocked(_) | Self::Scan(_))
+    }
+
+    /// Returns true if the step changes its key. A lock or an assertion neither reads nor writes.
+    pub fn is_write(&self) -> bool {
+        self.value().is_some() || matches!(self, Self::Delete(_))
+    }
+
+    /// The value that the step writes or appends.
+    pub fn value(&self) -> Option<&Value> {
+        match self {
+            Self::Write(_, value)
+            | Self::Append(_, value)
+            | Self::Insert(_, value)
+            | Self::WriteUnlocked(_, value) => Some(value),
+            Self::Read(_)
+            | Self::ReadLocked(_)
+            | Self::Delete(_)
+            | Self::Scan(_)
+            | Self::AssertAbsent(_)
+            | Self::Lock(_) => None,
+        }
     }
 
     /// The step's name in a history file.
@@ -102,6 +161,11 @@ impl Step {
             Self::Write(..) => "w",
             Self::Delete(_) => "delete",
             Self::Append(..) => "append",
+            Self::Scan(_) => "scan",
+            Self::Insert(..) => "insert",
+            Self::AssertAbsent(_) => "assert-absent",
+            Self::WriteUnlocked(..) => "w-unlocked",
+            Self::Lock(_) => "lock",
         }
     }
 }

@@ -92,7 +92,7 @@ fn step((step, seen): &(Step, Option<Seen>)) -> String {
     let text = |bytes: &Vec<u8>| read_by_people(bytes);
     let key = Text(step.key().clone()).to_string();
     let saw = match seen {
-        None => String::new(),
+        None | Some(Seen::Pairs(_)) => String::new(),
         Some(Seen::Value(None)) => " → nothing".to_owned(),
         Some(Seen::Value(Some(value))) => format!(" → {}", text(value)),
         Some(Seen::List(list)) => {
@@ -104,7 +104,7 @@ fn step((step, seen): &(Step, Option<Seen>)) -> String {
         Step::ReadLocked(_) => format!("lock {key}{saw}"),
         Step::Write(_, value) => format!("write {key} = {}", text(value)),
         Step::Append(_, value) => format!("append {} to {key}", text(value)),
-        Step::Delete(_) => format!("delete {key}"),
+        _ => format!("{} {key}", step.name()),
     }
 }
 

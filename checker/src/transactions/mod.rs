@@ -152,6 +152,11 @@ const LOOKED_AT_MAX: usize = 100_000;
 
 /// Judges the transactions of a history; `None` if it has none.
 pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<TransactionsVerdict> {
+    if recorded.is_unchecked {
+        let undecided = Some("the history has steps that are not checked".to_owned());
+        let validity = Validity::Unknown;
+        return Some(TransactionsVerdict { validity, undecided, ..TransactionsVerdict::default() });
+    }
     if recorded.is_settled() {
         return Some(recorded.judge_rest(options));
     }

@@ -160,13 +160,13 @@ impl Part {
         let written = steps.into_iter().filter_map(|step| match step {
             Step::Write(key, value) | Step::Append(key, value) => Some((key, Some(value))),
             Step::Delete(key) => Some((key, None)),
-            Step::Read(_) | Step::ReadLocked(_) => None,
+            _ => None,
         });
         let written: BTreeSet<(&Key, Option<&Value>)> = written.collect();
         for taken in &mut self.0 {
             let has_cut_list = &mut taken.has_cut_list;
             taken.steps.retain_mut(|(step, seen)| match seen {
-                None => true,
+                None | Some(Seen::Pairs(_)) => true,
                 Some(Seen::Value(value)) => !written.contains(&(step.key(), value.as_ref())),
                 Some(Seen::List(list)) => {
                     let length = list.len();
@@ -253,7 +253,7 @@ impl Taken {
     fn answer(&self) -> Committed {
         let Txn { start_ts, commit_ts, .. } = self.txn;
         let seen = self.steps.iter().filter_map(|(_, seen)| seen.clone()).collect();
-        Committed { start_ts, commit_ts, seen }
+        Committed { start_ts, commit_ts, for_update_ts: None, seen }
     }
 }
 

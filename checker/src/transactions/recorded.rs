@@ -25,6 +25,8 @@ pub(crate) struct Recorded {
     values: Interner,
     pub(super) value_count: u32,
     pub(super) settled: Settled,
+    /// True if a step is not checked.
+    pub(super) is_unchecked: bool,
 }
 
 /// One transaction.
@@ -128,9 +130,14 @@ impl Recorded {
                 Step::Write(_, value) => What::Write(self.value(key, value)),
                 Step::Delete(_) => What::Write(ABSENT),
                 Step::Append(_, value) => What::Append(self.value(key, value)),
+                _ => {
+                    self.is_unchecked = true;
+                    continue;
+                }
             };
             self.acts.push(Act { key, what });
         }
+        self.is_unchecked |= request.mode == Mode::Latest;
         let When { invoke, finish, event, client } = when;
         self.all.push(Txn {
             invoke,
@@ -143,7 +150,7 @@ impl Recorded {
             is_pessimistic: request.mode == Mode::Pessimistic,
             stale_ms: match request.mode {
                 Mode::Stale(ms) => Some(ms),
-                Mode::Optimistic | Mode::Pessimistic => None,
+                Mode::Optimistic | Mode::Pessimistic | Mode::Latest => None,
             },
             moment: 0,
             acts_end: self.acts_end(),
@@ -185,12 +192,18 @@ impl Recorded {
     /// An empty record of the same keys, which are taken from this one.
     pub(super) fn of_same_keys(&mut self) -> Self {
         let (keys, settled) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.settled));
-        Self { keys, key_count: self.key_count, settled, ..Self::default() }
+        Self {
+            keys,
+            key_count: self.key_count,
+            settled,
+            is_unchecked: self.is_unchecked,
+            ..Self::default()
+        }
     }
 
     fn saw(&mut self, key: u32, seen: Option<&Seen>) -> Saw {
         match seen {
-            None => Saw::Unsaid,
+            None | Some(Seen::Pairs(_)) => Saw::Unsaid,
             Some(Seen::Value(None)) => Saw::Value(ABSENT),
             Some(Seen::Value(Some(value))) => Saw::Value(self.value(key, value)),
             Some(Seen::List(list)) if list.is_empty() => Saw::Value(ABSENT),

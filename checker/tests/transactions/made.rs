@@ -280,7 +280,8 @@ impl History {
             // A time is a millisecond, as PD's timestamps have it.
             let [start_ts, commit_ts] =
                 [made.start_ts, made.commit_ts].map(|ts| ts.map(|ts| ts << 18));
-            let committed = Committed { start_ts, commit_ts, seen: seen.collect() };
+            let committed =
+                Committed { start_ts, commit_ts, for_update_ts: None, seen: seen.collect() };
             let outcome = match made.fate {
                 Fate::Committed => Outcome::Ok(Answer::Committed(Box::new(committed))),
                 Fate::Unknown => Outcome::Info,

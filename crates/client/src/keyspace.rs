@@ -48,12 +48,22 @@ pub(crate) fn stripped(mut answer: Answer) -> Answer {
 
 /// A step of a transaction, as stores take it.
 pub(crate) fn prefixed_step(mut step: Step) -> Step {
-    let (Step::Read(key)
-    | Step::ReadLocked(key)
-    | Step::Write(key, _)
-    | Step::Delete(key)
-    | Step::Append(key, _)) = &mut step;
-    *key = KeyMode::Transactional.prefixed(key);
+    let prefix = |key: &mut Key| *key = KeyMode::Transactional.prefixed(key);
+    match &mut step {
+        Step::Read(key)
+        | Step::ReadLocked(key)
+        | Step::Write(key, _)
+        | Step::Delete(key)
+        | Step::Append(key, _)
+        | Step::Insert(key, _)
+        | Step::AssertAbsent(key)
+        | Step::WriteUnlocked(key, _)
+        | Step::Lock(key) => prefix(key),
+        Step::Scan(scan) => {
+            prefix(&mut scan.start);
+            prefix(&mut scan.end);
+        }
+    }
     step
 }
 

@@ -159,7 +159,7 @@ impl Transactions {
                     Step::Append(key, value) => {
                         by_others.insert((key, Some(value)));
                     }
-                    Step::Read(_) | Step::ReadLocked(_) => {}
+                    _ => {}
                 }
             }
         }
@@ -178,6 +178,7 @@ impl Transactions {
                     let is_of_others = by_others.contains(&(key, value.as_ref()));
                     (!is_of_others).then(|| Seen::Value(value.clone()))
                 }
+                Seen::Pairs(_) => None,
                 Seen::List(_) if replaced.contains(key) => None,
                 Seen::List(list) => {
                     // An element that two appended may be of either.
@@ -309,8 +310,10 @@ impl Txn {
                     return match seen {
                         Seen::Value(value) => there.eq(value.iter()),
                         Seen::List(list) => there.eq(list.iter()),
+                        Seen::Pairs(_) => false,
                     };
                 }
+                _ => return false,
             }
             true
         })
@@ -322,7 +325,7 @@ impl Txn {
                 Step::Write(key, value) => drop(state.insert(key, vec![value])),
                 Step::Delete(key) => drop(state.remove(key)),
                 Step::Append(key, value) => state.entry(key).or_default().push(value),
-                Step::Read(_) | Step::ReadLocked(_) => {}
+                _ => {}
             }
         }
     }

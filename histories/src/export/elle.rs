@@ -108,7 +108,7 @@ fn value(transaction: &Transaction, committed: Option<&Committed>) -> String {
                 let values: Vec<String> = list.iter().map(|value| shown(value)).collect();
                 ("r", format!("[{}]", values.join(" ")))
             }
-            (_, Some(Seen::Value(None)) | None) => ("r", "nil".to_owned()),
+            (_, Some(Seen::Value(None) | Seen::Pairs(_)) | None) => ("r", "nil".to_owned()),
         };
         format!("[:{name} {} {value}]", shown(step.key()))
     });

@@ -99,6 +99,10 @@ pub(super) fn answer(
         }
         Operation::Transaction(request) => {
             let value: TransactionValue = field(f, "value", value)?;
+            if value.lacks_pairs() {
+                let reason = "a scan of a committed txn has no \"pairs\"";
+                return Err(MalformedReason::Shape(reason.to_owned()));
+            }
             let (answered, committed) = value.read()?;
             if answered != **request {
                 return Err(MalformedReason::Shape(

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::MalformedReason;
 use crate::jsonl::text::Text;
-use crate::transaction::{Committed, Isolation, Mode, Seen, Step, Transaction};
+use crate::transaction::{Committed, Isolation, Mode, Scan, Seen, Step, Transaction};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct TransactionValue {
@@ -21,6 +21,8 @@ pub(super) struct TransactionValue {
     start_ts: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     commit_ts: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    for_update_ts: Option<u64>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -28,6 +30,19 @@ pub(super) struct TransactionValue {
 enum Content {
     Value(Text),
     List(Vec<Text>),
+    Scan(ScanContent),
+}
+
+/// A scan without its lower bound, which is the step's key.
+#[derive(Serialize, Deserialize)]
+struct ScanContent {
+    end: Text,
+    #[serde(default)]
+    limit: u32,
+    #[serde(default)]
+    reverse: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pairs: Option<Vec<(Text, Text)>>,
 }
 
 impl TransactionValue {
@@ -36,50 +51,83 @@ impl TransactionValue {
         let steps = transaction.steps_seen(committed).map(|(step, seen)| {
             let text = |bytes: &Vec<u8>| Text(bytes.clone());
             let content = match (step, seen) {
-                (Step::Write(_, value) | Step::Append(_, value), _) => {
-                    Some(Content::Value(text(value)))
+                (Step::Scan(scan), _) => {
+                    let pairs = match seen {
+                        Some(Seen::Pairs(pairs)) => {
+                            Some(pairs.iter().map(|(key, it)| (text(key), text(it))).collect())
+                        }
+                        _ => None,
+                    };
+                    let Scan { limit, reverse, .. } = **scan;
+                    Some(Content::Scan(ScanContent { end: text(&scan.end), limit, reverse, pairs }))
                 }
                 (_, Some(Seen::Value(value))) => value.as_ref().map(text).map(Content::Value),
                 (_, Some(Seen::List(list))) => Some(Content::List(list.iter().map(text).collect())),
-                (_, None) => None,
+                (_, Some(Seen::Pairs(_)) | None) => step.value().map(text).map(Content::Value),
             };
             (step.name().to_owned(), text(step.key()), content)
         });
         let ts = |of: fn(&Committed) -> Option<u64>| committed.and_then(of);
         let (start_ts, commit_ts) = (ts(|it| it.start_ts), ts(|it| it.commit_ts));
-        Self { mode, isolation, steps: steps.collect(), start_ts, commit_ts }
+        let for_update_ts = ts(|it| it.for_update_ts);
+        Self { mode, isolation, steps: steps.collect(), start_ts, commit_ts, for_update_ts }
+    }
+
+    /// Returns true if a scan has no result, as in an invocation.
+    pub(super) fn lacks_pairs(&self) -> bool {
+        self.steps
+            .iter()
+            .any(|step| matches!(&step.2, Some(Content::Scan(it)) if it.pairs.is_none()))
     }
 
     /// The transaction as it was asked for, and its answer.
     pub(super) fn read(self) -> Result<(Transaction, Committed), MalformedReason> {
-        let Self { mode, isolation, steps, start_ts, commit_ts } = self;
+        let Self { mode, isolation, steps, start_ts, commit_ts, for_update_ts } = self;
         let mut seen = Vec::new();
-        let mut read = |step, content| {
-            seen.push(match content {
-                None => Seen::Value(None),
-                Some(Content::Value(value)) => Seen::Value(Some(value.0)),
-                Some(Content::List(list)) => {
-                    Seen::List(list.into_iter().map(|value| value.0).collect())
-                }
-            });
-            step
-        };
         let step = |(name, Text(key), content): (String, Text, Option<Content>)| {
-            Ok(match (&*name, content) {
-                ("r", content) => read(Step::Read(key), content),
-                ("r-locked", content) => read(Step::ReadLocked(key), content),
-                ("w", Some(Content::Value(value))) => Step::Write(key, value.0),
-                ("append", Some(Content::Value(value))) => Step::Append(key, value.0),
-                ("delete", None) => Step::Delete(key),
-                _ => {
-                    return Err(MalformedReason::Shape(format!(
-                        "a step of a txn is [\"r\" or \"r-locked\", key, what it saw], [\"w\" or \"append\", key, \
-                         value] or [\"delete\", key, null], and this \"{name}\" is none of them"
-                    )));
-                }
-            })
+            let (step, saw) = step(&name, key, content).ok_or_else(|| {
+                MalformedReason::Shape(format!(
+                    "a step of a txn is [\"r\" or \"r-locked\", key, what it saw], [\"w\", \"w-unlocked\", \
+                     \"insert\" or \"append\", key, value], [\"delete\", \"lock\" or \"assert-absent\", key, \
+                     null] or [\"scan\", start, {{\"end\":key, …}}], and this \"{name}\" is none of them"
+                ))
+            })?;
+            seen.extend(saw);
+            Ok(step)
         };
-        let steps = steps.into_iter().map(step).collect::<Result<_, _>>()?;
-        Ok((Transaction { mode, isolation, steps }, Committed { start_ts, commit_ts, seen }))
+        let steps: Vec<Step> = steps.into_iter().map(step).collect::<Result<_, _>>()?;
+        if mode == Mode::Latest && !matches!(steps[..], [Step::Read(_)]) {
+            let reason = "a txn in the mode \"latest\" has exactly one step, an \"r\"";
+            return Err(MalformedReason::Shape(reason.to_owned()));
+        }
+        let committed = Committed { start_ts, commit_ts, for_update_ts, seen };
+        Ok((Transaction { mode, isolation, steps }, committed))
     }
+}
+
+/// A step, and its result if it reads; `None` if the name and the content do not fit.
+fn step(name: &str, key: Vec<u8>, content: Option<Content>) -> Option<(Step, Option<Seen>)> {
+    let seen = |content| match content {
+        None => Some(Seen::Value(None)),
+        Some(Content::Value(value)) => Some(Seen::Value(Some(value.0))),
+        Some(Content::List(list)) => Some(Seen::List(list.into_iter().map(|it| it.0).collect())),
+        Some(Content::Scan(_)) => None,
+    };
+    Some(match (name, content) {
+        ("r", content) => (Step::Read(key), Some(seen(content)?)),
+        ("r-locked", content) => (Step::ReadLocked(key), Some(seen(content)?)),
+        ("scan", Some(Content::Scan(ScanContent { end, limit, reverse, pairs }))) => {
+            let pairs = pairs.into_iter().flatten().map(|(key, value)| (key.0, value.0));
+            let scan = Scan { start: key, end: end.0, limit, reverse };
+            (Step::Scan(Box::new(scan)), Some(Seen::Pairs(pairs.collect())))
+        }
+        ("w", Some(Content::Value(value))) => (Step::Write(key, value.0), None),
+        ("w-unlocked", Some(Content::Value(value))) => (Step::WriteUnlocked(key, value.0), None),
+        ("insert", Some(Content::Value(value))) => (Step::Insert(key, value.0), None),
+        ("append", Some(Content::Value(value))) => (Step::Append(key, value.0), None),
+        ("delete", None) => (Step::Delete(key), None),
+        ("lock", None) => (Step::Lock(key), None),
+        ("assert-absent", None) => (Step::AssertAbsent(key), None),
+        _ => return None,
+    })
 }

@@ -135,7 +135,9 @@ impl TransactionalClient {
         let options = match mode {
             Mode::Pessimistic => TransactionOptions::new_pessimistic(),
             // The crate has no stale reads; the present is no older than they allow.
-            Mode::Optimistic | Mode::Stale(_) => TransactionOptions::new_optimistic(),
+            Mode::Optimistic | Mode::Stale(_) | Mode::Latest => {
+                TransactionOptions::new_optimistic()
+            }
         };
         let options = if self.options.async_commit { options.use_async_commit() } else { options };
         let options = if self.options.one_phase { options.try_one_pc() } else { options };
@@ -223,6 +225,7 @@ impl OpenTransaction for Open {
                     let committed = Committed {
                         start_ts: Some(self.transaction.start_timestamp().version()),
                         commit_ts: commit.map(|ts| ts.version()),
+                        for_update_ts: None,
                         seen: self.seen,
                     };
                     let outcome = RequestOutcome::Ok(Answer::Committed(Box::new(committed)));
@@ -341,6 +344,11 @@ impl Open {
                     self.transaction.delete(key.clone()).await?;
                     self.written.insert(key);
                 }
+                Step::Scan(_)
+                | Step::Insert(..)
+                | Step::AssertAbsent(_)
+                | Step::WriteUnlocked(..)
+                | Step::Lock(_) => unreachable!("no workload has this step"),
                 Step::Append(_, value) => {
                     let list = self.read_locked(key.clone()).await?;
                     self.transaction.put(key.clone(), appended(list, value)).await?;

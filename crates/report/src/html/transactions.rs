@@ -102,6 +102,13 @@ fn label(request: &Transaction, committed: Option<&Committed>) -> String {
                 let end = list.last().map_or_else(String::new, |value| shown(value));
                 format!("r {key} → {} elements to {end}", list.len())
             }
+            (_, Some(Seen::Pairs(pairs))) => format!("scan from {key} → {} keys", pairs.len()),
+            (Step::Insert(_, value) | Step::WriteUnlocked(_, value), _) => {
+                format!("{} {key} = {}", step.name(), shown(value))
+            }
+            (Step::Scan(_) | Step::AssertAbsent(_) | Step::Lock(_), _) => {
+                format!("{} {key}", step.name())
+            }
             (_, None) => format!("r {key}"),
         }
     });

@@ -84,6 +84,6 @@ impl Draft {
 fn for_update(mode: Mode, key: Key) -> Step {
     match mode {
         Mode::Pessimistic => Step::ReadLocked(key),
-        Mode::Optimistic | Mode::Stale(_) => Step::Read(key),
+        Mode::Optimistic | Mode::Stale(_) | Mode::Latest => Step::Read(key),
     }
 }

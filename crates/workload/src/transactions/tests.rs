@@ -48,6 +48,7 @@ impl Store {
             Step::Read(_) | Step::ReadLocked(_) => seen.push(Seen::Value(value.last().cloned())),
             Step::Write(_, new) | Step::Append(_, new) => value.push(new.clone()),
             Step::Delete(_) => value.clear(),
+            _ => panic!("no workload of these tests has it"),
         }
     }
 }

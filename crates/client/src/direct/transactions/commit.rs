@@ -60,7 +60,12 @@ impl OpenTransaction for Open {
 
 impl Open {
     fn committed(self, commit_ts: Option<u64>) -> Reply {
-        let committed = Committed { start_ts: Some(self.start_ts), commit_ts, seen: self.seen };
+        let committed = Committed {
+            start_ts: Some(self.start_ts),
+            commit_ts,
+            for_update_ts: None,
+            seen: self.seen,
+        };
         let outcome = RequestOutcome::Ok(Answer::Committed(Box::new(committed)));
         Reply { outcome, attempts: self.log.finish() }
     }
@@ -205,7 +210,7 @@ impl Open {
             lock_ttl: self.lock_ttl_ms(),
             pessimistic_actions: match self.mode {
                 Mode::Pessimistic => vec![checked; part.len()],
-                Mode::Optimistic | Mode::Stale(_) => Vec::new(),
+                Mode::Optimistic | Mode::Stale(_) | Mode::Latest => Vec::new(),
             },
             txn_size: keys.len() as u64,
             for_update_ts: self.for_update_ts,

@@ -201,7 +201,7 @@ impl RawKv for Arc<DirectTransactions> {
                         let age = Timestamp { physical: ms.into(), ..Default::default() };
                         now_ts.saturating_sub(composed(&age))
                     }
-                    Mode::Optimistic | Mode::Pessimistic => now_ts,
+                    Mode::Optimistic | Mode::Pessimistic | Mode::Latest => now_ts,
                 },
                 for_update_ts: 0,
                 began,
@@ -249,6 +249,11 @@ impl Open {
                 }
                 Step::Write(key, value) => self.write(key, Change::Put(value.clone())).await?,
                 Step::Delete(key) => self.write(key, Change::Delete).await?,
+                Step::Scan(_)
+                | Step::Insert(..)
+                | Step::AssertAbsent(_)
+                | Step::WriteUnlocked(..)
+                | Step::Lock(_) => unreachable!("no workload has this step"),
                 Step::Append(key, value) => {
                     let list = self.read_locked(key).await?;
                     self.write(key, Change::Put(appended(list, value))).await?;
@@ -292,7 +297,7 @@ impl Open {
         self.changes.insert(key.clone(), Change::Lock);
         match self.mode {
             Mode::Pessimistic => self.lock(key, true).await,
-            Mode::Optimistic | Mode::Stale(_) => {
+            Mode::Optimistic | Mode::Stale(_) | Mode::Latest => {
                 let keys = BTreeSet::from([key.clone()]);
                 Ok(self.client.read(keys, (self.start_ts, false), &self.log).await.remove(key))
             }

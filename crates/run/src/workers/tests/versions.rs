@@ -63,7 +63,7 @@ impl Open {
                     self.locked.push(key.clone());
                 }
                 Step::Write(_, new) => _ = self.writes.insert(key.clone(), new.clone()),
-                Step::Delete(_) | Step::Append(..) => panic!("no workload of these tests has it"),
+                _ => panic!("no workload of these tests has it"),
             }
         }
     }
@@ -93,7 +93,12 @@ impl Open {
         }
         let commits = !self.writes.is_empty() || !self.locked.is_empty();
         let commit_ts = commits.then_some(commit_ts);
-        let committed = Committed { start_ts: Some(self.start_ts), commit_ts, seen: self.seen };
+        let committed = Committed {
+            start_ts: Some(self.start_ts),
+            commit_ts,
+            for_update_ts: None,
+            seen: self.seen,
+        };
         RequestOutcome::Ok(Answer::Committed(Box::new(committed)))
     }
 }
