@@ -4,7 +4,7 @@
 //! Batches are not atomic, and a scan over several regions is not one snapshot. A CAS is atomic
 //! only against writes in atomic mode.
 
-use crate::{Cause, RpcAttempt};
+use crate::{Cause, RpcAttempt, direct::TransactionEffect};
 use futures::future::BoxFuture;
 use histories::{Answer, Mode, Operation, Seen, Step};
 use std::time::Duration;
@@ -22,6 +22,11 @@ pub trait RawKv: Send + Sync {
     /// The follower reads and stale reads so far.
     fn replica_reads(&self) -> ReplicaReads {
         ReplicaReads::default()
+    }
+
+    /// The number of times so far that a feature of transactions had this effect.
+    fn transaction_effects(&self, _effect: TransactionEffect) -> u64 {
+        0
     }
 
     /// Begins a transaction and carries out its first steps, which cannot take effect before the

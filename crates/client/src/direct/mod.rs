@@ -39,7 +39,9 @@ use std::sync::{
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
-pub use transactions::{Abandoning, DirectTransactions};
+pub use transactions::{
+    Abandoning, DirectTransactions, LATE_BY_MAX, TransactionEffect, TransactionFeatures,
+};
 
 /// The largest answer that is taken, bytes: a page of large values.
 const ANSWER_BYTES_MAX: usize = 64 << 20;

@@ -90,6 +90,16 @@ impl Pd {
         .await
     }
 
+    /// Advances the GC safe point, and returns the one that PD has then.
+    pub(crate) async fn update_gc_safe_point(&self, safe_point: u64) -> Result<u64, ClientError> {
+        self.call(async |mut pd, header| {
+            let request = pdpb::UpdateGcSafePointRequest { header, safe_point };
+            let response = pd.update_gc_safe_point(request).await?.into_inner();
+            Ok(check(response.header.as_ref()).map(|()| response.new_safe_point))
+        })
+        .await
+    }
+
     /// A new timestamp.
     pub(crate) async fn timestamp(&self) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {

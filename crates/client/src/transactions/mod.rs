@@ -348,7 +348,10 @@ impl Open {
                 | Step::Insert(..)
                 | Step::AssertAbsent(_)
                 | Step::WriteUnlocked(..)
-                | Step::Lock(_) => unreachable!("no workload has this step"),
+                | Step::Lock(_) => {
+                    let message = format!("only the direct client has the step {}", step.name());
+                    return Err(tikv_client::Error::InternalError { message });
+                }
                 Step::Append(_, value) => {
                     let list = self.read_locked(key.clone()).await?;
                     self.transaction.put(key.clone(), appended(list, value)).await?;

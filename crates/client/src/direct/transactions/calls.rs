@@ -5,20 +5,34 @@
 //! may come twice without harm, unlike raw writes. Nothing here ends by itself: the caller has a
 //! deadline.
 
-use super::DirectTransactions;
+use super::{DirectTransactions, features::TransactionEffect};
 use crate::{
+    ReadFrom,
     attempts::AttemptLog,
     direct::{Connection, Refusal, Route, StoreClient},
 };
 use futures::future::{BoxFuture, join_all};
 use histories::Key;
 use proto::{errorpb, keys, kvrpcpb, kvrpcpb::Context};
-use std::time::Duration;
+use std::{future::pending, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
 
 /// The first wait before a request comes again, and the longest.
 const WAIT_MIN: Duration = Duration::from_millis(10);
 const WAIT_MAX: Duration = Duration::from_millis(200);
+
+/// The time for which the response to a late request is awaited, to count it.
+const LATE_RESPONSE_WITHIN: Duration = Duration::from_secs(5);
+
+/// Who sends a request, and whether it changes anything.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sender {
+    Reader,
+    /// The transaction with this start timestamp, on its way to the commit.
+    Writer(u64),
+    /// Anyone who checks, extends or removes locks.
+    Resolver,
+}
 
 /// A transactional request.
 pub(super) trait Call: Send + 'static {
@@ -33,6 +47,8 @@ pub(super) trait Call: Send + 'static {
         region: Context,
     ) -> BoxFuture<'static, Result<Self::Answer, tonic::Status>>;
 
+    fn sender(&self) -> Sender;
+
     /// The request's own context.
     fn context(&self) -> Option<&Context>;
 
@@ -41,7 +57,7 @@ pub(super) trait Call: Send + 'static {
 }
 
 macro_rules! calls {
-    ($($method:ident: $request:ident -> $answer:ident;)*) => {
+    ($($method:ident: $request:ident -> $answer:ident, $sender:ident $(($start_ts:ident))?;)*) => {
         $(impl Call for kvrpcpb::$request {
             type Answer = kvrpcpb::$answer;
 
@@ -60,6 +76,10 @@ macro_rules! calls {
                 Box::pin(async move { store.$method(self).await.map(tonic::Response::into_inner) })
             }
 
+            fn sender(&self) -> Sender {
+                Sender::$sender$((self.$start_ts))?
+            }
+
             fn context(&self) -> Option<&Context> {
                 self.context.as_ref()
             }
@@ -72,18 +92,19 @@ macro_rules! calls {
 }
 
 calls! {
-    kv_get: GetRequest -> GetResponse;
-    kv_batch_get: BatchGetRequest -> BatchGetResponse;
-    kv_scan: ScanRequest -> ScanResponse;
-    kv_prewrite: PrewriteRequest -> PrewriteResponse;
-    kv_commit: CommitRequest -> CommitResponse;
-    kv_batch_rollback: BatchRollbackRequest -> BatchRollbackResponse;
-    kv_pessimistic_lock: PessimisticLockRequest -> PessimisticLockResponse;
-    kv_pessimistic_rollback: PessimisticRollbackRequest -> PessimisticRollbackResponse;
-    kv_check_txn_status: CheckTxnStatusRequest -> CheckTxnStatusResponse;
-    kv_check_secondary_locks: CheckSecondaryLocksRequest -> CheckSecondaryLocksResponse;
-    kv_resolve_lock: ResolveLockRequest -> ResolveLockResponse;
-    kv_scan_lock: ScanLockRequest -> ScanLockResponse;
+    kv_get: GetRequest -> GetResponse, Reader;
+    kv_batch_get: BatchGetRequest -> BatchGetResponse, Reader;
+    kv_scan: ScanRequest -> ScanResponse, Reader;
+    kv_scan_lock: ScanLockRequest -> ScanLockResponse, Reader;
+    kv_pessimistic_lock: PessimisticLockRequest -> PessimisticLockResponse, Writer(start_version);
+    kv_prewrite: PrewriteRequest -> PrewriteResponse, Writer(start_version);
+    kv_commit: CommitRequest -> CommitResponse, Writer(start_version);
+    kv_txn_heart_beat: TxnHeartBeatRequest -> TxnHeartBeatResponse, Resolver;
+    kv_batch_rollback: BatchRollbackRequest -> BatchRollbackResponse, Resolver;
+    kv_pessimistic_rollback: PessimisticRollbackRequest -> PessimisticRollbackResponse, Resolver;
+    kv_check_txn_status: CheckTxnStatusRequest -> CheckTxnStatusResponse, Resolver;
+    kv_check_secondary_locks: CheckSecondaryLocksRequest -> CheckSecondaryLocksResponse, Resolver;
+    kv_resolve_lock: ResolveLockRequest -> ResolveLockResponse, Resolver;
 }
 
 /// Waits longer each time.
@@ -175,17 +196,49 @@ impl DirectTransactions {
         log: &AttemptLog,
         request: C,
     ) -> Option<C::Answer> {
-        let is_stale = request.context().is_some_and(|context| context.stale_read);
-        let peer = if is_stale { self.client.replica(route, false) } else { route.leader };
+        let late = match request.sender() {
+            Sender::Reader => None,
+            Sender::Resolver => self.features.late(None),
+            Sender::Writer(start_ts) => {
+                if let Some(stall) = self.features.stall(start_ts) {
+                    sleep(stall).await;
+                    self.features.count(TransactionEffect::Stall);
+                }
+                self.features.late(Some(start_ts))
+            }
+        };
+        let (is_stale, is_replica_read) =
+            request.context().map_or((false, false), |it| (it.stale_read, it.replica_read));
+        let only_followers =
+            is_replica_read && self.client.options.replica_read == ReadFrom::Follower;
+        let is_for_any = is_stale || is_replica_read;
+        let peer =
+            if is_for_any { self.client.replica(route, only_followers) } else { route.leader };
         // A leader serves a stale read as an ordinary one when its safe timestamp is too old.
-        let counts = is_stale && (peer.id != route.leader.id || route.region.peers.len() == 1);
+        let counts = peer.id != route.leader.id || is_stale && route.region.peers.len() == 1;
         self.client.replica_read_counts().sent += u64::from(counts);
-        let ask = async |store, region| request.send(store, region).await;
+        let ask = async |store, region| {
+            let sending = request.send(store, region);
+            let Some(late) = late else { return sending.await };
+            // As on a real network, the sender cannot tell what became of the request: it times
+            // out and retries. The request keeps its store and its region's epoch.
+            let features = Arc::clone(&self.features);
+            tokio::spawn(async move {
+                sleep(late.delay).await;
+                if let Ok(Ok(mut response)) = timeout(LATE_RESPONSE_WITHIN, sending).await
+                    && C::region_error(&mut response).is_none()
+                {
+                    features.count(TransactionEffect::LateRequest);
+                }
+            });
+            pending().await
+        };
         let refusal = |answer: &mut C::Answer| {
             C::region_error(answer).map(|error| Refusal::Region(Box::new(error)))
         };
-        let attempt = self.client.attempt_at(peer, false, route, log, ask, refusal);
-        if let Ok(answered) = timeout(self.options.rpc_timeout, attempt).await {
+        let attempt = self.client.attempt_at(peer, is_replica_read, route, log, ask, refusal);
+        let within = late.map_or(self.options.rpc_timeout, |late| late.timeout);
+        if let Ok(answered) = timeout(within, attempt).await {
             self.client.replica_read_counts().served += u64::from(counts && answered.is_ok());
             return answered.ok();
         }

@@ -91,9 +91,21 @@ impl DirectTransactions {
     /// Finds out what became of a lock's transaction, and ends the lock if that is over.
     /// `reader_ts` is the timestamp of a read that met it; 0 = a writer did.
     pub(super) async fn resolve(&self, lock: &LockInfo, reader_ts: u64, log: &AttemptLog) -> Met {
+        // With a TTL of zero, a store asks for the lock to be removed at once.
+        self.resolve_lock(lock, reader_ts, lock.lock_ttl == 0, log).await
+    }
+
+    /// Like [`Self::resolve`]. With `force`, every lock counts as expired.
+    pub(super) async fn resolve_lock(
+        &self,
+        lock: &LockInfo,
+        reader_ts: u64,
+        force: bool,
+        log: &AttemptLog,
+    ) -> Met {
         let (mut rollback_if_not_exist, mut force_sync_commit) = (false, false);
         loop {
-            let current_ts = self.timestamp().await;
+            let current_ts = if force { u64::MAX } else { self.timestamp().await };
             let question = CheckTxnStatusRequest {
                 primary_key: lock.primary_lock.clone(),
                 lock_ts: lock.lock_version,

@@ -4,15 +4,21 @@
 //! is recorded, and the transport is the direct client's, so transactions run in virtual time, too.
 //! A transaction reads as of its start. Its writes stay here until the commit, which locks all keys
 //! and then commits the primary one: that decides. With an asynchronous or one-phase commit the
-//! locks decide. A stale read asks any replica first, and the leader if that one is not ready, or
-//! met a lock. Invariant: a transaction that may have been committed, by us or by somebody who
+//! locks decide. Invariant: a transaction that may have been committed, by us or by somebody who
 //! met its locks, is never called *not applied*, and never rolled back.
 
 mod abandoning;
 mod calls;
 mod commit;
+mod features;
+mod gc;
+mod heartbeat;
 mod locks;
+mod pessimistic;
+mod prewrite;
 mod ranges;
+mod reads;
+mod scan;
 
 use super::DirectClient;
 use crate::{
@@ -24,24 +30,28 @@ use crate::{
 };
 pub use abandoning::Abandoning;
 use calls::Backoff;
+use features::{Features, Pace, SHORT_TTL};
+pub use features::{LATE_BY_MAX, TransactionEffect, TransactionFeatures};
 use futures::future::BoxFuture;
 use histories::{Key, Mode, Seen, Step, Value};
 use locks::Met;
+use pessimistic::LockFor;
 use proto::{
     keys::{KeyMode, composed},
-    kvrpcpb::{
-        BatchGetRequest, Context, GetRequest, GetResponse, KeyError, KvPair, Mutation, Op,
-        PessimisticLockRequest,
-    },
+    kvrpcpb::KeyError,
     pdpb::Timestamp,
 };
+use reads::Snapshot;
 use std::{
     borrow::Cow,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
     time::Duration,
 };
-use tokio::time::{Instant, timeout_at};
+use tokio::{
+    task::JoinSet,
+    time::{Instant, timeout_at},
+};
 
 /// The time for which locks outlast their transaction, so that none expires under it.
 const LOCKS_OUTLAST: Duration = Duration::from_secs(1);
@@ -52,6 +62,7 @@ pub struct DirectTransactions {
     client: DirectClient,
     options: TransactionalOptions,
     abandoning: Arc<Abandoning>,
+    features: Arc<Features>,
 }
 
 /// The effect of a commit on a key.
@@ -61,6 +72,20 @@ enum Change {
     Delete,
     /// Nothing, but nobody else may have written the key.
     Lock,
+    /// A put, if the key has no value.
+    Insert(Value),
+    /// Nothing, if the key has no value. It is checked without a lock.
+    AssertAbsent,
+}
+
+impl Change {
+    /// The value that it writes.
+    fn value(&self) -> Option<&Value> {
+        match self {
+            Self::Put(value) | Self::Insert(value) => Some(value),
+            Self::Delete | Self::Lock | Self::AssertAbsent => None,
+        }
+    }
 }
 
 /// A transaction that has begun.
@@ -76,6 +101,13 @@ struct Open {
     /// The key whose commit decides; `None` = nothing was locked yet.
     primary: Option<Key>,
     changes: BTreeMap<Key, Change>,
+    /// The keys that a pessimistic transaction writes without a pessimistic lock.
+    unlocked: BTreeSet<Key>,
+    locks_fairly: bool,
+    /// The `for_update_ts` of each fair lock.
+    fair_locks: BTreeMap<Key, u64>,
+    pace: Pace,
+    heartbeats: Option<JoinSet<()>>,
     seen: Vec<Seen>,
     /// True from the moment on from which the transaction may be committed.
     may_be_committed: bool,
@@ -85,95 +117,44 @@ struct Open {
 impl DirectTransactions {
     /// Transactions over a client with its own connections and region cache.
     pub fn new(
+        client: DirectClient,
+        options: TransactionalOptions,
+        abandoning: Arc<Abandoning>,
+    ) -> Arc<Self> {
+        Self::with_features(client, options, abandoning, TransactionFeatures::default())
+    }
+
+    /// Like [`Self::new`], with optional behaviour.
+    pub fn with_features(
         mut client: DirectClient,
         options: TransactionalOptions,
         abandoning: Arc<Abandoning>,
+        features: TransactionFeatures,
     ) -> Arc<Self> {
         // Routes are asked by encoded keys here.
         client.decodes_bounds = false;
         client.options.api_version = options.api_version;
-        Arc::new(Self { client, options, abandoning })
+        Arc::new(Self { client, options, abandoning, features: Arc::new(Features::new(features)) })
     }
 
-    /// Reads keys as of a timestamp. Waits for transactions that may yet be committed before it.
-    /// Any replica may answer the first question of a stale read.
-    async fn read(
-        &self,
-        keys: BTreeSet<Key>,
-        (ts, mut is_stale): (u64, bool),
-        log: &AttemptLog,
-    ) -> BTreeMap<Key, Value> {
-        let mut waiting: Vec<Key> = keys.into_iter().collect();
-        let (mut found, mut passed) = (BTreeMap::new(), Vec::new());
-        let mut backoff = Backoff::default();
-        while !waiting.is_empty() {
-            let pending = std::mem::take(&mut waiting);
-            let (mut locks, mut is_free) = (Vec::new(), true);
-            let context = Context {
-                resolved_locks: passed.clone(),
-                stale_read: std::mem::take(&mut is_stale),
-                ..Default::default()
-            };
-            for (part, pairs) in self.read_once(&pending, ts, context, log).await {
-                let Some(pairs) = pairs else {
-                    (is_free, waiting) = (false, [waiting, part].concat());
-                    continue;
-                };
-                if pairs.iter().all(|pair| pair.error.is_none()) {
-                    found.extend(pairs.into_iter().map(|pair| (pair.key, pair.value)));
-                    continue;
-                }
-                waiting.extend(part);
-                locks.extend(pairs.into_iter().filter_map(|pair| pair.error?.locked));
+    async fn start_ts(&self, mode: Mode) -> u64 {
+        match mode {
+            Mode::Optimistic | Mode::Pessimistic => self.timestamp().await,
+            Mode::Stale(ms) => {
+                self.timestamp().await.saturating_sub(span(Duration::from_millis(ms.into())))
             }
-            is_free &= !locks.is_empty();
-            for lock in locks {
-                match self.resolve(&lock, ts, log).await {
-                    Met::Gone => {}
-                    Met::Passable => passed.push(lock.lock_version),
-                    Met::Alive => is_free = false,
-                }
-            }
-            if !is_free && !waiting.is_empty() {
-                backoff.wait().await;
-            }
+            Mode::Latest => u64::MAX,
         }
-        found
-    }
-
-    /// Reads each region's part of the keys once.
-    async fn read_once(
-        &self,
-        keys: &[Key],
-        version: u64,
-        context: Context,
-        log: &AttemptLog,
-    ) -> Vec<(Vec<Key>, Option<Vec<KvPair>>)> {
-        let context = Some(context);
-        if let [key] = keys {
-            let request =
-                |_: &[Key]| GetRequest { context: context.clone(), key: key.clone(), version };
-            let pairs = |answer: GetResponse| {
-                let GetResponse { error, value, not_found, .. } = answer;
-                let is_there = error.is_some() || !not_found;
-                is_there.then(|| KvPair { error, key: key.clone(), value }).into_iter().collect()
-            };
-            let answers = self.ask_once(keys, log, request).await;
-            return answers.into_iter().map(|(part, it)| (part, it.map(pairs))).collect();
-        }
-        let request = |part: &[Key]| BatchGetRequest {
-            context: context.clone(),
-            keys: part.to_vec(),
-            version,
-        };
-        let answers = self.ask_once(keys, log, request).await;
-        answers.into_iter().map(|(part, it)| (part, it.map(|it| it.pairs))).collect()
     }
 }
 
 impl RawKv for Arc<DirectTransactions> {
     fn replica_reads(&self) -> ReplicaReads {
         self.client.replica_reads()
+    }
+
+    fn transaction_effects(&self, effect: TransactionEffect) -> u64 {
+        self.features.counted(effect)
     }
 
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
@@ -189,25 +170,24 @@ impl RawKv for Arc<DirectTransactions> {
         Box::pin(async move {
             let (began, log) = (Instant::now(), AttemptLog::default());
             let deadline = began + timeout;
-            let Ok(now_ts) = timeout_at(deadline, self.timestamp()).await else {
+            let Ok(start_ts) = timeout_at(deadline, self.start_ts(mode)).await else {
                 let why = "no timestamp within the deadline";
                 return Err(not_applied(ClientError::new(Cause::DeadlineBeforeSending, why), log));
             };
             let mut open = Open {
                 client: Arc::clone(self),
                 mode,
-                start_ts: match mode {
-                    Mode::Stale(ms) => {
-                        let age = Timestamp { physical: ms.into(), ..Default::default() };
-                        now_ts.saturating_sub(composed(&age))
-                    }
-                    Mode::Optimistic | Mode::Pessimistic | Mode::Latest => now_ts,
-                },
+                start_ts,
                 for_update_ts: 0,
                 began,
                 deadline,
                 primary: None,
                 changes: BTreeMap::new(),
+                unlocked: BTreeSet::new(),
+                locks_fairly: mode == Mode::Pessimistic && self.features.locks_fairly(),
+                fair_locks: BTreeMap::new(),
+                pace: self.features.pace(start_ts),
+                heartbeats: None,
                 seen: Vec::new(),
                 may_be_committed: false,
                 log,
@@ -247,17 +227,29 @@ impl Open {
                     let value = self.read_locked(key).await?;
                     self.saw(value);
                 }
+                Step::Scan(scan) => {
+                    let pairs = self.scan(scan).await?;
+                    self.seen.push(Seen::Pairs(pairs));
+                }
                 Step::Write(key, value) => self.write(key, Change::Put(value.clone())).await?,
+                Step::WriteUnlocked(key, value) => {
+                    if !self.changes.contains_key(key) {
+                        self.changes.insert(key.clone(), Change::Lock);
+                        self.unlocked.insert(key.clone());
+                    }
+                    self.write(key, Change::Put(value.clone())).await?;
+                }
                 Step::Delete(key) => self.write(key, Change::Delete).await?,
-                Step::Scan(_)
-                | Step::Insert(..)
-                | Step::AssertAbsent(_)
-                | Step::WriteUnlocked(..)
-                | Step::Lock(_) => unreachable!("no workload has this step"),
                 Step::Append(key, value) => {
                     let list = self.read_locked(key).await?;
                     self.write(key, Change::Put(appended(list, value))).await?;
                 }
+                Step::Insert(key, value) => {
+                    self.require_absent(key, Change::Insert(value.clone())).await?;
+                }
+                Step::AssertAbsent(key) => self.require_absent(key, Change::AssertAbsent).await?,
+                Step::Lock(key) if self.written(key).is_some() => {}
+                Step::Lock(key) => self.write(key, Change::Lock).await?,
             }
         }
         Ok(())
@@ -266,21 +258,17 @@ impl Open {
     async fn read(&mut self, reads: &[Step]) {
         let is_foreign = |key: &&Key| self.written(key).is_none();
         let foreign = reads.iter().map(Step::key).filter(is_foreign).cloned().collect();
-        let as_of = (self.start_ts, matches!(self.mode, Mode::Stale(_)));
-        let found = self.client.read(foreign, as_of, &self.log).await;
+        let found = self.client.read(foreign, self.snapshot(), &self.log).await;
         for key in reads.iter().map(Step::key) {
-            let value = match self.written(key) {
-                Some(Change::Put(value)) => Some(value.clone()),
-                Some(_) => None,
-                None => found.get(key).cloned(),
-            };
+            let value = self.written(key).map_or(found.get(key), Change::value).cloned();
             self.saw(value);
         }
     }
 
     /// The transaction's own write to a key.
     fn written(&self, key: &Key) -> Option<&Change> {
-        self.changes.get(key).filter(|change| !matches!(change, Change::Lock))
+        let writes = |change: &&Change| !matches!(change, Change::Lock | Change::AssertAbsent);
+        self.changes.get(key).filter(writes)
     }
 
     fn saw(&mut self, value: Option<Value>) {
@@ -289,73 +277,72 @@ impl Open {
 
     /// Reads a key so that the transaction fails if somebody else writes it before the commit.
     async fn read_locked(&mut self, key: &Key) -> Result<Option<Value>, ClientError> {
-        match self.written(key) {
-            Some(Change::Put(value)) => return Ok(Some(value.clone())),
-            Some(_) => return Ok(None),
-            None => {}
+        if let Some(change) = self.written(key) {
+            return Ok(change.value().cloned());
         }
-        self.changes.insert(key.clone(), Change::Lock);
-        match self.mode {
-            Mode::Pessimistic => self.lock(key, true).await,
-            Mode::Optimistic | Mode::Stale(_) | Mode::Latest => {
-                let keys = BTreeSet::from([key.clone()]);
-                Ok(self.client.read(keys, (self.start_ts, false), &self.log).await.remove(key))
-            }
+        self.buffer(key, Change::Lock)?;
+        if self.mode == Mode::Pessimistic {
+            return self.lock(key, LockFor::Read).await;
         }
+        let keys = BTreeSet::from([key.clone()]);
+        Ok(self.client.read(keys, self.snapshot(), &self.log).await.remove(key))
     }
 
     async fn write(&mut self, key: &Key, change: Change) -> Result<(), ClientError> {
-        let is_known = self.changes.insert(key.clone(), change).is_some();
+        let is_known = self.buffer(key, change)?;
         if self.mode == Mode::Pessimistic && !is_known {
-            self.lock(key, false).await?;
+            self.lock(key, LockFor::Write).await?;
         }
         Ok(())
     }
 
-    /// Locks a key, and returns its newest value if that is wanted.
-    async fn lock(&mut self, key: &Key, return_values: bool) -> Result<Option<Value>, ClientError> {
-        let is_first_lock = self.primary.is_none();
-        let primary_lock = self.primary.get_or_insert_with(|| key.clone()).clone();
-        self.for_update_ts = self.for_update_ts.max(self.start_ts);
-        let mut backoff = Backoff::default();
-        loop {
-            let lock =
-                Mutation { op: Op::PessimisticLock.into(), key: key.clone(), ..Default::default() };
-            let request = PessimisticLockRequest {
-                mutations: vec![lock],
-                primary_lock: primary_lock.clone(),
-                start_version: self.start_ts,
-                lock_ttl: self.lock_ttl_ms(),
-                for_update_ts: self.for_update_ts,
-                is_first_lock,
-                // The store finds out if transactions wait for each other.
-                wait_timeout: self.client.options.rpc_timeout.as_millis() as i64 / 2,
-                return_values,
-                min_commit_ts: self.for_update_ts + 1,
-                ..Default::default()
-            };
-            let answer = self.client.ask(key, &self.log, &request).await;
-            let Some(error) = answer.errors.into_iter().next() else {
-                let is_there = answer.not_founds.first() == Some(&false);
-                return Ok(answer.values.into_iter().next().filter(|_| is_there));
-            };
-            if let Some(lock) = &error.locked {
-                if self.client.resolve(lock, 0, &self.log).await == Met::Alive {
-                    backoff.wait().await;
-                }
-            } else if error.conflict.is_some() {
-                // Somebody wrote the key since: its newest value counts.
-                self.for_update_ts = self.client.timestamp().await;
-            } else {
-                return Err(refused(&error));
-            }
+    /// Keeps a change for the commit. Returns true if it replaces an earlier one.
+    fn buffer(&mut self, key: &Key, change: Change) -> Result<bool, ClientError> {
+        match self.changes.insert(key.clone(), change) {
+            Some(Change::Insert(_) | Change::AssertAbsent) => Err(unsupported_condition()),
+            earlier => Ok(earlier.is_some()),
         }
+    }
+
+    /// Writes a key, or only checks it, on the condition that it has no value.
+    async fn require_absent(&mut self, key: &Key, change: Change) -> Result<(), ClientError> {
+        let is_pessimistic = self.mode == Mode::Pessimistic;
+        if self.changes.contains_key(key)
+            || is_pessimistic && matches!(change, Change::AssertAbsent)
+        {
+            return Err(unsupported_condition());
+        }
+        self.changes.insert(key.clone(), change);
+        if is_pessimistic {
+            self.lock(key, LockFor::Insert).await?;
+        }
+        Ok(())
+    }
+
+    fn snapshot(&self) -> Snapshot {
+        let is_stale = matches!(self.mode, Mode::Stale(_));
+        Snapshot::new(self.start_ts, is_stale, self.client.client.options.replica_read)
     }
 
     /// The life of a lock, which counts from the transaction's start.
     fn lock_ttl_ms(&self) -> u64 {
-        (self.deadline - self.began + LOCKS_OUTLAST).as_millis() as u64
+        let ttl = match self.pace {
+            Pace::Normal => self.deadline - self.began + LOCKS_OUTLAST,
+            Pace::KeptAlive | Pace::Stalling => self.began.elapsed() + SHORT_TTL,
+        };
+        ttl.as_millis() as u64
     }
+}
+
+fn unsupported_condition() -> ClientError {
+    let why = "an insert or existence check must be the transaction's only change to its key, \
+               and an existence check needs an optimistic transaction";
+    ClientError::new(Cause::RefusedByClient, why)
+}
+
+/// A time as a difference of timestamps.
+fn span(time: Duration) -> u64 {
+    composed(&Timestamp { physical: time.as_millis() as i64, ..Default::default() })
 }
 
 /// An error in the words of the store that refused a key.
@@ -366,6 +353,8 @@ fn refused(error: &KeyError) -> ClientError {
     };
     let why = if let Some(conflict) = &error.conflict {
         format!("{} was written since the transaction began", key(&conflict.key))
+    } else if let Some(exists) = &error.already_exist {
+        format!("{} exists already", key(&exists.key))
     } else if let Some(deadlock) = &error.deadlock {
         format!("transactions wait for each other: {}", key(&deadlock.lock_key))
     } else if error.retryable.is_empty() && error.abort.is_empty() {

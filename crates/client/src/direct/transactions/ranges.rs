@@ -62,7 +62,7 @@ impl DirectTransactions {
         end: &'a [u8],
     ) -> BoxFuture<'a, Result<Option<Key>, ClientError>> {
         async move {
-            self.resolve_range(start, end).await?;
+            self.resolve_range(start, end, None).await?;
             let keys = self.first_keys(start, end).await?;
             let Some(last) = keys.last().cloned() else { return Ok(None) };
             let steps = keys.into_iter().map(Step::Delete).collect();
@@ -76,10 +76,20 @@ impl DirectTransactions {
         .boxed()
     }
 
-    async fn resolve_range(&self, start: &[u8], end: &[u8]) -> Result<(), ClientError> {
+    /// Waits until a range has no locks. With a safe point, removes those up to it by force and
+    /// ignores the others.
+    pub(super) async fn resolve_range(
+        &self,
+        start: &[u8],
+        end: &[u8],
+        safe_point: Option<u64>,
+    ) -> Result<(), ClientError> {
         let mut backoff = Backoff::default();
         loop {
-            let max_version = self.timestamp().await;
+            let max_version = match safe_point {
+                Some(safe_point) => safe_point,
+                None => self.timestamp().await,
+            };
             let request = |start_key, end_key| ScanLockRequest {
                 start_key,
                 end_key,
@@ -96,7 +106,7 @@ impl DirectTransactions {
                 return Ok(());
             }
             for lock in locks {
-                self.resolve(&lock?, 0, &AttemptLog::default()).await;
+                self.resolve_lock(&lock?, 0, safe_point.is_some(), &AttemptLog::default()).await;
             }
             backoff.wait().await;
         }
@@ -128,7 +138,7 @@ impl DirectTransactions {
     }
 
     /// The bytes that precede every key on the wire.
-    fn keyspace(&self) -> Key {
+    pub(super) fn keyspace(&self) -> Key {
         match self.options.api_version {
             ApiVersion::V2 => KeyMode::Transactional.prefix().to_vec(),
             ApiVersion::V1 | ApiVersion::V1ttl => Key::new(),
