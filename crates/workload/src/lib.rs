@@ -14,7 +14,7 @@ use keys::Chooser;
 use plan::{
     config::{
         ApiVersion, ClientName, Config, TargetConfig, WorkloadConfig, WorkloadName,
-        WorkloadName::{Append, Bank, Counter, Set, TxnRegister},
+        WorkloadName::{Append, Bank, Counter, Set, Table, TxnRegister},
     },
     key_range::{CountedRange, ONE_MORE},
 };
@@ -85,7 +85,9 @@ impl Workload {
         let key = |number| match config.name {
             WorkloadName::YcsbA => ycsb::key(number),
             WorkloadName::Register => register::key(number),
-            name @ (Bank | Append | TxnRegister | Counter | Set) => transactions::key(name, number),
+            name @ (Bank | Append | TxnRegister | Counter | Set | Table) => {
+                transactions::key(name, number)
+            }
         };
         let prefixed = |number| [config.prefix.as_bytes(), &key(number)].concat();
         let keys = (0..config.keys).map(prefixed).collect();
@@ -135,7 +137,9 @@ impl Workload {
         let prefix = match self.config.name {
             WorkloadName::YcsbA => ycsb::PREFIX.to_vec(),
             WorkloadName::Register => register::PREFIX.to_vec(),
-            name @ (Bank | Append | TxnRegister | Counter | Set) => transactions::prefix(name),
+            name @ (Bank | Append | TxnRegister | Counter | Set | Table) => {
+                transactions::prefix(name)
+            }
         };
         let start = [self.config.prefix.as_bytes(), &prefix].concat();
         let mut end = start.clone();
@@ -207,7 +211,7 @@ impl Workload {
                     self.has_wide_scans,
                 ))
             }
-            name @ (Bank | Append | TxnRegister | Counter | Set) => {
+            name @ (Bank | Append | TxnRegister | Counter | Set | Table) => {
                 Kind::Transactions(Transactions::new(
                     name,
                     self.config.transactions.clone(),

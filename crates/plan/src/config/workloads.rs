@@ -28,6 +28,8 @@ pub enum WorkloadName {
     Counter,
     /// Transactions: inserts of new keys, all of which must be there at the end.
     Set,
+    /// Transactions: scans, inserts, deletes, locks and index writes, as a SQL layer makes them.
+    Table,
 }
 
 /// The definition of a workload. No field has a default.
@@ -47,6 +49,8 @@ pub struct WorkloadSpec {
     pub loads: bool,
     /// True if values are lists that transactions append to.
     pub lists: bool,
+    /// True if only the direct client has its operations.
+    pub needs_direct_client: bool,
     /// The default of `--keys`.
     pub keys_default: u64,
     /// The fewest keys that its operations need.
@@ -64,6 +68,7 @@ const YCSB_A: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: true,
     lists: false,
+    needs_direct_client: false,
     keys_default: 10_000,
     keys_min: 1,
     keys_max: u64::MAX,
@@ -77,6 +82,7 @@ const REGISTER: WorkloadSpec = WorkloadSpec {
     weighted_operations: true,
     loads: false,
     lists: false,
+    needs_direct_client: false,
     keys_default: 10,
     keys_min: 1,
     keys_max: u64::MAX,
@@ -90,6 +96,7 @@ const BANK: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: true,
     lists: false,
+    needs_direct_client: false,
     keys_default: 10,
     // A transfer needs two accounts, and one transaction reads all of them.
     keys_min: 2,
@@ -104,6 +111,7 @@ const APPEND: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: false,
     lists: true,
+    needs_direct_client: false,
     keys_default: 10,
     keys_min: 1,
     keys_max: u64::MAX,
@@ -117,6 +125,7 @@ const TXN_REGISTER: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: false,
     lists: false,
+    needs_direct_client: false,
     keys_default: 10,
     keys_min: 1,
     keys_max: u64::MAX,
@@ -130,6 +139,7 @@ const COUNTER: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: true,
     lists: false,
+    needs_direct_client: false,
     keys_default: 4,
     keys_min: 1,
     keys_max: u64::MAX,
@@ -143,7 +153,22 @@ const SET: WorkloadSpec = WorkloadSpec {
     weighted_operations: false,
     loads: false,
     lists: false,
+    needs_direct_client: false,
     keys_default: 10,
+    keys_min: 1,
+    keys_max: u64::MAX,
+    fuzzed_by_default: false,
+};
+
+const TABLE: WorkloadSpec = WorkloadSpec {
+    name: "table",
+    transactional: true,
+    uses_cas: false,
+    weighted_operations: false,
+    loads: false,
+    lists: false,
+    needs_direct_client: true,
+    keys_default: 20,
     keys_min: 1,
     keys_max: u64::MAX,
     fuzzed_by_default: false,
@@ -160,6 +185,7 @@ impl WorkloadName {
             Self::TxnRegister => &TXN_REGISTER,
             Self::Counter => &COUNTER,
             Self::Set => &SET,
+            Self::Table => &TABLE,
         }
     }
 

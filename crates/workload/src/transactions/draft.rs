@@ -24,6 +24,8 @@ enum Then {
     Transfer(i64, [Value; 2]),
     /// The number that was read becomes one more.
     Increment(Value),
+    /// The first steps again, which only read.
+    Reread,
 }
 
 impl Draft {
@@ -37,11 +39,18 @@ impl Draft {
         Self::new(Mode::Optimistic, keys.into_iter().map(Step::Read).collect())
     }
 
+    /// Two reads of these keys in one snapshot.
+    pub fn rereads(keys: impl IntoIterator<Item = Key>) -> Self {
+        Self { then: Then::Reread, ..Self::reads(keys) }
+    }
+
     /// This transaction; one that only reads may see the state of `ms` milliseconds before it
     /// begins.
     pub(crate) fn of_the_past(self, ms: u32) -> Self {
-        let only_reads = self.steps.iter().all(|step| matches!(step, Step::Read(_)));
-        let is_stale = ms > 0 && only_reads && self.then == Then::Nothing;
+        let only_reads =
+            self.steps.iter().all(|step| matches!(step, Step::Read(_) | Step::Scan(_)));
+        let is_stale =
+            ms > 0 && self.mode != Mode::Latest && only_reads && self.then == Then::Nothing;
         Self { mode: if is_stale { Mode::Stale(ms) } else { self.mode }, ..self }
     }
 
@@ -66,6 +75,7 @@ impl Draft {
         };
         match &self.then {
             Then::Nothing => Vec::new(),
+            Then::Reread => self.steps.clone(),
             Then::Transfer(amount, unique) => match (number(0), number(1)) {
                 (Some(from), Some(to)) if from >= *amount => {
                     vec![write(0, from - amount, &unique[0]), write(1, to + amount, &unique[1])]
@@ -81,7 +91,7 @@ impl Draft {
 
 /// A read of a key that is written afterwards. An optimistic transaction fails if somebody else
 /// writes it meanwhile, a pessimistic one needs a lock for that.
-fn for_update(mode: Mode, key: Key) -> Step {
+pub(super) fn for_update(mode: Mode, key: Key) -> Step {
     match mode {
         Mode::Pessimistic => Step::ReadLocked(key),
         Mode::Optimistic | Mode::Stale(_) | Mode::Latest => Step::Read(key),

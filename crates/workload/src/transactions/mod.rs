@@ -1,10 +1,11 @@
-//! Workloads of transactions: a bank, lists, registers, counters and a set.
+//! Workloads of transactions: a bank, lists, registers, counters, a set and a table.
 //!
 //! In: a generator of random numbers, and the answers that a client read. Out: [`Draft`]s. A draft
 //! is a transaction whose last writes may depend on what it reads. Every written value is unique:
 //! a number that means something is followed by the client's next value.
 
 mod draft;
+mod table;
 
 pub use draft::Draft;
 
@@ -16,7 +17,7 @@ use plan::{
 };
 use rand::RngExt;
 use rand_chacha::ChaCha12Rng;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The largest amount of a transfer.
 const AMOUNT_MAX: i64 = 10;
@@ -38,6 +39,8 @@ pub(crate) struct Transactions {
     generations: BTreeMap<Key, u64>,
     /// The last keys that were inserted.
     inserted: Vec<Key>,
+    /// The rows of the table that existed when this client last saw them.
+    present: BTreeSet<Key>,
 }
 
 /// The prefix of a workload's keys.
@@ -59,7 +62,7 @@ impl Transactions {
         keys: Vec<Key>,
     ) -> Self {
         let (generations, inserted) = (BTreeMap::new(), Vec::new());
-        Self { name, config, rng, chooser, keys, generations, inserted }
+        Self { name, config, rng, chooser, keys, generations, inserted, present: BTreeSet::new() }
     }
 
     /// The next transaction.
@@ -70,6 +73,7 @@ impl Transactions {
     fn draw(&mut self, values: &mut Values) -> Draft {
         let mode = self.mode();
         match self.name {
+            WorkloadName::Table => self.table(mode, values),
             WorkloadName::Bank if self.rng.random() => Draft::reads(self.keys.clone()),
             WorkloadName::Bank => {
                 let from = self.chooser.choose(&mut self.rng);
@@ -152,6 +156,7 @@ impl Transactions {
         };
         for (step, seen) in request.steps_seen(Some(&**committed)) {
             match (step, seen) {
+                _ if self.name == WorkloadName::Table => self.observe_row(step, seen),
                 (Step::Read(key), Some(Seen::List(list))) if list.len() >= LIST_MAX => {
                     let Some((slot, generation)) = self.slot(key) else { continue };
                     let known = self.generations.entry(slot).or_default();
