@@ -1,8 +1,8 @@
 //! The flags of workloads that use transactions.
 
 use super::parse_ms;
-use clap::Args;
-use plan::config::{TransactionConfig, TransactionMode};
+use clap::{Args, ValueEnum, builder::PossibleValue};
+use plan::config::{TransactionConfig, TransactionFeature, TransactionMode};
 
 /// The flags of workloads that use transactions.
 #[derive(Debug, Args)]
@@ -17,7 +17,7 @@ pub struct TransactionArgs {
     /// Commit transactions on one region in one phase
     #[arg(long = "1pc", hide_short_help = true)]
     pub one_pc: bool,
-    /// Largest number of keys in a transaction of append, txn-register and set
+    /// Largest number of keys in a transaction of append, txn-register, set and table
     #[arg(long, value_name = "N", default_value_t = TransactionConfig::default().length_max)]
     #[arg(hide_short_help = true)]
     pub max_txn_length: u32,
@@ -28,18 +28,67 @@ pub struct TransactionArgs {
     #[arg(long, value_name = "TIME", default_value = "0", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub read_staleness: u64,
+    /// Optional behaviour of the direct client, separated by commas
+    #[arg(
+        long,
+        value_enum,
+        value_name = "FEATURES",
+        value_delimiter = ',',
+        hide_short_help = true
+    )]
+    pub txn_features: Vec<FeatureChoice>,
+    /// Run garbage collection, with long-running snapshots that read across it
+    ///
+    /// Only on real clusters that the tester starts. Needs a --time of 40 seconds or more.
+    #[arg(long, hide_short_help = true)]
+    pub gc: bool,
+}
+
+/// A value of `--txn-features`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FeatureChoice {
+    /// This feature.
+    One(TransactionFeature),
+    /// Every feature that fits the other flags.
+    All,
+}
+
+impl ValueEnum for FeatureChoice {
+    fn value_variants<'a>() -> &'a [Self] {
+        static VARIANTS: std::sync::LazyLock<Vec<FeatureChoice>> = std::sync::LazyLock::new(|| {
+            let features = TransactionFeature::value_variants().iter().copied();
+            features.map(FeatureChoice::One).chain([FeatureChoice::All]).collect()
+        });
+        &VARIANTS
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        match self {
+            Self::One(feature) => feature.to_possible_value(),
+            Self::All => Some(PossibleValue::new("all").help("All that fit the other flags")),
+        }
+    }
 }
 
 impl TransactionArgs {
     /// Returns the unchecked settings.
     pub fn config(&self) -> TransactionConfig {
-        TransactionConfig {
+        let mut config = TransactionConfig {
             mode: self.txn_mode,
             async_commit: self.async_commit,
             one_pc: self.one_pc,
             length_max: self.max_txn_length,
             // A time that does not fit is beyond the bound, and refused.
             read_staleness_ms: u32::try_from(self.read_staleness).unwrap_or(u32::MAX),
+            gc: self.gc,
+            ..TransactionConfig::default()
+        };
+        for choice in &self.txn_features {
+            match choice {
+                FeatureChoice::One(feature) => _ = config.features.insert(*feature),
+                FeatureChoice::All => config.features.extend(config.possible_features()),
+            }
         }
+        config
     }
 }

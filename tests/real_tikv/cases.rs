@@ -125,6 +125,10 @@ cases! {
     // Without faults: a follower panics if it loses a read-index response (tikv/tikv#20000).
     reads_of_followers: "--workload register --replica-read follower --client direct --time 6" []
     reads_of_any_replica: "--workload ycsb-a --replica-read any --client direct --time 6" []
+    transaction_steps: "--workload table --regions 3 --replica-read any --time 20" []
+    transaction_features: "--workload table --keys 8 --regions 3 --async-commit --1pc \
+                           --txn-features all --time 30" []
+    garbage_collection: "--workload table --gc --pause-ms-max 2000 --time 45" []
     lie_forget_write: "--lie forget-write --keys 5 --time 10" []
     lie_deny_write: "--lie deny-write --keys 5 --time 10" []
     lie_stale_read: "--lie stale-read --workload register --keys 5 --time 10" []

@@ -7,10 +7,10 @@ use super::case::Case;
 use nemesis::FaultKind;
 use plan::{
     Plan,
-    config::{Lie, OperationName, ReplicaRead, WorkloadConfig},
+    config::{Lie, OperationName, ReplicaRead, WorkloadConfig, WorkloadName},
 };
 use serde_json::{Value, json};
-use std::{fs, path::Path};
+use std::{collections::BTreeSet, fs, path::Path};
 
 /// PD can fail to open its region storage after a power failure (docs/track-record.md).
 const KNOWN_PD_CRASH: &str = "ErrLevelDBOpen";
@@ -37,7 +37,34 @@ pub fn unmet(case: &Case, plan: &Plan, run: &Path, code: Option<i32>) -> Vec<Str
     if !lies {
         unmet.extend(of_workload(workload, &verdict));
     }
+    if workload.name == WorkloadName::Table {
+        unmet.extend(missing_steps(run).into_iter().map(|it| format!("no {it} was committed")));
+    }
     unmet
+}
+
+/// The steps of the workload `table`, as a history spells them, that no committed transaction has.
+fn missing_steps(run: &Path) -> BTreeSet<&'static str> {
+    let mut missing = BTreeSet::from([
+        r#"["r","#,
+        r#"["r-locked","#,
+        r#"["w","#,
+        r#"["w-unlocked","#,
+        r#"["delete","#,
+        r#"["insert","#,
+        r#"["assert-absent","#,
+        r#"["lock","#,
+        r#"["scan","#,
+        r#""reverse":true"#,
+        r#""latest""#,
+    ]);
+    let history = fs::read_to_string(run.join("history.jsonl")).expect("a history");
+    let events = history.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
+    for event in events.filter(|event| event["type"] == "ok" && event["f"] == "txn") {
+        let transaction = event.to_string();
+        missing.retain(|step| !transaction.contains(step));
+    }
+    missing
 }
 
 /// The operations that `--operations` names.
@@ -72,6 +99,8 @@ fn of_modes(workload: &WorkloadConfig, verdict: &Value) -> Vec<String> {
         ("--lie", workload.lie.is_some()),
         ("--replica-read", workload.replica_read != ReplicaRead::Leader),
         ("--read-staleness", workload.transactions.read_staleness_ms > 0),
+        ("--txn-features", !workload.transactions.features.is_empty()),
+        ("--gc", workload.transactions.gc),
     ];
     let took_effect = |flag| {
         list(&verdict["modes"])

@@ -17,7 +17,7 @@ use serde_json::Value;
 use std::{io, path::Path};
 
 /// The flags and their fields in a plan, for sentences that name the flag.
-const FIELDS: [(&str, &str); 29] = [
+const FIELDS: [(&str, &str); 31] = [
     ("--name", "config.name"),
     ("--time-ms", "config.time-ms"),
     ("--value-bytes", "config.workload.value-bytes"),
@@ -44,6 +44,8 @@ const FIELDS: [(&str, &str); 29] = [
     ("--txn-mode", "config.workload.transactions"),
     ("--max-txn-length", "config.workload.transactions.length-max"),
     ("--read-staleness", "config.workload.transactions.read-staleness-ms"),
+    ("--txn-features", "config.workload.transactions.features"),
+    ("--gc", "config.workload.transactions.gc"),
     ("--pause-ms-min", "config.nemesis.pause-ms-min"),
     ("--pause-ms-max", "config.nemesis.pause-ms-max"),
     ("--region-max-keys", "config.cluster.region-max-keys"),

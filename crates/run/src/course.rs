@@ -14,6 +14,7 @@ use super::{
     event_lines::EventLines,
     fail_fast::{self, FailFast},
     leaders::LeadersWatched,
+    transaction_features,
     watcher::{self, Ending, RunObserver, Watcher},
 };
 use crate::{
@@ -331,7 +332,9 @@ impl Course<'_> {
             let _ = stop.send(true);
             ended.map(|ending| (ending, after))
         };
-        let (mut worked, (), ended) = tokio::join!(hurt, workers.work(&stop_signal), until_over);
+        let collect = self.stage.collect_garbage(&workers.recording, &stop_signal);
+        let (mut worked, (), (), ended) =
+            tokio::join!(hurt, workers.work(&stop_signal), collect, until_over);
         workers.recording.emit(RunEvent::Work(false));
         if let (Ending::Early(why), after) = ended? {
             worked.interrupted = why == Why::Interrupted;
@@ -447,7 +450,8 @@ impl ClusterUnderTest for UnderTest {
                 let client = direct_options(config).with_security(self.security());
                 let client =
                     DirectClient::new(endpoints.clone(), with_transport(self, config, client));
-                DirectTransactions::new(client, options.clone(), abandoning)
+                let features = transaction_features::of(config);
+                DirectTransactions::with_features(client, options.clone(), abandoning, features)
             };
             if workload.client == ClientName::Direct {
                 return Arc::new(direct(self.abandoning()));

@@ -13,6 +13,7 @@ pub mod course;
 mod error;
 mod event_lines;
 mod fail_fast;
+mod gc;
 pub mod interrupt;
 mod leaders;
 pub mod listener;
@@ -26,6 +27,7 @@ pub mod scenario;
 pub mod simulate;
 pub mod stage;
 mod timestamps;
+mod transaction_features;
 mod watcher;
 mod workers;
 

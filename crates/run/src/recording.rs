@@ -296,6 +296,18 @@ impl Client {
         draft: &Draft,
         timeout: Duration,
     ) -> (Operation, Outcome) {
+        self.transact_with_pause(library, kind, draft, timeout, async {}).await
+    }
+
+    /// Like [`Self::transact`], with a pause after the draft's first steps.
+    pub(crate) async fn transact_with_pause(
+        &mut self,
+        library: &dyn RawKv,
+        kind: &str,
+        draft: &Draft,
+        timeout: Duration,
+        pause: impl Future<Output = ()>,
+    ) -> (Operation, Outcome) {
         let invoked_ns = self.shared.clock.now_ns().max(self.free_ns);
         self.shared.note_open(self.id, Some(invoked_ns));
         let begun = library.begin(draft.mode, &draft.steps, timeout).await;
@@ -306,7 +318,10 @@ impl Client {
         let operation = Operation::Transaction(Box::new(transaction));
         let records = self.invoked(&operation, invoked_ns);
         let reply = match begun {
-            Ok(open) => open.commit(writes).await,
+            Ok(open) => {
+                pause.await;
+                open.commit(writes).await
+            }
             Err(reply) => reply,
         };
         self.shared.note_open(self.id, None);

@@ -8,8 +8,11 @@
 use crate::{
     IDLE_BEYOND_PAUSE_MS, RunError,
     clock::Clock,
-    counting, reading_again,
+    counting,
+    gc::Collector,
+    reading_again,
     recording::Recording,
+    transaction_features,
     workers::{Libraries, Workers},
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
@@ -21,6 +24,7 @@ use plan::{
 };
 use std::{path::Path, sync::Arc, time::Duration};
 use targets::observed_cluster::ObservedCluster;
+use tokio::sync::watch;
 use workload::Workload;
 
 /// The time in which the keys must be counted.
@@ -141,7 +145,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             }
         };
         let all = libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]);
-        let counts = all.map(|library| library.replica_reads());
+        let counts = all.clone().map(|library| library.replica_reads());
         let reads = read_mode.map(|name| ModeEffect {
             name: name.into(),
             times: counts.clone().map(|it| it.served).sum(),
@@ -153,7 +157,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             times: batched.responses(),
             tries: Some(batched.requests()),
         });
-        lie.into_iter().chain(reads).chain(transport).collect()
+        let count = |effect| all.clone().map(|library| library.transaction_effects(effect)).sum();
+        let features = transaction_features::effects(&self.plan.config, count);
+        lie.into_iter().chain(reads).chain(transport).chain(features).collect()
     }
 
     fn lone_library(&self) -> Arc<dyn RawKv> {
@@ -162,7 +168,28 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             return Arc::new(client);
         }
         let options = transactional_options(&self.plan.config, self.op_timeout());
-        Arc::new(DirectTransactions::new(client, options, Arc::default()))
+        let features = transaction_features::of(&self.plan.config);
+        Arc::new(DirectTransactions::with_features(client, options, Arc::default(), features))
+    }
+
+    /// Runs garbage collection until the clients stop, if the plan has it.
+    pub(crate) async fn collect_garbage(
+        &self,
+        recording: &Arc<Recording>,
+        stop: &watch::Receiver<bool>,
+    ) {
+        let config = &self.plan.config;
+        if !config.workload.transactions.gc {
+            return;
+        }
+        let options = transactional_options(config, self.idle_op_timeout());
+        let client = DirectTransactions::new(self.direct_library(), options, Arc::default());
+        let CountedRange { start, end, .. } = self.counted_range();
+        let range = (start.into_bytes(), end.into_bytes());
+        let staleness =
+            Duration::from_millis(config.workload.transactions.read_staleness_ms.into());
+        let recording = Arc::clone(recording);
+        Collector::new(client, recording, range, self.idle_op_timeout(), staleness).run(stop).await;
     }
 
     fn libraries(&self) -> Libraries {

@@ -18,7 +18,7 @@ const PARTS: [(&str, &str); 4] = [
 ];
 
 /// The options that random plans never vary, each with the reason.
-const NOT_SEARCHED: [(&str, &str); 14] = [
+const NOT_SEARCHED: [(&str, &str); 16] = [
     ("/cluster/defects", "the user chooses what is under test"),
     ("/cluster/disk-faults", "follows from the faults"),
     ("/cluster/network", "follows from the faults"),
@@ -31,6 +31,8 @@ const NOT_SEARCHED: [(&str, &str); 14] = [
     ("/workload/lie", "makes a correct cluster look wrong on purpose"),
     ("/workload/op-timeout-ms", "the lengths of faults vary around it instead"),
     ("/workload/prefix", "the user chooses where keys may be written"),
+    ("/workload/transactions/features", "drawing them would change what existing seeds mean"),
+    ("/workload/transactions/gc", "real binaries only"),
     ("/workload/transactions/mode", "the default draws a mode for each transaction"),
     ("/workload/transport", "simulations lack it, and drawing it would change existing seeds"),
 ];

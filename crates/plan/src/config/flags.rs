@@ -71,6 +71,8 @@ impl Config {
         flag("max-txn-length", mine.length_max.to_string(), default.length_max.to_string());
         let staleness = |of: &TransactionConfig| seconds(of.read_staleness_ms.into());
         flag("read-staleness", staleness(mine), staleness(default));
+        let features: Vec<_> = mine.features.iter().map(value_name).collect();
+        flag("txn-features", features.join(","), String::new());
         let prefix =
             if matches!(self.target, TargetConfig::Attach(_)) { ATTACHED_PREFIX } else { "" };
         flag("prefix", work.prefix.clone(), prefix.to_owned());
@@ -85,6 +87,7 @@ impl Config {
         flags.extend(self.cluster.enable_ttl.then(|| "--enable-ttl".to_owned()));
         flags.extend(work.transactions.async_commit.then(|| "--async-commit".to_owned()));
         flags.extend(work.transactions.one_pc.then(|| "--1pc".to_owned()));
+        flags.extend(work.transactions.gc.then(|| "--gc".to_owned()));
         flags.extend(self.target.flags());
         flags
     }

@@ -24,7 +24,7 @@ pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
-pub use transactions::{TransactionConfig, TransactionMode};
+pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
 pub use workloads::{WorkloadName, WorkloadSpec};
 

@@ -3,10 +3,11 @@
 //! In: values as the command line gives them. Out: [`TransactionConfig`], or one sentence that says
 //! which flag to leave out, where a target or a client has no transactions.
 
-use super::{AtomicMode, ClientName, ReplicaRead, TargetConfig, WorkloadConfig, WorkloadName};
+use super::{AtomicMode, ClientName, TargetConfig, WorkloadConfig, WorkloadName};
 use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// The oldest snapshot to read on an attached cluster, well inside TiDB's shortest GC life time.
 const ATTACHED_STALENESS_MS_MAX: u32 = 60_000;
@@ -29,6 +30,40 @@ pub struct TransactionConfig {
     /// present one.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub read_staleness_ms: u32,
+    /// Optional behaviour of the direct client.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub features: BTreeSet<TransactionFeature>,
+    /// The tester advances the GC safe point, and long-running snapshots read across it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub gc: bool,
+}
+
+/// Optional behaviour of the direct client's transactions.
+#[derive(
+    Debug,
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    clap::ValueEnum,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum TransactionFeature {
+    /// Pessimistic locks are granted in spite of newer versions
+    FairLocking,
+    /// Transactions outlast the TTL of their locks, and extend it
+    Heartbeats,
+    /// Async and one-phase commits fall back to two phases
+    AsyncFallback,
+    /// Clients stall until their locks expire, and then go on
+    Stalls,
+    /// Write requests arrive late, or twice
+    LateRequests,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes it so")]
@@ -59,11 +94,32 @@ impl Default for TransactionConfig {
             one_pc: false,
             length_max: 4,
             read_staleness_ms: 0,
+            features: BTreeSet::new(),
+            gc: false,
         }
     }
 }
 
 impl TransactionConfig {
+    /// Returns the features that can take effect with the other settings.
+    pub fn possible_features(&self) -> BTreeSet<TransactionFeature> {
+        let all = <TransactionFeature as clap::ValueEnum>::value_variants().iter().copied();
+        all.filter(|feature| self.obstacle(*feature).is_none()).collect()
+    }
+
+    /// Returns what keeps a feature from taking effect, and the remedy.
+    fn obstacle(&self, feature: TransactionFeature) -> Option<&'static str> {
+        match feature {
+            TransactionFeature::FairLocking if self.mode == TransactionMode::Optimistic => {
+                Some("fair-locking needs pessimistic ones: use --txn-mode pessimistic or both")
+            }
+            TransactionFeature::AsyncFallback if !self.async_commit && !self.one_pc => {
+                Some("async-fallback needs --async-commit or --1pc")
+            }
+            _ => None,
+        }
+    }
+
     /// Returns true if nothing was chosen.
     pub(super) fn is_default(&self) -> bool {
         *self == Self::default()
@@ -81,13 +137,22 @@ impl WorkloadConfig {
             } else {
                 let names: Vec<_> = WorkloadName::transactional().map(WorkloadName::name).collect();
                 refuse(format!(
-                    "--txn-mode, --async-commit, --1pc, --max-txn-length and --read-staleness are about transactions, and \
-                     workload {name} has none: use one of --workload {}",
+                    "--txn-mode, --async-commit, --1pc, --max-txn-length, --read-staleness, \
+                     --txn-features and --gc are about transactions, and workload {name} has none: use one of --workload {}",
                     names.join(", ")
                 ))
             };
         }
+        let transactions = &self.transactions;
+        let obstacle = transactions.features.iter().find_map(|it| transactions.obstacle(*it));
+        let is_direct = self.client == ClientName::Direct;
         let instead = match target {
+            TargetConfig::Attach(_) if transactions.gc => {
+                "--gc moves the safe point of the whole cluster, so it is not for attached ones"
+            }
+            TargetConfig::Embedded | TargetConfig::Simulated if transactions.gc => {
+                "the embedded cluster has no GC: use --gc with --target binaries"
+            }
             TargetConfig::Attach(_)
                 if self.transactions.read_staleness_ms > ATTACHED_STALENESS_MS_MAX =>
             {
@@ -103,14 +168,20 @@ impl WorkloadConfig {
                 "tikv-client has no stale reads for --read-staleness: use --client direct"
             }
             _ if self.lie.is_some() => "--lie is about single operations: leave it out",
-            _ if self.replica_read != ReplicaRead::Leader => {
-                "--replica-read is about single operations: leave it out"
+            _ if self.name.spec().needs_direct_client && !is_direct => {
+                "only --client direct has all of their steps"
+            }
+            _ if !transactions.features.is_empty() && !is_direct => {
+                "--txn-features needs --client direct"
             }
             _ if self.atomic != AtomicMode::Off => {
                 "--atomic is about single operations: leave it out"
             }
             _ if self.transactions.length_max == 0 => "--max-txn-length is 0: use 1 or more",
-            _ => return self.name.check_keys(self.keys),
+            _ => match obstacle {
+                Some(obstacle) => obstacle,
+                None => return self.name.check_keys(self.keys),
+            },
         };
         refuse(format!("--workload {name} uses transactions, and {instead}"))
     }

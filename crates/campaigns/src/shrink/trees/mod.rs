@@ -21,7 +21,7 @@ use in_turn::InTurn;
 use nemesis::Action;
 use plan::{
     Plan,
-    config::{ApiVersion, Config, Distribution, OperationWeights},
+    config::{ApiVersion, Config, Distribution, OperationWeights, TransactionConfig},
 };
 use proptest::strategy::ValueTree;
 use shapes::{Listed, SmallerNumber, WithoutFaults};
@@ -47,6 +47,7 @@ pub enum PlanPart {
     Read,
     ApiVersion,
     Staleness,
+    Transactions,
     Settings,
 }
 
@@ -60,7 +61,7 @@ pub type PlanTree = Box<dyn ValueTree<Value = Plan>>;
 
 impl PlanPart {
     /// All parts.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::Faults,
         Self::Clients,
         Self::Operations,
@@ -78,6 +79,7 @@ impl PlanPart {
         Self::Read,
         Self::ApiVersion,
         Self::Staleness,
+        Self::Transactions,
         Self::Settings,
     ];
 
@@ -145,6 +147,7 @@ impl PlanPart {
             Self::Staleness => {
                 usual(plan, |config| config.workload.transactions.read_staleness_ms = 0)
             }
+            Self::Transactions => Box::new(Listed::new(plan, plainer_transactions(plan))),
             Self::Settings => Box::new(Listed::new(plan, settings::fewer(plan))),
             Self::Distribution => {
                 usual(plan, |config| config.workload.distribution = Distribution::Uniform)
@@ -159,6 +162,21 @@ fn usual(plan: &Plan, set: impl Fn(&mut Config)) -> PlanTree {
     set(&mut usual.config);
     let is_simpler = usual != *plan;
     Box::new(Listed::new(plan, is_simpler.then_some(usual).into_iter().collect()))
+}
+
+/// Returns plans without GC, without all optional features of transactions, and without each.
+fn plainer_transactions(plan: &Plan) -> Vec<Plan> {
+    let without = |remove: &dyn Fn(&mut TransactionConfig)| {
+        let mut plainer = plan.clone();
+        remove(&mut plainer.config.workload.transactions);
+        plainer
+    };
+    let mut plans = vec![without(&|it| it.gc = false), without(&|it| it.features.clear())];
+    let features = &plan.config.workload.transactions.features;
+    plans.extend(features.iter().map(|feature| without(&|it| _ = it.features.remove(feature))));
+    plans.retain(|plainer| plainer != plan);
+    plans.dedup();
+    plans
 }
 
 /// Returns plans with fewer clients, the fewest first: one, then one busy and one idle, and so on,
