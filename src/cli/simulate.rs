@@ -42,6 +42,7 @@ impl SimulateArgs {
                     ));
                 }
                 config.target = TargetConfig::Simulated;
+                config.workload.check_transport(&config.target)?;
                 Plan::draw(config)?
             }
             Some(path) => {

@@ -18,7 +18,8 @@ fn batch_transport() {
     let (tikv, pd) = (binary("TIKV_SERVER"), binary("PD_SERVER"));
     let mut tester = place.start(&format!(
         "test --target binaries --tikv-server {tikv} --pd-server {pd} --stores 3 --transport batch \
-         --workload bank --nemesis partition-leader --time 20 --seed 1"
+         --workload set --concurrency 12 --nemesis partition-leader --nemesis-interval 8 --time 25 \
+         --seed 1"
     ));
     let mut pages = BTreeMap::new();
     while tester.try_wait().expect("a child").is_none() {
