@@ -57,10 +57,12 @@ pub use collect::Collector;
 pub use deprecated::Operations;
 pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
+pub use padding::{split_tag, with_tag_apart};
 pub use proof::{KeyProof, Proof, ProofLine, prove};
 pub use transactions::TransactionsProof;
 pub use verdict::{
-    Anomalous, AnomalyKind, CallKind, Content, Contradiction, Counterexample, DecidedBy, Explained,
-    Finding, FindingKind, FindingRole, KeyCount, KeyVerdict, OlderState, OperationCounts,
-    Participant, Searched, Stretch, Timestamps, TransactionsVerdict, Undecided, Validity, Verdict,
+    Anomalous, AnomalyKind, CallKind, Content, Contradiction, Counterexample, DecidedBy,
+    Dependency, DependencyKind, Explained, Finding, FindingKind, FindingRole, KeyCount, KeyVerdict,
+    OlderState, OperationCounts, Participant, Searched, Stretch, Timestamps, TransactionsVerdict,
+    Undecided, Validity, Verdict,
 };

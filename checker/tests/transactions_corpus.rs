@@ -76,6 +76,29 @@ fn each_is_judged_as_expected_and_called_by_its_name() {
 }
 
 #[test]
+fn the_cycle_of_an_anomaly_is_closed_and_has_the_edges_of_its_kind() {
+    use checker::DependencyKind::{RealTime, Rw, Ww};
+    for (name, _) in expected() {
+        let said = judged(&name);
+        for checker::Anomalous { kind, cycle, .. } in said.anomalies.iter().chain(&said.allowed) {
+            let next = cycle.iter().cycle().skip(1);
+            assert!(cycle.iter().zip(next).all(|(it, next)| it.to == next.from), "{name}");
+            let count = |kind| cycle.iter().filter(|it| it.kind == kind).count();
+            let fits = match kind {
+                AnomalyKind::DirtyWrite => count(Ww) >= 2 && count(Ww) == cycle.len(),
+                AnomalyKind::CircularFlow => !cycle.is_empty() && count(Rw) == 0,
+                AnomalyKind::ReadSkew => count(Rw) == 1,
+                AnomalyKind::LostUpdate => count(Rw) >= 1,
+                AnomalyKind::StaleRead => count(Rw) == 1 && count(RealTime) >= 1,
+                AnomalyKind::LongFork | AnomalyKind::WriteSkew => count(Rw) >= 2,
+                _ => true,
+            };
+            assert!(fits, "{name}: {kind}: {cycle:?}");
+        }
+    }
+}
+
+#[test]
 fn every_counterexample_is_a_history_that_is_judged_like_the_whole() {
     for (name, _) in expected().into_iter().filter(|(_, it)| it.verdict == Validity::Invalid) {
         let said = judged(&name);

@@ -13,7 +13,7 @@ use super::versions::{NONE, Version};
 use super::{Anomaly, Clock, Found, Link};
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::lanes::{self, Drawn};
-use crate::padding::unpadded;
+use crate::padding::{unpadded, with_tag_apart};
 use crate::verdict::{AnomalyKind, Counterexample};
 
 /// The most elements of a list that are shown.
@@ -85,7 +85,7 @@ fn order(begins: impl Iterator<Item = (u64, u64)>) -> Vec<usize> {
 
 /// A value without the dots that pad it to its length.
 fn read_by_people(value: &[u8]) -> String {
-    unpadded(&Text(value.to_vec()).to_string()).to_owned()
+    with_tag_apart(unpadded(&Text(value.to_vec()).to_string()))
 }
 
 fn step((step, seen): &(Step, Option<Seen>)) -> String {

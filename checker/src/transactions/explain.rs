@@ -3,6 +3,8 @@
 //! In: an anomaly, and the transactions that it names. Out: an [`Anomalous`]. It judges parts again
 //! and again, and decides nothing itself.
 
+mod cycle;
+
 use std::cell::Cell;
 
 use super::part::Part;
@@ -69,11 +71,13 @@ pub(super) fn explained_by(
         sentence.0.push_str("; lists are shown without what others appended");
     }
     let counterexample = description::counterexample(&part, sentence, !is_minimal);
-    Some(Anomalous { kind: smallest.kind, counterexample })
+    let cycle = cycle::of(&recorded, &found.versions, smallest);
+    Some(Anomalous { kind: smallest.kind, counterexample, cycle })
 }
 
 /// An anomaly whose transactions are not wrong without others.
 fn unexplained(part: &Part, kind: AnomalyKind) -> Anomalous {
     let sentence = format!("{kind}; these transactions show it together with others");
-    Anomalous { kind, counterexample: description::counterexample(part, (sentence, None), true) }
+    let counterexample = description::counterexample(part, (sentence, None), true);
+    Anomalous { kind, counterexample, cycle: Vec::new() }
 }

@@ -6,12 +6,14 @@
 
 mod anomaly;
 mod counterexample;
+mod dependency;
 mod finding;
 mod transactions;
 mod validity;
 
 pub use anomaly::AnomalyKind;
 pub use counterexample::{Counterexample, Explained};
+pub use dependency::{Dependency, DependencyKind};
 pub use finding::{CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant};
 pub(crate) use transactions::FOLLOWED_MAX;
 pub use transactions::{Anomalous, Timestamps, TransactionsVerdict};

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::anomaly::AnomalyKind;
 use super::counterexample::Counterexample;
+use super::dependency::Dependency;
 use super::validity::Validity;
 
 /// The largest number of transactions that a person can follow.
@@ -68,6 +69,9 @@ pub struct Anomalous {
     pub kind: AnomalyKind,
     /// The transactions that show it.
     pub counterexample: Counterexample,
+    /// The dependency cycle among them, each edge leading to the next; empty if it is not a cycle.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub cycle: Vec<Dependency>,
 }
 
 /// The worth of a history's timestamps.

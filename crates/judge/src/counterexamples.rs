@@ -10,7 +10,7 @@
 //! give the places of the operations in its file.
 
 use crate::{JudgeError, Judgement, Places};
-use checker::{Anomalous, Counterexample, Finding, KeyVerdict};
+use checker::{Anomalous, Counterexample, Dependency, Finding, KeyVerdict};
 use histories::{Header, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
 use serde_json::json;
@@ -52,7 +52,7 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
         }
     }
     let transactions = judgement.checked.transactions.iter();
-    for Anomalous { kind, counterexample: found } in
+    for Anomalous { kind, counterexample: found, cycle } in
         transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
@@ -61,8 +61,16 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
         lines.extend(places(found, &judgement.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
+        lines.extend((!cycle.is_empty()).then(|| format!("  {}", cycle_line(cycle))));
     }
     lines
+}
+
+/// A dependency cycle in one line: `T2 ─[rw on x]→ T1 ─[real time]→ T2`.
+pub fn cycle_line(cycle: &[Dependency]) -> String {
+    let first = cycle.first().map(|edge| format!("T{}", edge.from));
+    let edges = cycle.iter().map(|edge| format!(" ─[{edge}]→ T{}", edge.to));
+    first.into_iter().chain(edges).collect()
 }
 
 /// The counterexamples of a judgement, each with the name of its key or anomaly.

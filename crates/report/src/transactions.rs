@@ -69,7 +69,7 @@ pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<Endi
         rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
     }
-    for Anomalous { kind, counterexample } in anomalies.by_ref().take(NAMED_MAX) {
+    for Anomalous { kind, counterexample, .. } in anomalies.by_ref().take(NAMED_MAX) {
         let sentence = cut(&counterexample.sentence, SENTENCE_MAX);
         rows.push(EndingRow::prose("also", format!("{kind}: {sentence}")));
     }

@@ -27,7 +27,7 @@ pub fn drawn(judgement: &Judgement) -> impl Iterator<Item = (u64, WholeOperation
 
 /// Returns the sections, one for each anomaly.
 pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
-    html! { @for Anomalous { kind, counterexample: found } in anomalies(judgement) {
+    html! { @for Anomalous { kind, counterexample: found, .. } in anomalies(judgement) {
         @let (operations, clash) = (&found.operations, found.about.as_slice());
         section {
             h2 { "What went wrong: " (kind) }
