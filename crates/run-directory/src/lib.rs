@@ -158,7 +158,6 @@ mod tests {
         let runs = tempfile::tempdir().expect("a directory");
         let first = RunDirectory::create(runs.path(), "a").expect("made");
         std::fs::write(first.history(), "x").expect("written");
-        std::thread::sleep(std::time::Duration::from_millis(2));
         let second = RunDirectory::create(runs.path(), "a").expect("made");
         assert!(RunDirectory::open(&runs.path().join("latest")).is_none(), "no history yet");
         std::fs::write(second.history(), "y").expect("written");

@@ -47,6 +47,15 @@ impl Two {
         (here, there)
     }
 
+    /// Waits until a connection from the first store to the second one has met a cut.
+    fn await_held_connection(&self) {
+        let deadline = Instant::now() + SOON;
+        while self.network.ways.between(1, 2).counts().held_connections == 0 {
+            assert!(Instant::now() < deadline, "no connection is held");
+            std::thread::sleep(Duration::from_millis(10));
+        }
+    }
+
     fn end(&self, fault: usize) -> Option<String> {
         self.network.end(fault).expect("applied")
     }
@@ -103,6 +112,8 @@ fn a_cut_in_one_direction_passes_the_other_and_no_new_connection() {
     let mut late = TcpStream::connect(two.gate).expect("the system completes it");
     late.write_all(b"late").expect("written");
     two.served.set_nonblocking(true).expect("set");
+    two.await_held_connection();
+    // A connection that is passed on by mistake would arrive in this time.
     std::thread::sleep(NOW);
     assert!(two.served.accept().is_err(), "its handshake needs both directions");
     let touched = two.end(0).expect("an effect");
