@@ -1,7 +1,8 @@
 //! Version 2 of TiKV's API, on the built binary: every kind of client and target speaks it, and a
 //! cluster of the other version is refused in a sentence.
 
-use crate::place::Place;
+use crate::{excerpt, place::Place};
+use insta::assert_snapshot;
 
 const SMALL: &str =
     "--nemesis none --stores 3 --regions 3 --rate 200 --concurrency 4 --time 8 --seed 1";
@@ -18,7 +19,8 @@ fn both_clients_speak_it_with_single_operations_and_with_transactions() {
             let (code, said) = place.run(&format!("test {SMALL} {flags}"));
             assert_eq!(code, Some(0), "{flags}: {said}");
             if workload.starts_with("ycsb-a") {
-                assert!(said.contains("keys     300, after one more put 301"), "{said}");
+                let counts = place.judgement().key_counts;
+                assert_eq!((counts.before, counts.after), (Some(300), Some(301)), "{said}");
             }
         }
     }
@@ -60,15 +62,15 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
     let (again, deleted) = place.run(&format!("{test} --api-version 2 --prefix other/"));
     let (_, left) = place.run("count --tag v2 --api-version 2 --prefix other/");
     place.run("cluster down --tag v2");
-    for (code, why) in [(refused, why), (uncounted, why_not)] {
+    for (name, code, why) in [("test", refused, why), ("count", uncounted, why_not)] {
         assert_eq!(code, Some(USAGE), "{why}");
-        assert!(why.contains("the cluster speaks version 2 of TiKV's API: add --api-version 2"));
+        assert_snapshot!(format!("{name}_with_another_version"), excerpt::error(&why));
     }
     assert!(matches!(kept, Some(0 | 2)), "{run}");
     // All keys, and the one that is put after the faults.
     assert_eq!(counted.trim(), "51");
     assert_eq!(taken, Some(USAGE), "{there}");
-    assert!(there.contains("choose another --prefix"), "{there}");
+    assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&there)));
     assert!(matches!(again, Some(0 | 2)), "{deleted}");
     assert_eq!(left.trim(), "0");
 }

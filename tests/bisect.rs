@@ -1,6 +1,7 @@
 //! The first bad version, on the built binary in virtual time.
 
-use crate::place::Place;
+use crate::{excerpt, place::Place};
+use insta::assert_snapshot;
 use std::fs;
 
 #[test]
@@ -24,8 +25,8 @@ fn the_version_from_which_on_a_plan_fails_is_found() {
 
     let (code, said) = few(&["embedded", "embedded"]);
     assert_eq!(code, Some(2), "{said}");
-    assert!(said.contains("cannot tell after 3 runs"), "{said}");
+    assert_snapshot!("undecided", excerpt::message(&said, "--runs"));
     let (code, said) = versions(&["no/such/folder"]);
     assert_eq!(code, Some(64), "{said}");
-    assert!(said.contains("is no version"), "{said}");
+    assert_snapshot!("no_version", excerpt::error(&said));
 }

@@ -1,7 +1,7 @@
 //! Bad input, tried on the built binary: one clear sentence on stderr, its exit code, nothing left
 //! behind.
 
-use crate::transcript::Transcript;
+use crate::{excerpt, transcript::Transcript};
 use insta::assert_snapshot;
 use std::{
     net::TcpListener,
@@ -252,7 +252,7 @@ fn keys_with_one_file_name_have_a_counterexample_each() {
     std::fs::write(dir.path().join("h.jsonl"), lines.join("\n") + "\n").expect("written");
     let judged = jepsen_tikv(dir.path(), &["check", "h.jsonl", "--counterexamples", "out"]);
     let said = String::from_utf8_lossy(&judged.stdout).into_owned();
-    assert!(said.contains("4 counterexamples of h.jsonl are in out\n"), "{said}");
+    assert_snapshot!("counterexamples_written", excerpt::message(&said, " in out"));
     assert_eq!(std::fs::read_dir(dir.path().join("out")).expect("a folder").count(), 4);
 }
 

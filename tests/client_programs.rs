@@ -1,7 +1,12 @@
 //! Clients in other programs, on the built binary: a good one is as good as ours, a lying one is
 //! caught, and one that cannot be used is told of in a sentence.
 
-use crate::place::{BINARY, Place};
+use crate::{
+    excerpt,
+    place::{BINARY, Place},
+};
+use insta::assert_snapshot;
+use judge::RunVerdict;
 
 const SMALL: &str = "--nemesis none --stores 3 --keys 10 --rate 300 --concurrency 4 --time 4 \
                      --seed 1 --workload register";
@@ -22,8 +27,9 @@ fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
     assert_eq!(code, Some(0), "{said}");
+    let operations = place.judgement().operations;
     for operation in ["get", "put", "cas", "delete", "scan", "batch-get", "batch-put"] {
-        assert!(said.contains(&format!("{operation} ")), "{operation}: {said}");
+        assert!(operations.contains_key(operation), "{operation}: {said}");
     }
     assert!(said.contains(" --client-command "), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
@@ -40,11 +46,14 @@ fn a_program_learns_of_the_api_that_stores_speak() {
     let refusal = r#"sh -c 'read line; echo "$line" >&2; echo "{\"error\":\"version 1 only\"}"'"#;
     let (code, said) = run(&place, refusal, "--api-version 2");
     assert_eq!(code, Some(UNAVAILABLE), "{said}");
-    assert!(said.contains("the client's program refuses: version 1 only"), "{said}");
+    assert_snapshot!("program_rejects_the_version", excerpt::error(&said));
     let log = place.0.path().join("runs/latest/logs/clients.log");
     let log = std::fs::read_to_string(log).expect("its stderr");
-    assert!(
-        log.contains(r#""api_version":2,"#) && log.contains(r#""keyspace":"DEFAULT""#),
+    let hello = log.lines().find_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
+    let hello = hello.unwrap_or_else(|| panic!("{log}"));
+    assert_eq!(
+        (&hello["api_version"], &hello["keyspace"]),
+        (&2.into(), &"DEFAULT".into()),
         "{log}"
     );
 }
@@ -59,7 +68,7 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
         format!("sh -c \"{BINARY} internal-client | sed -u '{}'\"", lie.replace('"', "\\\""));
     let (code, said) = run(&place, &program, "");
     assert_eq!(code, Some(1), "{said}");
-    assert!(said.contains("INVALID"), "{said}");
+    assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
 }
 
 #[test]
@@ -70,7 +79,7 @@ fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
     let program = format!("sh -c '{BINARY} internal-client | sed -u 40q'");
     let (code, said) = run(&place, &program, "");
     assert_eq!(code, Some(0), "{said}");
-    assert!(said.contains(" unknown"), "{said}");
+    assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
 }
 
 #[test]
@@ -89,7 +98,7 @@ fn a_program_that_cannot_be_used_is_named_before_the_run() {
     }
     let (code, said) = run(&place, "'open", "");
     assert_eq!(code, Some(64), "{said}");
-    assert!(said.contains("is no command"), "{said}");
+    assert_snapshot!("unbalanced_quote", excerpt::error(&said));
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 

@@ -2,7 +2,8 @@
 //! also with lease reads, and the processes themselves say what their clocks showed.
 //! `every_fault.rs` ends the tester in other ways.
 
-use crate::{needs, place::Place};
+use crate::{excerpt, needs, place::Place};
+use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::{
     io::{BufRead, BufReader, Write},
@@ -157,10 +158,18 @@ fn of_other_programs_only_wall_clocks_are_bent() {
         needs::support_for(&format!("--nemesis {nemesis}"));
     }
     let draw = format!("plan draw --time 600 {NO_SERVERS} --nemesis");
-    let (code, mix) = Place::new().run(&format!("{draw} mix"));
-    assert!(code == Some(0) && mix.contains("partition-") && !mix.contains("clock-"), "{mix}");
-    let (code, drawn) = Place::new().run(&format!("{draw} clock-skew"));
-    assert!(code == Some(0) && drawn.contains("\"wall_offset_ms\": 0"), "{drawn}");
+    let schedule = |nemesis: &str| {
+        let (code, drawn) = Place::new().run(&format!("{draw} {nemesis}"));
+        assert_eq!(code, Some(0), "{drawn}");
+        let plan: Value = serde_json::from_str(&drawn).expect("a plan");
+        plan["schedule"].as_array().expect("faults").clone()
+    };
+    let mix = schedule("mix");
+    let has =
+        |family| mix.iter().any(|it| it["kind"].as_str().expect("a kind").starts_with(family));
+    assert!(has("partition-") && !has("clock-"), "{mix:?}");
+    let skews = schedule("clock-skew");
+    assert!(skews.iter().any(|fault| fault["what"]["wall_offset_ms"] == 0), "{skews:?}");
 }
 
 #[test]
@@ -175,7 +184,8 @@ fn clock_faults_of_other_programs_are_rejected_without_the_library() {
                 &format!("-t tmpfs none {folder}"),
                 &format!("{command} {NO_SERVERS} --nemesis {nemesis}"),
             );
-            assert!(code == Some(64) && output.contains("apt-get install faketime"), "{output}");
+            assert_eq!(code, Some(64), "{output}");
+            assert_snapshot!(format!("{nemesis}_without_libfaketime"), excerpt::error(&output));
         }
     }
 }

@@ -1,7 +1,8 @@
 //! The life of a user's own cluster, on the built binary: started, shown, disturbed, ended,
 //! removed. However it ends, it leaves no process.
 
-use crate::transcript::Transcript;
+use crate::{excerpt, transcript::Transcript};
+use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -161,10 +162,10 @@ fn end(process: &mut Child) -> Option<i32> {
 fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
     let runs = Runs::new();
     let said = runs.up(&["--tag", "walk"]);
-    for line in ["Start pd instance: pd1", "Start tikv instance: store-3", "PD client endpoints: ["]
-    {
-        assert!(said.contains(line), "{line}: {said}");
-    }
+    assert_snapshot!(
+        "up",
+        excerpt::messages(&said, &["instance: pd1", "instance: store-3", "endpoints"])
+    );
 
     // Everything runs, and PD knows it.
     let status = runs.status("walk");
@@ -179,14 +180,16 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
         assert_eq!(of(&status, name, "regions"), 5, "{status}");
     }
     let table = runs.ok(&["status"]);
-    assert!(table.contains("cluster walk: up") && table.contains("PD SAYS"), "{table}");
+    assert_snapshot!("status_headings", excerpt::messages(&table, &["walk", "NAME"]));
     let foreign = runs.ok(&["status", "--pd", status["pd"].as_str().expect("an address")]);
-    assert!(foreign.contains("healthy") && foreign.contains("Up"), "{foreign}");
     // The processes of a foreign cluster that run on this machine are found by the ports on which
     // they listen.
     for name in ["pd1", "store-1", "store-2", "store-3"] {
         let pid = of(&status, name, "pid").to_string();
-        assert!(foreign.contains(&format!(" {pid}  running")), "{pid}: {foreign}");
+        let state = of(&status, name, "pd_state").as_str().expect("a state");
+        let is_its_row =
+            |row: &str| row.contains(&format!(" {pid}  running")) && row.ends_with(state);
+        assert!(foreign.lines().any(is_its_row), "{pid}: {foreign}");
     }
 
     // `--watch` ends when nobody reads any more, or at Ctrl-C.
@@ -210,8 +213,11 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
     // A second start with the same tag is refused, and so is the removal of a running cluster's
     // data.
     let said = runs.refused(&["up", "--tag", "walk", "--detach"], USAGE);
-    assert!(said.contains("is running already"), "{said}");
-    assert!(runs.refused(&["clean", "--tag", "walk"], USAGE).contains("runs"));
+    assert_snapshot!("up_twice", excerpt::error(&said));
+    assert_snapshot!(
+        "clean_while_up",
+        excerpt::error(&runs.refused(&["clean", "--tag", "walk"], USAGE))
+    );
 
     // Stores are killed by name and address, and started by id.
     let address = of(&status, "store-2", "address").as_str().expect("an address").to_owned();
@@ -223,7 +229,7 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
     );
     assert!(of(&killed, "store-1", "pid").is_null());
     runs.refused(&["kill", "store-1"], USAGE);
-    assert!(runs.refused(&["kill", "nonsense"], USAGE).contains("store-3"));
+    assert_snapshot!("unknown_store", excerpt::error(&runs.refused(&["kill", "nonsense"], USAGE)));
     let ids: Vec<String> =
         ["store-1", "store-2"].map(|name| of(&status, name, "store_id").to_string()).into();
     runs.ok(&["start", &ids[0], &ids[1]]);
@@ -242,12 +248,12 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
     assert!(paused["pd_error"].is_string(), "{paused}");
     runs.ok(&["resume", "store-3", "--pd"]);
     assert_eq!(of(&runs.status("walk"), "store-3", "process"), "running");
-    assert!(runs.refused(&["stop", "store-3"], USAGE).contains("cluster pause"));
+    assert_snapshot!("stop", excerpt::error(&runs.refused(&["stop", "store-3"], USAGE)));
 
     // The cluster ends while a store is paused. Its data stays, and is removed on request.
     runs.ok(&["pause", "store-2"]);
     let said = runs.ok(&["down"]);
-    assert!(said.contains("ended store-2 (PID") && said.contains("is kept"), "{said}");
+    assert_snapshot!("down", excerpt::messages(&said, &["ended store-2", "data"]));
     assert_eq!(runs.processes(), Vec::<u32>::new());
     assert_eq!(runs.status("walk")["life"], "down");
     runs.refused(&["status"], TARGET_OR_DISK);
@@ -273,7 +279,7 @@ fn what_was_written_outlives_down_and_up_and_a_taken_port_gives_way() {
     let taken = TcpListener::bind(&pd).expect("the port is free again");
     let said = runs.ok(&["up", "--tag", "kept", "--detach", "--without-monitor"]);
     drop(taken);
-    assert!(said.contains("is taken: pd1 uses"), "{said}");
+    assert_snapshot!("port_taken", excerpt::without_numbers(&excerpt::message(&said, "pd1 uses")));
     let second = runs.status("kept");
     assert_ne!(second["pd"], first["pd"]);
     // Ids and addresses of stores and PD's settings are those of the earlier life.
@@ -285,7 +291,7 @@ fn what_was_written_outlives_down_and_up_and_a_taken_port_gives_way() {
     assert_eq!(count(&runs), 2);
     runs.ok(&["down", "--all"]);
     let said = runs.refused(&["up", "--tag", "kept", "--kv", "2", "--detach"], USAGE);
-    assert!(said.contains("clean --tag kept"), "{said}");
+    assert_snapshot!("up_with_another_shape", excerpt::error(&said));
     assert!(runs.ok(&["clean", "--all"]).contains("kept"));
 }
 
@@ -309,7 +315,7 @@ fn a_killed_supervisor_takes_everything_along_and_is_told_of() {
     // The other cluster is unaffected.
     assert_eq!(of(&runs.status("b"), "store-1", "process"), "running");
     let said = runs.ok(&["down", "--tag", "a"]);
-    assert!(said.contains("was killed before"), "{said}");
+    assert_snapshot!("supervisor_killed", excerpt::message(&said, "supervisor"));
     assert_eq!(runs.status("a")["life"], "down");
     // Writes that were acknowledged before all processes were killed at once are still there.
     runs.ok(&["up", "--tag", "a", "--detach", "--without-monitor"]);
@@ -367,7 +373,7 @@ fn every_signal_ends_a_cluster_in_the_foreground() {
 
 #[test]
 fn wrong_usage_and_bad_places_are_refused_and_leave_nothing() {
-    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+    assert_snapshot!(Transcript::of_usage_errors(&[
         "cluster up --pd 9",
         "cluster up --kv 0",
         "cluster up --tag ../up",
@@ -402,7 +408,7 @@ fn what_a_link_points_at_is_never_touched() {
     for arguments in
         [["clean", "--tag", "link"], ["down", "--tag", "link"], ["up", "--tag", "link"]]
     {
-        assert!(runs.refused(&arguments, USAGE).contains("symbolic link"), "{arguments:?}");
+        assert_snapshot!("link", excerpt::error(&runs.refused(&arguments, USAGE)));
     }
     runs.ok(&["clean", "--all"]);
     assert!(elsewhere.path().join("spec.json").exists() && link.is_symlink());
@@ -464,7 +470,7 @@ fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
     let runs = Runs::new();
     let typed = "v8.5.4 --mode tikv-slim --db 0 --tiflash 0 --pd 1 --host 127.0.0.1 --tag slim";
     let said = runs.up(&typed.split(' ').collect::<Vec<_>>());
-    assert!(said.contains("Not TiKV v8.5.4"), "{said}");
+    assert_snapshot!("version_ignored", excerpt::message(&said, "v8.5.4"));
 
     // Processes have the names of TiKV's programs. A store has one more name: its id in PD.
     let status = runs.status("slim");
@@ -489,7 +495,8 @@ fn a_playground_users_words_and_processes_are_what_they_are_used_to() {
         assert!(replicas.iter().any(|it| it == leader) && region["keys"].is_u64(), "{region}");
     }
     let table = runs.ok(&["status"]);
-    assert!(table.contains("REGION  LEADER") && table.contains("(first) .. "), "{table}");
+    assert_snapshot!("region_headings", excerpt::message(&table, "RANGE"));
+    assert!(table.contains("(first) .. "), "{table}");
 
     // pd-ctl's commands work without pd-ctl.
     assert_eq!(runs.ok(&["config", "set", "max-replicas", "1", "--tag", "slim"]), "Success!\n");

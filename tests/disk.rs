@@ -2,15 +2,18 @@
 //! a normal end, Ctrl-C and kill -9; a correct cluster is valid under all of them.
 
 use crate::{
-    needs,
+    excerpt, needs,
     place::{Place, STAND_IN, assert_confirmed},
     transcript::Transcript,
 };
+use insta::assert_snapshot;
+use judge::RunVerdict;
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
+use serde_json::Value;
 use std::{fs, os::unix::fs::symlink, time::Duration};
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
@@ -240,7 +243,7 @@ fn kill_9_of_the_tester_leaves_no_mount_and_no_process() {
 
 #[test]
 fn disks_that_cannot_be_hurt_are_told_before_anything_starts() {
-    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+    assert_snapshot!(Transcript::of_usage_errors(&[
         "test --nemesis power-failure --disk-faults off",
         "test --nemesis power-failure --disk-faults system",
         "test --nemesis none --disk-faults fuse --target attach --pd 127.0.0.1:1 --allow-faults",
@@ -253,9 +256,11 @@ fn without_the_fuse_device_faults_use_the_system_or_are_rejected() {
     let place = with_disks_in_memory();
     let run = |arguments| place.run_with_mount("--bind /etc/hostname /dev/fuse", arguments);
     let (_, drawn) = run("plan draw --nemesis disk-full");
-    assert!(drawn.contains("\"disk-faults\": \"system\""), "{drawn}");
+    let plan: Value = serde_json::from_str(&drawn).expect("a plan");
+    assert_eq!(plan["config"]["cluster"]["disk-faults"], "system", "{drawn}");
     let (code, output) = run("test --nemesis power-failure");
-    assert!(code == Some(64) && output.contains("since they need FUSE: "), "{output}");
+    assert_eq!(code, Some(64), "{output}");
+    assert_snapshot!("no_fuse_device", excerpt::error(&output));
 }
 
 #[test]
@@ -289,5 +294,6 @@ fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
         (code == Some(1)).then_some(said)
     });
     let said = caught.expect("none of four runs caught it");
-    assert!(said.contains("INVALID") && said.contains("without power"), "{said}");
+    assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
+    assert!(said.contains("without power"), "{said}");
 }

@@ -1,5 +1,7 @@
 //! The words of the built binary at the end of a run, to a person and to a program.
 
+use crate::excerpt;
+use insta::assert_snapshot;
 use std::{
     path::Path,
     process::{Command, Output},
@@ -73,8 +75,9 @@ fn everything_is_said_on_demand() {
     let dir = tempfile::tempdir().expect("a directory");
     let said = text(&simulate(dir.path(), &["--details"]).stdout);
     let (details, ending) = said.split_once("\nVALID    ").expect("an ending");
-    assert!(details.contains("fault 0: pause-leader of store-"), "{said}");
-    assert!(details.contains("VALID: ") && ending.contains("\nfaults   "), "{said}");
+    let rows =
+        [excerpt::messages(details, &["fault 0", "VALID"]), excerpt::message(ending, "faults ")];
+    assert_snapshot!("details", excerpt::without_numbers(&rows.join("\n")));
     let output = simulate(dir.path(), &["--details", "--json"]);
     assert_eq!(output.status.code(), Some(64), "one or the other");
 }

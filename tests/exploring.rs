@@ -1,7 +1,8 @@
 //! Campaigns of many seeds on the built binary: guided search, shards and their merge, clusters
 //! that are used again, and the servers' part in coverage.
 
-use crate::place::Place;
+use crate::{excerpt, place::Place};
+use insta::assert_snapshot;
 use serde_json::Value;
 use std::{fs, path::Path};
 
@@ -29,13 +30,22 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
         for (shard, folder) in [("1/1", "whole"), ("1/2", "a"), ("2/2", "b")] {
             said(&place, &format!("{command} --shard {shard} --runs-dir {folder}"), 0);
         }
-        assert!(said(&place, "nightly merge b a --out both", 0).contains("4 runs: "));
+        said(&place, "nightly merge b a --out both", 0);
+        let seeds = json(&place, "both/seeds.json");
+        let count = |field: &str| seeds[field].as_u64().expect("a number");
+        assert_eq!(count("valid") + count("unknown"), 4, "{seeds}");
         assert_eq!(json(&place, "both/coverage.json"), json(&place, "whole/coverage.json"));
         assert!(!place.0.path().join("a/latest").is_symlink(), "it would lead nowhere");
-        assert!(said(&place, "nightly merge a", 2).contains("shard 2/2 is missing"));
-        assert!(said(&place, "nightly merge a a", 64).contains("name one of them"));
+        assert_snapshot!(
+            "missing_shard",
+            excerpt::message(&said(&place, "nightly merge a", 2), "2/2")
+        );
+        assert_snapshot!("shard_twice", excerpt::error(&said(&place, "nightly merge a a", 64)));
         place.run(&format!("{command} --read lease --shard 2/2 --runs-dir b"));
-        assert!(said(&place, "nightly merge a b", 64).contains("not of one command"));
+        assert_snapshot!(
+            "shards_of_two_commands",
+            excerpt::error(&said(&place, "nightly merge a b", 64))
+        );
     }
 }
 

@@ -1,7 +1,7 @@
 //! Commands around the runs, tried on the built binary: completions, manual pages, settings,
 //! exports, a night's bad input.
 
-use crate::transcript::Transcript;
+use crate::{excerpt, transcript::Transcript};
 use insta::assert_snapshot;
 use std::{
     path::Path,
@@ -98,12 +98,16 @@ fn an_exported_history_is_judged_as_before() {
     }
     let several = corpus.join("two-keys-are-independent.jsonl").to_string_lossy().into_owned();
     let which = refused(dir.path(), &["export", &several], &[], USAGE);
-    assert!(which.contains("--key") && which.contains("--out"), "{which}");
+    assert_snapshot!(
+        "export_of_several_keys",
+        excerpt::error(&which.replace(&several, "[history]"))
+    );
     let all = jepsen_tikv(dir.path(), &["export", &several, "--out", "edn"], &[]);
     assert_eq!(all.status.code(), Some(0));
     assert_eq!(std::fs::read_dir(dir.path().join("edn")).expect("there").count(), 2);
     let ttl = corpus.join("ttl-expired.jsonl").to_string_lossy().into_owned();
-    assert!(refused(dir.path(), &["export", &ttl], &[], USAGE).contains("TTL"));
+    let why = refused(dir.path(), &["export", &ttl], &[], USAGE);
+    assert_snapshot!("export_of_a_ttl", excerpt::error(&why.replace(&ttl, "[history]")));
 }
 
 /// The small container image and the machines of a static binary have no certificates.
@@ -225,5 +229,5 @@ fn the_action_refuses_as_its_night_and_shows_no_older_summary() {
     assert_eq!(ended.summary, "");
     let both = Action::new(binary, &[("config", "nightly.toml"), ("time", "5")]).run();
     assert_eq!(both.code, Some(USAGE));
-    assert!(both.said.contains("either config"), "{}", both.said);
+    assert_snapshot!("action_with_config_and_inputs", excerpt::message(&both.said, "config"));
 }

@@ -1,7 +1,7 @@
 //! Histories of other projects, on the built binary: each file of `histories/imported` by its path
 //! and through a pipe, folders of Jepsen and etcd, and the messages about them.
 
-use crate::transcript::Transcript;
+use crate::{excerpt, transcript::Transcript};
 use insta::assert_snapshot;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -40,7 +40,7 @@ fn a_verdict_that_cannot_be_written_is_complained_of() {
         let ended = check.output().expect("it runs");
         let said = String::from_utf8_lossy(&ended.stderr).into_owned();
         assert_eq!(ended.status.code(), Some(NOT_WRITTEN), "{said}");
-        assert!(said.contains("cannot write the output"), "{said}");
+        assert_snapshot!("full_stdout", excerpt::error(&said));
     }
 }
 
@@ -171,7 +171,7 @@ fn flags_settle_what_a_file_leaves_open() {
     let run = |arguments: &[&str]| jepsen_tikv(dir.path(), arguments);
     let open = run(&["check", "open.edn"]);
     assert_eq!(open.status.code(), Some(MALFORMED));
-    assert!(String::from_utf8_lossy(&open.stderr).contains("--independent=false"));
+    assert_snapshot!("ambiguous_pairs", excerpt::error(&String::from_utf8_lossy(&open.stderr)));
     assert_eq!(run(&["check", "--independent", "open.edn"]).status.code(), Some(0));
     assert_eq!(run(&["check", "open.edn", "--independent"]).status.code(), Some(0));
     let plain = ["--independent=false", "open.edn"];
@@ -366,7 +366,7 @@ fn damaged_archives_are_malformed_and_large_times_are_no_verdict() {
     let output = jepsen_tikv(dir.path(), &["check", "damaged.zst"]);
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(output.status.code(), Some(MALFORMED), "{said}");
-    assert!(said.contains("zstd and damaged"), "{said}");
+    assert_snapshot!("damaged_archive", excerpt::error(&said));
     let path = imported().join("jsonl/time-2-63.jsonl");
     for engine in ["auto", "search", "near-linear", "porcupine"] {
         let path = path.to_str().expect("UTF-8");

@@ -7,7 +7,8 @@
 //! `max-replicas` back and deletes the keys; that it reports this once; and that no process is
 //! left.
 
-use crate::{place::STAND_IN, transcript::Transcript};
+use crate::{excerpt, place::STAND_IN, transcript::Transcript};
+use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -283,7 +284,7 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
     let plan = place.at("runs/latest/plan.json").display().to_string();
     let (code, said) = place.run(&format!("replay {plan} --pd {} --allow-faults", place.pd));
     assert_eq!(code, Some(64), "{said}");
-    assert!(said.contains("--kill-command") && said.contains("--start-command"), "{said}");
+    assert_snapshot!("replay_without_commands", excerpt::error(&said.replace(BINARY, "[binary]")));
 }
 
 #[test]
@@ -304,7 +305,8 @@ fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
     let before = runs();
     let (code, said) = place.run("heal");
     assert_eq!(code, Some(0), "{said}");
-    assert!(said.contains("started store-") && said.contains("left killed by"), "{said}");
+    let started = excerpt::message(&said, "started store-");
+    assert_snapshot!("store_started_by_heal", excerpt::without_numbers(&started));
     assert_eq!(runs(), before + 1, "{}", shown());
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
 }
@@ -312,7 +314,7 @@ fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
 #[test]
 fn commands_for_kills_are_refused_without_each_other_or_without_a_store() {
     let test = "test --target attach --pd 127.0.0.1:1 --allow-faults";
-    insta::assert_snapshot!(Transcript::of_usage_errors(&[
+    assert_snapshot!(Transcript::of_usage_errors(&[
         &format!("{test} --kill-command 'x {{store}}'"),
         &format!("{test} --kill-command x --start-command 'y {{store}}'"),
         &format!("{test} --kill-command \"'{{store}}\" --start-command 'y {{store}}'"),
@@ -538,7 +540,9 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
     place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":2}"#);
     let (code, said) = place.run("heal");
     assert_eq!(code, Some(74), "{said}");
-    assert!(said.contains("belongs to the cluster") && said.contains("resumed process"), "{said}");
+    assert_eq!(place.paused(), 0, "{said}");
+    let error = excerpt::error(&said.replace(&place.pd, "[pd]"));
+    assert_snapshot!("another_cluster", excerpt::without_numbers(&error));
     assert_eq!((place.keys(), place.max_replicas()), (before, 2));
     assert!(record.exists(), "it is known until somebody decides");
     place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":3}"#);
@@ -609,8 +613,7 @@ fn a_living_tester_is_left_alone_and_its_state_directory_must_be_its_own() {
     let heal = tester("heal").output().expect("it runs");
     let said = String::from_utf8_lossy(&heal.stdout).into_owned();
     assert!(heal.status.success(), "{said}");
-    let supervisor = "alone: the supervisor of the cluster own, process ";
-    assert!(said.contains(supervisor) && said.contains("is running"), "{said}");
+    assert_snapshot!("living_supervisor", excerpt::message(&said, "supervisor"));
     assert!(tester("cluster pause store-1").output().expect("it runs").status.success());
     let down = tester("cluster down").output().expect("it runs");
     assert!(down.status.success(), "{down:?}");
@@ -621,6 +624,6 @@ fn a_living_tester_is_left_alone_and_its_state_directory_must_be_its_own() {
         let refused = tester(arguments).output().expect("it runs");
         let said = String::from_utf8_lossy(&refused.stderr).into_owned();
         assert_eq!(refused.status.code(), Some(74), "{arguments}: {said}");
-        assert!(said.contains("is open to others"), "{arguments}: {said}");
+        assert_snapshot!("open_state_directory", excerpt::error(&said));
     }
 }

@@ -17,7 +17,11 @@ fn flat(said: &str) -> String {
 
 /// Runs a small test behind a proxy. Returns the exit code, the output, and the lies told.
 fn run(lie: &str, seed: u64, more: &str) -> (Option<i32>, String, String) {
-    let place = Place::new();
+    run_in(&Place::new(), lie, seed, more)
+}
+
+/// Like [`run`], in a given place.
+fn run_in(place: &Place, lie: &str, seed: u64, more: &str) -> (Option<i32>, String, String) {
     let (code, said) = place.run(&format!("test {SMALL} --seed {seed} --lie {lie} {more}"));
     let lie_log = fs::read_to_string(place.latest().join("lies.jsonl")).expect("the lies");
     let history = fs::read_to_string(place.latest().join("history.jsonl"));
@@ -42,9 +46,12 @@ fn every_lie_is_caught_with_either_client() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
-    let (code, said, lie_log) = run("lose-answer", 1, "--client direct --workload register");
+    let place = Place::new();
+    let (code, said, lie_log) =
+        run_in(&place, "lose-answer", 1, "--client direct --workload register");
     assert_eq!(code, Some(0), "{said}");
-    assert!(lie_log.contains("the answer lost") && said.contains(" unknown"), "{said}");
+    assert!(lie_log.contains("the answer lost"), "{lie_log}");
+    assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
 }
 
 #[test]

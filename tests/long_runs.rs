@@ -1,6 +1,9 @@
 //! Long runs on real processes: parts are judged and deleted, a broken promise ends the whole run,
 //! and a long history is split and compressed.
 
+use crate::{excerpt, place::judgement};
+use insta::assert_snapshot;
+use judge::ended_early::Why;
 use std::{
     path::Path,
     process::{Command, Output},
@@ -35,7 +38,8 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let output = jepsen_tikv(dir.path(), &[&common[..], &flags].concat());
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
-    assert!(said.contains("VALID    2 parts"), "{said}");
+    let headline = excerpt::message(&said, "VALID ");
+    assert_snapshot!("valid_parts", excerpt::without_numbers(&headline));
     let lines = parts(dir.path());
     assert_eq!((lines.len(), &lines[0]["version"]), (3, &1.into()));
     assert!(lines[1..].iter().all(|part| part["validity"] == "valid"), "{lines:?}");
@@ -57,7 +61,8 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let said = [output.stdout, output.stderr].concat();
     let said = String::from_utf8_lossy(&said).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("a promise is broken"), "it ends early, not after five minutes: {said}");
+    let early = judgement(&dir.path().join("runs/latest/parts/000001")).ended_early;
+    assert_eq!(early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
     assert_eq!(parts(dir.path()).len(), 2, "no part follows");
     let judged = jepsen_tikv(dir.path(), &["-q", "check", "runs/latest/parts/000001"]);
     assert_eq!(judged.status.code(), Some(1));
@@ -92,8 +97,8 @@ fn a_history_in_segments_is_judged_as_one() {
     std::fs::write(&alone, last).expect("written");
     let refused = jepsen_tikv(dir.path(), &["check", "alone.jsonl"]);
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
-    assert!(said.contains("later segment") && !said.contains("panicked"), "{said}");
-    assert!(!refused.status.success());
+    assert_eq!(refused.status.code(), Some(66), "{said}");
+    assert_snapshot!("segment_alone", excerpt::error(&said));
 }
 
 #[test]
@@ -113,7 +118,8 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let (_, count) = run(&format!("count --list --pd {pd}"));
     let down = run("cluster down");
     assert_eq!(code, Some(1), "{said}");
-    assert!(said.contains("part 1: invalid"), "it ends early, not after ten minutes: {said}");
+    let part = judgement(&dir.path().join("monitor/findings/000001"));
+    assert_eq!(part.ended_early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
     assert!(!count.contains("jepsen-tikv/"), "{count}");
     assert_eq!(down.0, Some(0), "{}", down.1);
     assert!(dir.path().join("monitor/findings/000001/report.html").is_file(), "{said}");

@@ -19,6 +19,7 @@ mod documents;
 mod embedded_cluster;
 mod endings;
 mod every_fault;
+mod excerpt;
 mod exploring;
 mod foreign_runs;
 mod fuzz_targets;

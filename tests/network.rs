@@ -6,6 +6,7 @@ use crate::{
     place::{Place, assert_confirmed},
     transcript::Transcript,
 };
+use judge::RunVerdict;
 use serde_json::Value;
 use std::fs;
 
@@ -82,7 +83,8 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
     let arguments = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
     let (code, said) = place.run(&format!("{arguments} {SMALL}"));
     assert_eq!(code, Some(1), "{said}");
-    assert!(said.contains("timestamps went back by"), "{said}");
+    let timestamps = place.judgement().timestamps.expect("timestamps");
+    assert!(timestamps.broken > 0 && !timestamps.examples.is_empty(), "{said}");
 }
 
 /// A leader that is cut off steps down when it has missed its followers for an election timeout.
@@ -101,7 +103,9 @@ fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
         (code == Some(1)).then_some(said)
     });
     let said = caught.expect("none of five runs caught it");
-    assert!(said.contains("INVALID") && said.contains("partition-leader"), "{said}");
+    let judgement = place.judgement();
+    assert_eq!(judgement.verdict(), RunVerdict::Invalid, "{said}");
+    assert!(judgement.faults.iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
 }
 
 #[test]

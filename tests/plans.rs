@@ -1,7 +1,7 @@
 //! Plans as a user meets them, tried on the built binary: drawn, edited, executed again, shrunk, in
 //! virtual time and on real processes. Errors are one sentence, and no file is lost.
 
-use crate::transcript::Transcript;
+use crate::{excerpt, place::history_lines, transcript::Transcript};
 use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::{
@@ -76,9 +76,9 @@ fn a_plan_is_drawn_edited_and_carried_out_as_it_is_written() {
     let faults = transcript.place.faults();
     assert_eq!(faults.iter().map(|fault| &fault["name"]).collect::<Vec<_>>(), ["kill-one"]);
     // The plan's flags would draw another schedule.
-    assert!(output.contains("repeat   jepsen-tikv replay runs/"), "{output}");
-    let history = std::fs::read_to_string(dir.join("runs/latest/history.jsonl"));
-    assert!(history.expect("a history").contains("\"length_ms\":777"));
+    assert_snapshot!("repeat_an_edited_plan", excerpt::message(&output, "repeat "));
+    let history = history_lines(&dir.join("runs/latest"));
+    assert!(history.iter().any(|event| event["f"] == "kill" && event["value"]["length_ms"] == 777));
 
     edited(&path, |plan| plan["config"]["cluster"]["stores"] = json!("three"));
     transcript.run("replay plan.json", 65);
@@ -97,14 +97,15 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
     let run = run.display().to_string();
     let again = said(dir.path(), &["replay", &run, "--times", "3"], 1);
-    assert!(again.contains("failed in 3 of 3 runs, same key kind, same anomaly class"), "{again}");
-    assert!(again.contains("3 of 3 as the run itself"), "{again}");
-    assert!(again.contains("every history is the same, byte for byte"), "{again}");
+    assert_snapshot!(
+        "simulated_replays",
+        excerpt::messages(&again, &["of 3 runs", "every history"])
+    );
 
     let steps = refused(dir.path(), &["shrink", &run], 1);
     assert!(steps.contains(": did not fail in 10 runs\n"), "{steps}");
     let shrunk = said(dir.path(), &["shrink", &run], 1);
-    assert!(shrunk.contains("the smallest plan failed again"), "{shrunk}");
+    assert_snapshot!("smallest_plan_confirmed", excerpt::message(&shrunk, "smallest plan failed"));
     let smallest = format!("{run}-shrink/smallest-plan.json");
     let plan: Value =
         serde_json::from_slice(&std::fs::read(&smallest).expect("a plan")).expect("JSON");
@@ -121,7 +122,7 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let after = std::fs::read_to_string(format!("{run}-shrink/journal.jsonl")).expect("there");
     assert_eq!(journal, after);
     let other = refused(dir.path(), &["shrink", &run, "--attempts-per-step", "2"], 64);
-    assert!(other.contains("made 10 attempts a step"), "{other}");
+    assert_snapshot!("shrink_with_other_attempts", excerpt::error(&other));
 }
 
 #[test]
@@ -223,7 +224,7 @@ fn real_processes_are_fuzzed_replayed_and_shrunk() {
     assert!(run.join("verdict.json").is_file() && run.join("report.html").is_file());
     let run = run.display().to_string();
     let again = said(dir.path(), &["replay", &run, "--times", "2"], 1);
-    assert!(again.contains("repeat the schedule, not the interleaving"), "{again}");
+    assert_snapshot!("real_replays", excerpt::message(&again, "interleaving"));
     assert!(again.contains(" of 2 runs, same key kind, same anomaly class"), "{again}");
     let arguments = ["shrink", &run, "--attempts-per-step", "1", "--for", "1", "--times", "1"];
     let shrunk = said(dir.path(), &arguments, 1);

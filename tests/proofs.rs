@@ -44,8 +44,10 @@ fn transactions_are_proved_too_and_their_counterexamples_are_histories() {
     let found: Vec<String> = names.filter(|name| name.starts_with("counterexample-")).collect();
     assert!(!found.is_empty());
     for name in found {
-        let (ended, said) = place.run(&format!("check runs/latest/{name}"));
-        assert!(ended == Some(1) && said.contains("INVALID"), "{name}: {said}");
+        let (ended, said) = place.run(&format!("-q check --json runs/latest/{name}"));
+        assert_eq!(ended, Some(1), "{name}: {said}");
+        let verdict: serde_json::Value = serde_json::from_str(&said).expect("JSON");
+        assert_eq!(verdict["validity"], "invalid", "{name}");
     }
     // The pictures are there whether or not the verdict is.
     let pictures = || {

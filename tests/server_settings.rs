@@ -1,6 +1,7 @@
 //! `--set`, `--tikv-config` and `--pd-config`, on stand-ins for TiKV and PD.
 
-use crate::place::Place;
+use crate::{excerpt, place::Place};
+use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -57,5 +58,7 @@ fn a_plan_cannot_set_a_path() {
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     let (code, said) =
         place.run("replay plan.json --tikv-server tikv-server --pd-server pd-server");
-    assert!(code == Some(65) && said.contains("rocksdb.wal-dir"), "{code:?} {said}");
+    assert_eq!(code, Some(65), "{said}");
+    // The column of the error depends on the length of the programs' paths.
+    assert_snapshot!("path_in_a_plan", excerpt::without_numbers(&excerpt::error(&said)));
 }

@@ -1,6 +1,9 @@
 //! Virtual time, tried on the built binary: one seed gives one history on any machine, and fuzzing
 //! finds a defect.
 
+use crate::{excerpt, place::judgement};
+use checker::FindingKind;
+use insta::assert_snapshot;
 use std::{
     path::{Path, PathBuf},
     process::{Command, Output},
@@ -184,7 +187,7 @@ fn fuzzing_finds_a_defect_remembers_its_seed_and_tries_it_first_next_time() {
     let again = jepsen_tikv(dir.path(), &arguments("2"), &[]);
     let said_again = String::from_utf8_lossy(&again.stdout).into_owned();
     assert_eq!(again.status.code(), Some(1), "{said_again}");
-    assert!(said_again.contains("1 regressions first"), "{said_again}");
+    assert_snapshot!("regressions_first", excerpt::message(&said_again, "seed 2,"));
     assert_eq!(seeds(&said), seeds(&said_again));
 
     // The failing run stays, and `check` judges its history again.
@@ -271,7 +274,8 @@ fn a_leader_that_was_stopped_takes_writes_before_it_hears_that_it_is_deposed() {
     let output = jepsen_tikv(dir.path(), &arguments, &[]);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
-    assert!(said.contains("lost write"), "{said}");
+    let findings = judgement(&dir.path().join("latest")).checked.findings;
+    assert!(findings.iter().any(|finding| finding.kind == FindingKind::LostWrite), "{said}");
 }
 
 #[test]
@@ -301,7 +305,10 @@ fn a_correct_cluster_is_never_accused_and_always_recovers() {
     let output = jepsen_tikv(dir.path(), &arguments, &[]);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
-    assert!(said.contains("8 runs: ") && said.contains(" 0 failed"), "{said}");
+    // Exit code 0 means that no run failed.
+    let coverage = std::fs::read(dir.path().join("coverage.json")).expect("written");
+    let coverage: serde_json::Value = serde_json::from_slice(&coverage).expect("JSON");
+    assert_eq!(coverage["targets"]["simulated"]["runs"], 8, "{said}");
 }
 
 /// Returns the verdict.json of a simulation with these flags, which must end with this code.

@@ -1,7 +1,8 @@
 //! Every kind of target, on the built binary: embedded, stand-ins for real binaries, and a cluster
 //! that somebody else started, here and behind ssh. `tiup.rs` has the targets that need tiup.
 
-use crate::place::STAND_IN;
+use crate::{excerpt, place::STAND_IN};
+use insta::assert_snapshot;
 use std::{
     fs,
     os::unix::fs::symlink,
@@ -96,11 +97,7 @@ fn stand_ins_that_take_the_real_flags_and_files_are_a_target() {
     let defect = [&["test", "--defect", "stale-read"], &target[..]].concat();
     let refused = run(runs.path(), &defect);
     assert_eq!(code(&refused), 64);
-    assert!(
-        said(&refused).contains("--target binaries cannot be made wrong"),
-        "{}",
-        said(&refused)
-    );
+    assert_snapshot!("defect_of_binaries", excerpt::error(&said(&refused)));
 }
 
 #[test]
@@ -133,22 +130,22 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     };
     let refused = test(&["--nemesis", "pause-one"]);
     assert_eq!(code(&refused), 64, "{}", said(&refused));
-    assert!(said(&refused).contains("--allow-faults"), "{}", said(&refused));
+    assert_snapshot!("faults_not_allowed", excerpt::error(&said(&refused)));
     let refused = test(&["--nemesis", "kill-one", "--allow-faults"]);
     assert_eq!(code(&refused), 64, "{}", said(&refused));
-    assert!(said(&refused).contains("cannot kill stores"), "{}", said(&refused));
+    assert_snapshot!("kill_without_commands", excerpt::error(&said(&refused)));
 
     let kept = test(&["--nemesis", "none", "--time", "2", "--keep-keys"]);
-    assert!(said(&kept).contains("will write only keys that begin with \"jepsen-tikv/\""));
+    assert_snapshot!("keys_announced", excerpt::message(&said(&kept), "will write"));
     assert!(matches!(code(&kept), 0 | 2), "{}", said(&kept));
     let taken = test(&["--nemesis", "none"]);
     assert_eq!(code(&taken), 64, "{}", said(&taken));
-    assert!(said(&taken).contains("choose another --prefix"), "{}", said(&taken));
+    assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&said(&taken))));
 
     let other = ["--prefix", "other/", "--allow-faults", "--nemesis", "pause-one", "--time", "8"];
     let hurt = test(&other);
     assert!(matches!(code(&hurt), 0 | 2), "{}", said(&hurt));
-    assert!(said(&hurt).contains("deleted the keys under \"other/\""), "{}", said(&hurt));
+    assert_snapshot!("keys_deleted", excerpt::message(&said(&hurt), "under \"other/\""));
     // The cluster was started by somebody else, and the run does not stop it.
     for (phase, is_said) in [
         ("attaching to the cluster", true),

@@ -1,7 +1,9 @@
 //! The targets that use tiup, on the built binary and a stand-in for tiup: `playground`, and
 //! `binaries` with a version.
 
-use crate::place::Place;
+use crate::{excerpt, place::Place};
+use insta::assert_snapshot;
+use serde_json::Value;
 use std::{
     fs,
     os::unix::fs::{PermissionsExt, symlink},
@@ -56,14 +58,24 @@ impl WithTiup {
     }
 }
 
+/// Returns the path of a server in the plan that begins this text.
+fn program(text: &str, name: &str) -> PathBuf {
+    let plan = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
+    let plan = plan.expect("a plan").expect("JSON");
+    plan["config"]["target"][name].as_str().expect("a path").into()
+}
+
 #[test]
 fn a_missing_tiup_is_reported_with_the_way_to_install_it() {
-    for target in ["playground", "binaries --version v8.5.4"] {
+    for (name, target) in [
+        ("no_tiup_for_playground", "playground"),
+        ("no_tiup_for_binaries", "binaries --version v8.5.4"),
+    ] {
         let place = Place::new();
         let output = place.command(&format!("test --target {target}")).env("PATH", "").output();
         let output = output.expect("it runs");
         assert_eq!(output.status.code(), Some(64));
-        assert!(String::from_utf8_lossy(&output.stderr).contains("install it"), "{output:?}");
+        assert_snapshot!(name, excerpt::error(&String::from_utf8_lossy(&output.stderr)));
     }
 }
 
@@ -72,7 +84,7 @@ fn a_missing_tiup_is_reported_with_the_way_to_install_it() {
 fn a_playground_is_a_target_and_gets_sigint_at_the_end() {
     let tiup = WithTiup::new();
     let text = tiup.run("target-check --target playground --version v8.5.4 --stores 3", 0);
-    assert!(text.contains("kill and start a store") && text.contains("not offered"), "{text}");
+    assert_snapshot!("playground_cannot_kill", excerpt::message(&text, "kill and start a store"));
     tiup.assert_torn_down();
 }
 
@@ -94,7 +106,8 @@ fn a_release_is_installed_once_and_then_works_offline() {
     fs::create_dir_all(tiup.at("home/components/pd/v8.5.4")).expect("made");
     let flags = "--nemesis none --stores 1 --replicas 1 --keys 10 --time 2";
     tiup.run(&format!("test --target binaries --version v8.5.4 {flags}"), 0);
-    assert!(tiup.read("runs/latest/plan.json").contains("components/tikv/v8.5.4/tikv-server"));
+    let tikv = program(&tiup.read("runs/latest/plan.json"), "tikv-server");
+    assert!(tikv.ends_with("components/tikv/v8.5.4/tikv-server"), "{tikv:?}");
     fs::write(tiup.at("home/offline"), "").expect("written");
     tiup.run("replay runs/latest", 64);
     tiup.run("replay runs/latest --version 8.5.4", 0);
@@ -110,7 +123,10 @@ fn moving_versions_are_updated_if_the_mirror_responds() {
         tiup.run(&draw, 0);
         assert_eq!(tiup.installations(), 4);
         fs::write(tiup.at("home/offline"), "").expect("written");
-        assert!(tiup.run(&draw, 0).contains("unreachable; using "));
+        assert_snapshot!(
+            format!("offline_{version}"),
+            excerpt::message(&tiup.run(&draw, 0), "mirror")
+        );
     }
 }
 
@@ -122,6 +138,7 @@ fn a_version_supplies_only_the_missing_binary_and_must_exist() {
     tiup.run(&format!("{draw} --pd-server pd-server --version v8.5.4"), 64);
     assert_eq!(tiup.read("home/commands"), "");
     let plan = tiup.run(&format!("{draw} --version v8.5.4"), 0);
-    assert!(plan.contains("components/pd/") && !plan.contains("components/tikv/"), "{plan}");
+    assert!(program(&plan, "pd-server").ends_with("components/pd/v8.5.4/pd-server"), "{plan}");
+    assert!(!program(&plan, "tikv-server").starts_with(tiup.at("home")), "{plan}");
     assert!(tiup.run(&format!("{draw} --version v0.0.1"), 74).contains("unknown version v0.0.1"));
 }

@@ -3,11 +3,8 @@
 //! Only deterministic output belongs here. Temporary directories and the timestamps in the names of
 //! run directories are replaced by placeholders.
 
-use crate::place::Place;
+use crate::{excerpt::without_timestamps, place::Place};
 use std::fmt::{self, Write};
-
-/// The shape of a run directory's name; `0` stands for a digit.
-const TIMESTAMP: &str = "00000000T000000.000Z";
 
 /// A place, and the commands that were recorded in it.
 pub struct Transcript {
@@ -64,12 +61,6 @@ impl Transcript {
 impl fmt::Display for Transcript {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = self.text.replace(&*self.place.0.path().to_string_lossy(), "[dir]");
-        let shape = text.replace(|it: char| it.is_ascii_digit(), "0");
-        let mut from = 0;
-        for (at, _) in shape.match_indices(TIMESTAMP) {
-            write!(out, "{}[timestamp]", &text[from..at])?;
-            from = at + TIMESTAMP.len();
-        }
-        out.write_str(&text[from..])
+        out.write_str(&without_timestamps(&text))
     }
 }

@@ -1,10 +1,13 @@
 //! In whatever way the tester ends while a store is stopped, no process of its cluster stays
 //! running or stopped.
 
+use crate::{excerpt, place::history_lines};
+use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
+use serde_json::Value;
 use std::{
     io::{BufRead, BufReader, Read},
     path::Path,
@@ -20,7 +23,7 @@ fn run_with_a_store_paused(dir: &Path) -> Child {
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
         .args(["test", "--time", "120", "--nemesis", "pause-one", "--seed", "1"])
         .args(["--stores", "3", "--keys", "100", "--pause-ms-min", "20000"])
-        .args(["--pause-ms-max", "30000", "--nemesis-interval", "1"])
+        .args(["--pause-ms-max", "30000", "--nemesis-interval", "1", "--json"])
         .current_dir(dir)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -84,6 +87,11 @@ fn end(tester: &mut Child) -> (Option<i32>, String) {
     (code.and_then(|status| status.code()), said)
 }
 
+/// Returns the validity in the output of `--json`.
+fn validity(stdout: &str) -> Value {
+    serde_json::from_str::<Value>(stdout).expect("JSON")["validity"].take()
+}
+
 #[test]
 fn one_interrupt_heals_and_judges_what_there_is() {
     let dir = tempfile::tempdir().expect("a directory");
@@ -92,7 +100,7 @@ fn one_interrupt_heals_and_judges_what_there_is() {
     let (code, said) = end(&mut tester);
     // A run this short may be vacuous, depending on the machine, but it is never called invalid.
     assert!(matches!(code, Some(0 | 2)), "code {code:?}: {said}");
-    assert!(said.contains("VALID") || said.contains("UNKNOWN"), "{said}");
+    assert_eq!(validity(&said), if code == Some(0) { "valid" } else { "unknown" });
     assert!(dir.path().join("runs/latest/verdict.json").is_file());
     assert_eq!(states(dir.path()), Vec::<String>::new());
 }
@@ -125,8 +133,8 @@ fn one_signal_before_anything_could_be_judged_is_enough() {
         send(&tester, signal);
         let (code, said) = end(&mut tester);
         assert_eq!(code, Some(130), "{said}");
-        let said: String = lines.collect();
-        assert!(said.contains("interrupted; faults are healed, nothing was judged"), "{said}");
+        let rest = lines.collect::<Vec<_>>().join("\n");
+        assert_snapshot!("interrupted_at_the_start", excerpt::error(&rest));
         assert_eq!(states(dir.path()), Vec::<String>::new());
     }
 }
@@ -137,7 +145,7 @@ fn one_signal_after_the_clients_is_enough_while_pd_does_not_answer() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
         .args(["test", "--time", "2", "--nemesis", "none", "--stores", "1", "--replicas", "1"])
-        .args(["--keys", "10"])
+        .args(["--keys", "10", "--json"])
         .current_dir(dir.path())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -150,15 +158,18 @@ fn one_signal_after_the_clients_is_enough_while_pd_does_not_answer() {
     let rest = std::thread::spawn(move || lines.map_while(Result::ok).collect::<Vec<_>>());
     let pd = pd_of(dir.path()).expect("a PD");
     kill(pd, Signal::SIGSTOP).expect("PD runs");
-    // The tester prints nothing when the clients' time is over and it begins to wait for PD, which
-    // it does for more than a minute. So there is no condition to wait for.
-    std::thread::sleep(Duration::from_secs(8));
+    // After the clients the tester waits for PD for more than a minute.
+    let clients_ended = || {
+        let history = history_lines(&dir.path().join("runs/latest"));
+        history.iter().any(|event| event["f"] == "clients-work" && event["type"] == "info")
+    };
+    assert!(within_patience(clients_ended), "the clients do not end");
     send(&tester, Signal::SIGTERM);
     let (code, said) = end(&mut tester);
-    let rest = rest.join().expect("text");
-    assert!(rest.iter().any(|line| line.contains("interrupted: undoing faults")), "{rest:?}");
+    let rest = rest.join().expect("text").join("\n");
+    assert_snapshot!("interrupted_after_the_clients", excerpt::message(&rest, "interrupted:"));
     assert_eq!(code, Some(2), "{said}");
-    assert!(said.contains("UNKNOWN"), "{said}");
+    assert_eq!(validity(&said), "unknown");
     assert_eq!(states(dir.path()), Vec::<String>::new());
 }
 
@@ -205,9 +216,9 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
     assert!(lines.any(|line| line.contains("judging ")), "it says that it judges");
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
-    let rest: String = lines.collect();
+    let rest = lines.collect::<Vec<_>>().join("\n");
     assert_eq!(code, Some(130), "{said}{rest}");
-    assert!(rest.contains("interrupted before the verdict; the history is whole"), "{rest}");
+    assert_snapshot!("interrupted_while_checking", excerpt::error(&rest));
     let judged = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
         .args(["check", "runs/latest"])
         .current_dir(dir.path())

@@ -2,6 +2,9 @@
 //! valid history file.
 
 use super::tester::{PROGRAM, Tester, judged, words};
+use crate::excerpt;
+use insta::assert_snapshot;
+use serde_json::Value;
 use std::process::Command;
 
 const TROUBLE: i32 = 74;
@@ -19,13 +22,16 @@ fn a_history_that_cannot_grow_is_whole_up_to_its_last_line() {
     let ended =
         Tester::start(dir.path(), Command::new("sh").args(["-c", LIMITED]).arg(PROGRAM)).end();
     assert_eq!(ended.code, Some(TROUBLE), "{}", ended.said);
-    assert!(ended.said.contains("cannot write the history"), "{}", ended.said);
-    assert!(ended.said.contains("--runs-dir") && ended.said.contains("check"), "{}", ended.said);
+    assert_snapshot!("history_too_large", excerpt::error(&ended.said));
     let run = dir.path().join("runs/latest");
     let history = std::fs::read(run.join("history.jsonl")).expect("it stays");
     assert!(history.len() > 100_000, "{} bytes", history.len());
-    let judged = judged(&run, UNKNOWN);
-    assert!(judged.contains("not counted"), "{judged}");
+    let checked =
+        Command::new(PROGRAM).args(["check", "--json"]).arg(&run).output().expect("it runs");
+    assert_eq!(checked.status.code(), Some(UNKNOWN), "{checked:?}");
+    let verdict: Value = serde_json::from_slice(&checked.stdout).expect("JSON");
+    assert_eq!(verdict["vacuous"], true, "{verdict}");
+    assert_eq!(verdict["key-counts"].get("after"), Some(&Value::Null), "{verdict}");
 }
 
 /// A shell script that makes a private tmpfs, which vanishes with its last process. On it are a
@@ -56,7 +62,7 @@ fn a_full_disk_ends_the_run_and_its_cluster() {
 }
 
 /// Starts a run of a minute, and removes all runs while clients work.
-fn removed_meanwhile(line: &str) {
+fn removed_meanwhile(snapshot: &str, line: &str) {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
     tester.await_output("clients and faults");
@@ -64,17 +70,20 @@ fn removed_meanwhile(line: &str) {
     while std::fs::remove_dir_all(dir.path().join("runs")).is_err() {}
     let ended = tester.end();
     assert_eq!(ended.code, Some(TROUBLE), "{line}: {}", ended.said);
-    let last = ended.said.lines().last().unwrap_or_default();
-    assert!(last.contains("the history is lost: ") && last.contains("/runs/"), "{last}");
+    assert_snapshot!(snapshot, excerpt::error(&ended.said));
     assert!(!dir.path().join("runs").exists(), "{line}: nothing is made anew");
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_run_whose_directory_vanishes_says_that_its_history_is_lost() {
-    removed_meanwhile("test --nemesis none --time 60 --keys 50 --stores 3 --seed 3");
     removed_meanwhile(
+        "lost_history",
+        "test --nemesis none --time 60 --keys 50 --stores 3 --seed 3",
+    );
+    removed_meanwhile(
+        "lost_history_of_a_part",
         "test --nemesis none --time 60 --rotate-keys 20 --keys 50 --stores 3 --seed 3",
     );
-    removed_meanwhile("scenario one-store --keys 50 --seed 3");
+    removed_meanwhile("lost_history_of_a_scenario", "scenario one-store --keys 50 --seed 3");
 }

@@ -23,8 +23,8 @@ fn verdict(dir: &Path) -> Value {
 }
 
 /// Runs a test in which the process whose command line has this word gets a signal once clients
-/// work. Returns the run's output.
-fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
+/// work.
+fn signalled(flags: &str, word: &str, signal: Signal, name: &str) {
     let dir = tempfile::tempdir().expect("a directory");
     for program in ["tikv-server", "pd-server"] {
         symlink(STAND_IN, dir.path().join(program)).expect("a link");
@@ -52,7 +52,8 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
         called == name || name.starts_with("tikv-") && called.starts_with("store-"),
         "{called}"
     );
-    let sentence = format!("{called} ended by itself (signal: ");
+    let status = format!("signal: {} ({signal})", signal as i32);
+    let sentence = format!("{called} ended by itself ({status}");
     let is_reason =
         |line: &str| line.strip_prefix("why?     ").is_some_and(|it| it.starts_with(&sentence));
     assert!(ended.said.lines().any(is_reason), "{}", ended.said);
@@ -60,7 +61,6 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) -> String {
     assert!(judged(&latest, UNKNOWN).contains(&sentence));
     let report = std::fs::read_to_string(latest.join("report.html")).expect("a report");
     assert!(report.contains(&sentence), "{name}");
-    ended.said
 }
 
 #[test]
@@ -73,8 +73,7 @@ fn a_store_that_somebody_kills_is_a_reason() {
 #[ignore = "long: runs real clusters"]
 fn a_store_that_aborts_is_not_told_as_killed_by_the_faults_that_kill() {
     let flags = "--nemesis kill-all --nemesis-interval 1 --pause-ms-min 200 --pause-ms-max 400";
-    let said = signalled(flags, "/data/store-1", Signal::SIGABRT, "store-1");
-    assert!(said.contains("signal: 6 (SIGABRT)"), "{said}");
+    signalled(flags, "/data/store-1", Signal::SIGABRT, "store-1");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! time, so that two cores are enough.
 
 use super::tester::{jepsen_tikv, judged, words};
+use crate::place::judgement;
 use std::path::Path;
 
 /// The maximal size of a report, bytes.
@@ -27,8 +28,9 @@ fn ten_thousand_clients_are_recorded_and_judged() {
     let (code, said) = simulated(dir.path(), flags);
     // With this many clients each had time for a few operations only.
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("fewer than 100000"), "{said}");
     let run = dir.path().join("runs/latest");
+    let judgement = judgement(&run);
+    assert!(judgement.vacuous && judgement.checked.operations.ok < 100_000, "{said}");
     let history = std::fs::read_to_string(run.join("history.jsonl")).expect("a history");
     let mut clients: Vec<&str> = history
         .lines()
@@ -46,7 +48,8 @@ fn a_thousand_regions_are_loaded_scanned_counted_and_shown() {
     let flags = "--regions 1000 --rate 200 --nemesis pause-leader --nemesis-interval 2 --time 10 --keys 1000 --stores 3 --seed 1";
     let (code, said) = simulated(dir.path(), flags);
     assert_eq!(code, 0, "{said}");
-    assert!(said.contains("keys     1,000, after one more put 1,001"), "{said}");
+    let counts = judgement(&dir.path().join("runs/latest")).key_counts;
+    assert_eq!((counts.before, counts.after), (Some(1_000), Some(1_001)), "{said}");
     let longest = said.lines().map(str::len).max().expect("lines");
     assert!(longest < 1_000, "a line of {longest} bytes is not for a person: {said}");
 }

@@ -2,6 +2,8 @@
 //! repeated.
 
 use super::tester::{Ended, PROGRAM, Tester, processes, words};
+use crate::excerpt;
+use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -66,13 +68,15 @@ fn a_night_that_was_killed_goes_on_and_does_nothing_twice() {
     write!(file, "{row}\n{{\"begun\":\"regis").expect("written");
 
     let Ended { code, said } = Tester::start(dir.path(), &mut night(dir.path())).end();
-    assert!(said.contains("goes on after an interruption, 1 runs are done"), "{said}");
+    assert_snapshot!("resumed", excerpt::message(&said, "interruption"));
     // A run this short may test too little, depending on the machine.
     assert!(matches!(code, Some(0 | 2)), "{code:?}: {said}");
     let journal = journal(dir.path());
     assert_eq!(journal.matches("\"begun\":\"self-test-1\"").count(), 1, "{journal}");
     assert_eq!(journal.matches("\"ended\":").count(), 2, "{journal}");
-    assert!(journal.contains("\"over\":"), "{journal}");
+    let last = journal.lines().last().expect("lines");
+    let last: serde_json::Value = serde_json::from_str(last).expect("JSON");
+    assert!(last.get("over").is_some(), "{journal}");
     let summary = std::fs::read(path.join("summary.json")).expect("a summary");
     let summary: serde_json::Value = serde_json::from_slice(&summary).expect("JSON");
     assert_eq!(summary["rows"].as_array().map(Vec::len), Some(2), "{summary}");
@@ -142,7 +146,7 @@ fn shards_of_a_night_say_together_what_one_machine_says() {
         nights.push(past_its_self_test(dir, out, shard));
         let night = format!("nightly --config nightly.toml --seed 7 --shard {shard} --out {out}");
         let Ended { code, said } = run(&night);
-        assert!(said.contains("goes on after an interruption, 1 runs are done"), "{said}");
+        assert_snapshot!(format!("resumed_{out}"), excerpt::message(&said, "interruption"));
         codes.push(code);
     }
     let whole = summary(&nights[0]);
@@ -158,6 +162,6 @@ fn shards_of_a_night_say_together_what_one_machine_says() {
         assert_eq!(merged[field], whole[field], "{field}");
     }
     let Ended { said, .. } = run(&format!("nightly merge {} --out half", nights[1]));
-    assert!(said.contains("shard 2/2 is missing"), "{said}");
+    assert_snapshot!("missing_shard", excerpt::message(&said, "2/2"));
     assert_eq!(summary("half/latest")["not-run"].as_array().map(Vec::len), Some(2), "{said}");
 }

@@ -2,6 +2,8 @@
 //! valid, and comes soon.
 
 use super::tester::{PROGRAM, Tester, jepsen_tikv, judged, words};
+use crate::place::judgement;
+use judge::Judgement;
 use serde_json::Value;
 use std::process::Command;
 
@@ -9,7 +11,7 @@ const UNKNOWN: i32 = 2;
 
 /// Starts a run without faults, and kills the processes with this word in their command line once
 /// the keys are loaded.
-fn without(word: &str, processes: &[&str]) -> String {
+fn without(word: &str, processes: &[&str]) -> (Judgement, String) {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments = words("test --nemesis none --time 8 --keys 50 --stores 3 --seed 3");
     let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(arguments));
@@ -25,22 +27,33 @@ fn without(word: &str, processes: &[&str]) -> String {
     exited.sort_unstable();
     assert_eq!(exited, processes);
     judged(&dir.path().join("runs/latest"), UNKNOWN);
-    ended.said
+    (judgement(&dir.path().join("runs/latest")), ended.said)
+}
+
+/// Asserts that a run had too few successful operations.
+#[track_caller]
+fn assert_too_few_succeeded(judgement: &Judgement) {
+    let is_reason = |reason: &String| reason.starts_with("vacuous: only ");
+    assert!(
+        judgement.vacuous && judgement.reasons.iter().any(is_reason),
+        "{:?}",
+        judgement.reasons
+    );
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn without_pd_a_run_is_unknown_and_says_that_pd_ended() {
-    let said = without("internal-pd", &["pd1"]);
+    let (judgement, said) = without("internal-pd", &["pd1"]);
     assert!(said.contains("why?     pd1 ended by itself"), "{said}");
-    assert!(said.contains("         the keys were not counted to the end"), "{said}");
+    assert!(judgement.vacuous && judgement.key_counts.after.is_none(), "{said}");
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn without_stores_a_run_is_unknown_and_says_which_ended() {
-    let said = without("internal-store", &["store-1", "store-2", "store-3"]);
-    assert!(said.contains("operations succeeded, fewer than"), "{said}");
+    let (judgement, _) = without("internal-store", &["store-1", "store-2", "store-3"]);
+    assert_too_few_succeeded(&judgement);
 }
 
 #[test]
@@ -54,8 +67,7 @@ fn in_virtual_time_they_come_back_and_that_is_no_more_valid() {
         );
         let ended = jepsen_tikv(dir.path(), &words(&line));
         assert_eq!(ended.code, Some(UNKNOWN), "{nemesis}: {}", ended.said);
-        let vacuous = ended.said.contains("operations succeeded, fewer than");
-        assert!(vacuous, "{nemesis}: {}", ended.said);
+        assert_too_few_succeeded(&judgement(&dir.path().join("runs/latest")));
         judged(&dir.path().join("runs/latest"), UNKNOWN);
     }
 }

@@ -6,6 +6,8 @@ use super::{
     files::{OBSTACLES, Obstacle},
     run,
 };
+use crate::excerpt;
+use insta::assert_snapshot;
 use std::{
     fs,
     os::unix::fs::{PermissionsExt, symlink},
@@ -132,8 +134,11 @@ fn a_record_that_was_cut_is_named_once_by_every_command_that_looks_there() {
         let (_, said) = place.ends(command);
         let lines: Vec<&str> = said.lines().filter(|line| line.contains(&folder)).collect();
         assert_eq!(lines.len(), 1, "{command:?}: {said}");
-        assert!(lines[0].contains("damaged record"), "{command:?}: {said}");
-        assert!(lines[0].contains("then remove that folder"), "{command:?}: {said}");
+        // The parser's error in parentheses depends on where the file was cut.
+        let (_, message) = lines[0].split_once(&folder).expect("the folder");
+        let (before, rest) = message.split_once('(').expect("the parser's error");
+        let (_, after) = rest.rsplit_once(')').expect("its end");
+        assert_snapshot!("damaged_record", format!("[record]{before}([error]){after}"));
     }
 }
 
@@ -169,7 +174,7 @@ fn a_state_directory_that_is_something_else_is_one_sentence() {
         for command in [&["heal"][..], &RUN] {
             let (code, said) = place.ends(command);
             assert_eq!(code, Some(TROUBLE), "{obstacle:?}, {command:?}: {said}");
-            assert!(said.contains("the state directory"), "{obstacle:?}: {said}");
+            assert_snapshot!(format!("state_directory_{obstacle:?}"), excerpt::error(&said));
         }
     }
 }

@@ -1,5 +1,7 @@
 //! A folder in which tests run the built binary, and the processes that it starts there.
 
+use judge::Judgement;
+use run_directory::RunDirectory;
 use serde_json::Value;
 use std::{
     fs::{self, DirEntry, File},
@@ -81,6 +83,11 @@ impl Place {
         self.0.path().join("runs/latest")
     }
 
+    /// Returns the verdict of the latest run.
+    pub fn judgement(&self) -> Judgement {
+        judgement(&self.latest())
+    }
+
     /// Returns the faults of the latest run.
     pub fn faults(&self) -> Vec<Value> {
         let verdict = fs::read(self.latest().join("verdict.json")).expect("a verdict");
@@ -144,6 +151,17 @@ impl Place {
             std::thread::sleep(Duration::from_millis(100));
         }
     }
+}
+
+/// Returns the verdict in a run directory.
+pub fn judgement(run: &Path) -> Judgement {
+    judge::read_verdict(&RunDirectory::at(run.to_owned())).expect("a verdict")
+}
+
+/// Returns the complete lines of the history in a run directory, starting with its header.
+pub fn history_lines(run: &Path) -> Vec<Value> {
+    let history = fs::read_to_string(run.join("history.jsonl")).unwrap_or_default();
+    history.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
 }
 
 /// Waits until the history in a run directory has grown by events that span this much time.
