@@ -44,9 +44,10 @@ fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
     ] {
         let (code, said) = place.run(&format!("test {programs} {SHORT_RUN} {flags}"));
         assert!(code == Some(exit) && said.contains(cause), "{flags}: {code:?} {said}");
-        assert!(!place.latest().join("history.jsonl").exists(), "{flags}");
+        assert!(!place.0.path().join("runs").exists(), "{flags}");
     }
     assert_eq!(place.run("test --set raftstore.capacity=1GB").0, Some(64));
+    assert_eq!(place.run("test --stress").0, Some(64));
 }
 
 #[test]

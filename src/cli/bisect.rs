@@ -12,7 +12,7 @@ use campaigns::{
 use clap::Args;
 use plan::{
     Plan,
-    config::{BinariesConfig, PlaygroundConfig, ServerSetting, TargetConfig},
+    config::{BinariesConfig, PlaygroundConfig, TargetConfig},
 };
 use std::path::{Path, PathBuf};
 
@@ -41,14 +41,14 @@ impl BisectArgs {
     /// Searches for the first bad version.
     pub fn run(&self) -> Result<Exit, Failure> {
         let (mut plan, mut versions) = (Plan::named(&self.run)?, self.versions()?);
-        let settings = plan.config.target.settings().to_vec();
+        let original_target = plan.config.target.clone();
         // Only the versions say what is started.
         if plan.config.target != TargetConfig::Simulated {
             plan.config.target = TargetConfig::Embedded;
         }
         NamedArgs::of_client(self.client_command.clone()).name_in(&mut plan)?;
         for version in &mut versions {
-            keep_settings(version, &settings)?;
+            keep_settings(version, &original_target)?;
         }
         let original = shown_by(&self.run);
         Ok(command_for(&plan, original.as_ref(), &versions, self.runs, &self.runs_dir)?.into())
@@ -69,10 +69,13 @@ impl BisectArgs {
 }
 
 /// Gives a version the plan's server settings, without which the failure may not occur.
-fn keep_settings(version: &mut Version, settings: &[ServerSetting]) -> Result<(), Failure> {
+fn keep_settings(version: &mut Version, original: &TargetConfig) -> Result<(), Failure> {
     match &mut version.target {
-        TargetConfig::Binaries(binaries) => binaries.settings = settings.to_vec(),
-        _ if settings.is_empty() => {}
+        TargetConfig::Binaries(binaries) => {
+            binaries.settings = original.settings().to_vec();
+            binaries.stress = original.stress().cloned();
+        }
+        _ if original.settings().is_empty() && original.stress_groups().is_empty() => {}
         _ => {
             return Err(Failure::usage(format!(
                 "the plan has server settings, so {} must be a folder with tikv-server and pd-server",
@@ -96,8 +99,7 @@ fn version(line: &str) -> Result<Version, Failure> {
         let binaries = BinariesConfig {
             tikv_server: named("tikv-server")?,
             pd_server: named("pd-server")?,
-            region_split_size: None,
-            settings: Vec::new(),
+            ..BinariesConfig::default()
         };
         return Ok(of(TargetConfig::Binaries(binaries), Vec::new()));
     }

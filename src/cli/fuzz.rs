@@ -13,7 +13,7 @@ use histories::Shard;
 use nemesis::Faults;
 use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};
 use std::{path::PathBuf, time::Duration};
-use targets::survey::surveyed;
+use targets::survey::{reject_bad_settings, surveyed};
 
 /// The flags of `fuzz`.
 #[derive(Debug, Args)]
@@ -171,6 +171,7 @@ impl FuzzArgs {
                 config.workload.name = WorkloadName::TxnRegister;
             }
         }
+        reject_bad_settings(&config)?;
         Ok(surveyed(config)?)
     }
 

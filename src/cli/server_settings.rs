@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use plan::config::{ServerSetting, Servers};
+use plan::{config::{ServerSetting, Servers}, stress::Stress};
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named};
 use std::path::{Path, PathBuf};
 
@@ -19,6 +19,10 @@ pub struct ServerSettingsArgs {
     /// pd:KEY=VALUE for PD (may be repeated)
     #[arg(long, value_name = "[WHO:]KEY=VALUE", hide_short_help = true)]
     set: Vec<String>,
+    /// binaries: draw extreme TiKV settings from the seed, so that a short run sends snapshots,
+    /// compacts and splits
+    #[arg(long, hide_short_help = true)]
+    stress: bool,
 }
 
 impl ServerSettingsArgs {
@@ -28,8 +32,15 @@ impl ServerSettingsArgs {
             ("--tikv-config", !self.tikv_config.is_empty()),
             ("--pd-config", self.pd_config.is_some()),
             ("--set", !self.set.is_empty()),
+            ("--stress", self.stress),
         ];
         flags.into_iter().find_map(|(flag, is_given)| is_given.then_some(flag))
+    }
+
+    /// Returns the request for stress settings that suit this binary. The plan draws them.
+    pub fn stress(&self, tikv_server: &Path) -> Option<Stress> {
+        let tikv_version = || targets::survey::tikv_version(tikv_server);
+        self.stress.then(|| Stress { tikv_version: tikv_version(), groups: None })
     }
 
     /// Returns the settings of the files, then those of `--set`.

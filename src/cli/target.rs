@@ -110,6 +110,8 @@ impl TargetArgs {
                 let (tikv, pd) = (self.tikv_server.as_deref(), self.pd_server.as_deref());
                 let (tikv_server, pd_server) = servers(tikv, pd, self.version.as_deref())?;
                 Ok(TargetConfig::Binaries(BinariesConfig {
+                    stress: self.settings.stress(&tikv_server),
+                    consistency_check: false,
                     tikv_server,
                     pd_server,
                     region_split_size: self.region_split_size.clone(),

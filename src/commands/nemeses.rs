@@ -159,8 +159,7 @@ pub(super) fn targets() -> [TargetConfig; 5] {
         TargetConfig::Binaries(BinariesConfig {
             tikv_server,
             pd_server,
-            region_split_size: None,
-            settings: Vec::new(),
+            ..BinariesConfig::default()
         }),
         TargetConfig::Playground(PlaygroundConfig {
             tiup: "tiup".into(),

@@ -11,7 +11,7 @@ use run::{
 };
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
-use targets::{consent, heal, survey::refuse_place};
+use targets::{consent, heal, survey::{refuse_place, reject_bad_settings}};
 use terminal::progress::Progress;
 
 /// Creates the run directory with its plan.json, once the user and the machine allow the run.
@@ -22,6 +22,7 @@ pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Fa
         consent::ask(plan)?;
         heal::before_a_run()?;
         refuse_place(&plan.started(), runs_dir)?;
+        reject_bad_settings(&plan.started())?;
         plan.config.name.clone()
     };
     let files = RunDirectory::create(runs_dir, &name)?;

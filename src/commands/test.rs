@@ -13,7 +13,7 @@ use campaigns::{coverage, parts};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::{consent, survey::surveyed};
+use targets::{consent, survey::{reject_bad_settings, surveyed}};
 
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
@@ -22,6 +22,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         parts::prepare(&mut config, part_ms)?;
         let plan = Plan::draw(surveyed(config)?)?;
         consent::ask(&plan)?;
+        reject_bad_settings(&plan.started())?;
         return ending(parts::test(&plan, part_ms, &args.runs_dir, args.free()));
     }
     let plan = Plan::draw(surveyed(config)?)?;

@@ -47,6 +47,8 @@ const TIKV_KEYS: &[&str] = &[
     "resolved-ts.advance-ts-interval",
     "coprocessor.region-split-size",
     "coprocessor.region-max-size",
+    "raftstore.consistency-check-interval",
+    "coprocessor.consistency-check-method",
 ];
 const PD_KEYS: [&str; 1] = ["replication.max-replicas"];
 

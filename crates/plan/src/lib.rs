@@ -16,6 +16,7 @@ pub mod key_range;
 pub mod numbered;
 mod reading;
 pub mod scenario;
+pub mod stress;
 pub mod times;
 
 pub use error::PlanError;
@@ -23,8 +24,8 @@ pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
     config::{
-        ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, TargetConfig,
-        WorkloadConfig,
+        ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
+        OperationWeights, TargetConfig, WorkloadConfig,
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
@@ -75,9 +76,20 @@ pub struct Branch {
     pub seed: u64,
 }
 
+/// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
+/// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
+/// range removes files from under the snapshot that is being hashed.
+fn replicas_stay_identical(workload: &WorkloadConfig) -> bool {
+    let mut weights = workload.operations.iter().flat_map(OperationWeights::weights);
+    !workload.has_ttl()
+        && !workload.transactions.gc
+        && !weights.any(|(name, weight)| name == OperationName::DeleteRange && weight > 0)
+}
+
 impl Plan {
     /// Draws a plan. Refuses faults that are unknown or that the target does not support.
-    pub fn draw(config: Config) -> Result<Self, PlanError> {
+    pub fn draw(mut config: Config) -> Result<Self, PlanError> {
+        stress::resolve(&mut config)?;
         let schedule = schedule(&ScheduleConfig {
             faults: faults(&config)?,
             replicas: config.cluster.replicas,
@@ -108,6 +120,12 @@ impl Plan {
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
     /// the target does not support.
     pub fn of_scenario(config: Config, scenario: ScenarioConfig) -> Result<Self, PlanError> {
+        if config.target.stress().is_some() {
+            return Err(PlanError::Config(
+                "--stress changes the timing and the regions that a scenario relies on: use it with test"
+                    .into(),
+            ));
+        }
         fits(&config, &scenario)?;
         Ok(Self { scenario: Some(scenario), ..Self::draw(config)? })
     }
@@ -129,7 +147,8 @@ impl Plan {
     /// the file.
     pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
         let is_edited = || -> Result<bool, PlanError> {
-            Ok(Self::draw(self.config.clone())?.schedule != self.schedule)
+            Ok(Self::draw(self.config.clone())?.schedule != self.schedule
+                || stress::is_edited(&self.config)?)
         };
         if self.branch.is_some() || self.scenario.is_none() && is_edited()? {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
@@ -177,8 +196,12 @@ impl Plan {
                 format!("{} ({})", counted(self.schedule.len() as u64, "fault"), kinds.join(", "))
             }
         };
+        let stress = match self.config.target.stress_groups().len() {
+            0 => String::new(),
+            groups => format!(", {}", counted(groups as u64, "stress group")),
+        };
         format!(
-            "{faults}, {} ({} idle), {}, {} each, {}, {}, {:.1} s",
+            "{faults}, {} ({} idle), {}, {} each, {}, {}{stress}, {:.1} s",
             counted(workload.concurrency.into(), "client"),
             workload.idle_clients,
             counted(cluster.stores.into(), "store"),
@@ -229,6 +252,9 @@ impl Plan {
         let clocks = config.target.offers().faults.clocks;
         config.cluster.wall_clocks =
             clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
+        if let TargetConfig::Binaries(binaries) = &mut config.target {
+            binaries.consistency_check = replicas_stay_identical(&config.workload);
+        }
         config
     }
 

@@ -212,6 +212,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             op_timeout: self.op_timeout(),
             idle_op_timeout: self.idle_op_timeout(),
             rate: self.plan.config.workload.rate,
+            has_lulls: self.plan.config.target.needs_idle_regions(),
         }
     }
 

@@ -4,16 +4,14 @@
 //! about a started process. [`super::local_cluster`] holds the processes and treats these as its
 //! own.
 
-use super::{configuration_check, configuration_files};
+pub use super::server_configuration::{configuration_of, write_configuration};
 use crate::UnderTestError;
 use client::PdHttp;
 use cluster::{pd::MemberPlace, process::Ready};
-use plan::config::{BinariesConfig, ClusterShape, ServerSetting, Servers};
-use run_directory::write_whole;
+use plan::config::BinariesConfig;
 use std::{
-    collections::BTreeMap,
     net::{Ipv4Addr, SocketAddr, TcpListener},
-    path::{Path, PathBuf},
+    path::Path,
     time::Duration,
 };
 
@@ -71,55 +69,6 @@ pub fn tikv_command(
     ]
 }
 
-/// Writes the configuration files of a cluster, and has the servers check those with settings of
-/// the user's. Returns the paths of PD's and of the one that stores share.
-pub fn write_configuration(
-    programs: &BinariesConfig,
-    shape: &ClusterShape,
-    run_path: &Path,
-) -> Result<(PathBuf, PathBuf), UnderTestError> {
-    let folder = run_path.join("config");
-    std::fs::create_dir_all(&folder).map_err(UnderTestError::Io)?;
-    let (pd, tikv) = (folder.join("pd.toml"), folder.join("tikv.toml"));
-    let given = |servers| programs.settings.iter().filter(move |it| it.servers() == servers);
-    let write = |program: &Path, file: &Path, text: String, given: &[&ServerSetting]| {
-        write_whole(file, text.as_bytes())?;
-        if given.is_empty() {
-            return Ok(());
-        }
-        let keys: Vec<&str> = given.iter().map(|setting| setting.key()).collect();
-        let checked =
-            blocking(async { Some(configuration_check::check(program, file, &keys).await) });
-        checked.ok_or_else(|| UnderTestError::Unexpected("the settings were not checked".into()))?
-    };
-    let of_pd: Vec<_> = given(Servers::Pd).collect();
-    write(&programs.pd_server, &pd, configuration_files::pd(shape.replicas, &of_pd), &of_pd)?;
-    let size = programs.region_split_size.as_deref();
-    let mut files = BTreeMap::from([(tikv.clone(), given(Servers::Stores).collect::<Vec<_>>())]);
-    for store in 1..=shape.stores {
-        let settings = given(Servers::Stores).chain(given(Servers::Store(store)));
-        files.insert(configuration_of(programs, &tikv, store), settings.collect());
-    }
-    for (file, given) in files {
-        write(
-            &programs.tikv_server,
-            &file,
-            configuration_files::tikv(shape, size, &given),
-            &given,
-        )?;
-    }
-    Ok((pd, tikv))
-}
-
-/// Returns a store's configuration file: the shared one, unless it has settings of its own.
-pub fn configuration_of(programs: &BinariesConfig, shared: &Path, store: u32) -> PathBuf {
-    if programs.settings.iter().any(|setting| setting.servers() == Servers::Store(store)) {
-        shared.with_file_name(format!("tikv-{store}.toml"))
-    } else {
-        shared.to_owned()
-    }
-}
-
 /// Replaces port 0 by a port that is free now, since real servers must be told their port.
 pub fn settled(addr: SocketAddr) -> Result<SocketAddr, UnderTestError> {
     if addr.port() != 0 {
@@ -154,7 +103,7 @@ pub fn store_serves(
 }
 
 /// Blocks until the answer, on a thread of its own that has no runtime.
-fn blocking<T: Send>(question: impl Future<Output = Option<T>> + Send) -> Option<T> {
+pub fn blocking<T: Send>(question: impl Future<Output = Option<T>> + Send) -> Option<T> {
     std::thread::scope(|scope| {
         let ask = || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();

@@ -17,11 +17,12 @@ const LENIENT_SECTIONS: [&str; 2] = ["raftstore.", "raft-engine."];
 /// The number of characters kept of a server's message.
 const MESSAGE_MAX: usize = 600;
 
-/// Checks a file. Only the `given` keys count as unknown: older versions lack some of ours.
-pub async fn check(program: &Path, file: &Path, given: &[&str]) -> Result<(), UnderTestError> {
+/// Checks the text of a file. Only the `given` keys count as unknown: older versions lack some of ours.
+pub async fn check(program: &Path, text: &str, given: &[&str]) -> Result<(), UnderTestError> {
     // TiKV's validation may create its data directory.
     let scratch = tempfile::tempdir().map_err(UnderTestError::Io)?;
-    let file = std::path::absolute(file).map_err(UnderTestError::Io)?;
+    let file = scratch.path().join("settings.toml");
+    std::fs::write(&file, text).map_err(UnderTestError::Io)?;
     let mut message = objection(&output(program, &file, scratch.path()).await?, given);
     if message.is_none() {
         let unknown = silently_ignored(program, given, scratch.path()).await?;
@@ -54,9 +55,20 @@ async fn output(program: &Path, file: &Path, scratch: &Path) -> Result<String, U
     let mut command = tokio::process::Command::new(program);
     command.arg("--config-check").arg("--config").arg(file);
     command.current_dir(scratch).env("RUST_BACKTRACE", "0");
+    printed(command, program, "--config-check").await
+}
+
+/// Runs `--version`, and returns all that it printed.
+pub async fn version(program: &Path) -> Result<String, UnderTestError> {
+    let mut command = tokio::process::Command::new(program);
+    command.arg("--version");
+    printed(command, program, "--version").await
+}
+
+async fn printed(mut command: tokio::process::Command, program: &Path, flag: &str) -> Result<String, UnderTestError> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output();
     let failed = |why: String| {
-        UnderTestError::Process(format!("{} --config-check {why}", program.display()))
+        UnderTestError::Process(format!("{} {flag} {why}", program.display()))
     };
     let output = tokio::time::timeout(CHECK_WITHIN, output).await;
     let output = output.map_err(|_| failed(format!("took over {} s", CHECK_WITHIN.as_secs())))?;

@@ -7,11 +7,12 @@
 //! not make failover fast.
 
 use cluster::profile::Profile;
-use plan::config::{ApiVersion, ClusterShape, DiskMode, ServerSetting};
+use plan::config::{ApiVersion, BinariesConfig, ClusterShape, DiskMode, ServerSetting};
+use std::path::Path;
 use toml::{Table, Value};
 
 /// A dotted key and its value.
-type Setting = (&'static str, Value);
+pub type Setting = (&'static str, Value);
 
 /// TiKV's configuration file.
 pub fn tikv(
@@ -19,7 +20,17 @@ pub fn tikv(
     region_split_size: Option<&str>,
     given: &[&ServerSetting],
 ) -> String {
-    let mut settings = small();
+    tikv_with(shape, region_split_size, Vec::new(), given)
+}
+
+/// TiKV's configuration file with further settings of the tester's.
+pub fn tikv_with(
+    shape: &ClusterShape,
+    region_split_size: Option<&str>,
+    further: Vec<Setting>,
+    given: &[&ServerSetting],
+) -> String {
+    let mut settings = [small(), further].concat();
     if shape.profile == Profile::Fast {
         settings.extend(fast());
     }
@@ -82,6 +93,29 @@ fn reserved_space() -> Vec<Setting> {
         ("storage.reserve-space", "32MB".into()),
         // The capacity is enforced from now on, and by default the Raft log may outgrow it.
         ("raft-engine.purge-threshold", "1GB".into()),
+    ]
+}
+
+/// Settings with which replicas compare a hash of their data, one region of a store at a time. The
+/// default method, `mvcc`, checks nothing while the GC safe point is 0. A check wakes its region, so
+/// the interval leaves time to hibernate. Stress makes more regions, and so needs more checks.
+pub fn consistency_check(profile: Profile, programs: &BinariesConfig) -> Vec<Setting> {
+    let interval = match profile {
+        Profile::Fast if programs.stress.is_some() && !programs.needs_idle_regions() => "250ms",
+        Profile::Fast => "1s",
+        Profile::Tikv => "10s",
+    };
+    vec![
+        ("raftstore.consistency-check-interval", interval.into()),
+        ("coprocessor.consistency-check-method", "raw".into()),
+    ]
+}
+
+/// Settings that protect the data keys of encryption at rest with the key in this file.
+pub fn master_key(file: &Path) -> Vec<Setting> {
+    vec![
+        ("security.encryption.master-key.type", "file".into()),
+        ("security.encryption.master-key.path", file.display().to_string().into()),
     ]
 }
 

@@ -31,6 +31,7 @@ pub mod observed_cluster;
 mod playground;
 pub mod processes;
 mod processor;
+mod server_configuration;
 pub mod server_log;
 pub mod shared;
 mod small_disks;

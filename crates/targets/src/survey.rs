@@ -17,7 +17,7 @@ use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
 use workload::Workload;
 
-pub use crate::api_mismatch::refuse_other_api;
+pub use crate::{api_mismatch::refuse_other_api, server_configuration::{reject_bad_settings, tikv_version}};
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);
 

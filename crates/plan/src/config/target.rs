@@ -4,7 +4,7 @@
 //! [`Offers`], against which a plan is checked before anything starts.
 
 use super::{ServerSetting, Servers, flags::shell_word};
-use crate::PlanError;
+use crate::{PlanError, stress::Stress};
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,7 +31,7 @@ pub enum TargetConfig {
 }
 
 /// Real PD and TiKV from their binaries.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct BinariesConfig {
     /// The program `tikv-server`.
@@ -47,6 +47,12 @@ pub struct BinariesConfig {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub settings: Vec<ServerSetting>,
+    /// Extreme settings drawn from the seed. The user's settings win over them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stress: Option<Stress>,
+    /// True if TiKV's consistency check is sound for the workload, set when the cluster is started.
+    #[serde(skip)]
+    pub consistency_check: bool,
 }
 
 /// `tiup playground`.
@@ -398,6 +404,7 @@ impl TargetConfig {
         flags.extend(size.map(|size| format!("--region-split-size {size}")));
         let settings = self.settings().iter().map(|it| shell_word(&it.to_string()));
         flags.extend(settings.map(|setting| format!("--set {setting}")));
+        flags.extend(self.stress().map(|_| "--stress".to_owned()));
         flags
     }
 }

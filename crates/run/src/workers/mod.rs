@@ -56,6 +56,9 @@ const LATE: Duration = Duration::from_millis(300);
 /// The number of reads without a pause after a late answer. If the store answers from old state, it
 /// does so now, and one key alone may not show it.
 const READS_AFTER_LATE: u32 = 40;
+/// A lull outlasts two election timeouts of the fast profile, and ends each period.
+const LULL: Duration = Duration::from_secs(4);
+const LULL_PERIOD: Duration = Duration::from_secs(12);
 
 /// The client libraries.
 #[derive(Clone)]
@@ -93,6 +96,8 @@ pub struct Workers {
     pub idle_op_timeout: Duration,
     /// Operations per second over all busy clients; `None` = unlimited.
     pub rate: Option<u64>,
+    /// True if the busy clients all pause now and then, so that regions can hibernate.
+    pub has_lulls: bool,
 }
 
 impl Workers {
@@ -190,7 +195,14 @@ impl Workers {
         let lone = self.libraries.lone.as_ref().filter(|_| worker == 0);
         let library = lone.unwrap_or(&self.libraries.busy).as_ref();
         let mut pace = self.rate.map(|rate| Pace::new(rate, self.busy_clients, worker));
+        let mut period_ends = Instant::now() + LULL_PERIOD;
         while !*stop.borrow() {
+            if self.has_lulls && Instant::now() + LULL >= period_ends {
+                let mut stop = stop.clone();
+                let _ = tokio::time::timeout_at(period_ends, stop.wait_for(|stop| *stop)).await;
+                period_ends += LULL_PERIOD;
+                continue;
+            }
             if let Some(pace) = &mut pace {
                 pace.wait().await;
             }

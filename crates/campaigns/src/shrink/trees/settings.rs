@@ -1,47 +1,73 @@
 //! Plans with fewer server settings.
 
-use plan::{Plan, config::TargetConfig};
+use plan::{
+    Plan,
+    config::{BinariesConfig, TargetConfig},
+};
+use std::ops::Range;
 
-/// Returns the plan without runs of its settings: all of them, then each half, each quarter, and
-/// so on down to single ones.
+/// Returns the plan without some of its stress groups, then without some of the user's settings. A
+/// group goes as a whole, because its settings may be legal only together.
 pub fn fewer(plan: &Plan) -> Vec<Plan> {
-    let count = plan.config.target.settings().len();
-    let lengths = std::iter::successors(Some(count), |length| Some(length / 2));
-    let runs = lengths.take_while(|length| *length > 0).flat_map(|length| {
-        (0..count).step_by(length).map(move |start| start..count.min(start + length))
-    });
-    let without = |run| {
+    let target = &plan.config.target;
+    let without = |remove: fn(&mut BinariesConfig, Range<usize>), run| {
         let mut simpler = plan.clone();
         if let TargetConfig::Binaries(binaries) = &mut simpler.config.target {
-            binaries.settings.drain(run);
+            remove(binaries, run);
         }
         simpler
     };
-    runs.map(without).collect()
+    let groups = runs(target.stress_groups().len()).map(|run| without(remove_groups, run));
+    let settings = runs(target.settings().len()).map(|run| without(remove_settings, run));
+    groups.chain(settings).collect()
+}
+
+/// Returns all of a list, then each half, each quarter, and so on down to single items.
+fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
+    let lengths = std::iter::successors(Some(count), |length| Some(length / 2));
+    lengths.take_while(|length| *length > 0).flat_map(move |length| {
+        (0..count).step_by(length).map(move |start| start..count.min(start + length))
+    })
+}
+
+fn remove_settings(binaries: &mut BinariesConfig, run: Range<usize>) {
+    binaries.settings.drain(run);
+}
+
+fn remove_groups(binaries: &mut BinariesConfig, run: Range<usize>) {
+    if let Some(groups) = binaries.stress.as_mut().and_then(|it| it.groups.as_mut()) {
+        groups.drain(run);
+    }
+    if binaries.stress_groups().is_empty() {
+        binaries.stress = None;
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::{BinariesConfig, Config};
+    use plan::{config::Config, stress::Stress};
 
     #[test]
     fn repeated_shrinking_leaves_the_settings_that_a_failure_needs() {
         let target = TargetConfig::Binaries(BinariesConfig {
-            tikv_server: "tikv-server".into(),
-            pd_server: "pd-server".into(),
-            region_split_size: None,
             settings: (0..7).map(|it| format!("k{it}=1").parse().expect("a setting")).collect(),
+            stress: Some(Stress::default()),
+            ..BinariesConfig::default()
         });
         let keys = |plan: &Plan| -> Vec<String> {
             plan.config.target.settings().iter().map(|it| it.key().to_owned()).collect()
         };
-        let fails =
-            |plan: &Plan| ["k1", "k6"].iter().all(|key| keys(plan).iter().any(|it| it == key));
         let mut plan = Plan::draw(Config { target, ..Config::default() }).expect("a plan");
+        let needed = plan.config.target.stress_groups()[2].clone();
+        let fails = |plan: &Plan| {
+            ["k1", "k6"].iter().all(|key| keys(plan).iter().any(|it| it == key))
+                && plan.config.target.stress_groups().contains(&needed)
+        };
         while let Some(simpler) = fewer(&plan).into_iter().find(fails) {
             plan = simpler;
         }
         assert_eq!(keys(&plan), ["k1", "k6"]);
+        assert_eq!(plan.config.target.stress_groups(), [needed]);
     }
 }
