@@ -4,6 +4,8 @@
 //! Pure data. The JSON shapes of both are in the header of [`crate::jsonl`]. A key holds one value
 //! (reads and writes) or a list of them (reads and appends), never both.
 
+use std::ops::Bound;
+
 use serde::{Deserialize, Serialize};
 
 use crate::operation::{Key, Value};
@@ -78,7 +80,7 @@ pub enum Step {
 pub struct Scan {
     /// The lower bound, inclusive (also of a reverse scan).
     pub start: Key,
-    /// The upper bound, exclusive (also of a reverse scan).
+    /// The upper bound, exclusive (also of a reverse scan); empty for no bound.
     pub end: Key,
     /// The largest number of pairs in the response; 0 for no limit.
     pub limit: u32,
@@ -167,6 +169,14 @@ impl Step {
             Self::WriteUnlocked(..) => "w-unlocked",
             Self::Lock(_) => "lock",
         }
+    }
+}
+
+impl Scan {
+    /// The range of keys. It is inverted, and so empty, if the end lies before the start.
+    pub fn bounds(&self) -> (Bound<&Key>, Bound<&Key>) {
+        let end = if self.end.is_empty() { Bound::Unbounded } else { Bound::Excluded(&self.end) };
+        (Bound::Included(&self.start), end)
     }
 }
 

@@ -109,3 +109,19 @@ fn a_history_without_transactions_has_nothing_for_elle() {
     let text = exported(&events).expect("transactions");
     assert!(text.contains("[:r \"l\" [1 :hex-ff]] [:append \"l\" 2]"), "{text}");
 }
+
+#[test]
+fn scans_and_inserts_are_exported_as_reads_and_writes() {
+    let steps = r#"[["scan","1",{"end":"9","pairs":[["2","3"]]}],["insert","4","5"],["lock","6",null],["assert-absent","7",null]]"#;
+    let recorded = format!(
+        r#"{{"format":"jepsen-tikv history","version":2}}
+{{"index":0,"time":1,"process":0,"type":"invoke","f":"txn","value":{{"steps":{steps}}}}}
+{{"index":1,"time":2,"process":0,"type":"ok","f":"txn","value":{{"steps":{steps}}}}}
+{{"index":2,"time":3,"process":0,"type":"invoke","f":"txn","value":{{"mode":"latest","steps":[["r","2",null]]}}}}"#
+    );
+    let reader = jsonl::Reader::new(recorded.as_bytes()).expect("a header");
+    let events: Vec<Event> = reader.collect::<Result<_, _>>().expect("well-formed");
+    let expected = "[{:process 0, :type :invoke, :f :txn, :value [[:r 7 nil] [:r 4 nil] [:w 4 5]], :time 1, :index 0}
+ {:process 0, :type :ok, :f :txn, :value [[:r 7 nil] [:r 2 3] [:r 4 nil] [:w 4 5]], :time 2, :index 1}]\n";
+    assert_eq!(exported(&events).as_deref(), Some(expected));
+}

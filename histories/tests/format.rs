@@ -243,3 +243,26 @@ fn wrong_shapes_are_refused_with_the_field_named() {
         assert!(reason.to_string().contains(named), "{reason} should name the {named}");
     }
 }
+
+#[test]
+fn scans_inserts_and_locks_are_read_and_written_back_byte_for_byte() {
+    let line = |index: u32, kind: &str, pairs: &str, timestamps: &str| {
+        let steps = format!(
+            r#"["scan","a",{{"end":{{"hex":"ff"}},"limit":2,"reverse":true{pairs}}}],["insert","b","1"],["assert-absent","c",null],["w-unlocked","d","2"],["lock","e",null]"#
+        );
+        let value = format!(
+            r#"{{"mode":"pessimistic","isolation":"snapshot","steps":[{steps}]{timestamps}}}"#
+        );
+        format!(
+            r#"{{"index":{index},"time":5,"process":3,"type":"{kind}","f":"txn","key":null,"value":{value}}}"#
+        ) + "\n"
+    };
+    let timestamps = r#","start_ts":7,"commit_ts":9,"for_update_ts":8"#;
+    let text = line(0, "invoke", "", "") + &line(1, "ok", r#","pairs":[["f","3"]]"#, timestamps);
+    let events = read(&format!("{HEADER}{text}")).expect("well-formed");
+    let lines = events.iter().flat_map(|it| histories::jsonl::event_line(it).expect("a line"));
+    assert_eq!(String::from_utf8(lines.collect()).expect("UTF-8"), text);
+    // A missing result is not an empty one.
+    assert_eq!(refused(&(line(0, "invoke", "", "") + &line(1, "ok", "", ""))).0, 3);
+    assert_eq!(refused(&line(0, "invoke", "", "").replace("pessimistic", "latest")).0, 2);
+}

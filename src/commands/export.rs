@@ -129,6 +129,12 @@ fn read(path: &Path, options: ReadOptions, named: bool) -> Result<(Keys, Option<
             transactions.deleting
         ));
     }
+    if transactions.weakened > 0 {
+        terminal::note(format_args!(
+            "{} transactions scan, lock without reading or read at the maximum timestamp, which Elle cannot express: it may miss anomalies such as phantoms",
+            transactions.weakened
+        ));
+    }
     Ok((splitter.finish(), transactions.finish()))
 }
 

@@ -13,6 +13,7 @@ use crate::call::{ABSENT, ValueId};
 use crate::verdict::AnomalyKind;
 
 use super::Anomaly;
+use super::lowering::{Access, Lowering, Via};
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What};
 
 /// A write of a key, the last one of its transaction.
@@ -36,6 +37,7 @@ pub(super) struct Read {
     pub(super) at_commit: bool,
     /// True if nobody may write the key before the transaction commits.
     pub(super) holds: bool,
+    pub(super) via: Via,
 }
 
 /// The writer of a value.
@@ -57,7 +59,10 @@ pub(super) struct Accesses {
     pub(super) writes: Vec<Write>,
     /// For each transaction the index behind its last write.
     write_ends: Vec<u32>,
+    /// The reads, in the same order. An optimistic lock is a read whose result is not known.
     pub(super) reads: Vec<Read>,
+    /// Each key with a committed transaction that locked it and did not write it.
+    pub(super) locks: Vec<(u32, u32)>,
     pub(super) appended: Vec<ValueId>,
     /// For each value its writer.
     pub(super) wrote: Vec<Wrote>,
@@ -97,17 +102,17 @@ impl Accesses {
             kinds: vec![Kind::default(); keys],
             ..Self::default()
         };
-        let mut by_key = Vec::new();
+        let (lowering, mut by_key) = (Lowering::of(recorded), Vec::new());
         for (number, txn) in (0..).zip(&recorded.all) {
             let acts = recorded.acts(number as usize);
             if txn.fate == Fate::Failed {
                 accesses.failed(number, acts);
             } else if txn.fate != Fate::Later {
-                by_key.clear();
-                by_key.extend((0_u32..).zip(acts).map(|(at, act)| (act.key, at)));
-                by_key.sort_unstable();
+                accesses.check_scans(recorded, number);
+                lowering.lower(number as usize, &mut by_key);
+                by_key.sort_by_key(|(key, _)| *key);
                 for of_key in by_key.chunk_by(|a, b| a.0 == b.0) {
-                    let acts = of_key.iter().map(|(_, at)| acts[*at as usize].what);
+                    let acts = of_key.iter().map(|(_, access)| *access);
                     accesses.key(recorded, (number, txn), of_key[0].0, acts);
                 }
             }
@@ -145,9 +150,24 @@ impl Accesses {
         &self.appended[write.checked_sub(1).map_or(0, end)..end(write)]
     }
 
+    /// Reports the malformed scans of a transaction.
+    fn check_scans(&mut self, recorded: &Recorded, txn: u32) {
+        for act in recorded.acts(txn as usize) {
+            let What::Scan(scan) = act.what else { continue };
+            let scan = &recorded.scans[scan as usize];
+            if let Some((at, _)) = scan.malformed {
+                self.anomalies.push(Anomaly::new(
+                    AnomalyKind::MalformedScan,
+                    scan.pairs[at].0,
+                    [txn],
+                ));
+            }
+        }
+    }
+
     fn failed(&mut self, txn: u32, acts: &[Act]) {
         for act in acts {
-            if let What::Write(value) | What::Append(value) = act.what
+            if let Some(value) = act.what.written()
                 && value != ABSENT
                 && self.wrote[value as usize] == Wrote::Nobody
             {
@@ -162,16 +182,18 @@ impl Accesses {
         recorded: &Recorded,
         (number, txn): (u32, &Txn),
         key: u32,
-        acts: impl Iterator<Item = What>,
+        acts: impl Iterator<Item = Access>,
     ) {
         let mut own = Own::Nothing;
         // The values seen from outside, at its start and at its commit.
         let mut outside = [None; 2];
-        let mut contradicts = false;
+        let (mut contradicts, mut locks) = (false, false);
         for what in acts {
             match what {
-                What::Read { saw: Saw::Unsaid, .. } => {}
-                What::Read { saw, locked } => {
+                Access::Read { saw: Saw::Unsaid, .. } => {}
+                Access::Lock => locks = true,
+                Access::Read { saw, locked, via } => {
+                    locks |= locked;
                     self.is(key, saw);
                     let from_outside = match own {
                         Own::Nothing => Some(saw),
@@ -190,7 +212,7 @@ impl Accesses {
                     match outside[usize::from(at_commit)] {
                         None => {
                             outside[usize::from(at_commit)] = Some(self.reads.len());
-                            self.reads.push(Read { txn: number, key, saw, at_commit, holds });
+                            self.reads.push(Read { txn: number, key, saw, at_commit, holds, via });
                         }
                         Some(read) => {
                             let read: &mut Read = &mut self.reads[read];
@@ -199,7 +221,7 @@ impl Accesses {
                         }
                     }
                 }
-                What::Write(value) => {
+                Access::Write(value) => {
                     if value == ABSENT {
                         self.deleted[key as usize] = true;
                     }
@@ -207,7 +229,7 @@ impl Accesses {
                     self.wrote(value, false);
                     own = Own::Value(value);
                 }
-                What::Append(value) => {
+                Access::Append(value) => {
                     self.becomes(key, Kind::List);
                     self.wrote(value, true);
                     if !matches!(own, Own::Appended(_)) {
@@ -221,12 +243,28 @@ impl Accesses {
             self.anomalies.push(Anomaly::new(AnomalyKind::Internal, key, [number]));
         }
         let last = match own {
+            Own::Nothing if locks && txn.fate == Fate::Committed => {
+                return self.lock((number, txn), key, outside[0]);
+            }
             Own::Nothing => return,
             Own::Value(value) => value,
             Own::Appended(_) => self.appended[self.appended.len() - 1],
         };
         let appended_end = self.appended.len() as u32;
         self.writes.push(Write { txn: number, key, last, appended_end });
+    }
+
+    /// Takes a lock on a key that its transaction did not write, with its read at the start.
+    fn lock(&mut self, (number, txn): (u32, &Txn), key: u32, read: Option<usize>) {
+        self.locks.push((key, number));
+        match read {
+            _ if txn.is_pessimistic => {}
+            Some(read) => self.reads[read].holds = true,
+            None => {
+                let (saw, via) = (Saw::Unsaid, Via::Lock);
+                self.reads.push(Read { txn: number, key, saw, at_commit: false, holds: true, via });
+            }
+        }
     }
 
     /// Notes that the next write that is added wrote a value.

@@ -4,10 +4,12 @@
 //! [`Counterexample`]. Its transactions are called T1, T2 … in the order in which they began.
 
 use histories::jsonl::Text;
-use histories::{Seen, Step, import::number_in_file};
+use histories::{Scan, Seen, Step, import::number_in_file};
 
+use super::accesses::Read;
+use super::lowering::Via;
 use super::order::Why;
-use super::part::Part;
+use super::part::{Part, TakenStep};
 use super::recorded::{Fate, Recorded, Saw};
 use super::versions::{NONE, Version};
 use super::{Anomaly, Clock, Found, Link};
@@ -30,7 +32,7 @@ pub(super) fn counterexample(
     let order = order(part.0.iter().map(|taken| (taken.txn.invoke, taken.txn.event)));
     let drawn = order.iter().map(|at| {
         let taken = &part.0[*at];
-        let mut steps: Vec<String> = taken.steps.iter().map(step).collect();
+        let mut steps: Vec<String> = taken.steps.chunk_by(is_same_scan).map(step).collect();
         if steps.is_empty() {
             // It is about its timestamps.
             let moments = [("start", taken.txn.start_ts), ("commit", taken.txn.commit_ts)];
@@ -39,6 +41,7 @@ pub(super) fn counterexample(
         let note = match (taken.txn.fate, taken.txn.stale_ms) {
             (Fate::Failed, _) => " (failed)",
             (_, Some(_)) => " (stale read)",
+            (_, None) if taken.txn.is_latest => " (maximum timestamp)",
             (_, None) => "",
         };
         Drawn {
@@ -88,24 +91,63 @@ fn read_by_people(value: &[u8]) -> String {
     with_tag_apart(unpadded(&Text(value.to_vec()).to_string()))
 }
 
-fn step((step, seen): &(Step, Option<Seen>)) -> String {
+/// Returns true if two steps are parts of one scan.
+fn is_same_scan(one: &TakenStep, next: &TakenStep) -> bool {
+    let Some(Step::Scan(scan)) = &one.original else { return false };
+    let (key, next_key) = (one.step.key(), next.step.key());
+    one.original == next.original && if scan.reverse { key > next_key } else { key < next_key }
+}
+
+/// The result of a scan: all of it, or of a scan in parts the keys that matter.
+fn scanned(parts: &[TakenStep]) -> String {
+    let mut results = Vec::new();
+    for part in parts {
+        let Some(Seen::Pairs(pairs)) = &part.seen else { continue };
+        let pair = |(key, value): &(Vec<u8>, Vec<u8>)| {
+            format!("{} = {}", Text(key.clone()), read_by_people(value))
+        };
+        results.extend(pairs.iter().map(pair));
+        results.extend(pairs.is_empty().then(|| format!("no {}", Text(part.step.key().clone()))));
+    }
+    results.extend(parts[0].original.is_some().then(|| "…".to_owned()));
+    results.join(", ")
+}
+
+/// One step of the history, from its parts.
+fn step(parts: &[TakenStep]) -> String {
+    let TakenStep { step, seen, original } = &parts[0];
     let text = |bytes: &Vec<u8>| read_by_people(bytes);
     let key = Text(step.key().clone()).to_string();
     let saw = match seen {
-        None | Some(Seen::Pairs(_)) => String::new(),
+        None => String::new(),
+        Some(Seen::Pairs(_)) => format!(" → {}", scanned(parts)),
         Some(Seen::Value(None)) => " → nothing".to_owned(),
         Some(Seen::Value(Some(value))) => format!(" → {}", text(value)),
         Some(Seen::List(list)) => {
             format!(" → {}", shown(&list.iter().map(text).collect::<Vec<_>>()))
         }
     };
-    match step {
+    match original.as_ref().unwrap_or(step) {
         Step::Read(_) => format!("read {key}{saw}"),
         Step::ReadLocked(_) => format!("lock {key}{saw}"),
         Step::Write(_, value) => format!("write {key} = {}", text(value)),
         Step::Append(_, value) => format!("append {} to {key}", text(value)),
-        _ => format!("{} {key}", step.name()),
+        Step::Delete(_) => format!("delete {key}"),
+        Step::Scan(scan) => format!("{}{saw}", range(scan)),
+        Step::Insert(_, value) => format!("insert {key} = {}", text(value)),
+        Step::AssertAbsent(_) => format!("assert no {key}"),
+        Step::WriteUnlocked(_, value) => format!("write {key} = {} unlocked", text(value)),
+        Step::Lock(_) => format!("lock {key}"),
     }
+}
+
+/// A scan without its result: `reverse scan [a, f) limit 3`.
+fn range(scan: &Scan) -> String {
+    let reverse = if scan.reverse { "reverse " } else { "" };
+    let limit = if scan.limit > 0 { format!(" limit {}", scan.limit) } else { String::new() };
+    let end =
+        if scan.end.is_empty() { "∞".to_owned() } else { Text(scan.end.clone()).to_string() };
+    format!("{reverse}scan [{}, {end}){limit}", Text(scan.start.clone()))
 }
 
 /// A list, without its middle if it is long.
@@ -127,6 +169,9 @@ pub(super) fn sentence(
     let first = anomaly.txns.first().copied();
     if let Some(clock) = anomaly.clock {
         let said = names.of_clock(clock, anomaly);
+        if found.versions.unsure > 0 || clock == Clock::IgnoredLock {
+            return (said, first);
+        }
         return (
             format!("these answers have an order, but not that of the timestamps: {said}"),
             first,
@@ -192,8 +237,28 @@ impl Names<'_> {
     fn read(&self, txn: u32, key: u32) -> String {
         let reads = &self.found.versions.accesses.reads;
         let read = reads.iter().find(|read| read.txn == txn && read.key == key);
-        let saw = read.map_or_else(|| "something".to_owned(), |read| self.saw(read.saw));
-        format!("{} saw {} = {saw}", self.txn(txn), self.key(key))
+        let unknown = || format!("{} saw {} = something", self.txn(txn), self.key(key));
+        read.map_or_else(unknown, |read| self.observed(read))
+    }
+
+    /// A read in the words of the step that it comes from.
+    fn observed(&self, read: &Read) -> String {
+        let (txn, key, saw) = (self.txn(read.txn), self.key(read.key), self.saw(read.saw));
+        match read.via {
+            Via::Get => format!("{txn} saw {key} = {saw}"),
+            Via::Scan if read.saw == Saw::Value(ABSENT) => format!("{txn}'s scan found no {key}"),
+            Via::Scan => format!("{txn}'s scan returned {key} = {saw}"),
+            Via::Insert => format!("{txn} inserted {key} as a new key"),
+            Via::Assertion => format!("{txn} asserted that {key} was absent"),
+            Via::Lock => format!("{txn} locked {key}"),
+        }
+    }
+
+    /// The timestamp at which a transaction read a key.
+    fn read_ts(&self, txn: u32, key: u32) -> String {
+        let mut reads = self.found.versions.accesses.reads.iter();
+        let read = reads.find(|read| read.txn == txn && read.key == key);
+        self.ts(txn, read.is_some_and(|read| read.at_commit))
     }
 
     fn written(&self, version: Version) -> String {
@@ -207,11 +272,7 @@ impl Names<'_> {
         match link.why {
             Why::Saw(read) => {
                 let read = versions.accesses.reads[read as usize];
-                format!(
-                    "{to} saw {} = {}, which {from} wrote",
-                    self.key(read.key),
-                    self.saw(read.saw)
-                )
+                format!("{}, which {from} wrote", self.observed(&read))
             }
             Why::Missed(number) => {
                 let read = versions.accesses.reads[number as usize];
@@ -220,16 +281,14 @@ impl Names<'_> {
                     missed.is_some_and(|it| versions.accesses.writes[it as usize].last == ABSENT);
                 let missed =
                     missed.map_or_else(String::new, |write| format!(" {}", self.written(write)));
-                let (key, saw) = (self.key(read.key), self.saw(read.saw));
+                let observed = self.observed(&read);
                 let next = versions.next[versions.seen[number as usize] as usize];
                 let is_next = next == NONE || versions.writer(next) == Some(link.to);
                 let when = if is_next { "next" } else { "later" };
                 if is_removal {
-                    return format!(
-                        "{from} saw {key} = {saw} and missed that {to} removed it {when}"
-                    );
+                    return format!("{observed} and missed that {to} removed it {when}");
                 }
-                format!("{from} saw {key} = {saw} and missed{missed}, which {to} wrote {when}")
+                format!("{observed} and missed{missed}, which {to} wrote {when}")
             }
             Why::Replaced(version) => {
                 let key = self.key(versions.key(version));
@@ -254,11 +313,26 @@ impl Names<'_> {
         let (start, own_commit) = (self.ts(first, false), self.ts(first, true));
         let (name, second) = (self.txn(first), second.unwrap_or(first));
         let (other, commit) = (self.txn(second), self.ts(second, true));
+        let read = |txn: u32| self.read(txn, anomaly.key.unwrap_or(0));
+        let read_at =
+            |txn: u32| format!("{} at {}", read(txn), self.read_ts(txn, anomaly.key.unwrap_or(0)));
         match clock {
-            Clock::Read => {
-                let read = self.read(first, anomaly.key.unwrap_or(0));
-                format!("{read} at {start}, and {other} wrote {key} at {commit}")
-            }
+            Clock::Read => format!("{}, and {other} wrote {key} at {commit}", read_at(first)),
+            Clock::Changed => format!(
+                "{}, but {}, and no transaction wrote that in between",
+                read_at(second),
+                read_at(first)
+            ),
+            Clock::Lock => format!(
+                "{name} locked {key} from {start} to {own_commit}, but {other} wrote it at {commit}"
+            ),
+            Clock::IgnoredLock => format!(
+                "{name} started at {start} and committed {key} at {own_commit}, although {other} committed a lock on it at {commit}"
+            ),
+            Clock::Unplaced => format!(
+                "{}, and no placement of the transactions without timestamps explains that together with the other reads",
+                read(first)
+            ),
             Clock::Write => format!(
                 "{name} started at {start} and committed {key} at {own_commit}, although {other} committed it at {commit}"
             ),
@@ -287,6 +361,13 @@ impl Names<'_> {
         match anomaly.kind {
             AnomalyKind::Internal => {
                 format!("{name} saw another state of {key} than it had seen or written before")
+            }
+            AnomalyKind::MalformedScan => {
+                let mut scans = self.recorded.scans.iter();
+                let why = scans.find_map(|scan| {
+                    scan.malformed.filter(|(at, _)| Some(scan.pairs[*at].0) == anomaly.key)
+                });
+                format!("{name}'s scan returned {key} {}", why.map_or("wrongly", |(_, why)| why))
             }
             AnomalyKind::Phantom => format!("{}, which nobody wrote", read()),
             AnomalyKind::AbortedRead => {

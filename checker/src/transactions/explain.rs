@@ -7,14 +7,17 @@ mod cycle;
 
 use std::cell::Cell;
 
+use histories::{Key, Seen, Step};
+
+use super::absence::Deletes;
 use super::part::Part;
 use super::recorded::Recorded;
 use super::versions::Versions;
-use super::{Anomaly, Effort, Found, circle, description};
+use super::{Anomaly, Clock, Effort, Found, circle, description, timestamps};
 use crate::verdict::{Anomalous, AnomalyKind};
 
 /// The most transactions of a history that is made smaller as a whole.
-const WHOLE_MAX: usize = 300;
+pub(super) const WHOLE_MAX: usize = 300;
 
 /// Judges a part of a history: returns what was found, and the anomalies that count.
 pub(super) type Look<'a> = dyn Fn(&Recorded, &Effort) -> (Found, Vec<Anomaly>) + 'a;
@@ -23,26 +26,33 @@ pub(super) type Look<'a> = dyn Fn(&Recorded, &Effort) -> (Found, Vec<Anomaly>) +
 /// than the effort that is left, the part is larger. `reported` are the anomalies explained
 /// before; beside them, one without such a part says nothing: `None`.
 pub(super) fn explained_by(
-    (recorded, versions): (&Recorded, &Versions),
+    (recorded, versions, deletes): (&Recorded, &Versions, &Deletes<'_>),
     anomaly: &Anomaly,
     (look, effort): (&Look<'_>, &Effort),
     reported: &[Anomalous],
 ) -> Option<Anomalous> {
+    let named =
+        Part::of(recorded, versions, Some(deletes), &anomaly.txns.iter().copied().collect());
+    let mut gravest = anomaly.kind;
+    if anomaly.clock.is_some() && timestamps::needs_placement(recorded, versions) {
+        // Fewer deletes are in the part, so it may be wrong even without its timestamps.
+        gravest =
+            look(&named.recorded(), effort).1.iter().map(|it| it.kind).fold(gravest, Ord::min);
+    }
     // A smaller part counts if it is wrong in the same way, or in a graver one. One that was told
     // before says nothing new, so a part that shows another one is looked for first.
-    let is_reported = |kind| kind != anomaly.kind && reported.iter().any(|it| it.kind == kind);
-    let counts = |kind, only_new: bool| kind <= anomaly.kind && !(only_new && is_reported(kind));
+    let is_reported = |kind| kind != gravest && reported.iter().any(|it| it.kind == kind);
+    let counts = |kind, only_new: bool| kind <= gravest && !(only_new && is_reported(kind));
     let is_anomalous = |part: &Part, only_new| {
         let is_anomalous = |found: &Anomaly| counts(found.kind, only_new);
         !effort.is_spent() && look(&part.recorded(), effort).1.iter().any(is_anomalous)
     };
-    let named = Part::of(recorded, versions, &anomaly.txns.iter().copied().collect());
     // Further steps of the same transactions can leave the order of versions open.
     let narrow = Part::of_steps(recorded, versions, &circle::steps(versions, &anomaly.circle));
     let of_whole = || {
         // The proof is not among the transactions that the anomaly names.
         let all = (0..recorded.all.len() as u32).collect();
-        (recorded.all.len() <= WHOLE_MAX).then(|| Part::of(recorded, versions, &all))
+        (recorded.all.len() <= WHOLE_MAX).then(|| Part::of(recorded, versions, None, &all))
     };
     let ways = [(&named, true), (&narrow, true), (&named, false), (&narrow, false)];
     let way = ways.into_iter().find(|(part, only_new)| is_anomalous(part, *only_new));
@@ -72,7 +82,30 @@ pub(super) fn explained_by(
     }
     let counterexample = description::counterexample(&part, sentence, !is_minimal);
     let cycle = cycle::of(&recorded, &found.versions, smallest);
-    Some(Anomalous { kind: smallest.kind, counterexample, cycle })
+    let kind = if found.anomalies.is_empty() { smallest.kind } else { specific(&part, smallest) };
+    Some(Anomalous { kind, counterexample, cycle })
+}
+
+/// The name of an anomaly by the steps that it needs. The checks see only reads and writes.
+fn specific(part: &Part, anomaly: &Anomaly) -> AnomalyKind {
+    let steps = || part.0.iter().flat_map(|taken| &taken.steps);
+    let is_deleted =
+        |key: &Key| steps().any(|it| matches!(&it.step, Step::Delete(of) if of == key));
+    let is_phantom = |seen: &Seen| match seen {
+        Seen::Pairs(pairs) => pairs.iter().all(|(key, _)| is_deleted(key)),
+        Seen::Value(_) | Seen::List(_) => false,
+    };
+    if anomaly.kind > AnomalyKind::Internal && anomaly.kind < AnomalyKind::BrokenLock {
+        anomaly.kind
+    } else if steps().any(|it| matches!(it.step, Step::Insert(..) | Step::AssertAbsent(_))) {
+        AnomalyKind::DuplicateKey
+    } else if steps().any(|it| it.seen.as_ref().is_some_and(is_phantom)) {
+        AnomalyKind::PhantomRead
+    } else if matches!(anomaly.clock, Some(Clock::Lock | Clock::IgnoredLock)) {
+        AnomalyKind::BrokenLock
+    } else {
+        anomaly.kind
+    }
 }
 
 /// An anomaly whose transactions are not wrong without others.

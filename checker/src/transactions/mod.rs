@@ -2,9 +2,11 @@
 //!
 //! In: the transactions of a history. Out: a [`TransactionsVerdict`]. It is reached in this order:
 //!
-//! 1. [`versions`]: what each read saw. Values that nobody wrote, writes that failed, and lists
+//! 1. [`versions`]: what each read saw, after [`lowering`] all steps to reads and writes.
+//!    Values that nobody wrote, writes that failed, and lists
 //!    that contradict each other are wrong whatever the order is.
 //! 2. [`timestamps`]: where they are known they name the only order, and it is looked at once.
+//!    [`placement`] fits the transactions without one into it.
 //! 3. [`order`]: where they are missing, or explain something wrongly, any order will do. If the
 //!    answers have one, but not that of the timestamps, these are wrong, and the verdict says so.
 //!
@@ -13,18 +15,22 @@
 //!
 //! While the timestamps explain everything, [`settle`] forgets what is judged.
 
+mod absence;
 mod accesses;
 mod circle;
 mod description;
 mod explain;
 mod graph;
+mod lowering;
 mod order;
 mod part;
+mod placement;
 mod prove;
 mod recorded;
 mod settle;
 mod skew;
 mod stale;
+mod timeline;
 mod timestamps;
 mod versions;
 
@@ -39,6 +45,7 @@ use crate::options::Options;
 use crate::verdict::{
     Anomalous, AnomalyKind, FOLLOWED_MAX, Timestamps, TransactionsVerdict, Validity,
 };
+use absence::Deletes;
 use graph::Circle;
 use order::{Demands, Order, Why};
 use timestamps::{Judged, Right};
@@ -81,6 +88,16 @@ enum Clock {
     Acknowledged,
     /// A list has its elements in another order than that of the commits.
     List,
+    /// The first transaction saw another value than the second one had seen before it, and no
+    /// transaction wrote that value in between.
+    Changed,
+    /// The second transaction committed a key that the first one held.
+    Lock,
+    /// The first transaction committed a key although the second one had committed a lock on it
+    /// since its start.
+    IgnoredLock,
+    /// No placement of the transactions without timestamps explains the first one's read.
+    Unplaced,
 }
 
 impl Anomaly {
@@ -152,11 +169,6 @@ const LOOKED_AT_MAX: usize = 100_000;
 
 /// Judges the transactions of a history; `None` if it has none.
 pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<TransactionsVerdict> {
-    if recorded.is_unchecked {
-        let undecided = Some("the history has steps that are not checked".to_owned());
-        let validity = Validity::Unknown;
-        return Some(TransactionsVerdict { validity, undecided, ..TransactionsVerdict::default() });
-    }
     if recorded.is_settled() {
         return Some(recorded.judge_rest(options));
     }
@@ -164,10 +176,14 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
         return None;
     }
     let found = find(recorded, options, &Effort::whole(options));
+    let deletes = std::cell::OnceCell::new();
+    let deletes = || {
+        deletes.get_or_init(|| Deletes::of(recorded, &found.versions.accesses, options.real_time))
+    };
     let explain = |anomalies: &[Anomaly], most: usize, look: &explain::Look<'_>| {
         let mut explained: Vec<Anomalous> = Vec::new();
         for anomaly in first_of_each(anomalies).into_iter().take(most) {
-            let whole = (recorded, &found.versions);
+            let whole = (recorded, &found.versions, deletes());
             let effort = Effort::parts(options);
             let one = explain::explained_by(whole, anomaly, (look, &effort), &explained);
             // Two anomalies may have the same smallest part.
@@ -198,21 +214,28 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     }
     let skewed = |part: &Recorded, effort: &Effort| {
         let found = find(part, options, effort);
-        let skews = skews(&found);
+        let skews = skews(part, &found);
         (found, skews)
     };
-    let allowed = explain(&skews(&found), 1, &skewed);
+    let allowed = explain(&skews(recorded, &found), 1, &skewed);
     let validity = match (&found.anomalies[..], &found.undecided) {
         ([], None) => Validity::Valid,
         ([], Some(_)) => Validity::Unknown,
         _ => Validity::Invalid,
+    };
+    // Placement does not tell whether another order exists; the counterexamples do.
+    let is_wrong_anyway = timestamps::needs_placement(recorded, &found.versions)
+        && anomalies.iter().any(|it| it.kind != AnomalyKind::Timestamps);
+    let timestamps = match found.timestamps {
+        Timestamps::Violated if is_wrong_anyway => Timestamps::Unused,
+        other => other,
     };
     Some(TransactionsVerdict {
         validity,
         committed: found.versions.is_committed.iter().filter(|it| **it).count() as u64,
         keys: u64::from(recorded.key_count),
         real_time: options.real_time,
-        timestamps: found.timestamps,
+        timestamps,
         more,
         anomalies,
         allowed,
@@ -221,9 +244,9 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
 }
 
 /// The write skews of a history in which nothing is wrong.
-fn skews(found: &Found) -> Vec<Anomaly> {
+fn skews(recorded: &Recorded, found: &Found) -> Vec<Anomaly> {
     let is_right = found.anomalies.is_empty();
-    if is_right { skew::find(&found.versions, &found.next) } else { Vec::new() }
+    if is_right { skew::find(recorded, &found.versions, &found.next) } else { Vec::new() }
 }
 
 /// The first anomaly of each kind, then the others.
@@ -263,6 +286,11 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
     let judged = timestamps::judge(recorded, &found.versions, options.real_time);
     if let Judged::Right(Right { next, .. }) = judged {
         found.timestamps = Timestamps::Right;
+        for version in &next {
+            if let Some(writer) = found.versions.writer(*version) {
+                found.versions.is_committed[writer as usize] = true;
+            }
+        }
         found.next = next;
         found.undecided = unjudged(&found.versions);
         return found;
@@ -273,6 +301,14 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         effort.lend(|budget| order::find(recorded, &found.versions, demands, budget))
     };
     let by_timestamps = match judged {
+        // The graph lacks reads of this history, and its search among many blind writes is slow.
+        // It still names the anomaly, in the small part that shows it.
+        Judged::Violated(anomalies)
+            if recorded.all.len() > explain::WHOLE_MAX
+                && timestamps::needs_placement(recorded, &found.versions) =>
+        {
+            return Found { anomalies, timestamps: Timestamps::Violated, ..found };
+        }
         Judged::Violated(anomalies) => Some(anomalies),
         Judged::Unclear => anomalies_of(recorded, &found.versions, &order(true, true)),
         Judged::Absent | Judged::Right(_) => None,
@@ -310,7 +346,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         found.undecided = Some(unjudged);
     } else if found.versions.unsure > 0 {
         found.undecided = Some(format!(
-            "what several transactions may have written was seen, a value that was written twice or a removal (by {} reads)",
+            "what several transactions may have written was seen, a value that was written twice or a removal (by {} reads), or a key was locked without a read, and the timestamps do not decide it",
             found.versions.unsure
         ));
     }

@@ -14,6 +14,8 @@
 //! | [`Why::Replaced`] | commit of a version's writer | start of the next version's writer |
 //! | [`Why::RealTime`] | commit, acknowledged | start, invoked later, unless it reads the past |
 //!
+//! A read at the maximum timestamp has real-time edges only with the accesses to its own key.
+//!
 //! A transaction that locked what it read saw the state at its commit; then the edge is about that
 //! moment. A pessimistic writer may start before the version that it replaces was committed.
 //!
@@ -30,6 +32,7 @@ use crate::call::NEVER;
 
 use super::circle::involved;
 use super::graph::{Circle, Edge, Graph};
+use super::lowering::Via;
 use super::recorded::{Fate, Recorded};
 use super::versions::{NONE, Version, Versions};
 
@@ -203,15 +206,19 @@ impl<'a> Search<'a> {
             }
         }
         if demands.real_time {
-            let ends =
-                search.committed().map(|txn| (recorded.all[txn as usize].finish, commit(txn)));
+            let is_global = |txn: &u32| !recorded.all[*txn as usize].is_latest;
+            let ends = search
+                .committed()
+                .filter(is_global)
+                .map(|txn| (recorded.all[txn as usize].finish, commit(txn)));
             let ends = ends.filter(|(finish, _)| *finish != NEVER).collect();
             // The timestamps say how far in the past a stale read may be.
             let is_fresh = |txn: &u32| recorded.all[*txn as usize].stale_ms.is_none();
-            let begins = search.committed().filter(is_fresh);
+            let begins = search.committed().filter(is_global).filter(is_fresh);
             let begins = begins.map(|txn| (recorded.all[txn as usize].invoke, start(txn)));
             let begins = begins.collect();
             search.clock(ends, begins, Why::RealTime);
+            search.latest_reads();
         }
         if demands.timestamps {
             search.timestamps();
@@ -223,6 +230,29 @@ impl<'a> Search<'a> {
     fn committed(&self) -> impl Iterator<Item = u32> + use<'a> {
         let committed = (0..).zip(&self.versions.is_committed);
         committed.filter(|(_, is_committed)| **is_committed).map(|(txn, _)| txn)
+    }
+
+    /// Orders in real time the accesses to each key that was read at the maximum timestamp.
+    fn latest_reads(&mut self) {
+        let (all, accesses) = (&self.recorded.all, &self.versions.accesses);
+        let latest = accesses.reads.iter().filter(|read| all[read.txn as usize].is_latest);
+        let mut keys: BTreeMap<u32, [Vec<(u64, u32)>; 2]> =
+            latest.map(|read| (read.key, Default::default())).collect();
+        let reads = accesses.reads.iter().filter(|read| read.via != Via::Lock).map(|read| {
+            (read.key, read.txn, if read.at_commit { commit(read.txn) } else { start(read.txn) })
+        });
+        let writes =
+            accesses.writes.iter().filter(|it| self.versions.is_committed[it.txn as usize]);
+        for (key, txn, moment) in reads.chain(writes.map(|it| (it.key, it.txn, commit(it.txn)))) {
+            let (Some([ends, begins]), txn) = (keys.get_mut(&key), &all[txn as usize]) else {
+                continue;
+            };
+            ends.extend((txn.finish != NEVER).then_some((txn.finish, moment)));
+            begins.extend(txn.stale_ms.is_none().then_some((txn.invoke, moment)));
+        }
+        for [ends, begins] in keys.into_values() {
+            self.clock(ends, begins, Why::RealTime);
+        }
     }
 
     /// Puts the moments that have a timestamp into its order. At the same one, commits come first.

@@ -6,18 +6,23 @@
 //! If the whole keeps snapshot isolation, so does every part: leave out a write together with every
 //! read of it (of a list, the element), and the same order explains what is left. So a part that
 //! is invalid proves that the whole is. Where a value may be of several writes, its reads go with
-//! any of them.
+//! any of them. With timestamps, a read of absence needs only [some deletes](super::absence).
+//!
+//! A scan becomes one scan for each key, so that single keys can be left out. An insert whose
+//! condition is left out becomes a write. Both remember the original step, to be shown.
 
 use std::collections::BTreeSet;
 
 use histories::{
-    Answer, Committed, Event, Key, Mode, Operation, Outcome, Process, Seen, Step, Transaction,
-    Value, What as EventWhat,
+    Answer, Committed, Event, Key, Mode, Operation, Outcome, Process, Scan, Seen, Step,
+    Transaction, Value, What as EventWhat,
 };
 
 use crate::call::{ABSENT, ValueId};
 
+use super::absence::Deletes;
 use super::accesses::Wrote;
+use super::lowering::{Lowering, Scanned};
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
 
@@ -33,15 +38,56 @@ pub(super) struct Part(pub(super) Vec<Taken>);
 pub(super) struct Taken {
     /// Its times, timestamps, client, event and fate.
     pub(super) txn: Txn,
-    pub(super) steps: Vec<(Step, Option<Seen>)>,
+    pub(super) steps: Vec<TakenStep>,
     /// True if it saw a list of which elements are left out.
     pub(super) has_cut_list: bool,
 }
 
+/// A step with what it saw.
+#[derive(Debug, Clone)]
+pub(super) struct TakenStep {
+    pub(super) step: Step,
+    pub(super) seen: Option<Seen>,
+    /// The step of the history, if this one is only a part of it.
+    pub(super) original: Option<Step>,
+}
+
+impl TakenStep {
+    fn new(step: Step, seen: Option<Seen>) -> Self {
+        Self { step, seen, original: None }
+    }
+
+    /// Turns an insert into a plain write. Returns false for any other step.
+    fn drop_condition(&mut self) -> bool {
+        let Step::Insert(key, value) = self.step.clone() else { return false };
+        self.original = Some(std::mem::replace(&mut self.step, Step::Write(key, value)));
+        true
+    }
+}
+
 impl Part {
-    /// Takes these transactions out of a history.
-    pub(super) fn of(recorded: &Recorded, versions: &Versions, txns: &BTreeSet<u32>) -> Self {
-        Self::taken(recorded, versions, txns, &|txn, _| txns.contains(&txn))
+    /// Takes these transactions out of a history; with `deletes`, also the deletes that they may
+    /// have seen.
+    pub(super) fn of(
+        recorded: &Recorded,
+        versions: &Versions,
+        deletes: Option<&Deletes<'_>>,
+        txns: &BTreeSet<u32>,
+    ) -> Self {
+        // The reads of absence that have all their possible sources, and these sources.
+        let (mut explained, mut sources) = (BTreeSet::new(), BTreeSet::new());
+        if let Some(deletes) = deletes {
+            let absent = versions.accesses.reads.iter().filter(|it| it.saw == Saw::Value(ABSENT));
+            for read in absent.filter(|read| txns.contains(&read.txn)) {
+                if let Some(txns) = deletes.sources(read.txn, read.key) {
+                    explained.insert((read.txn, read.key));
+                    sources.extend(txns.into_iter().map(|txn| (txn, read.key)));
+                }
+            }
+        }
+        let takes = |txn, key| txns.contains(&txn) || sources.contains(&(txn, key));
+        let all = txns.iter().copied().chain(sources.iter().map(|(txn, _)| *txn)).collect();
+        Taking::new(recorded, versions, &takes, explained).part(&all)
     }
 
     /// Takes out what these transactions did to these keys.
@@ -51,29 +97,8 @@ impl Part {
         steps: &BTreeSet<(u32, u32)>,
     ) -> Self {
         let txns = steps.iter().map(|(txn, _)| *txn).collect();
-        Self::taken(recorded, versions, &txns, &|txn, key| steps.contains(&(txn, key)))
-    }
-
-    fn taken(
-        recorded: &Recorded,
-        versions: &Versions,
-        txns: &BTreeSet<u32>,
-        takes: &dyn Fn(u32, u32) -> bool,
-    ) -> Self {
-        let taking = Taking { recorded, versions, takes };
-        let all = txns.iter().map(|txn| {
-            let acts = recorded.acts(*txn as usize).iter().filter(|act| takes(*txn, act.key));
-            let (mut steps, mut has_cut_list) = (Vec::new(), false);
-            for act in acts {
-                let Some(step) = taking.step(act) else { continue };
-                if let What::Read { saw: Saw::List { length, .. }, .. } = act.what {
-                    has_cut_list |= list_length(step.1.as_ref()) < length as usize;
-                }
-                steps.push(step);
-            }
-            Taken { txn: recorded.all[*txn as usize], steps, has_cut_list }
-        });
-        Self(all.collect())
+        let takes = |txn, key| steps.contains(&(txn, key));
+        Taking::new(recorded, versions, &takes, BTreeSet::new()).part(&txns)
     }
 
     /// The part as a history to judge.
@@ -120,6 +145,12 @@ impl Part {
                     smaller.forget([&removed]);
                     if is_anomalous(&smaller) {
                         *self = smaller;
+                    } else if matches!(removed, Step::Insert(..)) {
+                        let mut weaker = self.clone();
+                        weaker.0[txn].steps[step].drop_condition();
+                        if is_anomalous(&weaker) {
+                            *self = weaker;
+                        }
                     }
                     judged += 1;
                 }
@@ -142,7 +173,7 @@ impl Part {
             let mut smaller = self.clone();
             let removed: Vec<Taken> = smaller.0.drain(start..end).collect();
             let steps = removed.iter().flat_map(|taken| &taken.steps);
-            smaller.forget(steps.map(|(step, _)| step));
+            smaller.forget(steps.map(|it| &it.step));
             if is_anomalous(&smaller) {
                 *self = smaller;
             }
@@ -157,16 +188,24 @@ impl Part {
 
     /// Removes all reads of what these steps wrote.
     fn forget<'a>(&mut self, steps: impl IntoIterator<Item = &'a Step>) {
-        let written = steps.into_iter().filter_map(|step| match step {
-            Step::Write(key, value) | Step::Append(key, value) => Some((key, Some(value))),
-            Step::Delete(key) => Some((key, None)),
-            _ => None,
-        });
-        let written: BTreeSet<(&Key, Option<&Value>)> = written.collect();
+        let written = steps.into_iter().filter(|step| step.is_write());
+        let written: BTreeSet<(&Key, Option<&Value>)> =
+            written.map(|step| (step.key(), step.value())).collect();
         for taken in &mut self.0 {
             let has_cut_list = &mut taken.has_cut_list;
-            taken.steps.retain_mut(|(step, seen)| match seen {
-                None | Some(Seen::Pairs(_)) => true,
+            for step in taken.steps.iter_mut().filter(|it| written.contains(&(it.step.key(), None)))
+            {
+                step.drop_condition();
+            }
+            taken.steps.retain_mut(|TakenStep { step, seen, original }| match seen {
+                None => {
+                    !matches!(step, Step::AssertAbsent(key) if written.contains(&(&*key, None)))
+                }
+                // A whole scan is a malformed one, which is wrong whatever was written.
+                Some(Seen::Pairs(pairs)) => {
+                    original.is_none()
+                        || !written.contains(&(step.key(), pairs.first().map(|it| &it.1)))
+                }
                 Some(Seen::Value(value)) => !written.contains(&(step.key(), value.as_ref())),
                 Some(Seen::List(list)) => {
                     let length = list.len();
@@ -224,16 +263,18 @@ impl Taken {
     /// Removes a step. A pessimistic transaction locks what it appends to, and sees its newest
     /// state from then on; without the append these reads would say something else, so they go too.
     fn remove(&mut self, place: usize) -> Step {
-        let (removed, _) = self.steps.remove(place);
+        let removed = self.steps.remove(place).step;
         if let Step::Append(key, _) = &removed
             && self.txn.is_pessimistic
         {
-            let appends = |(step, _): &(Step, _)| matches!(step, Step::Append(of, _) if of == key);
+            let appends = |it: &TakenStep| matches!(&it.step, Step::Append(of, _) if of == key);
             if !self.steps[..place].iter().any(appends) {
                 let mut behind = self.steps.split_off(place);
                 let next = behind.iter().position(appends).unwrap_or(behind.len());
                 let rest = behind.split_off(next);
-                behind.retain(|(step, _)| !matches!(step, Step::Read(of) if of == key));
+                behind.retain(|it| {
+                    !matches!(it.step, Step::Read(_) | Step::Scan(_)) || it.step.key() != key
+                });
                 self.steps.extend(behind.into_iter().chain(rest));
             }
         }
@@ -244,16 +285,17 @@ impl Taken {
         let mode = match self.txn.stale_ms {
             Some(ms) => Mode::Stale(ms),
             None if self.txn.is_pessimistic => Mode::Pessimistic,
+            None if self.txn.is_latest && !self.steps.is_empty() => Mode::Latest,
             None => Mode::Optimistic,
         };
-        let steps = self.steps.iter().map(|(step, _)| step.clone()).collect();
+        let steps = self.steps.iter().map(|it| it.step.clone()).collect();
         Transaction { mode, steps, ..Transaction::default() }
     }
 
     fn answer(&self) -> Committed {
-        let Txn { start_ts, commit_ts, .. } = self.txn;
-        let seen = self.steps.iter().filter_map(|(_, seen)| seen.clone()).collect();
-        Committed { start_ts, commit_ts, for_update_ts: None, seen }
+        let Txn { start_ts, commit_ts, for_update_ts, .. } = self.txn;
+        let seen = self.steps.iter().filter_map(|it| it.seen.clone()).collect();
+        Committed { start_ts, commit_ts, for_update_ts: for_update_ts.map(u64::from), seen }
     }
 }
 
@@ -263,33 +305,123 @@ struct Taking<'a> {
     versions: &'a Versions,
     /// Returns true if what a transaction did to a key is taken.
     takes: &'a dyn Fn(u32, u32) -> bool,
+    /// The transactions and keys whose reads of absence need no further deletes.
+    explained: BTreeSet<(u32, u32)>,
+    /// The keys of which a delete is left out.
+    lacking: BTreeSet<u32>,
+    lowering: Lowering<'a>,
 }
 
-impl Taking<'_> {
-    /// A step with what it saw; `None` for a read of what is not taken.
-    fn step(&self, act: &Act) -> Option<(Step, Option<Seen>)> {
+impl<'a> Taking<'a> {
+    fn new(
+        recorded: &'a Recorded,
+        versions: &'a Versions,
+        takes: &'a dyn Fn(u32, u32) -> bool,
+        explained: BTreeSet<(u32, u32)>,
+    ) -> Self {
+        let mut lacking = BTreeSet::new();
+        if versions.accesses.deleted.contains(&true) {
+            for (txn, _) in (0..).zip(&recorded.all).filter(|(_, it)| it.fate != Fate::Failed) {
+                let acts = recorded.acts(txn as usize).iter();
+                let deleted = acts.filter(|act| act.what == What::Write(ABSENT)).map(|act| act.key);
+                lacking.extend(deleted.filter(|key| !takes(txn, *key)));
+            }
+        }
+        Self { recorded, versions, takes, explained, lacking, lowering: Lowering::of(recorded) }
+    }
+
+    fn part(&self, txns: &BTreeSet<u32>) -> Part {
+        let all = txns.iter().map(|txn| {
+            let (mut steps, mut has_cut_list) = (Vec::new(), false);
+            for act in self.recorded.acts(*txn as usize) {
+                if let What::Scan(scan) = act.what {
+                    steps.extend(self.scan(*txn, &self.recorded.scans[scan as usize]));
+                    continue;
+                }
+                let Some(step) = self.step(*txn, act) else { continue };
+                if let What::Read { saw: Saw::List { length, .. }, .. } = act.what {
+                    has_cut_list |= list_length(step.seen.as_ref()) < length as usize;
+                }
+                steps.push(step);
+            }
+            Taken { txn: self.recorded.all[*txn as usize], steps, has_cut_list }
+        });
+        Part(all.collect())
+    }
+
+    /// A scan of each key whose result is taken; the whole scan if it is malformed.
+    fn scan(&self, txn: u32, scan: &Scanned) -> Vec<TakenStep> {
+        let pair = |(key, value): &(u32, ValueId)| {
+            (self.recorded.key_bytes(*key).to_vec(), self.recorded.value_bytes(*value).to_vec())
+        };
+        let whole = Step::Scan(Box::new(scan.request.clone()));
+        if scan.malformed.is_some() {
+            return vec![TakenStep::new(
+                whole,
+                Some(Seen::Pairs(scan.pairs.iter().map(pair).collect())),
+            )];
+        }
+        let reads = self.lowering.reads(scan).into_iter();
+        let reads =
+            reads.filter(|(key, value)| (self.takes)(txn, *key) && self.keeps(txn, *key, *value));
+        let narrow = |read: (u32, ValueId)| {
+            let start = self.recorded.key_bytes(read.0).to_vec();
+            let end = [&start[..], &[0]].concat();
+            let step = Step::Scan(Box::new(Scan { start, end, limit: 0, ..scan.request }));
+            let pairs = (read.1 != ABSENT).then(|| pair(&read)).into_iter().collect();
+            TakenStep { step, seen: Some(Seen::Pairs(pairs)), original: Some(whole.clone()) }
+        };
+        reads.map(narrow).collect()
+    }
+
+    /// A step on one key; `None` if it is not taken, or reads what is not taken.
+    fn step(&self, txn: u32, act: &Act) -> Option<TakenStep> {
+        if !(self.takes)(txn, act.key) {
+            return None;
+        }
         let key = self.recorded.key_bytes(act.key).to_vec();
         let bytes = |value: ValueId| self.recorded.value_bytes(value).to_vec();
+        let keeps = |value: ValueId| self.keeps(txn, act.key, value);
+        let unseen = |step| Some(TakenStep::new(step, None));
         let (saw, locked) = match act.what {
-            What::Write(ABSENT) => return Some((Step::Delete(key), None)),
-            What::Write(value) => return Some((Step::Write(key, bytes(value)), None)),
-            What::Append(value) => return Some((Step::Append(key, bytes(value)), None)),
+            What::Write(ABSENT) => return unseen(Step::Delete(key)),
+            What::Write(value) => return unseen(Step::Write(key, bytes(value))),
+            What::WriteUnlocked(value) => return unseen(Step::WriteUnlocked(key, bytes(value))),
+            What::Append(value) => return unseen(Step::Append(key, bytes(value))),
+            What::Lock => return unseen(Step::Lock(key)),
+            What::Insert(value) => {
+                let mut step = TakenStep::new(Step::Insert(key, bytes(value)), None);
+                if !keeps(ABSENT) {
+                    step.drop_condition();
+                }
+                return Some(step);
+            }
+            What::AssertAbsent if keeps(ABSENT) => return unseen(Step::AssertAbsent(key)),
+            What::AssertAbsent | What::Scan(_) => return None,
             What::Read { saw, locked } => (saw, locked),
         };
         let seen = match saw {
             Saw::Unsaid => None,
-            Saw::Value(ABSENT) => self.has_all_removals(act.key).then_some(Seen::Value(None)),
-            Saw::Value(value) => self.has(act.key, value).then(|| Seen::Value(Some(bytes(value)))),
+            Saw::Value(value) => {
+                keeps(value).then(|| Seen::Value((value != ABSENT).then(|| bytes(value))))
+            }
             Saw::List { .. } => {
-                let list =
-                    self.recorded.list(saw).iter().filter(|value| self.has(act.key, **value));
+                let list = self.recorded.list(saw).iter().filter(|value| keeps(**value));
                 let list: Vec<Value> = list.map(|value| bytes(*value)).collect();
                 Some(if list.is_empty() { Seen::Value(None) } else { Seen::List(list) })
             }
         };
         let is_left_out = seen.is_none() && saw != Saw::Unsaid;
         let step = if locked { Step::ReadLocked(key) } else { Step::Read(key) };
-        (!is_left_out).then_some((step, seen))
+        (!is_left_out).then(|| TakenStep::new(step, seen))
+    }
+
+    /// Returns true if every write that a transaction's read may have seen is taken.
+    fn keeps(&self, txn: u32, key: u32, value: ValueId) -> bool {
+        match value {
+            ABSENT => !self.lacking.contains(&key) || self.explained.contains(&(txn, key)),
+            value => self.has(key, value),
+        }
     }
 
     /// Returns true if the write of a key's value is taken.
@@ -302,15 +434,5 @@ impl Taking<'_> {
             }
             Wrote::Many => false,
         }
-    }
-
-    /// Returns true if all removals of a key are taken.
-    fn has_all_removals(&self, key: u32) -> bool {
-        let removes = |txn: &u32| {
-            let removal = Act { key, what: What::Write(ABSENT) };
-            self.recorded.acts(*txn as usize).contains(&removal)
-        };
-        !self.versions.accesses.deleted[key as usize]
-            || (0..self.recorded.all.len() as u32).filter(removes).all(|txn| (self.takes)(txn, key))
     }
 }

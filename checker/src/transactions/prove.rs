@@ -6,11 +6,12 @@
 
 use serde::Serialize;
 
-use super::Effort;
 use super::accesses::Wrote;
 use super::order::{self, Demands, Order};
-use super::recorded::{Fate, Recorded, Txn, What};
+use super::part::Part;
+use super::recorded::{Fate, Recorded, Txn};
 use super::versions::Versions;
+use super::{Clock, Effort, timestamps};
 use crate::options::Options;
 use crate::verdict::{AnomalyKind, Timestamps, TransactionsVerdict, Validity};
 
@@ -29,6 +30,9 @@ pub enum TransactionsProof {
     NoOrder(Vec<u64>),
     /// They are invalid: these alone have none that is that of their timestamps.
     NotInTimestampOrder(Vec<u64>),
+    /// They are invalid: this one read a value that differs from the last read or write of the key
+    /// before its timestamp, and no transaction of unknown outcome can have written it in time.
+    UnexplainedRead(u64),
     /// It takes too many to show it, or nothing was decided.
     Unproved(Validity),
 }
@@ -41,7 +45,9 @@ pub(crate) fn prove(
 ) -> TransactionsProof {
     let proof = match verdict.validity {
         Validity::Valid => order_of_all(recorded, verdict, options),
-        Validity::Invalid => none_of_some(recorded, verdict),
+        Validity::Invalid => {
+            none_of_some(recorded, verdict, options).or_else(|| unexplained_read(recorded, options))
+        }
         Validity::Unknown => None,
     };
     proof.unwrap_or(TransactionsProof::Unproved(verdict.validity))
@@ -53,6 +59,18 @@ fn order_of_all(
     options: &Options,
 ) -> Option<TransactionsProof> {
     let versions = Versions::of(recorded);
+    let proof = if verdict.real_time {
+        TransactionsProof::Order
+    } else {
+        TransactionsProof::OrderWithoutRealTime
+    };
+    if timestamps::needs_placement(recorded, &versions)
+        && let Some(Ok(order)) = timestamps::place(recorded, &versions, verdict.real_time)
+    {
+        return Some(proof(
+            order.iter().map(|(_, txn, _)| recorded.all[*txn as usize].event).collect(),
+        ));
+    }
     let committed: Vec<u32> =
         (0..).zip(&versions.is_committed).filter(|(_, it)| **it).map(|(txn, _)| txn).collect();
     // Where several transactions may have written what was seen, only timestamps tell them apart.
@@ -78,39 +96,53 @@ fn order_of_all(
     });
     let mut moments: Vec<(u32, u64)> = moments.collect();
     moments.sort_unstable();
-    let events = moments.into_iter().map(|(_, event)| event).collect();
-    Some(if verdict.real_time {
-        TransactionsProof::Order(events)
-    } else {
-        TransactionsProof::OrderWithoutRealTime(events)
-    })
+    Some(proof(moments.into_iter().map(|(_, event)| event).collect()))
 }
 
-fn none_of_some(recorded: &Recorded, verdict: &TransactionsVerdict) -> Option<TransactionsProof> {
-    // The verifier believes no read of what others may have written, too.
-    let accesses = Versions::of(recorded).accesses;
-    if accesses.wrote.contains(&Wrote::Many) || accesses.deleted.contains(&true) {
+/// The smallest counterexample that is wrong even without every read of what the other
+/// transactions may have written: the verifier believes no such read.
+fn none_of_some(
+    recorded: &Recorded,
+    verdict: &TransactionsVerdict,
+    options: &Options,
+) -> Option<TransactionsProof> {
+    let versions = Versions::of(recorded);
+    if versions.accesses.wrote.contains(&Wrote::Many) {
         return None;
     }
-    let few = |events: &&Vec<u64>| events.len() <= TRIED_MAX;
-    let shown = |is_clock: bool| {
-        let anomalies = verdict.anomalies.iter();
-        let anomalies =
-            anomalies.filter(move |it| (it.kind == AnomalyKind::Timestamps) == is_clock);
-        anomalies.map(|it| &it.counterexample.operations).filter(few).min_by_key(|it| it.len())
-    };
-    if let Some(events) = shown(false) {
-        return Some(TransactionsProof::NoOrder(events.clone()));
+    let shown = verdict.anomalies.iter().map(|it| &it.counterexample.operations);
+    let mut shown: Vec<&Vec<u64>> = shown.filter(|events| events.len() <= TRIED_MAX).collect();
+    shown.sort_by_key(|events| events.len());
+    let mut by_timestamps = None;
+    for events in shown {
+        let txns = (0..).zip(&recorded.all).filter(|(_, txn)| events.contains(&txn.event));
+        let part =
+            Part::of(recorded, &versions, None, &txns.map(|(txn, _)| txn).collect()).recorded();
+        let found = super::find(&part, options, &Effort::whole(options));
+        if found.anomalies.iter().any(|it| it.kind != AnomalyKind::Timestamps) {
+            return Some(TransactionsProof::NoOrder(events.clone()));
+        }
+        // The moment of a commit without an answer is not known, and a stale read has other promises.
+        let has_moments = |(number, txn): (u32, &Txn)| {
+            let writes = !found.versions.accesses.writes_of(number).is_empty();
+            let has_both = txn.start_ts.is_some() && (txn.commit_ts.is_some() || !writes);
+            txn.fate == Fate::Committed && has_both && txn.stale_ms.is_none()
+        };
+        if !found.anomalies.is_empty() && (0..).zip(&part.all).all(has_moments) {
+            by_timestamps.get_or_insert(events);
+        }
     }
-    let events = shown(true)?;
-    // The moment of a commit without an answer is not known, and a stale read has other promises.
-    let has_moments = |number: usize| {
-        let txn = &recorded.all[number];
-        let writes = recorded.acts(number).iter().any(|it| !matches!(it.what, What::Read { .. }));
-        let has_both = txn.start_ts.is_some() && (txn.commit_ts.is_some() || !writes);
-        txn.fate == Fate::Committed && has_both && txn.stale_ms.is_none()
-    };
-    let of_these = |number: &usize| events.contains(&recorded.all[*number].event);
-    let is_clear = (0..recorded.all.len()).filter(of_these).all(has_moments);
-    is_clear.then(|| TransactionsProof::NotInTimestampOrder(events.clone()))
+    by_timestamps.map(|events| TransactionsProof::NotInTimestampOrder(events.clone()))
+}
+
+/// A read that differs from the access to its key before it, although no transaction of the whole
+/// history can have written its value in between.
+fn unexplained_read(recorded: &Recorded, options: &Options) -> Option<TransactionsProof> {
+    let versions = Versions::of(recorded);
+    let violations = timestamps::place(recorded, &versions, options.real_time)?.err()?;
+    // Otherwise the order of a key's accesses may be open.
+    let is_read = |clock| matches!(clock, Some(Clock::Read | Clock::Changed));
+    let violation = violations.first().filter(|_| violations.iter().all(|it| is_read(it.clock)))?;
+    let event = |txn: &u32| recorded.all[*txn as usize].event;
+    Some(TransactionsProof::UnexplainedRead(event(violation.txns.first()?)))
 }

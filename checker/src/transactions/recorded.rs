@@ -3,15 +3,20 @@
 //! In: transactions as the collector sees them end. Out: the same, with numbers for keys and
 //! values, 20 bytes a step. They are forgotten only by [settling](super::settle).
 
-use histories::{ClientId, Committed, Mode, Seen, Step, Transaction};
+use std::num::NonZeroU64;
+
+use histories::{ClientId, Committed, Mode, Scan, Seen, Step, Transaction};
 
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::intern::Interner;
 
+use super::lowering::{self, Scanned};
 use super::settle::Settled;
 use super::timestamps::Moment;
 
 const KEYS: u32 = 0;
+/// The key of a scan's act.
+const NO_KEY: u32 = u32::MAX;
 
 /// The transactions of a history, in the order in which they ended.
 #[derive(Debug, Clone, Default)]
@@ -20,13 +25,12 @@ pub(crate) struct Recorded {
     pub(super) acts: Vec<Act>,
     /// The elements of all lists that were read, one list behind the other.
     pub(super) lists: Vec<ValueId>,
+    pub(super) scans: Vec<Scanned>,
     keys: Interner,
     pub(super) key_count: u32,
     values: Interner,
     pub(super) value_count: u32,
     pub(super) settled: Settled,
-    /// True if a step is not checked.
-    pub(super) is_unchecked: bool,
 }
 
 /// One transaction.
@@ -38,10 +42,14 @@ pub(super) struct Txn {
     pub(super) finish: u64,
     pub(super) start_ts: Option<u64>,
     pub(super) commit_ts: Option<u64>,
+    /// Kept for counterexamples only.
+    pub(super) for_update_ts: Option<NonZeroU64>,
     pub(super) event: u64,
     pub(super) client: ClientId,
     pub(super) fate: Fate,
     pub(super) is_pessimistic: bool,
+    /// True if it is one read at the maximum timestamp.
+    pub(super) is_latest: bool,
     /// The milliseconds by which it may see an older state than that of its beginning; none if it
     /// may not.
     pub(super) stale_ms: Option<u32>,
@@ -80,6 +88,24 @@ pub(super) enum What {
     /// A write; [`ABSENT`] is a delete.
     Write(ValueId),
     Append(ValueId),
+    Insert(ValueId),
+    WriteUnlocked(ValueId),
+    AssertAbsent,
+    Lock,
+    /// An index of [`Recorded::scans`].
+    Scan(u32),
+}
+
+impl What {
+    /// The value that the step writes or appends; [`ABSENT`] for a delete.
+    pub(super) fn written(self) -> Option<ValueId> {
+        match self {
+            Self::Write(it) | Self::Append(it) | Self::Insert(it) | Self::WriteUnlocked(it) => {
+                Some(it)
+            }
+            Self::Read { .. } | Self::AssertAbsent | Self::Lock | Self::Scan(_) => None,
+        }
+    }
 }
 
 /// The answer to a read.
@@ -123,30 +149,38 @@ impl Recorded {
             return;
         }
         for (step, seen) in request.steps_seen(answer) {
-            let key = self.key(step.key());
+            let key = if matches!(step, Step::Scan(_)) { NO_KEY } else { self.key(step.key()) };
             let what = match step {
                 Step::Read(_) => What::Read { saw: self.saw(key, seen), locked: false },
                 Step::ReadLocked(_) => What::Read { saw: self.saw(key, seen), locked: true },
                 Step::Write(_, value) => What::Write(self.value(key, value)),
                 Step::Delete(_) => What::Write(ABSENT),
                 Step::Append(_, value) => What::Append(self.value(key, value)),
-                _ => {
-                    self.is_unchecked = true;
-                    continue;
-                }
+                Step::Insert(_, value) => What::Insert(self.value(key, value)),
+                Step::WriteUnlocked(_, value) => What::WriteUnlocked(self.value(key, value)),
+                Step::AssertAbsent(_) => What::AssertAbsent,
+                Step::Lock(_) => What::Lock,
+                Step::Scan(scan) => match seen {
+                    Some(Seen::Pairs(pairs)) => self.scan(scan, pairs),
+                    _ => continue,
+                },
             };
             self.acts.push(Act { key, what });
         }
-        self.is_unchecked |= request.mode == Mode::Latest;
+        let is_latest =
+            request.mode == Mode::Latest && matches!(request.steps[..], [Step::Read(_)]);
+        let answer = answer.filter(|_| !is_latest);
         let When { invoke, finish, event, client } = when;
         self.all.push(Txn {
             invoke,
             finish,
             start_ts: answer.and_then(|it| it.start_ts),
             commit_ts: answer.and_then(|it| it.commit_ts),
+            for_update_ts: answer.and_then(|it| NonZeroU64::new(it.for_update_ts?)),
             event,
             client,
             fate,
+            is_latest,
             is_pessimistic: request.mode == Mode::Pessimistic,
             stale_ms: match request.mode {
                 Mode::Stale(ms) => Some(ms),
@@ -155,6 +189,17 @@ impl Recorded {
             moment: 0,
             acts_end: self.acts_end(),
         });
+    }
+
+    fn scan(&mut self, request: &Scan, pairs: &[(Vec<u8>, Vec<u8>)]) -> What {
+        let malformed = lowering::malformed(request, pairs);
+        let pairs = pairs.iter().map(|(key, value)| {
+            let key = self.key(key);
+            (key, self.value(key, value))
+        });
+        let pairs = pairs.collect();
+        self.scans.push(Scanned { request: request.clone(), pairs, malformed });
+        What::Scan(self.scans.len() as u32 - 1)
     }
 
     fn acts_end(&self) -> u32 {
@@ -182,7 +227,19 @@ impl Recorded {
                     }
                     What::Read { saw: Saw::List { start, length }, locked }
                 }
-                unsaid @ What::Read { saw: Saw::Unsaid, .. } => unsaid,
+                What::Insert(written) => What::Insert(value(self, written)),
+                What::WriteUnlocked(written) => What::WriteUnlocked(value(self, written)),
+                What::Scan(scan) => {
+                    let mut scan = old.scans[scan as usize].clone();
+                    for (key, seen) in &mut scan.pairs {
+                        *seen = self.value(*key, old.value_bytes(*seen));
+                    }
+                    self.scans.push(scan);
+                    What::Scan(self.scans.len() as u32 - 1)
+                }
+                same @ (What::Read { saw: Saw::Unsaid, .. } | What::AssertAbsent | What::Lock) => {
+                    same
+                }
             };
             self.acts.push(Act { key: *key, what });
         }
@@ -192,13 +249,7 @@ impl Recorded {
     /// An empty record of the same keys, which are taken from this one.
     pub(super) fn of_same_keys(&mut self) -> Self {
         let (keys, settled) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.settled));
-        Self {
-            keys,
-            key_count: self.key_count,
-            settled,
-            is_unchecked: self.is_unchecked,
-            ..Self::default()
-        }
+        Self { keys, key_count: self.key_count, settled, ..Self::default() }
     }
 
     fn saw(&mut self, key: u32, seen: Option<&Seen>) -> Saw {
@@ -255,6 +306,11 @@ impl Recorded {
     /// The bytes of a value other than absence.
     pub(super) fn value_bytes(&self, value: ValueId) -> &[u8] {
         self.values.bytes(value - 1)
+    }
+
+    /// Returns true if a read at the maximum timestamp returned.
+    pub(super) fn has_latest_reads(&self) -> bool {
+        self.all.iter().any(|txn| txn.is_latest && txn.fate == Fate::Committed)
     }
 
     /// Returns true if the history has no transactions.

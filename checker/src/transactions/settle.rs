@@ -40,6 +40,9 @@ use super::versions::Versions;
 use crate::options::Options;
 use crate::verdict::{Anomalous, Timestamps, TransactionsVerdict, Validity};
 
+/// The memory of a typical scan, in steps.
+const SCAN_STEPS: usize = 8;
+
 /// The transactions that were judged and forgotten.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Settled {
@@ -80,7 +83,7 @@ impl Recorded {
 
     /// The memory that is held, in steps. Four elements of lists take as much as one.
     pub(crate) fn held(&self) -> usize {
-        self.acts.len() + self.lists.len() / 4
+        self.acts.len() + self.lists.len() / 4 + self.scans.len() * SCAN_STEPS
     }
 
     /// Returns true if a transaction that comes now is to be held. If it comes later than the cut
@@ -198,9 +201,9 @@ impl Recorded {
     /// A write skew among transactions that are held whole.
     fn skew(&self, versions: &Versions, right: &Right) -> Option<Anomalous> {
         let is_whole = |txn: &u32| self.all[*txn as usize].fate != Fate::Settled;
-        let skews = skew::find(versions, &right.next);
+        let skews = skew::find(self, versions, &right.next);
         skews.iter().filter(|it| it.txns.iter().all(is_whole)).find_map(|it| {
-            let part = Part::of(self, versions, &it.txns.iter().copied().collect());
+            let part = Part::of(self, versions, None, &it.txns.iter().copied().collect());
             super::judge(&part.recorded(), &Options::default())?.allowed.pop()
         })
     }

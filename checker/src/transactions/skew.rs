@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use super::graph::{Edge, Graph};
 use super::order::Why;
+use super::recorded::Recorded;
 use super::versions::{NONE, Version, Versions};
 use super::{Anomaly, Link};
 use crate::verdict::AnomalyKind;
@@ -16,11 +17,12 @@ use crate::verdict::AnomalyKind;
 const CIRCLES_MAX: usize = 16;
 
 /// Finds circles of transactions in which each depends on the one before.
-pub(super) fn find(versions: &Versions, next: &[Version]) -> Vec<Anomaly> {
+pub(super) fn find(recorded: &Recorded, versions: &Versions, next: &[Version]) -> Vec<Anomaly> {
     let mut edges = Vec::new();
     let mut add = |from: Option<u32>, to: Option<u32>, why| {
         if let (Some(from), Some(to)) = (from, to)
             && from != to
+            && !recorded.all[from as usize].is_latest
         {
             edges.push(Edge { from, to, why });
         }

@@ -35,9 +35,10 @@ pub(super) fn find(recorded: &Recorded, versions: &Versions) -> Option<Anomaly> 
     let newest = newest(recorded, versions, &known);
     let missed = |(number, seen): (u32, &Version)| {
         let read = versions.accesses.reads[number as usize];
-        let Txn { invoke: begin, stale_ms, .. } = recorded.all[read.txn as usize];
-        // A read of the past may miss writes that were already known.
-        if *seen == NONE || stale_ms.is_some() {
+        let Txn { invoke: begin, stale_ms, is_latest, .. } = recorded.all[read.txn as usize];
+        // A read of the past may miss writes that were already known, and one at the maximum
+        // timestamp those that were known only through other keys.
+        if *seen == NONE || stale_ms.is_some() || is_latest {
             return None;
         }
         let seen_known = versions.writer(*seen).map_or(0, |txn| known[txn as usize].0);
@@ -86,8 +87,9 @@ fn known(recorded: &Recorded, versions: &Versions) -> Vec<Known> {
     });
     let mut known: Vec<Known> = answered.collect();
     for (number, (read, seen)) in (0..).zip(versions.accesses.reads.iter().zip(&versions.seen)) {
-        let end = recorded.all[read.txn as usize].finish;
+        let Txn { finish: end, is_latest, .. } = recorded.all[read.txn as usize];
         if let Some(writer) = versions.writer(*seen)
+            && !is_latest
             && end < known[writer as usize].0
         {
             known[writer as usize] = (end, Some(number));

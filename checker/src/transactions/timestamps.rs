@@ -7,18 +7,24 @@
 //! - A read saw the newest version whose commit is at or before its start.
 //! - A transaction that wrote a key started at or after the commit of the version that it replaced
 //!   (first committer wins), unless it is pessimistic.
+//! - No lock on a key was committed between the start and the commit of an optimistic transaction
+//!   that wrote or locked it. TiKV treats the record of a lock as a conflicting write.
 //! - Two commits of a key have different timestamps, and a commit is later than its start.
 //! - Whoever began after a transaction was acknowledged did not start before its commit; a stale
 //!   read not longer before it than it may.
 //!
 //! A transaction of unknown outcome has no timestamps. If it was seen, it gets the earliest commit
 //! that fits those who saw it and those who did not. If that explains something badly, nothing is
-//! said: the [search](super::order) decides.
+//! said: the [search](super::order) decides. That search needs to know which version each read saw,
+//! so histories with deletes, repeated values or reads at the maximum timestamp go to
+//! [`placement`] first.
 
 use crate::call::NEVER;
 
 use super::accesses::Kind;
+use super::placement::{self, Placement};
 use super::recorded::{Fate, Recorded, Saw, Txn};
+use super::timeline::{Position, Timeline};
 use super::versions::{NONE, Version, Versions};
 use super::{Anomaly, Clock};
 
@@ -72,8 +78,19 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
     if committed().all(|txn| txn.start_ts.is_none() && txn.commit_ts.is_none()) {
         return Judged::Absent;
     }
-    let judged = judge_complete(recorded, versions, real_time);
+    let mut judged = Judged::Unclear;
+    if !recorded.has_latest_reads() {
+        judged = judge_complete(recorded, versions, real_time);
+    }
+    if !matches!(judged, Judged::Right(_)) && needs_placement(recorded, versions) {
+        match place(recorded, versions, real_time) {
+            Some(Ok(order)) => judged = Judged::Right(Right::of(recorded, versions, &order)),
+            Some(Err(violations)) => judged = Judged::Violated(violations),
+            None => {}
+        }
+    }
     let mut violations = if real_time { too_old(recorded) } else { Vec::new() };
+    violations.extend(ignored_locks(recorded, versions));
     match &judged {
         Judged::Unclear => violations.extend(committed_twice(recorded, versions)),
         Judged::Violated(others) => violations.extend_from_slice(others),
@@ -82,19 +99,124 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
 }
 
+/// Returns true if the dependency graph knows less of the reads than the timestamps do.
+pub(super) fn needs_placement(recorded: &Recorded, versions: &Versions) -> bool {
+    versions.unsure > 0 || recorded.has_latest_reads()
+}
+
+/// The start or commit of a transaction in an order of all: its position, the transaction, and true
+/// for the commit.
+pub(super) type Ordered = (Position, u32, bool);
+
+/// Orders all starts and commits by their timestamps and by a search for those that have none, or
+/// returns the violations. `None` if that does not decide the history.
+pub(super) fn place(
+    recorded: &Recorded,
+    versions: &Versions,
+    real_time: bool,
+) -> Option<Result<Vec<Ordered>, Vec<Anomaly>>> {
+    let has_lists = versions.accesses.kinds.iter().any(|it| matches!(it, Kind::List | Kind::Mixed));
+    let times = Times::of(recorded, versions).filter(|_| !has_lists && !recorded.is_settled())?;
+    let acknowledged = real_time.then(|| Acknowledged::of(recorded));
+    let mut violations = times.backwards();
+    violations.extend(acknowledged.iter().flat_map(|it| times.real_time(it)));
+    violations.extend(committed_twice(recorded, versions));
+    let moments = (&times.starts[..], &times.commits[..]);
+    let mut timeline =
+        Timeline::of((recorded, &versions.accesses), moments, acknowledged.as_ref())?;
+    violations.append(&mut timeline.violations);
+    if !violations.is_empty() {
+        return Some(Err(violations));
+    }
+    let placed = match placement::find(&timeline) {
+        Placement::Found(placed) => placed,
+        Placement::None(violation) => return Some(Err(vec![violation])),
+        Placement::Unknown => return None,
+    };
+    let mut order = Vec::new();
+    for (txn, (start, commit)) in (0..).zip(times.starts.iter().zip(&times.commits)) {
+        if *start != UNKNOWN {
+            order.extend([((*start, 0), txn, false), ((*commit, 0), txn, true)]);
+        }
+    }
+    order.extend(placed.into_iter().flat_map(|(at, txn)| [(at, txn, false), (at, txn, true)]));
+    // At one position, reads at the maximum timestamp come last, and the others keep their order in
+    // real time. Writers of unknown outcome never return, so they keep the order of the search.
+    order.sort_unstable_by_key(|(position, txn, is_commit)| {
+        let Txn { is_latest, finish, .. } = recorded.all[*txn as usize];
+(*position, is_latest, finish, *txn, *is_commit)
+    });
+    Some(Ok(order))
+}
+
+impl Right {
+    fn of(recorded: &Recorded, versions: &Versions, order: &[Ordered]) -> Self {
+        let mut newest: Vec<Version> =
+            (0..recorded.key_count).map(|it| versions.first(it)).collect();
+        let mut next = vec![NONE; versions.next.len()];
+        let mut commits = vec![UNKNOWN; recorded.all.len()];
+        for ((moment, _), txn, _) in order.iter().filter(|(.., is_commit)| *is_commit) {
+            commits[*txn as usize] = *moment;
+            for write in versions.accesses.writes_of(*txn) {
+                let before = std::mem::replace(&mut newest[versions.key(write) as usize], write);
+                next[before as usize] = write;
+            }
+        }
+        Self { next, commits }
+    }
+}
+
+/// The moment of a start timestamp; `None` if it is too large to be one.
+pub(super) fn start(ts: u64) -> Option<Moment> {
+    commit(ts).map(|moment| moment + 2)
+}
+
+/// The moment of a commit timestamp; `None` if it is too large to be one.
+pub(super) fn commit(ts: u64) -> Option<Moment> {
+    (ts < TS_MAX).then(|| 4 * ts)
+}
+
+/// The newest moment that had been acknowledged at each time.
+pub(super) struct Acknowledged(Vec<(u64, Moment, u32)>);
+
+impl Acknowledged {
+    pub(super) fn of(recorded: &Recorded) -> Self {
+        let end = |txn: &Txn| txn.commit_ts.and_then(commit).or_else(|| start(txn.start_ts?));
+        Self(latest(recorded, |_, txn| end(txn)))
+    }
+
+    /// The newest moment that was acknowledged before a transaction began, and whose it is.
+    pub(super) fn before(&self, txn: &Txn) -> Option<(Moment, u32)> {
+        before(&self.0, txn)
+    }
+}
+
+/// Optimistic transactions that wrote or locked a key although a lock on it was committed after
+/// their start.
+fn ignored_locks(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
+    let accesses = &versions.accesses;
+    let committed =
+        |(key, txn): &(u32, u32)| Some((*key, recorded.all[*txn as usize].commit_ts?, *txn));
+    let mut locks: Vec<(u32, u64, u32)> = accesses.locks.iter().filter_map(committed).collect();
+    if locks.is_empty() {
+        return Vec::new();
+    }
+    locks.sort_unstable();
+    let writes = accesses.writes.iter().map(|write| (write.key, write.txn));
+    let violations = writes.chain(accesses.locks.iter().copied()).filter_map(|(key, number)| {
+        let txn = &recorded.all[number as usize];
+        let start = txn.start_ts.filter(|_| txn.fate == Fate::Committed && !txn.is_pessimistic)?;
+        let next = locks.get(locks.partition_point(|it| (it.0, it.1) <= (key, start)))?;
+        ((next.0, next.1) < (key, txn.commit_ts?))
+            .then(|| Anomaly::of_clock(Clock::IgnoredLock, Some(key), [number, next.2]))
+    });
+    violations.collect()
+}
+
 /// Judges the timestamps if none is missing.
 fn judge_complete(recorded: &Recorded, versions: &Versions, real_time: bool) -> Judged {
-    let mut times = Times {
-        recorded,
-        versions,
-        starts: Vec::with_capacity(recorded.all.len()),
-        commits: Vec::with_capacity(recorded.all.len()),
-        has_guesses: false,
-    };
-    if !times.read() {
-        return Judged::Unclear;
-    }
-    let acknowledged = latest(recorded, |txn, _| Some(times.commits[txn as usize]));
+    let Some(mut times) = Times::of(recorded, versions) else { return Judged::Unclear };
+    let acknowledged = Acknowledged(latest(recorded, |txn, _| Some(times.commits[txn as usize])));
     times.guess(&acknowledged);
     let mut violations = if real_time { times.real_time(&acknowledged) } else { Vec::new() };
     let ordered = times.ordered();
@@ -133,9 +255,10 @@ fn too_old(recorded: &Recorded) -> Vec<Anomaly> {
     violations.map(|both| Anomaly::of_clock(Clock::Acknowledged, None, both)).collect()
 }
 
-/// Returns true if a transaction is known to have committed, even if it is judged later.
+/// Returns true if a transaction is known to have committed, even if it is judged later. A read
+/// at the maximum timestamp has no place in the order of all keys.
 fn is_acknowledged(txn: &Txn) -> bool {
-    matches!(txn.fate, Fate::Committed | Fate::Later)
+    matches!(txn.fate, Fate::Committed | Fate::Later) && !txn.is_latest
 }
 
 /// The ends of acknowledged transactions in their order, each with the latest moment up to then and
@@ -174,11 +297,23 @@ fn committed_twice(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
     twice.map(|two| Anomaly::of_clock(Clock::Write, Some(two[0].0), [two[0].2, two[1].2])).collect()
 }
 
-impl Times<'_> {
+impl<'a> Times<'a> {
+    /// The moments of all transactions; `None` if a timestamp is missing.
+    fn of(recorded: &'a Recorded, versions: &'a Versions) -> Option<Self> {
+        let mut times = Self {
+            recorded,
+            versions,
+            starts: Vec::with_capacity(recorded.all.len()),
+            commits: Vec::with_capacity(recorded.all.len()),
+            has_guesses: false,
+        };
+        times.read().then_some(times)
+    }
+
     /// Takes the timestamps; false if one is missing that has to be there.
     fn read(&mut self) -> bool {
         for (number, txn) in (0..).zip(&self.recorded.all) {
-            let is_known = txn.fate == Fate::Committed;
+            let is_known = txn.fate == Fate::Committed && !txn.is_latest;
             let writes = !self.versions.accesses.writes_of(number).is_empty();
             let start = txn.start_ts.filter(|ts| *ts < TS_MAX);
             let commit = txn.commit_ts.filter(|ts| *ts < TS_MAX);
@@ -195,14 +330,14 @@ impl Times<'_> {
         let reads = &self.versions.accesses.reads;
         !reads
             .iter()
-            .any(|read| read.holds && self.recorded.all[read.txn as usize].commit_ts.is_none())
+            .any(|read| read.at_commit && self.recorded.all[read.txn as usize].commit_ts.is_none())
     }
 
-    fn real_time(&self, acknowledged: &[(u64, Moment, u32)]) -> Vec<Anomaly> {
+    fn real_time(&self, acknowledged: &Acknowledged) -> Vec<Anomaly> {
         let is_fresh = |txn: &Txn| is_acknowledged(txn) && txn.stale_ms.is_none();
         let known = (0..).zip(&self.recorded.all).filter(|(_, txn)| is_fresh(txn));
         let late = known.filter_map(|(number, txn)| {
-            let (commit, earlier) = before(acknowledged, txn)?;
+            let (commit, earlier) = acknowledged.before(txn)?;
             (commit > self.starts[number as usize]).then_some([number, earlier])
         });
         late.map(|both| Anomaly::of_clock(Clock::Acknowledged, None, both)).collect()
@@ -211,7 +346,7 @@ impl Times<'_> {
     /// Gives a commit to each transaction of unknown outcome that was seen. A guess that does not
     /// fit is found later, as every other commit is. While transactions are settled, the others get
     /// the commit that they would have if they were first seen after the cut.
-    fn guess(&mut self, acknowledged: &[(u64, Moment, u32)]) {
+    fn guess(&mut self, acknowledged: &Acknowledged) {
         let versions = self.versions;
         let cut = self.recorded.settled.cut();
         let is_guessed = |txn: u32| {
@@ -279,7 +414,7 @@ impl Times<'_> {
             let is_seen = versions.is_committed[txn as usize];
             let first = if is_seen { first_seen[txn as usize] } else { cut };
             let begun = &self.recorded.all[txn as usize];
-            let mut commit = before(acknowledged, begun).map_or(0, |(commit, _)| commit);
+            let mut commit = acknowledged.before(begun).map_or(0, |(commit, _)| commit);
             for write in versions.accesses.writes_of(txn) {
                 let key = versions.accesses.writes[write as usize].key;
                 // Whatever came before the first who saw it did not see it.
@@ -354,7 +489,8 @@ impl Times<'_> {
             let view = if read.at_commit { commit } else { self.starts[read.txn as usize] };
             let until = if read.holds { commit } else { view };
             if *seen == NONE {
-                if let Saw::Value(value) = read.saw {
+                if !matches!(read.saw, Saw::List { .. }) {
+                    let is_seen = |value| read.saw == Saw::Unsaid || read.saw == Saw::Value(value);
                     let since = ordered.partition_point(|it| (it.0, it.1) < (read.key, view));
                     let (earlier, later) = ordered.split_at(since);
                     let newest = earlier.last().filter(|(key, ..)| *key == read.key);
@@ -365,8 +501,8 @@ impl Times<'_> {
                         |it: &&(u32, Moment, Version)| (it.0, it.1) == (read.key, view);
                     let mut at_once = later.iter().take_while(is_at_once);
                     let is_others = |it| versions.writer(it) != Some(read.txn);
-                    let is_there = there == value
-                        || at_once.any(|(.., it)| is_others(*it) && last(*it) == value);
+                    let is_there = is_seen(there)
+                        || at_once.any(|(.., it)| is_others(*it) && is_seen(last(*it)));
                     let writer = newest.and_then(|(.., version)| versions.writer(*version));
                     // A key that is held must stay as it was seen.
                     let is_held = |it: &&(u32, Moment, Version)| it.0 == read.key && it.1 < until;
@@ -376,7 +512,8 @@ impl Times<'_> {
                         .find(|writer| *writer != read.txn);
                     if !is_there || meanwhile.is_some() {
                         let both = std::iter::once(read.txn).chain(meanwhile.or(writer));
-                        violations.push(Anomaly::of_clock(Clock::Read, Some(read.key), both));
+                        let clock = if is_there { Clock::Lock } else { Clock::Read };
+                        violations.push(Anomaly::of_clock(clock, Some(read.key), both));
                     }
                 }
                 continue;

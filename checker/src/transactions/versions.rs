@@ -73,7 +73,7 @@ impl Versions {
             versions.unsure += u64::from(seen == NONE);
             let Read { key, saw, .. } = versions.accesses.reads[read];
             let is_judged = seen != NONE || versions.anomalies.len() > before;
-            let is_single = matches!(saw, Saw::Value(_));
+            let is_single = !matches!(saw, Saw::List { .. });
             let is_mixed = versions.accesses.kinds[key as usize] == Kind::Mixed;
             versions.unjudged += u64::from(!is_judged && (is_mixed || !is_single));
             versions.seen.push(seen);

@@ -13,6 +13,8 @@ pub enum AnomalyKind {
     /// A transaction contradicts its own writes or reads.
     #[default]
     Internal,
+    /// A scan returned a key outside its range, out of order, twice, or beyond its limit.
+    MalformedScan,
     /// A read of a value that nobody wrote.
     Phantom,
     /// G1a: a read of what a transaction wrote that did not commit.
@@ -41,6 +43,10 @@ pub enum AnomalyKind {
     StaleRead,
     /// A transaction saw, or replaced, what was only begun after it had been acknowledged.
     RealTime,
+    /// A scan missed a key of its snapshot, or returned one that its snapshot does not have.
+    PhantomRead,
+    /// An insert or an assertion of absence committed although the key had a value.
+    DuplicateKey,
     /// No order of the transactions explains what they saw.
     NoOrder,
     /// The answers have an order, but not the one of the timestamps.
@@ -51,8 +57,9 @@ pub enum AnomalyKind {
 
 impl AnomalyKind {
     /// Every kind.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 21] = [
         Self::Internal,
+        Self::MalformedScan,
         Self::Phantom,
         Self::AbortedRead,
         Self::IntermediateRead,
@@ -67,6 +74,8 @@ impl AnomalyKind {
         Self::LongFork,
         Self::StaleRead,
         Self::RealTime,
+        Self::PhantomRead,
+        Self::DuplicateKey,
         Self::NoOrder,
         Self::Timestamps,
         Self::WriteSkew,
@@ -99,6 +108,9 @@ impl std::fmt::Display for AnomalyKind {
             Self::LongFork => "long fork",
             Self::StaleRead => "stale read",
             Self::RealTime => "order against real time",
+            Self::MalformedScan => "malformed scan",
+            Self::PhantomRead => "phantom read",
+            Self::DuplicateKey => "duplicate key",
             Self::NoOrder => "answers without an order",
             Self::Timestamps => "wrong timestamp",
             Self::WriteSkew => "write skew (G2-item)",

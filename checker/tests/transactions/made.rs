@@ -2,7 +2,8 @@
 //! something changed afterwards.
 
 use histories::{
-    Answer, Committed, Event, Mode, Operation, Outcome, Process, Seen, Step, Transaction, What,
+    Answer, Committed, Event, Mode, Operation, Outcome, Process, Scan, Seen, Step, Transaction,
+    What,
 };
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
@@ -25,6 +26,47 @@ pub enum Act {
     /// Writes a value, or appends it if the history is one of lists.
     Write(u8),
     Delete,
+    /// Scans from its key to `end`. Its state is a key and a value for each pair.
+    Scan {
+        end: usize,
+        limit: u32,
+        reverse: bool,
+    },
+    Insert(u8),
+    AssertAbsent,
+    WriteUnlocked(u8),
+    /// Locks without a read.
+    LockOnly,
+}
+
+impl Act {
+    pub fn writes(self) -> bool {
+        matches!(self, Self::Write(_) | Self::Delete | Self::Insert(_) | Self::WriteUnlocked(_))
+    }
+
+    pub fn locks(self) -> bool {
+        matches!(self, Self::Lock | Self::LockOnly)
+    }
+
+    /// Returns true if no other transaction may write its key until the commit.
+    pub fn holds(self) -> bool {
+        self.writes() || self.locks()
+    }
+
+    fn reads(self) -> bool {
+        matches!(self, Self::Read | Self::Lock | Self::Scan { .. })
+    }
+}
+
+/// The result of a scan from a key of a store.
+pub fn scanned(store: &[State], start: usize, (end, limit, reverse): (usize, u32, bool)) -> State {
+    let pairs = (start..end).filter_map(|key| Some([key as u8, *store[key].0.first()?]));
+    let mut pairs: Vec<[u8; 2]> = pairs.collect();
+    if reverse {
+        pairs.reverse();
+    }
+    pairs.truncate(if limit == 0 { KEYS } else { limit as usize });
+    State(pairs.concat())
 }
 
 /// A transaction. A read's result is only meaningful if its transaction committed.
@@ -34,6 +76,8 @@ pub struct Made {
     pub finish: u64,
     pub fate: Fate,
     pub is_pessimistic: bool,
+    /// True if it is one read at the maximum timestamp.
+    pub is_latest: bool,
     /// The time by which it may see an older state than that of its beginning.
     pub stale: Option<u32>,
     pub steps: Vec<(usize, Act, State)>,
@@ -50,6 +94,7 @@ pub struct History {
 
 /// The kind of a history.
 #[derive(Debug, Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Kind {
     /// Removals, and values that several transactions write.
     pub is_repetitive: bool,
@@ -57,39 +102,62 @@ pub struct Kind {
     pub has_stale_reads: bool,
     /// Many transactions, few of which are open at the same time.
     pub is_long: bool,
+    /// Scans, inserts, assertions, deletes, locks and reads at the maximum timestamp, and more
+    /// unknown outcomes.
+    pub has_all_steps: bool,
 }
 
 pub const KEYS: usize = 3;
 
 impl Made {
     pub fn writes(&self, key: usize) -> bool {
-        self.steps
-            .iter()
-            .any(|(of, act, _)| *of == key && matches!(act, Act::Write(_) | Act::Delete))
+        self.steps.iter().any(|(of, act, _)| *of == key && act.writes())
     }
 }
 
 /// The state after a step.
 pub fn after(state: &State, act: Act, lists: bool) -> State {
     match act {
-        Act::Read | Act::Lock => state.clone(),
+        Act::Read | Act::Lock | Act::Scan { .. } | Act::AssertAbsent | Act::LockOnly => {
+            state.clone()
+        }
         Act::Write(value) if lists => State([state.0.as_slice(), &[value]].concat()),
-        Act::Write(value) => State(vec![value]),
+        Act::Write(value) | Act::Insert(value) | Act::WriteUnlocked(value) => State(vec![value]),
         Act::Delete => State::default(),
     }
 }
 
 pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
-    let lists = !kind.is_repetitive && random.random_bool(0.5);
+    let lists = !kind.is_repetitive && !kind.has_all_steps && random.random_bool(0.5);
     let keys = random.random_range(1..=KEYS);
     let count = random.random_range(1..=if kind.is_long { 20 } else { 5 });
-    let clocks = if kind.is_long { random.random_range(1..6) } else { random.random_range(0..3) };
+    let clocks = if kind.is_long || kind.has_all_steps {
+        random.random_range(1..6)
+    } else {
+        random.random_range(0..3)
+    };
     let mut next = 0;
     let mut all: Vec<Made> = Vec::new();
     for _ in 0..count {
         let is_pessimistic = random.random_bool(0.2);
-        let steps = (0..random.random_range(1..=4)).map(|_| {
+        let is_latest =
+            kind.has_all_steps && random.random_bool(if kind.is_long { 0.02 } else { 0.25 });
+        let is_pessimistic = is_pessimistic && !is_latest;
+        let steps = (0..if is_latest { 1 } else { random.random_range(1..=4) }).map(|_| {
             let act = match random.random_range(0..20) {
+                _ if is_latest => Act::Read,
+                0..3 if kind.has_all_steps => Act::Scan {
+                    end: random.random_range(1..=KEYS),
+                    limit: random.random_range(0..3),
+                    reverse: random.random(),
+                },
+                3 if kind.has_all_steps && !is_pessimistic => Act::AssertAbsent,
+                4 if kind.has_all_steps => Act::LockOnly,
+                11..15 if kind.has_all_steps => Act::Delete,
+                new @ (15 | 16) if kind.has_all_steps => {
+                    next += 1;
+                    if new == 15 { Act::Insert(next) } else { Act::WriteUnlocked(next) }
+                }
                 0..9 => Act::Read,
                 9 => Act::Lock,
                 10 if kind.is_repetitive => Act::Delete,
@@ -105,6 +173,7 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
             finish: 0,
             fate: Fate::Committed,
             is_pessimistic,
+            is_latest,
             stale: None,
             steps: steps.collect(),
             start_ts: None,
@@ -112,11 +181,13 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
         });
     }
     for made in all.iter_mut().filter(|_| kind.has_stale_reads) {
-        let only_reads = made.steps.iter().all(|(_, act, _)| *act == Act::Read);
+        let only_reads =
+            made.steps.iter().all(|(_, act, _)| matches!(act, Act::Read | Act::Scan { .. }))
+                && !made.is_latest;
         made.stale = only_reads.then(|| random.random_range(0..6));
         made.is_pessimistic &= !only_reads;
     }
-    run(random, &mut all, lists, if kind.is_long { 6 } else { usize::MAX });
+    run(random, &mut all, (lists, kind.has_all_steps), if kind.is_long { 6 } else { usize::MAX });
     for made in &mut all {
         if clocks == 0 || clocks == 1 && random.random_bool(0.3) {
             made.start_ts = None;
@@ -124,7 +195,10 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
         if clocks == 0 || clocks == 1 && random.random_bool(0.3) {
             made.commit_ts = None;
         }
-        if random.random_bool(0.1) {
+        if made.is_latest {
+            made.start_ts = None;
+        }
+        if random.random_bool(if kind.has_all_steps { 0.25 } else { 0.1 }) {
             made.fate = Fate::Unknown;
         }
     }
@@ -138,8 +212,14 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
 type Store = Vec<(State, u64)>;
 
 /// Runs the transactions on a store that is right. The next to start or to commit is one of the
-/// first `next_of` of those that are left.
-fn run(random: &mut ChaCha8Rng, all: &mut [Made], lists: bool, next_of: usize) {
+/// first `next_of` of those that are left. With `locks_conflict` a committed lock fails others as
+/// a write does.
+fn run(
+    random: &mut ChaCha8Rng,
+    all: &mut [Made],
+    (lists, locks_conflict): (bool, bool),
+    next_of: usize,
+) {
     let mut store: Store = vec![(State::default(), 0); KEYS];
     let mut past = vec![(0, store.clone())];
     let mut starts: Vec<Option<(u64, Store)>> = vec![None; all.len()];
@@ -161,33 +241,41 @@ fn run(random: &mut ChaCha8Rng, all: &mut [Made], lists: bool, next_of: usize) {
         };
         made.finish = 4 * time + random.random_range(0..8);
         let conflicts = |key: usize| store[key].1 > start;
-        let locks =
-            |key: usize| made.steps.iter().any(|(of, act, _)| *of == key && *act != Act::Read);
-        if !made.is_pessimistic && (0..KEYS).any(|key| locks(key) && conflicts(key)) {
+        let locks = |key: usize| made.steps.iter().any(|(of, act, _)| *of == key && act.holds());
+        let has_conflict =
+            !made.is_pessimistic && (0..KEYS).any(|key| locks(key) && conflicts(key));
+        let states = |store: &Store| store.iter().map(|it| it.0.clone()).collect::<Vec<_>>();
+        let (mut view, mut newest) = (states(&snapshot), states(&store));
+        let mut fails = has_conflict;
+        for (key, act, saw) in made.steps.iter_mut().filter(|_| !has_conflict) {
+            let before =
+                if made.is_pessimistic && act.holds() { &newest[*key] } else { &view[*key] }
+                    .clone();
+            match *act {
+                Act::Read | Act::Lock => *saw = before.clone(),
+                Act::Scan { end, limit, reverse } => {
+                    *saw = scanned(&view, *key, (end, limit, reverse));
+                }
+                Act::Insert(_) => fails |= !before.0.is_empty(),
+                Act::AssertAbsent => fails |= !snapshot[*key].0.0.is_empty(),
+                _ => {}
+            }
+            if act.writes() {
+                view[*key] = after(&before, *act, lists);
+                newest[*key] = view[*key].clone();
+            }
+        }
+        if fails {
             made.fate = Fate::Failed;
             (made.start_ts, made.commit_ts) = (None, None);
             continue;
         }
-        let writes = (0..KEYS).any(|key| made.writes(key));
-        let now = store.clone();
-        for key in 0..KEYS {
-            let mut own = None;
-            for (_, act, saw) in made.steps.iter_mut().filter(|(of, ..)| *of == key) {
-                let newest = made.is_pessimistic && *act != Act::Read;
-                let outside = if newest { &now[key].0 } else { &snapshot[key].0 };
-                let before: State = own.clone().unwrap_or_else(|| outside.clone());
-                if matches!(act, Act::Write(_) | Act::Delete) {
-                    own = Some(after(&before, *act, lists));
-                } else {
-                    *saw = before;
-                }
-            }
-            if let Some(own) = own {
-                store[key] = (own, time);
+        for (key, act, _) in &made.steps {
+            if act.writes() || locks_conflict && act.locks() {
+                store[*key] = (newest[*key].clone(), time);
             }
         }
-        let locks = made.steps.iter().any(|(_, act, _)| *act == Act::Lock);
-        made.commit_ts = (writes || locks).then_some(time);
+        made.commit_ts = made.steps.iter().any(|(_, act, _)| act.holds()).then_some(time);
         past.push((time, store.clone()));
     }
 }
@@ -210,7 +298,18 @@ fn change(random: &mut ChaCha8Rng, all: &mut [Made], values: u8, lists: bool) {
         }
         3 => made.start_ts = made.start_ts.map(|ts| ts + random.random_range(0..5) - 2),
         4 => made.commit_ts = made.commit_ts.map(|ts| ts + random.random_range(0..5) - 2),
-        _ if !matches!(made.steps[step].1, Act::Read | Act::Lock) => {}
+        _ if !made.steps[step].1.reads() => {}
+        how if matches!(made.steps[step].1, Act::Scan { .. }) => {
+            let pairs = &mut made.steps[step].2.0;
+            let at = 2 * random.random_range(0..=pairs.len() / 2);
+            if how < 8 && at < pairs.len() {
+                pairs.drain(at..at + 2);
+            }
+            if how > 6 {
+                let pair = [random.random_range(0..KEYS as u8), random.random_range(0..=values)];
+                pairs.splice(at..at, pair);
+            }
+        }
         5 if lists => {
             made.steps[step].2.0.pop();
         }
@@ -234,9 +333,19 @@ fn change(random: &mut ChaCha8Rng, all: &mut [Made], values: u8, lists: bool) {
 impl std::fmt::Display for History {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         for made in &self.all {
-            let Made { invoke, finish, fate, is_pessimistic, stale, steps, start_ts, commit_ts } =
-                made;
+            let Made {
+                invoke,
+                finish,
+                fate,
+                is_pessimistic,
+                stale,
+                steps,
+                start_ts,
+                commit_ts,
+                ..
+            } = made;
             let mode = if *is_pessimistic { "pessimistic" } else { "optimistic" };
+            let mode = if made.is_latest { "latest" } else { mode };
             write!(
                 f,
                 "\n{invoke}–{finish} {fate:?} {mode} {stale:?} start {start_ts:?} commit {commit_ts:?}:"
@@ -262,17 +371,27 @@ impl History {
                 Act::Write(new) if self.lists => Step::Append(key(*of), value(*new)),
                 Act::Write(new) => Step::Write(key(*of), value(*new)),
                 Act::Delete => Step::Delete(key(*of)),
+                &Act::Scan { end, limit, reverse } => {
+                    Step::Scan(Box::new(Scan { start: key(*of), end: key(end), limit, reverse }))
+                }
+                Act::Insert(new) => Step::Insert(key(*of), value(*new)),
+                Act::AssertAbsent => Step::AssertAbsent(key(*of)),
+                Act::WriteUnlocked(new) => Step::WriteUnlocked(key(*of), value(*new)),
+                Act::LockOnly => Step::Lock(key(*of)),
             };
             let mode = match made.stale {
                 Some(ms) => Mode::Stale(ms),
                 None if made.is_pessimistic => Mode::Pessimistic,
+                None if made.is_latest => Mode::Latest,
                 None => Mode::Optimistic,
             };
             let steps = made.steps.iter().map(step).collect();
             let request = Transaction { mode, steps, ..Transaction::default() };
-            let reads =
-                made.steps.iter().filter(|(_, act, _)| matches!(act, Act::Read | Act::Lock));
-            let seen = reads.map(|(_, _, saw)| match saw.0.as_slice() {
+            let reads = made.steps.iter().filter(|(_, act, _)| act.reads());
+            let seen = reads.map(|(_, act, saw)| match saw.0.as_slice() {
+                pairs if matches!(act, Act::Scan { .. }) => Seen::Pairs(
+                    pairs.chunks(2).map(|it| (key(it[0].into()), value(it[1]))).collect(),
+                ),
                 list if self.lists => Seen::List(list.iter().map(|it| value(*it)).collect()),
                 [one] => Seen::Value(Some(value(*one))),
                 _ => Seen::Value(None),

@@ -5,13 +5,14 @@
 
 mod made;
 mod oracle;
+mod ranges;
 mod settled;
 
 use checker::{
     Collector, Options, ProofLine, TransactionsProof, TransactionsVerdict, Validity, check, prove,
 };
 use histories::{Event, What};
-use made::{History, Kind};
+use made::{Fate, History, Kind, Made};
 use oracle::{Demands, has_an_order};
 use rand::{SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
@@ -37,7 +38,42 @@ fn drawn(seed: u64, kind: Kind) -> (History, bool) {
 }
 
 fn expected(history: &History, real_time: bool) -> bool {
-    has_an_order(history, Demands { real_time, timestamps: true })
+    has_an_order(history, Demands { real_time, timestamps: true, keeps_ties: false })
+}
+
+/// Returns true if a verdict on a history with deletes or repeated values is right, or unknown.
+fn agrees(history: &History, real_time: bool, validity: Validity) -> bool {
+    match validity {
+        Validity::Valid => expected(history, real_time),
+        Validity::Invalid => {
+            !has_an_order(history, Demands { real_time, timestamps: true, keeps_ties: true })
+        }
+        Validity::Unknown => true,
+    }
+}
+
+#[test]
+fn scans_inserts_locks_and_latest_reads_are_checked_as_the_oracle_checks_them() {
+    let (mut valid, mut unknown, count) = (0, 0, histories() / 2);
+    for seed in 0..count {
+        let kind = Kind { has_all_steps: true, has_stale_reads: seed % 5 == 0, ..Kind::default() };
+        let (history, real_time) = drawn(seed, kind);
+        let said = judged(history.events(), real_time);
+        assert!(agrees(&history, real_time, said.validity), "seed {seed}: {history}\n{said:#?}");
+        let has_timestamps = |made: &Made| {
+            let holds = made.steps.iter().any(|(_, act, _)| act.holds());
+            made.fate != Fate::Committed
+                || made.is_latest
+                || made.start_ts.is_some() && (!holds || made.commit_ts.is_some())
+        };
+        valid += u64::from(said.validity == Validity::Valid);
+        let has_any = |made: &Made| made.fate == Fate::Committed && made.start_ts.is_some();
+let is_timed = history.all.iter().all(has_timestamps) && history.all.iter().any(has_any);
+unknown += u64::from(said.validity == Validity::Unknown && is_timed);
+    }
+    assert!((count / 5..count * 9 / 10).contains(&valid), "{valid} are valid");
+    // What is left has a lock and a write at one timestamp.
+    assert!(unknown < count / 100, "{unknown} are undecided despite their timestamps");
 }
 
 #[test]
@@ -77,10 +113,8 @@ fn removals_and_repeated_values_are_judged_right_or_not_at_all() {
     for seed in (0..histories() / 4).chain([103_437, 725_465]) {
         let (history, real_time) = drawn(seed, Kind { is_repetitive: true, ..Kind::default() });
         let said = judged(history.events(), real_time);
-        let expected =
-            if expected(&history, real_time) { Validity::Valid } else { Validity::Invalid };
         let is_unknown = said.validity == Validity::Unknown;
-        assert!(is_unknown || said.validity == expected, "seed {seed}: {history}\n{said:#?}");
+        assert!(agrees(&history, real_time, said.validity), "seed {seed}: {history}\n{said:#?}");
         decided += u64::from(!is_unknown);
     }
     assert!(decided > histories() / 8, "{decided} are decided");
@@ -102,6 +136,22 @@ fn every_counterexample_is_wrong_by_itself_and_nothing_in_it_is_too_much() {
     }
 }
 
+#[test]
+fn every_counterexample_with_scans_and_inserts_is_wrong_by_itself() {
+    let (mut all, mut unexplained) = (0, 0);
+    for seed in 0..histories() / 10 {
+        let (history, real_time) = drawn(seed, Kind { has_all_steps: true, ..Kind::default() });
+        for found in judged(history.events(), real_time).anomalies {
+            let found = found.counterexample;
+            all += 1;
+            unexplained += u64::from(found.may_be_smaller);
+            let again = judged(found.events.clone(), real_time).validity;
+            assert!(found.may_be_smaller || again == Validity::Invalid, "seed {seed}: {found:#?}");
+        }
+    }
+    assert!(unexplained * 100 < all, "{unexplained} of {all} are not minimal");
+}
+
 /// The verifier's answer to a proof of a history's transactions.
 fn verified(history: &History, proof: TransactionsProof) -> Result<Option<Proved>, String> {
     let mut calls = Calls::default();
@@ -120,8 +170,9 @@ fn proofs_hold_and_nothing_proves_the_opposite() {
     // a read that would say something else without an append before it.
     for seed in (0..all).chain([105_607, 106_624, 114_058, 328_182, 554_150]) {
         let (is_repetitive, has_stale_reads) = (seed % 3 == 1, seed % 3 == 2);
-        let (history, real_time) =
-            drawn(seed, Kind { is_repetitive, has_stale_reads, ..Kind::default() });
+        let has_all_steps = seed < all && seed % 5 < 2;
+        let kind = Kind { is_repetitive, has_stale_reads, has_all_steps, is_long: false };
+        let (history, real_time) = drawn(seed, kind);
         let mut collector = Collector::new();
         for event in history.events() {
             collector.push(event).expect("well-formed");
@@ -146,10 +197,13 @@ fn proofs_hold_and_nothing_proves_the_opposite() {
         let events = history.events().into_iter().filter(invoked);
         let events: Vec<u64> = events.map(|event| event.index).collect();
         if proved == Some(Proved::Unproved) {
-            unproved += u64::from(!is_repetitive && !has_stale_reads);
+            unproved += u64::from(!is_repetitive && !has_stale_reads && !has_all_steps);
         } else if !real_time {
             // Proofs that there is no order are about real time, too.
         } else if validity == Validity::Valid {
+            for event in &events {
+                opposite(TransactionsProof::UnexplainedRead(*event));
+            }
             opposite(TransactionsProof::NoOrder(events));
         } else {
             let mut moments = [&events[..], &events[..]].concat();

@@ -5,13 +5,16 @@
 
 use std::collections::BTreeSet;
 
-use super::made::{Act, Fate, History, KEYS, Made, State, after};
+use super::made::{Act, Fate, History, KEYS, Made, State, after, scanned};
 
 /// The demands on the order.
 #[derive(Debug, Clone, Copy)]
 pub struct Demands {
     pub real_time: bool,
     pub timestamps: bool,
+    /// No transaction of unknown outcome commits between two starts, or two commits, of one
+    /// timestamp. A store cannot do that, but the checker does not always notice it.
+    pub keeps_ties: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,7 +31,7 @@ type Moment = (Vec<Phase>, Vec<State>, Vec<[bool; KEYS]>);
 /// Returns true if some order explains everything that was seen.
 pub fn has_an_order(history: &History, demands: Demands) -> bool {
     let all = &history.all;
-    if demands.timestamps && has_a_commit_twice(all)
+    if demands.timestamps && (has_a_commit_twice(all) || ignores_a_lock(all))
         || demands.timestamps && demands.real_time && sees_too_old_a_state(all)
     {
         return false;
@@ -65,6 +68,44 @@ fn has_a_commit_twice(all: &[Made]) -> bool {
     })
 }
 
+/// Returns true if an optimistic transaction holds a key across the commit of a lock on it.
+fn ignores_a_lock(all: &[Made]) -> bool {
+    let committed = || all.iter().filter(|made| made.fate == Fate::Committed);
+    committed().filter(|made| !made.is_pessimistic).any(|made| {
+        let (Some(start), Some(commit)) = (made.start_ts, made.commit_ts) else { return false };
+        let between =
+            committed().filter(|it| it.commit_ts.is_some_and(|ts| start < ts && ts < commit));
+        let mut locked = between.flat_map(|other| &other.steps).filter(|(_, act, _)| act.locks());
+        locked.any(|(key, ..)| made.steps.iter().any(|(of, act, _)| of == key && act.holds()))
+    })
+}
+
+/// Returns true if a transaction's start or commit writes a key, or depends on the key's value in
+/// the store.
+fn touches(history: &History, made: &Made, key: usize, is_start: bool) -> bool {
+    if !is_start && made.writes(key) {
+        return true;
+    }
+    let before_own_write =
+        |at: usize| !made.steps[..at].iter().any(|(of, act, _)| *of == key && act.writes());
+    let reads = |(at, (of, act, saw)): (usize, &(usize, Act, State))| match *act {
+        Act::AssertAbsent => *of == key && is_start,
+        _ if !before_own_write(at) => false,
+        Act::Read => *of == key && is_start,
+        Act::Lock | Act::Insert(_) => *of == key && is_start != made.is_pessimistic,
+        // A scan depends on a key if a value that nobody writes would show in its result.
+        Act::Scan { end, limit, reverse } => {
+            let mut store = vec![State::default(); KEYS];
+            saw.0.chunks(2).for_each(|pair| store[usize::from(pair[0])] = State(vec![pair[1]]));
+            store[key] = State(vec![u8::MAX]);
+            is_start && scanned(&store, *of, (end, limit, reverse)).0.contains(&u8::MAX)
+        }
+        _ => false,
+    };
+    assert!(!history.lists, "lists are not read at the maximum timestamp");
+    made.fate == Fate::Committed && made.steps.iter().enumerate().any(reads)
+}
+
 /// Returns true if a stale read goes further back than it may. Those who had ended before it began
 /// tell that.
 fn sees_too_old_a_state(all: &[Made]) -> bool {
@@ -87,10 +128,30 @@ fn step(history: &History, demands: Demands, moment: &Moment, txn: usize) -> Opt
     if phases[txn] == Phase::Over {
         return None;
     }
-    if is_start && demands.real_time && made.stale.is_none() {
-        let is_missing =
-            |(other, phase): (&Made, &Phase)| *phase != Phase::Over && other.finish < made.invoke;
-        if others().any(is_missing) {
+    if demands.real_time && made.stale.is_none() {
+        let is_missing = |(other, phase): (&Made, &Phase)| {
+            // A read at the maximum timestamp is ordered only with the accesses to its key.
+            let Some(latest) = [made, other].into_iter().find(|it| it.is_latest) else {
+                return is_start && *phase != Phase::Over;
+            };
+            let touches = |made, is_start| touches(history, made, latest.steps[0].0, is_start);
+            touches(made, is_start)
+                && (*phase == Phase::Waits && touches(other, true)
+                    || *phase != Phase::Over && touches(other, false))
+        };
+        if others().filter(|(other, _)| other.finish < made.invoke).any(is_missing) {
+            return None;
+        }
+    }
+    if demands.keeps_ties && !is_start && made.fate == Fate::Unknown {
+        let moments = |is_past: bool| {
+            others().flat_map(move |(other, phase)| {
+                let start = other.start_ts.filter(|_| (*phase != Phase::Waits) == is_past);
+                let commit = other.commit_ts.filter(|_| (*phase == Phase::Over) == is_past);
+                start.map(|ts| (ts, true)).into_iter().chain(commit.map(|ts| (ts, false)))
+            })
+        };
+        if moments(true).any(|past| moments(false).any(|future| past == future)) {
             return None;
         }
     }
@@ -110,7 +171,7 @@ fn step(history: &History, demands: Demands, moment: &Moment, txn: usize) -> Opt
         }
     }
     let (mut phases, mut store, mut written) = (phases.clone(), store.clone(), written.clone());
-    let is_seen_now = |act: Act| made.is_pessimistic && act != Act::Read;
+    let is_seen_now = |act: Act| made.is_pessimistic && act.holds();
     if made.fate == Fate::Committed
         && !explains(history, made, &store, |act| is_seen_now(act) != is_start)
     {
@@ -121,7 +182,7 @@ fn step(history: &History, demands: Demands, moment: &Moment, txn: usize) -> Opt
         written[txn] = [false; KEYS];
         return Some((phases, store, written));
     }
-    let holds = |key: usize| made.steps.iter().any(|(of, act, _)| *of == key && *act != Act::Read);
+    let holds = |key: usize| made.steps.iter().any(|(of, act, _)| *of == key && act.holds());
     let is_known = made.fate == Fate::Committed;
     if is_known && !made.is_pessimistic && (0..KEYS).any(|key| holds(key) && written[txn][key]) {
         return None;
@@ -141,20 +202,22 @@ fn step(history: &History, demands: Demands, moment: &Moment, txn: usize) -> Opt
 
 /// Returns true if the reads that are made now saw this store, with the transaction's own writes.
 fn explains(history: &History, made: &Made, store: &[State], is_now: impl Fn(Act) -> bool) -> bool {
-    (0..KEYS).all(|key| {
-        let mut state = store[key].clone();
-        let mut has_written = false;
-        made.steps.iter().filter(|(of, ..)| *of == key).all(|(_, act, saw)| {
-            state = after(&state, *act, history.lists);
-            match act {
-                Act::Write(_) | Act::Delete => {
-                    has_written = true;
-                    true
-                }
-                // A list that it appended to is the newest one; a value that it wrote is its own.
-                _ if has_written => !is_now(Act::Lock) || *saw == state,
-                _ => !is_now(*act) || *saw == state,
+    let mut view = store.to_vec();
+    let mut has_written = [false; KEYS];
+    made.steps.iter().all(|(key, act, saw)| {
+        let state = view[*key].clone();
+        view[*key] = after(&state, *act, history.lists);
+        // A list that it appended to is the newest one; a value that it wrote is its own.
+        let is_made_now = is_now(if has_written[*key] { Act::Lock } else { *act });
+        has_written[*key] |= act.writes();
+        match *act {
+            Act::Read | Act::Lock => !is_made_now || *saw == state,
+            Act::Insert(_) => !is_made_now || state.0.is_empty(),
+            Act::AssertAbsent => !is_now(*act) || store[*key].0.is_empty(),
+            Act::Scan { end, limit, reverse } => {
+                !is_now(*act) || *saw == scanned(&view, *key, (end, limit, reverse))
             }
-        })
+            Act::Write(_) | Act::Delete | Act::WriteUnlocked(_) | Act::LockOnly => true,
+        }
     })
 }

@@ -40,7 +40,8 @@ fn a_verdict_on_what_is_left_is_that_on_the_whole_history() {
     // In the last one an element of unknown outcome turns up before one that was forgotten.
     for seed in (0..count).chain([126_263]) {
         let (is_repetitive, has_stale_reads) = (seed % 3 == 1, seed % 5 == 2);
-        let kind = Kind { is_repetitive, has_stale_reads, is_long: true };
+        let has_all_steps = seed % 7 == 3;
+        let kind = Kind { is_repetitive, has_stale_reads, is_long: true, has_all_steps };
         let (history, real_time) = drawn(seed, kind);
         let events = events(&history);
         let (whole, _, all) = judged(Collector::new(), events.clone(), real_time);
@@ -54,7 +55,10 @@ fn a_verdict_on_what_is_left_is_that_on_the_whole_history() {
         forgotten += u64::from(held < all);
         if whole.validity == Validity::Unknown && settled.validity == Validity::Valid {
             // Of a repeated value fewer writers are left, so that more is decided.
-            assert!(is_repetitive && expected(&history, real_time), "seed {seed}: {history}");
+            assert!(
+                (is_repetitive || has_all_steps) && expected(&history, real_time),
+                "seed {seed}: {history}"
+            );
             continue;
         }
         // A write skew is only a note. One of few may be forgotten, and another one be found.
@@ -84,6 +88,7 @@ fn long(count: u64) -> History {
             finish: 4 * commit,
             fate: Fate::Committed,
             is_pessimistic: false,
+            is_latest: false,
             stale: None,
             steps: (0..KEYS).map(saw).chain([write]).collect(),
             start_ts: Some(start),

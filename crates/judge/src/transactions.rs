@@ -14,7 +14,7 @@
 
 use histories::{
     Answer, AnswerRef, Committed, EventRef, Header, Key, Mode, Operation, OperationRef, OutcomeRef,
-    Process, Seen, Step, Transaction, WhatRef,
+    Process, Scan, Seen, Step, Transaction, Value, WhatRef,
 };
 use plan::{
     config::WorkloadName,
@@ -22,7 +22,7 @@ use plan::{
 };
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 /// The transactions of a run, and the promise of its workload.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,7 +62,7 @@ pub struct PromiseFinder {
     accounts: u64,
     seen: TransactionsSeen,
     invoked: HashMap<u64, u64, FxBuildHasher>,
-    keys: HashMap<Key, KeySeen, FxBuildHasher>,
+    keys: BTreeMap<Key, KeySeen>,
     looks: u64,
     broken: Vec<String>,
 }
@@ -91,7 +91,7 @@ impl PromiseFinder {
             accounts: field("keys").and_then(serde_json::Value::as_u64).unwrap_or(0),
             seen: TransactionsSeen::default(),
             invoked: HashMap::default(),
-            keys: HashMap::default(),
+            keys: BTreeMap::new(),
             looks: 0,
             broken: Vec::new(),
         })
@@ -130,11 +130,17 @@ impl PromiseFinder {
         (invoked_ns, ended_ns): (u64, u64),
         client: u64,
     ) {
-        let is_reader = request.steps.iter().all(Step::is_read);
+        let is_reader = !request.steps.iter().any(Step::is_write);
         self.seen.readers += u64::from(is_reader);
         self.seen.writers += u64::from(!is_reader);
         let is_stale = matches!(request.mode, Mode::Stale(_));
         for (step, seen) in request.steps_seen(Some(committed)) {
+            if let (Step::Scan(scan), Some(Seen::Pairs(pairs))) = (step, seen) {
+                if !is_stale {
+                    self.scanned(scan, pairs, invoked_ns);
+                }
+                continue;
+            }
             let key = match self.keys.get_mut(step.key()) {
                 Some(key) => key,
                 None => self.keys.entry(step.key().clone()).or_default(),
@@ -146,11 +152,11 @@ impl PromiseFinder {
                     key.is_there = *seen != Seen::Value(None);
                     key.number = number(seen);
                 }
-                Some(_) => {}
-                None => {
+                None if step.is_write() => {
                     key.acknowledged += 1;
                     key.acknowledged_ns = key.acknowledged_ns.max(ended_ns);
                 }
+                Some(_) | None => {}
             }
         }
         // A look at the past may come before the accounts were there.
@@ -174,12 +180,26 @@ impl PromiseFinder {
         }
     }
 
+    /// Counts a scan as a read of each key that it covered.
+    fn scanned(&mut self, scan: &Scan, pairs: &[(Key, Value)], invoked_ns: u64) {
+        let last = pairs.last().filter(|_| pairs.len() == scan.limit as usize).map(|(key, _)| key);
+        let returned: BTreeMap<&Key, &Value> =
+            pairs.iter().map(|(key, value)| (key, value)).collect();
+        let range = self.keys.range_mut::<Key, _>(&scan.start..);
+        for (name, key) in range.take_while(|(name, _)| scan.end.is_empty() || **name < scan.end) {
+            let is_covered =
+                last.is_none_or(|last| if scan.reverse { name >= last } else { name <= last });
+            if is_covered && invoked_ns >= key.looked_ns {
+                key.looked_ns = invoked_ns;
+                key.is_there = returned.contains_key(name);
+                key.number = returned.get(name).and_then(|value| number_of(value));
+            }
+        }
+    }
+
     /// The transactions, and the promise.
     pub fn finish(mut self) -> TransactionsSeen {
-        let mut names: Vec<&Key> = self.keys.keys().collect();
-        names.sort_unstable();
-        for name in names {
-            let key = &self.keys[name];
+        for (name, key) in &self.keys {
             if key.acknowledged == 0 {
                 continue;
             }
@@ -269,7 +289,7 @@ impl TransactionsSeen {
 }
 
 fn writes(request: &Transaction) -> impl Iterator<Item = &Key> {
-    request.steps.iter().filter(|step| !step.is_read()).map(Step::key)
+    request.steps.iter().filter(|step| step.is_write()).map(Step::key)
 }
 
 fn number(seen: &Seen) -> Option<i64> {

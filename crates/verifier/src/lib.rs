@@ -106,7 +106,7 @@ pub fn verify(
     use ProofError::Rejected;
     let contradictions = calls.contradictions().to_vec();
     let (mut keys, transactions) = calls.apart().map_err(Rejected)?;
-    let mut transactions = Some(transactions);
+    let mut transactions = Some(transactions.simplified());
     let mut proved = Proved::default();
     for line in lines {
         let line = serde_json::from_str(&line?)?;
@@ -172,6 +172,9 @@ fn of_transactions(all: &Transactions, proof: &TransactionsProof) -> Result<Kind
         TransactionsProof::NoOrder(some) => all.only(some).has_no_order().map(|()| Kind::Invalid),
         TransactionsProof::NotInTimestampOrder(some) => {
             all.only(some).are_not_in_timestamp_order().map(|()| Kind::Invalid)
+        }
+        TransactionsProof::UnexplainedRead(event) => {
+            all.has_unexplained_read(*event).map(|()| Kind::Invalid)
         }
         TransactionsProof::Unproved(_) => Ok(Kind::Unproved),
     }

@@ -6,10 +6,14 @@
 //! had been committed at its start, and commits only if nobody wrote its keys in between. A
 //! pessimistic one locks what it writes, so others may have written that after its start; what it
 //! read with a lock is the state at its commit. Real time: a transaction sees what had been
-//! acknowledged before it was invoked, unless it reads the past.
+//! acknowledged before it was invoked, unless it reads the past. A read at the maximum timestamp is
+//! ordered in real time only with the accesses to its own key ([`keys`]).
 //!
 //! Some transactions without an order prove that all have none ([`Transactions::only`]): take away
 //! the others' writes and whoever may have seen them, and an order of all would be one of these.
+
+mod keys;
+mod steps;
 
 use histories::{Committed, Key, Mode, Seen, Step, Transaction, Value};
 use serde::Deserialize;
@@ -27,6 +31,8 @@ pub enum TransactionsProof {
     NoOrder(Vec<u64>),
     /// These have no order that is that of their timestamps.
     NotInTimestampOrder(Vec<u64>),
+    /// This one read a value that its key cannot have had at that timestamp.
+    UnexplainedRead(u64),
     /// There is none.
     Unproved(serde::de::IgnoredAny),
 }
@@ -41,6 +47,8 @@ struct Txn {
     commit_ts: Option<u64>,
     /// Its steps; a read has what it saw, if that is known.
     steps: Vec<(Step, Option<Seen>)>,
+    /// True if a scan of it is wrong in every state.
+    is_impossible: bool,
 }
 
 /// All transactions but those that failed, by the events that invoked them.
@@ -60,6 +68,7 @@ impl Transactions {
     ) {
         let answer = end.map(|(_, answer)| answer);
         let steps = request.steps_seen(answer).map(|(step, seen)| (step.clone(), seen.cloned()));
+        let answer = answer.filter(|_| request.mode != Mode::Latest);
         let txn = Txn {
             invoked,
             returned: end.map(|(returned, _)| returned),
@@ -67,6 +76,7 @@ impl Transactions {
             start_ts: answer.and_then(|it| it.start_ts),
             commit_ts: answer.and_then(|it| it.commit_ts),
             steps: steps.collect(),
+            is_impossible: false,
         };
         self.0.insert(event, txn);
     }
@@ -78,6 +88,7 @@ impl Transactions {
 
     /// Walks along an order of all.
     pub fn walk(&self, order: &[u64], real_time: bool) -> Result<(), String> {
+        self.respect_locks()?;
         let (mut now, mut state) = (0, State::new());
         // The transactions that have begun, and for each key the place of its last commit and the
         // last time of one.
@@ -100,7 +111,7 @@ impl Transactions {
             clock = moment;
             let Some(start) = start else {
                 begun.insert(*event, place);
-                if real_time && !matches!(txn.mode, Mode::Stale(_)) {
+                if real_time && !matches!(txn.mode, Mode::Stale(_) | Mode::Latest) {
                     now = now.max(txn.invoked);
                 }
                 if !txn.sees(&state, false) {
@@ -108,7 +119,7 @@ impl Transactions {
                 }
                 continue;
             };
-            if txn.returned.is_some_and(|returned| returned < now) {
+            if txn.mode != Mode::Latest && txn.returned.is_some_and(|returned| returned < now) {
                 return rejection("had returned before its turn");
             }
             if txn.exclusive().any(|key| written.get(key).is_some_and(|(last, _)| last > start)) {
@@ -136,6 +147,7 @@ impl Transactions {
             .find(|(event, txn)| txn.returned.is_some() && !committed.contains(*event))
         {
             Some((event, _)) => Err(format!("the transaction of event {event} is left out")),
+            None if real_time => self.are_linearizable_by_key(order),
             None => Ok(()),
         }
     }
@@ -221,13 +233,23 @@ impl Transactions {
                 return Err("the transactions have too many orders to try them all".to_owned());
             }
             let is_in = |set: u64, at: usize| set & (1 << at) != 0;
-            let waits = (0..all.len()).filter(|at| !is_in(done, *at));
+            let waits =
+                (0..all.len()).filter(|at| !is_in(done, *at) && all[*at].mode != Mode::Latest);
             let first_return = waits.filter_map(|at| all[at].returned).min();
             for (at, txn) in all.iter().enumerate().filter(|(at, _)| !is_in(done, *at)) {
+                let waits_for = |(other, it): (usize, &&Txn)| {
+                    let follows = |at_commit| txn.follows(is_in(begun, at), it, at_commit);
+                    !is_in(begun, other) && follows(false) || !is_in(done, other) && follows(true)
+                };
+                if all.iter().enumerate().any(waits_for) {
+                    continue;
+                }
                 if !is_in(begun, at) {
                     // It sees what was acknowledged before it was invoked.
                     let is_late = first_return.is_some_and(|returned| returned < txn.invoked);
-                    if (!is_late || matches!(txn.mode, Mode::Stale(_))) && txn.sees(&state, false) {
+                    if (!is_late || matches!(txn.mode, Mode::Stale(_) | Mode::Latest))
+                        && txn.sees(&state, false)
+                    {
                         open.push((begun | 1 << at, done, state.clone()));
                     }
                     continue;
@@ -277,7 +299,7 @@ impl Transactions {
 
 impl Txn {
     fn writes(&self) -> impl Iterator<Item = &Key> {
-        self.steps.iter().filter(|(step, _)| !step.is_read()).map(|(step, _)| step.key())
+        self.steps.iter().filter(|(step, _)| step.is_write()).map(|(step, _)| step.key())
     }
 
     /// The keys that nobody else may write between its start and its commit. A pessimistic
@@ -292,6 +314,9 @@ impl Txn {
     /// writes.
     fn sees(&self, state: &State<'_>, at_commit: bool) -> bool {
         let mut own: BTreeMap<&Key, (bool, Vec<&Value>)> = BTreeMap::new();
+        if self.is_impossible {
+            return false;
+        }
         self.steps.iter().all(|(step, seen)| {
             match step {
                 Step::Write(key, value) => drop(own.insert(key, (true, vec![value]))),
@@ -313,7 +338,8 @@ impl Txn {
                         Seen::Pairs(_) => false,
                     };
                 }
-                _ => return false,
+                // A lock sees nothing, and the other steps were simplified.
+                _ => {}
             }
             true
         })

@@ -10,6 +10,10 @@
 //! Keys and values that are decimal integers are written as such, all others as strings. So an
 //! import of the text gives the same bytes. Elle has no deletes and no locking reads: a delete is a
 //! write of `nil`, a locking read is a read. Timestamps are left out.
+//!
+//! A scan is a read of each pair that it returned, an insert is a read of `nil` and a write, and an
+//! assertion of absence is a read of `nil`. Locks are left out. So are reads at the maximum
+//! timestamp, which Elle would order with the transactions on other keys.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Write as _;
@@ -35,6 +39,9 @@ pub struct ElleText {
     pub locking: u64,
     /// The number of transactions that delete keys.
     pub deleting: u64,
+    /// The number of transactions that lose something: the absent keys of a scan, a lock, or a read
+    /// at the maximum timestamp.
+    pub weakened: u64,
 }
 
 impl ElleText {
@@ -58,9 +65,17 @@ impl ElleText {
         if kind == "invoke" {
             let has = |of: fn(&Step) -> bool| u64::from(transaction.steps.iter().any(of));
             if transaction.mode == Mode::Pessimistic {
-                self.locking += has(|step| matches!(step, Step::ReadLocked(_) | Step::Append(..)));
+                self.locking += has(|step| {
+                    matches!(step, Step::ReadLocked(_) | Step::Append(..) | Step::Insert(..))
+                });
             }
             self.deleting += has(|step| matches!(step, Step::Delete(_)));
+            let is_latest = u64::from(transaction.mode == Mode::Latest);
+            self.weakened +=
+                is_latest.max(has(|step| matches!(step, Step::Scan(_) | Step::Lock(_))));
+        }
+        if transaction.mode == Mode::Latest {
+            return;
         }
         let time = event.time_ns;
         let rank = match self.last.get(&client) {
@@ -98,9 +113,25 @@ fn line(client: ClientId, kind: &str, value: &str, time: u64) -> String {
 }
 
 fn value(transaction: &Transaction, committed: Option<&Committed>) -> String {
-    let steps = transaction.steps_seen(committed).map(|(step, seen)| {
+    let operation =
+        |name: &str, key: &[u8], value: &str| format!("[:{name} {} {value}]", shown(key));
+    // An assertion is about the snapshot, so it comes before the transaction's own writes.
+    let asserted = transaction.steps.iter().filter(|step| matches!(step, Step::AssertAbsent(_)));
+    let mut operations: Vec<String> =
+        asserted.map(|step| operation("r", step.key(), "nil")).collect();
+    for (step, seen) in transaction.steps_seen(committed) {
         let (name, value) = match (step, seen) {
-            (Step::Write(_, value), _) => ("w", shown(value)),
+            (_, Some(Seen::Pairs(pairs))) => {
+                operations
+                    .extend(pairs.iter().map(|(key, value)| operation("r", key, &shown(value))));
+                continue;
+            }
+            (Step::Scan(_) | Step::AssertAbsent(_) | Step::Lock(_), _) => continue,
+            (Step::Insert(key, value), _) => {
+                operations.push(operation("r", key, "nil"));
+                ("w", shown(value))
+            }
+            (Step::Write(_, value) | Step::WriteUnlocked(_, value), _) => ("w", shown(value)),
             (Step::Append(_, value), _) => ("append", shown(value)),
             (Step::Delete(_), _) => ("w", "nil".to_owned()),
             (_, Some(Seen::Value(Some(value)))) => ("r", shown(value)),
@@ -108,11 +139,11 @@ fn value(transaction: &Transaction, committed: Option<&Committed>) -> String {
                 let values: Vec<String> = list.iter().map(|value| shown(value)).collect();
                 ("r", format!("[{}]", values.join(" ")))
             }
-            (_, Some(Seen::Value(None) | Seen::Pairs(_)) | None) => ("r", "nil".to_owned()),
+            (_, Some(Seen::Value(None)) | None) => ("r", "nil".to_owned()),
         };
-        format!("[:{name} {} {value}]", shown(step.key()))
-    });
-    format!("[{}]", steps.collect::<Vec<_>>().join(" "))
+        operations.push(operation(name, step.key(), &value));
+    }
+    format!("[{}]", operations.join(" "))
 }
 
 /// A key or a value: an integer if it is spelled as EDN would spell it.

@@ -1,5 +1,6 @@
 //! The bounds of a fault's region, by which the operations on it are found.
 
+use crate::transaction::Step;
 use crate::{borrowed::OperationRef, jsonl::Text, operation::Operation};
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +34,12 @@ impl KeyBounds {
                     meets(start, end.as_deref())
                 }
                 Operation::Transaction(transaction) => {
-                    transaction.steps.iter().any(|step| holds(step.key()))
+                    transaction.steps.iter().any(|step| match step {
+                        Step::Scan(scan) => {
+                            meets(&scan.start, Some(&scan.end[..]).filter(|end| !end.is_empty()))
+                        }
+                        step => holds(step.key()),
+                    })
                 }
             },
         }

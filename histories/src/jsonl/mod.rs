@@ -37,13 +37,13 @@
 //! | `batch-put`, `batch-delete` | `[[key, value], …]`, keys | the same |
 //! | `scan` | `{"start":k,"end":k or null,"limit":n,"reverse":bool,"key_only":bool}` | `[[key, value], …]`; key-only: `[key, …]` |
 //! | `delete-range` | `{"start":k,"end":k or null}` | null |
-//! | `txn` | `{"mode":m,"isolation":"snapshot","steps":[[name, key, content], …]}` | the same with what the reads saw, and `"start_ts":n,"commit_ts":n` where they are known |
+//! | `txn` | `{"mode":m,"isolation":"snapshot","steps":[[name, key, content], …]}` | the same with what the reads saw, and `"start_ts":n,"commit_ts":n,"for_update_ts":n` where they are known |
 //! | a fault ([names and fields](crate::fault)) | whom: stores by id, address, PID, role; how long | what was seen of it; of each store that was signalled `signalled_ns`, when (the event's own `time` is when that was confirmed) |
 //!
 //! A `txn` is a transaction: all of its steps took effect, or none. Its mode is `optimistic` or
 //! `pessimistic`; or `{"stale":ms}` if it only reads, as of a timestamp (`start_ts`) that lies at
-//! most so many milliseconds before it began. `ok` means that it committed, `fail` that it
-//! certainly did not. Its steps:
+//! most so many milliseconds before it began; or `latest` if it is one `r` at the maximum
+//! timestamp. `ok` means that it committed, `fail` that it certainly did not. Its steps:
 //!
 //! | step | what it does | content at `ok` |
 //! |---|---|---|
@@ -52,9 +52,14 @@
 //! | `["w", key, value]` | writes | the same as at `invoke` |
 //! | `["append", key, value]` | appends to a list | the same as at `invoke` |
 //! | `["delete", key, null]` | removes | null |
+//! | `["scan", start, {"end":k,"limit":n,"reverse":bool}]` | reads a range at the start; limit 0 and an empty end are unbounded | the same with `"pairs":[[key, value], …]` |
+//! | `["insert", key, value]` | writes a key that has no value | the same as at `invoke` |
+//! | `["assert-absent", key, null]` | commits only if the key had no value at the start | null |
+//! | `["w-unlocked", key, value]` | writes without a pessimistic lock | the same as at `invoke` |
+//! | `["lock", key, null]` | locks without reading | null |
 //!
 //! A key that has values has no lists. `start_ts` is the timestamp of the snapshot, `commit_ts`
-//! that of the writes; a transaction that wrote nothing has none.
+//! that of the writes; a transaction that neither wrote nor locked has none.
 //!
 //! A long history is cut into [segments], files that are one history when concatenated. A header
 //! with the field `follows` between two events says only that the next segment begins.
