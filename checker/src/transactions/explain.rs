@@ -54,6 +54,10 @@ pub(super) fn explained_by(
         let all = (0..recorded.all.len() as u32).collect();
         (recorded.all.len() <= WHOLE_MAX).then(|| Part::of(recorded, versions, None, &all))
     };
+    let of_contradiction = || {
+        let key = anomaly.key.filter(|_| anomaly.kind == AnomalyKind::Internal)?;
+        Some(Part::of_contradiction(recorded, versions, *anomaly.txns.first()?, key))
+    };
     let ways = [(&named, true), (&narrow, true), (&named, false), (&narrow, false)];
     let way = ways.into_iter().find(|(part, only_new)| is_anomalous(part, *only_new));
     let mut part = match way {
@@ -64,8 +68,12 @@ pub(super) fn explained_by(
             }
             part
         }
-        None => match of_whole().filter(|whole| is_anomalous(whole, false)) {
-            Some(whole) => whole,
+        None => match of_whole()
+            .into_iter()
+            .chain(of_contradiction())
+            .find(|it| is_anomalous(it, false))
+        {
+            Some(part) => part,
             None => return reported.is_empty().then(|| unexplained(&named, anomaly.kind)),
         },
     };

@@ -22,7 +22,7 @@ use crate::call::{ABSENT, ValueId};
 
 use super::absence::Deletes;
 use super::accesses::Wrote;
-use super::lowering::{Lowering, Scanned};
+use super::lowering::{Access, Lowering, Scanned};
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
 
@@ -99,6 +99,27 @@ impl Part {
         let txns = steps.iter().map(|(txn, _)| *txn).collect();
         let takes = |txn, key| steps.contains(&(txn, key));
         Taking::new(recorded, versions, &takes, BTreeSet::new()).part(&txns)
+    }
+
+    /// Takes out what a transaction that contradicts itself did to a key, and the writes that it
+    /// saw. No delete of another transaction matters for that.
+    pub(super) fn of_contradiction(
+        recorded: &Recorded,
+        versions: &Versions,
+        txn: u32,
+        key: u32,
+    ) -> Self {
+        let mut accesses = Vec::new();
+        Lowering::of(recorded).lower(txn as usize, &mut accesses);
+        let writers = accesses.iter().filter_map(|(of, access)| match access {
+            Access::Read { saw: Saw::Value(value), .. } if *of == key => {
+                versions.accesses.writer(*value)
+            }
+            _ => None,
+        });
+        let txns: BTreeSet<u32> = writers.chain([txn]).collect();
+        let takes = |txn, of| of == key && txns.contains(&txn);
+        Taking::new(recorded, versions, &takes, BTreeSet::from([(txn, key)])).part(&txns)
     }
 
     /// The part as a history to judge.

@@ -90,12 +90,12 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         }
     }
     let mut violations = if real_time { too_old(recorded) } else { Vec::new() };
-    violations.extend(ignored_locks(recorded, versions));
     match &judged {
         Judged::Unclear => violations.extend(committed_twice(recorded, versions)),
         Judged::Violated(others) => violations.extend_from_slice(others),
         Judged::Absent | Judged::Right(_) => {}
     }
+    violations.extend(ignored_locks(recorded, versions));
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
 }
 
@@ -144,7 +144,7 @@ pub(super) fn place(
     // real time. Writers of unknown outcome never return, so they keep the order of the search.
     order.sort_unstable_by_key(|(position, txn, is_commit)| {
         let Txn { is_latest, finish, .. } = recorded.all[*txn as usize];
-(*position, is_latest, finish, *txn, *is_commit)
+        (*position, is_latest, finish, *txn, *is_commit)
     });
     Some(Ok(order))
 }

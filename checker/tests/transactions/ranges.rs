@@ -233,3 +233,35 @@ fn a_pair_that_one_scan_of_a_long_history_misses_is_a_phantom_with_a_small_count
     }
     assert!(hidden >= 2, "{hidden} histories have such a scan");
 }
+
+#[test]
+fn a_repeated_scan_that_loses_a_pair_is_a_phantom_of_two_transactions() {
+    let mut events = history(0, 1_000);
+    let is_repeated = |event: &mut Event| {
+        let What::Complete(Operation::Transaction(request), Outcome::Ok(Answer::Committed(answer))) =
+            &mut event.what
+        else {
+            return false;
+        };
+        let has_pairs = matches!(&answer.seen[..], [Seen::Pairs(pairs)] if !pairs.is_empty());
+        if has_pairs && request.steps.len() == 1 {
+            request.steps.push(request.steps[0].clone());
+            answer.seen.push(Seen::Pairs(Vec::new()));
+            return true;
+        }
+        false
+    };
+    let end = events.iter_mut().rposition(is_repeated).expect("a lone scan");
+    let Event { process, what: What::Complete(operation, _), .. } = events[end].clone() else {
+        panic!("a completion")
+    };
+    let invoke = events[..end].iter_mut().rfind(|it| it.process == process).expect("an invocation");
+    invoke.what = What::Invoke(operation);
+    let said = judged(events, true);
+    let (kind, shown) = (said.anomalies[0].kind, &said.anomalies[0].counterexample);
+    assert_eq!(
+        (kind, shown.operations.len(), shown.may_be_smaller),
+        (AnomalyKind::PhantomRead, 2, false),
+        "{shown:#?}"
+    );
+}
