@@ -265,6 +265,18 @@ fn transactions_keep_their_promises_and_a_defect_of_theirs_shows() {
 }
 
 #[test]
+fn every_step_and_feature_of_transactions_is_valid_on_a_correct_cluster() {
+    let flags = "simulate --workload table --txn-features all --async-commit --1pc --replica-read any \
+                 --nemesis transfer-leader --stores 3 --regions 3 --time 8 --rate 60 --seed 4";
+    let verdict = judged(flags, 0);
+    let modes = verdict["modes"].as_array().expect("modes");
+    let features =
+        modes.iter().filter_map(|it| it["name"].as_str()?.strip_prefix("--txn-features "));
+    let expected = ["heartbeats", "async-fallback", "stalls", "late-requests"];
+    assert_eq!(features.collect::<Vec<_>>(), expected);
+}
+
+#[test]
 #[ignore = "long: many simulations"]
 fn a_leader_that_was_stopped_takes_writes_before_it_hears_that_it_is_deposed() {
     let dir = tempfile::tempdir().expect("a directory");

@@ -220,7 +220,7 @@ impl TestArgs {
                 atomic: self.atomic.unwrap_or(self.workload.atomic()),
                 replica_read: self.replica_read,
                 transport: self.transport,
-                transactions: self.transactions.config(),
+                transactions: self.transactions.config(&self.target.target()?),
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,
                 idle_clients: self.idle_clients.unwrap_or(self.concurrency / 4),

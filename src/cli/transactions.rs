@@ -2,7 +2,7 @@
 
 use super::parse_ms;
 use clap::{Args, ValueEnum, builder::PossibleValue};
-use plan::config::{TransactionConfig, TransactionFeature, TransactionMode};
+use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, TransactionMode};
 
 /// The flags of workloads that use transactions.
 #[derive(Debug, Args)]
@@ -65,14 +65,16 @@ impl ValueEnum for FeatureChoice {
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
             Self::One(feature) => feature.to_possible_value(),
-            Self::All => Some(PossibleValue::new("all").help("All that fit the other flags")),
+            Self::All => {
+                Some(PossibleValue::new("all").help("All that fit the target and the other flags"))
+            }
         }
     }
 }
 
 impl TransactionArgs {
     /// Returns the unchecked settings.
-    pub fn config(&self) -> TransactionConfig {
+    pub fn config(&self, target: &TargetConfig) -> TransactionConfig {
         let mut config = TransactionConfig {
             mode: self.txn_mode,
             async_commit: self.async_commit,
@@ -86,7 +88,7 @@ impl TransactionArgs {
         for choice in &self.txn_features {
             match choice {
                 FeatureChoice::One(feature) => _ = config.features.insert(*feature),
-                FeatureChoice::All => config.features.extend(config.possible_features()),
+                FeatureChoice::All => config.features.extend(config.possible_features(target)),
             }
         }
         config

@@ -287,7 +287,10 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
     let confirmed = || judgement.faults.iter().filter(|fault| fault.seen.confirmed);
     let ok: u64 =
         judgement.operations.values().map(|counts| counts.ok).fold(0, u64::saturating_add);
-    let uncounted = judgement.key_counts.before.is_none() || judgement.key_counts.after.is_none();
+    let uncounted = match &judgement.transactions {
+        Some(transactions) => transactions.unread > 0,
+        None => judgement.key_counts.before.is_none() || judgement.key_counts.after.is_none(),
+    };
     Some(if ok == 0 || uncounted && judgement.ended_early.is_none() {
         format!("see in {logs} why the cluster did not serve")
     } else if !judgement.planned.is_empty() && confirmed().next().is_none() {

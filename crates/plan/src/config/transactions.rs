@@ -101,15 +101,19 @@ impl Default for TransactionConfig {
 }
 
 impl TransactionConfig {
-    /// Returns the features that can take effect with the other settings.
-    pub fn possible_features(&self) -> BTreeSet<TransactionFeature> {
+    /// Returns the features that can take effect with the other settings on this target.
+    pub fn possible_features(&self, target: &TargetConfig) -> BTreeSet<TransactionFeature> {
         let all = <TransactionFeature as clap::ValueEnum>::value_variants().iter().copied();
-        all.filter(|feature| self.obstacle(*feature).is_none()).collect()
+        all.filter(|feature| self.obstacle(*feature, target).is_none()).collect()
     }
 
     /// Returns what keeps a feature from taking effect, and the remedy.
-    fn obstacle(&self, feature: TransactionFeature) -> Option<&'static str> {
+    fn obstacle(&self, feature: TransactionFeature, target: &TargetConfig) -> Option<&'static str> {
+        let is_embedded = matches!(target, TargetConfig::Embedded | TargetConfig::Simulated);
         match feature {
+            TransactionFeature::FairLocking if is_embedded => {
+                Some("the embedded cluster has no fair-locking: use it with real TiKV")
+            }
             TransactionFeature::FairLocking if self.mode == TransactionMode::Optimistic => {
                 Some("fair-locking needs pessimistic ones: use --txn-mode pessimistic or both")
             }
@@ -144,7 +148,8 @@ impl WorkloadConfig {
             };
         }
         let transactions = &self.transactions;
-        let obstacle = transactions.features.iter().find_map(|it| transactions.obstacle(*it));
+        let obstacle =
+            transactions.features.iter().find_map(|it| transactions.obstacle(*it, target));
         let is_direct = self.client == ClientName::Direct;
         let instead = match target {
             TargetConfig::Attach(_) if transactions.gc => {

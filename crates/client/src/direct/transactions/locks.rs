@@ -4,7 +4,7 @@
 //! the transaction. If that is over, its lock is ended in the same way. A transaction whose time is
 //! over is rolled back by the question. Of an asynchronous commit all keys decide together.
 
-use super::DirectTransactions;
+use super::{DirectTransactions, refused};
 use crate::{ApiVersion, attempts::AttemptLog};
 use futures::{StreamExt, stream};
 use histories::Key;
@@ -127,8 +127,7 @@ impl DirectTransactions {
                 continue;
             }
             if status.lock_ttl == 0 {
-                self.end_lock(lock, status.commit_version, log).await;
-                return Met::Gone;
+                return self.end_lock(lock, status.commit_version, log).await;
             }
             let primary = status.lock_info.as_ref().filter(|primary| primary.use_async_commit);
             if let Some(primary) = primary.filter(|it| is_expired(it, current_ts))
@@ -146,7 +145,7 @@ impl DirectTransactions {
     }
 
     /// Ends one lock of a transaction that is over; it was rolled back if `commit_version` is 0.
-    async fn end_lock(&self, lock: &LockInfo, commit_version: u64, log: &AttemptLog) {
+    async fn end_lock(&self, lock: &LockInfo, commit_version: u64, log: &AttemptLog) -> Met {
         let (key, start_version) = (&lock.key, lock.lock_version);
         if lock.lock_type() == Op::PessimisticLock {
             // It protects no value, so it is removed whatever became of its transaction.
@@ -157,9 +156,9 @@ impl DirectTransactions {
                 ..Default::default()
             };
             self.ask(key, log, &request).await;
-            return;
+            return Met::Gone;
         }
-        self.resolve_keys(vec![key.clone()], (start_version, commit_version), log).await;
+        self.resolve_keys(vec![key.clone()], (start_version, commit_version), log).await
     }
 
     async fn resolve_keys(
@@ -167,14 +166,21 @@ impl DirectTransactions {
         keys: Vec<Key>,
         (start_version, commit_version): (u64, u64),
         log: &AttemptLog,
-    ) {
+    ) -> Met {
         let request = |part: &[Key]| ResolveLockRequest {
             start_version,
             commit_version,
             keys: part.to_vec(),
             ..Default::default()
         };
-        self.ask_all(keys, log, request).await;
+        let responses = self.ask_all(keys, log, request).await;
+        let Some(error) = responses.into_iter().find_map(|(_, response)| response.error) else {
+            return Met::Gone;
+        };
+        // The lock may stay forever, so the history gets the store's reason.
+        let why = format!("the lock of {start_version} was not resolved: {}", refused(&error));
+        log.end(&log.begin(None, None), Some(why));
+        Met::Alive
     }
 
     /// Ends an asynchronous commit whose client is gone: it is committed if every key is locked.

@@ -124,11 +124,10 @@ impl Evaluation<'_> {
         // Keys under a pessimistic lock were checked when that was taken.
         let is_unchecked = match action {
             _ if request.for_update_ts == 0 => !request.skip_constraint_check,
-            PessimisticAction::DoConstraintCheck => true,
             PessimisticAction::DoPessimisticCheck => false,
-            PessimisticAction::SkipPessimisticCheck => {
-                request.context.as_ref().is_some_and(|context| context.is_retry_request)
-            }
+            // TiKV skips the check unless the request is a retry, or its cache knows that the
+            // transaction is committed. Without that cache, any request may be a late one.
+            PessimisticAction::DoConstraintCheck | PessimisticAction::SkipPessimisticCheck => true,
         };
         if is_unchecked {
             self.check_versions(request, mutation, key, action, must_be_new)?;
