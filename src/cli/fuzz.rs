@@ -27,7 +27,7 @@ pub struct FuzzArgs {
     #[arg(long)]
     pub runs: Option<u64>,
     /// Time limit (seconds, or with a unit: 30m); the run in progress is finished
-    #[arg(long = "for", value_parser = parse_ms)]
+    #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Random seed of the plans [default: drawn, and printed]
     #[arg(long)]

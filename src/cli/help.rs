@@ -11,7 +11,7 @@ use std::fmt::Write;
 /// The groups of commands, in the order of the help.
 const GROUPS: [(&str, &[&str]); 5] = [
     ("Run", &["test", "scenario", "simulate", "replay"]),
-    ("Look", &["report", "serve", "check", "verify", "minimize", "export"]),
+    ("Results", &["report", "serve", "check", "verify", "minimize", "export"]),
     ("Clusters", &["cluster", "load", "ycsb", "count", "target-check", "heal"]),
     (
         "Many runs",
@@ -75,7 +75,18 @@ fn with_examples(command: Command, command_path: &str) -> Command {
     });
     let Some(examples) = examples::of(command_path) else { return command };
     let heading = heading(&command, "Examples");
-    command.before_long_help(format!("{heading}\n  {}\n  {}", examples[0], examples[1]))
+    let examples = format!("{heading}\n  {}\n  {}", examples[0], examples[1]);
+    // The program's own help begins with what it is.
+    if command_path.is_empty() {
+        command.after_long_help(format!(
+            "{examples}
+
+{}",
+            crate::failure::Exit::table()
+        ))
+    } else {
+        command.before_long_help(examples)
+    }
 }
 
 #[cfg(test)]
@@ -133,7 +144,8 @@ mod tests {
                     example.starts_with(format!("jepsen-tikv {command_path}").trim()),
                     "{example}"
                 );
-                assert!(long.lines().take(3).any(|line| line.trim() == example), "{long}");
+                let first = if command_path.is_empty() { usize::MAX } else { 3 };
+                assert!(long.lines().take(first).any(|line| line.trim() == example), "{long}");
                 let typed = example.split(['>', '|']).next().expect("a command");
                 if let Err(refused) = parse_from(typed.split_whitespace()) {
                     panic!("{example}: {refused}");

@@ -85,15 +85,15 @@ pub use verify::VerifyArgs;
 pub use when::WhenArgs;
 pub use ycsb::YcsbArgs;
 
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use ::plan::config::bounds;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::{ffi::OsString, path::PathBuf};
 use terminal::escaped;
 
-/// Tests whether a TiKV cluster keeps its promises while its machines fail.
+/// Tests whether a TiKV cluster stays correct while its machines fail.
 #[derive(Debug, Parser)]
-#[command(name = "jepsen-tikv", version, about, after_long_help = Exit::table())]
+#[command(name = "jepsen-tikv", version, about)]
 pub struct Cli {
     /// The amount of messages beside the results
     #[command(flatten)]
@@ -110,11 +110,11 @@ pub struct Cli {
 /// The amount and form of messages beside the results.
 #[derive(Debug, Args)]
 pub struct Verbosity {
-    /// Say more on stderr: -v what happens, -vv what libraries say too
+    /// Log more on stderr: -v the tester's steps, -vv also its libraries
     #[arg(short, long, global = true, action = clap::ArgAction::Count, conflicts_with = "quiet")]
     #[arg(help_heading = "Output")]
     pub verbose: u8,
-    /// Say only results and failures
+    /// Print only results and errors
     #[arg(short, long, global = true, help_heading = "Output")]
     pub quiet: bool,
     /// The form of log lines on stderr
@@ -135,9 +135,9 @@ pub enum LogFormat {
 /// The subcommands of the program.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Run clients and faults against a cluster, then judge what the clients saw
+    /// Run clients and faults against a cluster, then check the history
     Test(Box<TestArgs>),
-    /// Start, inspect, pause, kill and end an embedded cluster for other clients
+    /// Start, inspect, pause, kill and stop an embedded cluster for other clients
     Cluster(ClusterArgs),
     /// Load records as `go-ycsb load tikv` does
     Load(YcsbArgs),
@@ -146,35 +146,35 @@ pub enum Command {
     Ycsb(YcsbArgs),
     /// Count the keys, each once, over all regions
     Count(CountArgs),
-    /// Play an experiment of TiKV's walk-through, and judge it
+    /// Run an experiment of TiKV's fault tolerance walk-through, and check its result
     Scenario(Box<ScenarioArgs>),
-    /// Write a plan, check one that was edited, or print the format's schema
+    /// Write a plan, validate an edited one, or print the format's schema
     Plan(PlanArgs),
     /// Execute a run's plan again
     Replay(ReplayArgs),
-    /// Try plans drawn by chance until one fails
+    /// Run random plans until one fails
     Fuzz(Box<FuzzArgs>),
-    /// Carry a plan out in virtual time, in one process: the seed decides everything
+    /// Run a plan as a deterministic simulation, in virtual time
     Simulate(Box<SimulateArgs>),
     /// Find the smallest plan that still fails as a run did
     Shrink(ShrinkArgs),
     /// Find the first version of TiKV on which a plan fails
     Bisect(BisectArgs),
-    /// Find the moment from which on a run was bound to fail
+    /// Find the moment after which a run was bound to fail
     When(WhenArgs),
     /// Find the smallest part of a history that is still not linearizable
     Minimize(MinimizeArgs),
     /// Write a run's report.html again, and open it
     Report(ReportArgs),
-    /// Look at all runs in a browser: a list, their reports and files, two side by side
+    /// Browse and compare runs in a browser
     Serve(ServeArgs),
-    /// Judge recorded histories again, offline
+    /// Check recorded histories offline
     Check(CheckArgs),
     /// Check the proof of a verdict, without the checker
     Verify(VerifyArgs),
     /// Write a history for Jepsen and Knossos, in EDN, a key at a time
     Export(ExportArgs),
-    /// Undo what a killed tester left: resume paused processes, end those left running
+    /// Undo what a killed tester left: resume paused processes, stop leftover ones
     Heal(HealArgs),
     /// Try every operation and fault that a target offers, once each
     TargetCheck(Box<TargetCheckArgs>),
@@ -187,26 +187,26 @@ pub enum Command {
         #[arg(long, conflicts_with = "matrix")]
         reference: bool,
     },
-    /// List the embedded cluster's defects; of one also the run that catches it
+    /// List the embedded cluster's defects, or show the run that catches one
     Defects {
         /// All about this one
         #[arg(value_parser = suggested::Suggested(suggested::defect_names))]
         #[arg(hide_possible_values = true)]
         name: Option<String>,
     },
-    /// Show that the tester catches every defect and accuses no correct cluster
+    /// Show that the tester catches every defect, without false positives
     SelfTest(SelfTestArgs),
-    /// Look whether this machine can run tests, and what limits them
+    /// Check whether this machine can run tests, and what limits them
     Doctor(DoctorArgs),
     /// Print a script that completes commands and flags in a shell
     Completions(CompletionsArgs),
     /// Print the manual page, or write one for every command
     Man(ManArgs),
-    /// Show what was tried, and first what never was: faults, regions, operations, fates
+    /// Show which faults, operations and outcomes were and were not tested
     Coverage(CoverageArgs),
-    /// Run a night: self-test, what failed before, and a matrix of runs, in a time budget
+    /// Run the self-test, earlier failures and a matrix of runs, within a time limit
     Nightly(NightlyArgs),
-    /// Look after a cluster that runs already, for months: few operations, no faults
+    /// Check a running cluster continuously, with few operations and no faults
     #[command(alias = "watch")]
     Monitor(Box<MonitorArgs>),
     /// Measure what recording costs (docs/benchmarks.md)

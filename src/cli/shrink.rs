@@ -23,7 +23,7 @@ pub struct ShrinkArgs {
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub attempts_per_step: Option<u32>,
     /// Time limit (seconds, or with a unit: 30m); running the same command again continues
-    #[arg(long = "for", value_parser = parse_ms)]
+    #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Number of runs of the smallest plan at the end, to measure its failure rate. A plan that
     /// fails less than half as often as the given plan is replaced by its predecessor. In virtual

@@ -11,7 +11,10 @@ use run::{
 };
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
-use targets::{consent, heal, survey::{refuse_place, reject_bad_settings}};
+use targets::{
+    consent, heal,
+    survey::{refuse_place, reject_bad_settings},
+};
 use terminal::progress::Progress;
 
 /// Creates the run directory with its plan.json, once the user and the machine allow the run.
@@ -53,7 +56,7 @@ pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalLis
     let quits = quits_at_once(format!(
         "interrupted before the verdict; the history is whole: jepsen-tikv check {shown_run}"
     ))?;
-    terminal::note("judging the history");
+    terminal::note("checking the history");
     page.phase("judging");
     Ok(quits)
 }

@@ -234,7 +234,7 @@ impl PromiseFinder {
         let kept = match self.workload {
             Some(WorkloadName::Bank) => {
                 let total = BALANCE.saturating_mul(self.accounts.cast_signed());
-                format!("{} looks at all accounts, each with the total {total}", self.looks)
+                format!("{} reads of all accounts, each with the total {total}", self.looks)
             }
             Some(WorkloadName::Counter) => {
                 format!("{} counters count every acknowledged increment", self.looks)

@@ -33,6 +33,8 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
     lines.push(String::new());
     lines.extend(verdict(judgement));
     lines.extend(notes(judgement));
+    let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
+    lines.extend(allowed.map(super::transactions::allowed));
     lines.extend(counterexamples::lines(judgement));
     lines.push(String::new());
     lines

@@ -126,7 +126,11 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     }
     rows.extend(transactions::promise(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
-    rows.extend(labelled("note", allowed.map(transactions::allowed).collect()));
+    let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
+    if !allowed.is_empty() {
+        let text = format!("allowed anomalies, shown by --details: {}", allowed.join(", "));
+        rows.push(EndingRow::prose("note", text));
+    }
     rows.extend(labelled("note", little(judgement).into_iter().collect()));
     rows.extend(labelled("trouble", around.troubles.clone()));
     match (&around.report, &around.run) {
@@ -331,6 +335,7 @@ fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
         .iter()
         .filter(|reason| !ended.contains(reason))
         .filter(|reason| !(is_invalid && judgement.checked.reasons.contains(reason)))
+        .filter(|reason| !(is_invalid && reason.starts_with("vacuous: ")))
         .filter(|reason| !of_experiment(reason))
         .collect();
     // The first row says already that the run tested too little.

@@ -137,7 +137,10 @@ fn not_happened(judgement: &Judgement) -> Vec<String> {
         judgement.planned.iter().map(|(kind, planned)| planned.saturating_sub(times(kind)));
     let missing: u64 = missing.fold(0, u64::saturating_add);
     let mut lines = Vec::from_iter(unconfirmed(judgement));
-    if missing > 0 {
+    // A run that stopped at its first violation has no use for the other faults.
+    let stopped_at_violation =
+        judgement.validity == checker::Validity::Invalid && judgement.ended_early.is_some();
+    if missing > 0 && !stopped_at_violation {
         let never = match never.as_slice() {
             [] => String::new(),
             kinds => format!("; never in force: {}", kinds.join(", ")),
@@ -209,7 +212,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
         let mut seen: Vec<&String> = seen.collect();
         seen.dedup();
         // Each fault did something else: the first is an example.
-        let example = if seen.len() > 1 { "e.g. " } else { "" };
+        let example = if seen.len() > 1 { "for example, " } else { "" };
         // The rest is in the report.
         let brief = seen.first().and_then(|effect| effect.split([',', ':']).next());
         parts.extend(brief.map(|effect| format!("{example}{effect}")));

@@ -83,7 +83,7 @@ pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<Endi
 /// Returns the note on an anomaly that breaks no promise.
 pub fn allowed(anomaly: &Anomalous) -> String {
     let sentence = cut(&anomaly.counterexample.sentence, SENTENCE_MAX);
-    format!("{} is there: {sentence}", anomaly.kind)
+    format!("allowed {}: {sentence}", anomaly.kind)
 }
 
 /// Returns a line of a drawing that fits the room; its mark stays.

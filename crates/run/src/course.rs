@@ -317,7 +317,7 @@ impl Course<'_> {
                 said = fail_fast::broken(looking.as_ref()) => {
                     let seconds = began.elapsed().as_secs_f64();
                     self.progress.line(&format!(
-                        "after {seconds:.1} s a promise is broken ({said}): ending the run early"
+                        "after {seconds:.1} s a violation was found ({said}): ending the run early"
                     ));
                     watcher.lines(began);
                     Ok(Ending::Early(Why::BrokenPromise))

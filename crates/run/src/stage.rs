@@ -276,11 +276,13 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The header of the history; judging needs nothing else.
     fn header(&self) -> Header {
         let shape = &self.plan.config.cluster;
+        let counted =
+            |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
         let target = format!(
-            "{} of {} stores, {} replicas, profile {}{}{}{}",
+            "{} of {}, {}, profile {}{}{}{}",
             self.cluster.kind(&self.plan.config),
-            shape.stores,
-            shape.replicas,
+            counted(shape.stores, "store"),
+            counted(shape.replicas, "replica"),
             shape.profile.name(),
             shape.describe_reads(),
             shape.defects_shown(),

@@ -287,7 +287,7 @@ impl TargetConfig {
         match self {
             Self::Embedded => "embedded cluster".into(),
             Self::Simulated => "simulated cluster".into(),
-            Self::Binaries(it) => format!("cluster of {}", it.tikv_server.display()),
+            Self::Binaries(it) => format!("real cluster ({})", it.tikv_server.display()),
             Self::Playground(it) => {
                 format!("tiup playground {}", it.version.as_deref().unwrap_or("(latest)"))
             }
