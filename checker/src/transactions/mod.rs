@@ -284,14 +284,15 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         return found;
     }
     let judged = timestamps::judge(recorded, &found.versions, options.real_time);
-    if let Judged::Right(Right { next, .. }) = judged {
+    if let Judged::Right(Right { next, is_chosen, .. }) = judged {
         found.timestamps = Timestamps::Right;
+        let certain = is_chosen.then(|| order::certain(&found.versions, &BTreeSet::new()));
         for version in &next {
             if let Some(writer) = found.versions.writer(*version) {
                 found.versions.is_committed[writer as usize] = true;
             }
         }
-        found.next = next;
+        found.next = certain.unwrap_or(next);
         found.undecided = unjudged(&found.versions);
         return found;
     }

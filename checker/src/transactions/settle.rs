@@ -204,7 +204,8 @@ impl Recorded {
         let skews = skew::find(self, versions, &right.next);
         skews.iter().filter(|it| it.txns.iter().all(is_whole)).find_map(|it| {
             let part = Part::of(self, versions, None, &it.txns.iter().copied().collect());
-            super::judge(&part.recorded(), &Options::default())?.allowed.pop()
+            let skew = super::judge(&part.recorded(), &Options::default())?.allowed.pop();
+            skew.filter(|it| !it.counterexample.may_be_smaller)
         })
     }
 

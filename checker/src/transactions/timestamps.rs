@@ -48,6 +48,8 @@ pub(super) struct Right {
     pub(super) next: Vec<Version>,
     /// For each transaction its commit.
     pub(super) commits: Vec<Moment>,
+    /// True if a search chose it, so that another order may explain everything too.
+    pub(super) is_chosen: bool,
 }
 
 /// A moment: four for each timestamp. A commit comes first, then a guessed one, then a start, then
@@ -162,7 +164,7 @@ impl Right {
                 next[before as usize] = write;
             }
         }
-        Self { next, commits }
+        Self { next, commits, is_chosen: true }
     }
 }
 
@@ -232,7 +234,7 @@ fn judge_complete(recorded: &Recorded, versions: &Versions, real_time: bool) -> 
     violations.extend(times.writes(&next));
     violations.extend(times.reads(&next, &ordered));
     match (violations.is_empty(), times.has_guesses) {
-        (true, _) => Judged::Right(Right { next, commits: times.commits }),
+        (true, _) => Judged::Right(Right { next, commits: times.commits, is_chosen: false }),
         (false, true) => Judged::Unclear,
         (false, false) => Judged::Violated(violations),
     }
