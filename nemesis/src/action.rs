@@ -3,7 +3,7 @@
 //!
 //! Stores are not named here: a role is resolved to stores when the fault is injected.
 
-use crate::families::FaultKind;
+use crate::{failpoint::Failpoint, families::FaultKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -324,6 +324,18 @@ pub enum Action {
         /// The length of the fault, milliseconds.
         length_ms: u64,
     },
+    /// Set a failpoint in a store, lead the store through it, and remove it.
+    Failpoint {
+        /// The failpoint.
+        point: Failpoint,
+        /// The affected store.
+        whom: Whom,
+        /// The delay at the point, milliseconds; absent = the store crashes there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        delay_ms: Option<u64>,
+        /// The time for which a point that the workload passes keeps delaying, milliseconds.
+        length_ms: u64,
+    },
 }
 
 /// One fault of a schedule.
@@ -415,6 +427,7 @@ impl Action {
             | Self::MemoryPressure { length_ms, .. }
             | Self::PausePd { length_ms, .. }
             | Self::KillPd { length_ms, .. }
+            | Self::Failpoint { length_ms, .. }
             | Self::AbandonTransactions { length_ms } => Some(length_ms),
             Self::TransferLeader
             | Self::MoveReplica

@@ -51,6 +51,8 @@ pub enum Capability {
     /// Real TiKV and PD, started by the tester. Such a fault needs no embedded or simulated
     /// counterpart.
     Binaries,
+    /// A build of TiKV with the feature `failpoints`.
+    Failpoints,
 }
 
 /// The faults that the disks of a cluster can have.
@@ -96,6 +98,8 @@ pub struct Possible {
     pub memory: bool,
     /// The processes are TiKV's and PD's own binaries, started by the tester.
     pub binaries: bool,
+    /// The stores are not known to lack failpoints.
+    pub failpoints: bool,
     /// The number of stores.
     pub stores: u32,
     /// The number of replicas of a region.
@@ -152,6 +156,7 @@ impl Capability {
             Self::Binaries => {
                 (cluster.binaries, "inject a fault that needs real TiKV: use --target binaries")
             }
+            Self::Failpoints => (cluster.failpoints, "set failpoints: its TiKV was built without"),
             // The clients are the tester's own.
             Self::ClientProxy | Self::DirectTransactions => return None,
         };

@@ -18,6 +18,7 @@ use histories::{
 };
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
+use std::time::Duration;
 
 /// A disturbance whose victims are yet to be chosen.
 pub(crate) struct Disturbing {
@@ -104,6 +105,25 @@ impl Site<'_> {
 impl Injection {
     /// Disturbs, waits, heals.
     pub(crate) async fn disturb(&mut self, how: Disturbing, length_ms: u64) -> Result<(), Ended> {
+        self.begin_disturbance(how, length_ms).await?;
+        self.hold(length_ms).await
+    }
+
+    /// Waits until the target has observed the effect of this fault's disturbance. Returns false if
+    /// it has not in time.
+    pub(crate) async fn await_effect(&self, within: Duration) -> Result<bool, Ended> {
+        let (target, fault) = (&self.shared.target, self.record.fault);
+        let seen =
+            || async move { (target.has_taken_effect(fault).await == Ok(true)).then_some(()) };
+        Ok(self.shared.until(within, seen).await?.is_some())
+    }
+
+    /// Begins a disturbance, and returns its victims.
+    pub(crate) async fn begin_disturbance(
+        &mut self,
+        how: Disturbing,
+        length_ms: u64,
+    ) -> Result<Vec<StoreId>, Ended> {
         let (region, about, disturbance) = self.resolve(how).await?;
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
@@ -125,7 +145,7 @@ impl Injection {
         }
         self.complete(ended);
         done?;
-        self.hold(length_ms).await
+        Ok(about)
     }
 
     /// Ends this fault's disturbance and notes its observed effect.

@@ -5,6 +5,7 @@
 
 use crate::{
     action::Shape,
+    failpoint::Failpoint,
     target::{Pds, Region, StoreId},
 };
 pub use histories::fault::field::NetworkPlace;
@@ -152,6 +153,15 @@ pub enum Disturbance {
     PdKilled(NetworkPlace),
     /// Clients stop between the two phases of a commit.
     AbandonTransactions,
+    /// A store is delayed or crashes at a failpoint.
+    Failpoint {
+        /// The store.
+        store: StoreId,
+        /// The failpoint.
+        point: Failpoint,
+        /// The delay; `None` = a crash.
+        delay_ms: Option<u64>,
+    },
 }
 
 impl Disturbance {
@@ -178,6 +188,7 @@ impl Disturbance {
             Self::PdPaused(_) => (FaultStep::PausePd, FaultStep::ResumePd),
             Self::PdKilled(_) => (FaultStep::KillPd, FaultStep::StartPd),
             Self::AbandonTransactions => (FaultStep::StartAbandoning, FaultStep::StopAbandoning),
+            Self::Failpoint { .. } => (FaultStep::StartFailpoint, FaultStep::StopFailpoint),
         }
     }
 
@@ -209,6 +220,9 @@ impl Disturbance {
             }
             Self::CpuPressure { percent, .. } => step.with(field::PERCENT, percent),
             Self::DiskAlmostFull { .. } => step.with(field::ALMOST, true),
+            Self::Failpoint { point, delay_ms, .. } => step
+                .with(field::FAILPOINT, point.name().to_owned())
+                .with(field::DELAY_MS_MAX, delay_ms),
             Self::DiskFull { .. }
             | Self::FlippedBit { .. }
             | Self::Frozen { .. }
@@ -243,18 +257,20 @@ impl Disturbance {
             | Self::DiskAlmostFull { store }
             | Self::FlippedBit { store }
             | Self::Frozen { store }
+            | Self::Failpoint { store, .. }
             | Self::MemoryPressure { store } => Some(*store),
             _ => None,
         }
     }
 
-    /// The store that no other fault may hurt meanwhile: its process heeds no signal, or might not
-    /// start again.
+    /// The store that no other fault may hurt meanwhile: its process heeds no signal, might not
+    /// start again, or has to stay the same.
     pub(crate) fn freezes(&self) -> Option<StoreId> {
         match self {
             Self::Frozen { store }
             | Self::MemoryPressure { store }
             | Self::DiskAlmostFull { store }
+            | Self::Failpoint { store, .. }
             | Self::FlippedBit { store } => Some(*store),
             _ => None,
         }

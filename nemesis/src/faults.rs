@@ -177,6 +177,7 @@ mod tests {
         freezer: true,
         memory: true,
         binaries: true,
+        failpoints: true,
         stores: 6,
         replicas: 3,
         pds: 3,

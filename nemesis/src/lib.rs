@@ -18,6 +18,7 @@ mod deprecated;
 mod disturb;
 mod disturbance;
 mod draw;
+mod failpoint;
 mod families;
 mod faults;
 mod injection;
@@ -40,6 +41,7 @@ pub use capability::{Capability, DisksToHurt, Possible};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use deprecated::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
+pub use failpoint::{Failpoint, Requests};
 pub use families::FaultKind;
 pub use faults::{Faults, FaultsError, did_you_mean};
 pub use injection::StepRequest;

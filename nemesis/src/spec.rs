@@ -194,6 +194,8 @@ pub enum Confirmation {
     ChangeAtPd,
     /// PD reported a merge or its rollback, whatever happened to processes before.
     Merge,
+    /// The store logged a hit of the failpoint, whatever the steps that lead to it achieved.
+    Failpoint,
     /// The mechanism measured this effect while the fault was active.
     Measured(&'static str),
 }
@@ -205,6 +207,7 @@ impl Confirmation {
             Self::ProcessState => "process state",
             Self::ChangeAtPd => "the change, reported by PD",
             Self::Merge => "the merge or rollback, reported by PD",
+            Self::Failpoint => "the hit, in the store's log",
             Self::Measured(effect) => effect,
         }
     }

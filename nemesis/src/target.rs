@@ -165,6 +165,11 @@ pub trait Target: Send + Sync {
     /// move.
     fn move_replica(&self, region: RegionId, from: StoreId, to: StoreId) -> Pending<'_, ()>;
 
+    /// Asks PD to remove a region's replica from a store. Does not wait for that.
+    fn remove_replica(&self, _region: RegionId, _from: StoreId) -> Pending<'_, ()> {
+        Box::pin(async { Err(TargetError::Unsupported("remove replicas")) })
+    }
+
     /// The number of replicas that PD wants of a region.
     fn max_replicas(&self) -> Pending<'_, u32>;
 
@@ -224,6 +229,11 @@ pub trait Target: Send + Sync {
     /// Disturbs network, disks, clocks or PD on behalf of a fault.
     fn disturb(&self, _fault: usize, _what: Disturbance) -> Pending<'_, ()> {
         Box::pin(async { Err(TargetError::Unsupported("disturb network, disks, clocks or PD")) })
+    }
+
+    /// Returns true once a fault's disturbance has had the effect that the fault waits for.
+    fn has_taken_effect(&self, _fault: usize) -> Pending<'_, bool> {
+        Box::pin(async { Ok(false) })
     }
 
     /// Ends a fault's disturbance. Returns its observed effect in words; `None` = it had none.

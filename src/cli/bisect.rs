@@ -74,8 +74,11 @@ fn keep_settings(version: &mut Version, original: &TargetConfig) -> Result<(), F
         TargetConfig::Binaries(binaries) => {
             binaries.settings = original.settings().to_vec();
             binaries.stress = original.stress().cloned();
+            binaries.failpoints = original.failpoints().to_vec();
         }
-        _ if original.settings().is_empty() && original.stress_groups().is_empty() => {}
+        _ if original.settings().is_empty()
+            && original.failpoints().is_empty()
+            && original.stress_groups().is_empty() => {}
         _ => {
             return Err(Failure::usage(format!(
                 "the plan has server settings, so {} must be a folder with tikv-server and pd-server",

@@ -4,7 +4,8 @@ use super::server_settings::ServerSettingsArgs;
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
 use plan::config::{
-    ATTACHED_PREFIX, AttachConfig, BinariesConfig, PlaygroundConfig, SecurityConfig, TargetConfig,
+    ATTACHED_PREFIX, AttachConfig, BinariesConfig, OwnFailpoint, PlaygroundConfig, SecurityConfig,
+    TargetConfig,
 };
 use std::path::{Path, PathBuf};
 use targets::tiup::{self, Component};
@@ -43,6 +44,10 @@ pub struct TargetArgs {
     pub region_split_size: Option<String>,
     #[command(flatten)]
     settings: ServerSettingsArgs,
+    /// binaries: a failpoint to set in every store, e.g. `on_handle_apply=5%sleep(100)` (may be
+    /// repeated)
+    #[arg(long, value_name = "NAME=ACTION", hide_short_help = true)]
+    pub failpoint: Vec<OwnFailpoint>,
     /// binaries, playground: version of TiKV and PD, which tiup installs if needed: v8.5.4, latest
     /// or nightly
     #[arg(long, value_name = "VERSION")]
@@ -116,6 +121,8 @@ impl TargetArgs {
                     pd_server,
                     region_split_size: self.region_split_size.clone(),
                     settings: self.settings.settings()?,
+                    failpoints: self.failpoint.clone(),
+                    lacks_failpoints: false,
                 }))
             }
             TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
@@ -200,8 +207,9 @@ impl TargetArgs {
         let (binaries, playground) = (TargetName::Binaries, TargetName::Playground);
         let attach = TargetName::Attach;
         let settings = self.settings.first_given();
-        let given: [(&str, bool, &[TargetName]); 16] = [
+        let given: [(&str, bool, &[TargetName]); _] = [
             (settings.unwrap_or_default(), settings.is_some(), &[binaries]),
+            ("--failpoint", !self.failpoint.is_empty(), &[binaries]),
             ("--tikv-server", self.tikv_server.is_some(), &[binaries]),
             ("--pd-server", self.pd_server.is_some(), &[binaries]),
             ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),

@@ -65,6 +65,7 @@ fn offered(kind: FaultKind, targets: &[TargetConfig]) -> String {
         "FUSE/cgroup" => Some(format!("{} (with /dev/fuse or control groups)", target.name())),
         "FUSE/tmpfs" => Some(format!("{} (with /dev/fuse, or for root)", target.name())),
         "libfaketime" => Some(format!("{} (with libfaketime)", target.name())),
+        "failpoints" => Some(format!("{} (built with failpoints)", target.name())),
         "cgroup" => Some(format!("{} (with control groups)", target.name())),
         _ => Some(target.name().to_owned()),
     };
@@ -86,6 +87,7 @@ fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
     let signals = kind.requires(Capability::Pause) && !kind.kills();
     match target {
         _ if can_suffer(target, kind.name()).is_err() => "–",
+        TargetConfig::Binaries(_) if kind.requires(Capability::Failpoints) => "failpoints",
         TargetConfig::Binaries(_) if kind.hurts_clocks() => "libfaketime",
         TargetConfig::Embedded | TargetConfig::Binaries(_) => match user {
             User::Other if kind.hurts_disks() => "userns",

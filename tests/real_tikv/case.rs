@@ -83,6 +83,7 @@ fn planned(kind: FaultKind, overrides: &str) -> PlannedFault {
         pause_ms_max: LENGTH_MS,
         drift_ppm_max: 200_000,
         all_clocks: false,
+        requests: nemesis::Requests::default(),
         duration_ms: TIME_MS_MAX,
         seed: 1,
     })[0];

@@ -12,6 +12,7 @@ mod case;
 mod cases;
 mod effects;
 mod execution;
+mod failpoints;
 
 use crate::place::Place;
 use clap::ValueEnum;
@@ -33,7 +34,7 @@ fn assert_covered<T: PartialEq + Debug>(all: &[T], used: impl Iterator<Item = T>
 
 #[test]
 fn the_cases_cover_every_fault() {
-    let faults = cases::ALL.iter().flat_map(|case| case.faults);
+    let faults = cases::ALL.iter().chain([&failpoints::DELAYS]).flat_map(|case| case.faults);
     assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
 }
 

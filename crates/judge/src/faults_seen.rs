@@ -85,6 +85,9 @@ pub struct FaultSeen {
     /// True if regions were seen to merge, or a merge to be rolled back.
     #[serde(skip)]
     has_merged: bool,
+    /// True if a failpoint was hit.
+    #[serde(skip)]
+    was_hit: bool,
 }
 
 impl FaultSeen {
@@ -219,6 +222,9 @@ impl FaultFinder {
             // A store that lags is not the fault yet: the run may end before the merge begins.
             let confirmation = fault.kind().map(|kind| kind.spec().confirmed_by);
             fault.confirmed &= fault.has_merged || confirmation != Some(Confirmation::Merge);
+            if confirmation == Some(Confirmation::Failpoint) {
+                fault.confirmed = fault.was_hit;
+            }
             fault
         };
         self.faults.into_values().map(finished).collect()
@@ -350,6 +356,7 @@ impl FaultSeen {
             StepKind::Disturbs | StepKind::Restores => {
                 let touched = step.get(field::TOUCHED);
                 self.confirmed |= !self.doubtful && touched.is_some();
+                self.was_hit |= step.step == FaultStep::StopFailpoint && touched.is_some();
                 self.seen.extend(touched);
             }
             StepKind::Heals | StepKind::AsksPd | StepKind::Observes | StepKind::Unknown => {}
@@ -526,6 +533,21 @@ mod tests {
         ]);
         assert!(!faults[0].confirmed);
         assert!(faults[0].effects.is_empty());
+    }
+
+    #[test]
+    fn a_failpoint_is_confirmed_by_its_hit_and_not_by_its_trigger() {
+        let is_confirmed = |count_after: u64, stopped: Value| {
+            let split = json!({ "fault": 0, "count_before": 1, "count_after": count_after });
+            let events = vec![
+                (5, invoke("start-failpoint", json!({ "fault": 0, "name": "failpoint" }))),
+                (6, complete("split", split)),
+                (7, complete("stop-failpoint", stopped)),
+            ];
+            seen(events)[0].confirmed
+        };
+        assert!(is_confirmed(1, json!({ "fault": 0, "touched": "store-1 crashed" })));
+        assert!(!is_confirmed(2, json!({ "fault": 0 })));
     }
 
     #[test]

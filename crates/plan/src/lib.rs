@@ -25,14 +25,14 @@ pub use nemesis::{Confirmation, FaultKind};
 use crate::{
     config::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
-        OperationWeights, TargetConfig, WorkloadConfig,
+        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
 use cluster_settings::read_mode::ReadMode;
 use nemesis::{
     Action, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
-    PlannedFault, Possible, ScheduleConfig, schedule,
+    PlannedFault, Possible, Requests, ScheduleConfig, schedule,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -98,6 +98,7 @@ impl Plan {
             pause_ms_max: config.nemesis.pause_ms_max,
             drift_ppm_max: drift_ppm_max(&config),
             all_clocks: possible(&config).clocks == BendableClocks::All,
+            requests: requests(&config.workload),
             duration_ms: config.time_ms,
             seed: config.seed,
         });
@@ -219,7 +220,12 @@ impl Plan {
 
     /// Warnings for the user before the start, in sentences.
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        Ok(faults(&self.config)?.warnings(&possible(&self.config)))
+        let mut warnings = faults(&self.config)?.warnings(&possible(&self.config));
+        if matches!(&self.config.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
+            warnings
+                .push("this tikv-server has no failpoints, so mix leaves that fault out".into());
+        }
+        Ok(warnings)
     }
 
     /// The configuration with which the cluster is started: with the plan's faults, `auto` becomes
@@ -326,6 +332,20 @@ impl Plan {
     }
 }
 
+fn requests(workload: &WorkloadConfig) -> Requests {
+    let (transactions, how) = (workload.name.is_transactional(), &workload.transactions);
+    let has_cas = |weights: &OperationWeights| {
+        weights.weights().iter().any(|(name, weight)| *name == OperationName::Cas && *weight > 0)
+    };
+    Requests {
+        compare_and_swap: workload.name.uses_cas()
+            && workload.operations.as_ref().is_none_or(has_cas),
+        transactions,
+        async_commit: transactions && (how.async_commit || how.one_pc),
+        pessimistic_locks: transactions && how.mode != TransactionMode::Optimistic,
+    }
+}
+
 fn possible(config: &Config) -> Possible {
     possible_in(&config.target, &config.cluster, &config.nemesis.faults)
 }
@@ -376,6 +396,7 @@ fn possible_in<S: AsRef<str>>(
         freezer,
         memory,
         binaries: matches!(target, TargetConfig::Binaries(_)),
+        failpoints: matches!(target, TargetConfig::Binaries(it) if !it.lacks_failpoints),
         stores,
         replicas,
         pds,

@@ -37,7 +37,7 @@ use client::{
     pd_http::ServerBuild,
 };
 use cluster::profile::Profile;
-use histories::{Event, Recorder, RecorderOptions, jsonl::Text};
+use histories::{Event, Recorder, RecorderOptions, fault::ModeEffect, jsonl::Text};
 use judge::{
     ended_early::{EndedEarly, Why},
     not_whole::NotWhole,
@@ -333,8 +333,13 @@ impl Course<'_> {
             ended.map(|ending| (ending, after))
         };
         let collect = self.stage.collect_garbage(&workers.recording, &stop_signal);
-        let (mut worked, (), (), ended) =
-            tokio::join!(hurt, workers.work(&stop_signal), collect, until_over);
+        let failpoints = self.stage.plan.config.target.failpoints();
+        let failpoints = self.stage.cluster.keep_failpoints(failpoints, &stop_signal);
+        let (mut worked, (), (), ended, hits) =
+            tokio::join!(hurt, workers.work(&stop_signal), collect, until_over, failpoints);
+        for what in hits.iter().flat_map(ModeEffect::events) {
+            workers.recording.nemesis(what);
+        }
         workers.recording.emit(RunEvent::Work(false));
         if let (Ending::Early(why), after) = ended? {
             worked.interrupted = why == Why::Interrupted;

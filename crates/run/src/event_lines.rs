@@ -73,6 +73,13 @@ fn full_disk(invoked: &FaultEvent) -> String {
     format!("the disk of {} is {almost}full", hurt(invoked))
 }
 
+/// Returns the line for a failpoint that is set.
+fn failpoint(invoked: &FaultEvent) -> Option<String> {
+    let delay = invoked.get(field::DELAY_MS_MAX);
+    let effect = delay.map_or_else(|| "crash".to_owned(), |ms| format!("wait {ms} ms"));
+    Some(format!("set {} to {effect} at {}", hurt(invoked), invoked.get(field::FAILPOINT)?))
+}
+
 /// Returns a step in words. `affected` names the stores of its fault.
 fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
     let affected = if affected.is_empty() { "PD" } else { affected };
@@ -130,6 +137,8 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         }
         FaultStep::StopCpuPressure => ended("the store gets the processor again", seen),
         FaultStep::StartMemoryPressure => format!("no more memory for {}", hurt(invoked)),
+        FaultStep::StartFailpoint => failpoint(invoked)?,
+        FaultStep::StopFailpoint => ended("removed the failpoint", seen),
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
         FaultStep::StopMemoryPressure => ended("the store gets memory again", seen),

@@ -141,6 +141,7 @@ impl Run<'_> {
             let workload = Workload::of(&plan.config);
             let workload = workload.on(&plan.config.target);
             let staged = async {
+                target.require_failpoints(plan).await?;
                 if let Some(lie) = plan.config.workload.lie {
                     target.begin_lies(lie, plan.config.seed).await?;
                 }

@@ -85,7 +85,10 @@ impl AttachedCluster {
                 let process = process.map_err(|reason| {
                     unknown.push(format!("store-{} at {}: {reason}", store.id, store.address));
                 });
-                (store.id, StorePlace { address: store.address, process: process.ok() })
+                (
+                    store.id,
+                    StorePlace { address: store.address, status: None, process: process.ok() },
+                )
             };
             let is_relevant = |(store, process): &(PdStore, Found)| {
                 process.is_ok()

@@ -21,6 +21,7 @@ use nemesis::{DiskErrors, NetworkPlace, ProcessIdentity, StoreId};
 use std::{
     collections::BTreeMap,
     fmt,
+    net::SocketAddr,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -30,6 +31,8 @@ use std::{
 pub struct StorePlace {
     /// The address for clients, `host:port`.
     pub address: String,
+    /// The status port, if the store was started here.
+    pub status: Option<SocketAddr>,
     /// The store's process, if one is known and was not killed.
     pub process: Option<ProcessIdentity>,
 }

@@ -16,6 +16,7 @@ pub mod consent;
 mod disks;
 mod error;
 mod exits;
+mod failpoints;
 mod groups;
 pub mod heal;
 mod held_port;

@@ -9,15 +9,19 @@ use super::{
     means::mode_here, network::refuse_without_namespaces,
 };
 use crate::{
-    UnderTestError,
+    UnderTestError, failpoints,
     shared::{SharedCluster, key_mode},
 };
 use client::PdHttp;
+use nemesis::Capability;
 use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
 use workload::Workload;
 
-pub use crate::{api_mismatch::refuse_other_api, server_configuration::{reject_bad_settings, tikv_version}};
+pub use crate::{
+    api_mismatch::refuse_other_api,
+    server_configuration::{reject_bad_settings, tikv_version},
+};
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);
 
@@ -25,6 +29,7 @@ const PD_PATIENCE: Duration = Duration::from_secs(5);
 pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     let TargetConfig::Attach(attach) = &config.target else {
         config.cluster.disk_faults = mode_here(&config)?;
+        note_missing_failpoints(&mut config);
         refuse_without_library(&config)?;
         refuse_without_namespaces(&config)?;
         refuse_without_groups(&config, None)?;
@@ -68,6 +73,18 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     let config: Config = surveyed?;
     config.check()?;
     Ok(config)
+}
+
+/// Leaves `failpoint` out of `mix` if the program does not seem to have failpoints. If they are
+/// asked for by name, the started stores are asked instead.
+fn note_missing_failpoints(config: &mut Config) {
+    let TargetConfig::Binaries(binaries) = &mut config.target else { return };
+    let faults = &config.nemesis.faults;
+    let is_named = plan::names_fault_requiring(faults, Capability::Failpoints)
+        || !binaries.failpoints.is_empty();
+    binaries.lacks_failpoints = !is_named
+        && faults.iter().any(|name| name == "mix")
+        && !failpoints::are_built_into(&binaries.tikv_server);
 }
 
 /// Refuses a place for runs whose disk cannot suffer the faults of a configuration with which a

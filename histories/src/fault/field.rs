@@ -103,6 +103,8 @@ fields! {
     WALL_DRIFT_PPM "wall_drift_ppm" i64 = Json::as_i64;
     /// The offset of a wall clock, milliseconds.
     WALL_OFFSET_MS "wall_offset_ms" i64 = Json::as_i64;
+    /// The name of a failpoint.
+    FAILPOINT "failpoint" String = text;
     /// The observed effect of a disturbance, in words.
     TOUCHED "touched" String = text;
 

@@ -115,6 +115,10 @@ steps! {
     StartAbandoning "start-abandoning" Disturbs,
     /// Clients finish their commits again.
     StopAbandoning "stop-abandoning" Restores,
+    /// A failpoint is set in a store.
+    StartFailpoint "start-failpoint" Disturbs,
+    /// The failpoint is removed, by a restart if it was set to crash.
+    StopFailpoint "stop-failpoint" Restores,
     /// PD is paused.
     PausePd "pause-pd" Disturbs,
     /// PD is resumed.

@@ -184,7 +184,11 @@ impl Injection {
     }
 
     /// Merges a region into another. Returns false if it was not done in time.
-    async fn merge_into(&mut self, source: &Region, target: &Region) -> Result<bool, Ended> {
+    pub(super) async fn merge_into(
+        &mut self,
+        source: &Region,
+        target: &Region,
+    ) -> Result<bool, Ended> {
         let step = merge_step(source, target);
         self.begin(step.clone());
         let merged = match self.ask_to_merge(source, target).await {
@@ -286,7 +290,7 @@ impl Injection {
     }
 
     /// Moves a region's leader, as a part of a fault that needs it there.
-    async fn lead(&mut self, region: RegionId, to: StoreId) -> Result<(), Ended> {
+    pub(super) async fn lead(&mut self, region: RegionId, to: StoreId) -> Result<(), Ended> {
         let mut step = FaultEvent::new(FaultStep::TransferLeader)
             .with(field::PREPARES, self.record.fault as u64)
             .with(field::REGION, region)

@@ -8,6 +8,7 @@ mod choreographies;
 mod client;
 mod clock;
 mod disk;
+mod failpoints;
 mod merges;
 mod network;
 mod pd;
@@ -73,6 +74,7 @@ fault_kinds! {
     SlowPdDisk = disk::SLOW_PD_DISK,
     HungPdDisk = disk::HUNG_PD_DISK,
     FlipBit = disk::FLIP_BIT,
+    Failpoint = failpoints::FAILPOINT,
 }
 
 impl Injection {
@@ -97,6 +99,9 @@ impl Injection {
             Action::Freeze { whom, .. } => process::freeze(whom),
             Action::CpuPressure { whom, percent, .. } => process::cpu_pressure(whom, percent),
             Action::MemoryPressure { whom, .. } => process::memory_pressure(whom),
+            Action::Failpoint { point, whom, delay_ms, length_ms } => {
+                return self.failpoint(point, whom, delay_ms, length_ms).await;
+            }
 
             Action::TransferLeader => return self.transfer_leader().await,
             Action::MoveReplica => return self.move_replica().await,

@@ -102,6 +102,15 @@ impl Injection {
             choose_move(regions, &stores, &shared.down(), random)
         };
         let (region, from, to) = self.find(pick).await?;
+        self.move_peer(&region, from, to).await
+    }
+
+    pub(super) async fn move_peer(
+        &mut self,
+        region: &Region,
+        from: StoreId,
+        to: StoreId,
+    ) -> Result<(), Ended> {
         let step = || FaultEvent::new(FaultStep::MoveReplica);
         let begun = step().with(field::REGION, region.id).with(field::FROM, from);
         self.begin(begun.with(field::TO, to));
@@ -156,6 +165,10 @@ impl Injection {
             choose(Whom::Leader, regions, &shared.down(), random)
         };
         let (region, _) = self.find(pick).await?;
+        self.split_region(&region).await
+    }
+
+    pub(super) async fn split_region(&mut self, region: &Region) -> Result<(), Ended> {
         let step = FaultEvent::new(FaultStep::Split).with(field::REGION, region.id);
         self.begin(step.clone());
         let (done, regions) = match self.shared.target.split(region.id).await {

@@ -14,6 +14,7 @@
 use crate::{
     action::{Action, PlannedFault},
     draw::Draw,
+    failpoint::Requests,
     families::FaultKind,
     faults::Faults,
 };
@@ -46,6 +47,8 @@ pub struct ScheduleConfig {
     pub drift_ppm_max: u32,
     /// True if PD's wall clock can be set, and the clock by which a store's leases count bent.
     pub all_clocks: bool,
+    /// The kinds of request that the workload sends.
+    pub requests: Requests,
     /// The length of the run, milliseconds.
     pub duration_ms: u64,
     /// The seed of everything drawn here.

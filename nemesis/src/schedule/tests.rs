@@ -13,6 +13,7 @@ fn config(names: &[&str], duration_ms: u64, seed: u64) -> ScheduleConfig {
         pause_ms_max: 4_000,
         drift_ppm_max: 200_000,
         all_clocks: true,
+        requests: crate::Requests::default(),
         duration_ms,
         seed,
     }

@@ -126,6 +126,7 @@ async fn replicas_are_raised_before_two_followers_stop() {
         pause_ms_max: 4_000,
         drift_ppm_max: 200_000,
         all_clocks: true,
+        requests: nemesis::Requests::default(),
         duration_ms: 30_000,
         seed: 5,
     };
@@ -365,6 +366,7 @@ async fn a_mix_of_any_seed_leaves_nobody_down() {
             pause_ms_max: 4_000,
             drift_ppm_max: 200_000,
             all_clocks: true,
+            requests: nemesis::Requests::default(),
             duration_ms: 60_000,
             seed,
         };

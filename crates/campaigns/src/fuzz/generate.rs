@@ -241,7 +241,9 @@ pub fn offered(space: &Space) -> Vec<FaultKind> {
     // Real disks are hurt only where somebody asks for it: that needs FUSE.
     let simulated = space.target == TargetConfig::Simulated;
     let is_offered = |kind: &FaultKind| {
-        simulated || !kind.hurts_disks() || allowed.iter().any(|it| it == kind.name())
+        // The same goes for faults of real binaries only, which saved seeds do not know.
+        let is_opt_in = kind.hurts_disks() || kind.requires(Capability::Binaries);
+        simulated || !is_opt_in || allowed.iter().any(|it| it == kind.name())
     };
     // Only transactions have phases between which a client can stop.
     let workloads = &space.profile.workloads;

@@ -31,6 +31,8 @@ use rand_chacha::ChaCha8Rng;
 const SERVE_MS: u64 = 1_500;
 /// The shortest time between the beginnings of two faults.
 const STEP_MS_MIN: u64 = 100;
+/// The number of faults that are tried for a layer. It is part of what a seed means.
+const TURNS_MAX: usize = 48;
 /// The time for a merge, and for clients to be served after it.
 const MERGE_MS: u64 = 700;
 /// The lengths of an outage in which another leader is elected.
@@ -208,7 +210,7 @@ impl Rounds {
                 round.extend(drawn(transfer, config, space, random));
                 continue;
             }
-            let mut turns = self.faults[layer as usize].by_ref().take(FaultKind::ALL.len());
+            let mut turns = self.faults[layer as usize].by_ref().take(TURNS_MAX);
             round.extend(turns.find_map(|kind| drawn(kind, config, space, random)));
         }
         for (place, fault) in (0..).zip(&mut round) {

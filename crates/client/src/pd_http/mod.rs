@@ -225,6 +225,12 @@ impl PdHttp {
         self.post("operators", &operator).await
     }
 
+    /// Asks PD to remove a region's peer from a store. It happens later, or not at all.
+    pub async fn remove_peer(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
+        let operator = json!({"name": "remove-peer", "region_id": region, "store_id": store});
+        self.post("operators", &operator).await
+    }
+
     /// Asks PD to split a region at keys inside it. It happens later, or not at all.
     pub async fn split_region(&self, region: u64, keys: &[Vec<u8>]) -> Result<(), PdHttpError> {
         let keys: Vec<String> = keys.iter().map(|key| answers::to_hex(key)).collect();

@@ -7,6 +7,7 @@
 pub mod bounds;
 mod defaults;
 mod defects;
+mod failpoints;
 mod flags;
 mod operations;
 mod settings;
@@ -17,6 +18,7 @@ mod workloads;
 
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
+pub use failpoints::{FailpointAction, OwnFailpoint};
 pub use flags::{shell_word, value_name};
 pub use operations::{OperationName, OperationWeights, parse_weight};
 pub use settings::{ServerSetting, Servers, SettingError};

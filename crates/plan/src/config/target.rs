@@ -3,12 +3,15 @@
 //! In: values as the command line gives them. Out: a [`TargetConfig`], part of the plan, and its
 //! [`Offers`], against which a plan is checked before anything starts.
 
-use super::{ServerSetting, Servers, flags::shell_word};
+use super::{OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX, flags::shell_word};
 use crate::{PlanError, stress::Stress};
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 /// The default prefix of keys on a cluster that somebody else uses too.
 pub const ATTACHED_PREFIX: &str = "jepsen-tikv/";
@@ -47,6 +50,13 @@ pub struct BinariesConfig {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub settings: Vec<ServerSetting>,
+    /// The user's failpoints, set in every store while the clients work: `NAME=ACTIONS`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<String>")]
+    pub failpoints: Vec<OwnFailpoint>,
+    /// True if `tikv-server` was found to have no failpoints, so that `mix` leaves them out.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_failpoints: bool,
     /// Extreme settings drawn from the seed. The user's settings win over them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stress: Option<Stress>,
@@ -313,7 +323,15 @@ impl TargetConfig {
                 it.commands()?;
                 (None, None)
             }
-            Self::Binaries(it) => (it.region_split_size.as_ref(), None),
+            Self::Binaries(it) => {
+                let names: BTreeSet<&str> = it.failpoints.iter().map(|it| &*it.name).collect();
+                if names.len() < it.failpoints.len() || names.len() > FAILPOINTS_MAX {
+                    return Err(PlanError::Config(format!(
+                        "--failpoint takes up to {FAILPOINTS_MAX} points, each once: chain actions with ->"
+                    )));
+                }
+                (it.region_split_size.as_ref(), None)
+            }
             Self::Playground(it) => (it.region_split_size.as_ref(), it.version.as_ref()),
         };
         size.map_or(Ok(()), |size| check_plain("--region-split-size", size, "1MB"))?;
@@ -323,6 +341,11 @@ impl TargetConfig {
     /// Returns the user's settings for TiKV and PD.
     pub fn settings(&self) -> &[ServerSetting] {
         if let Self::Binaries(binaries) = self { &binaries.settings } else { &[] }
+    }
+
+    /// Returns the user's failpoints.
+    pub fn failpoints(&self) -> &[OwnFailpoint] {
+        if let Self::Binaries(binaries) = self { &binaries.failpoints } else { &[] }
     }
 
     /// Rejects a setting for a store that the cluster does not have.
@@ -404,6 +427,8 @@ impl TargetConfig {
         flags.extend(size.map(|size| format!("--region-split-size {size}")));
         let settings = self.settings().iter().map(|it| shell_word(&it.to_string()));
         flags.extend(settings.map(|setting| format!("--set {setting}")));
+        let failpoints = self.failpoints().iter().map(|it| shell_word(&it.to_string()));
+        flags.extend(failpoints.map(|point| format!("--failpoint {point}")));
         flags.extend(self.stress().map(|_| "--stress".to_owned()));
         flags
     }

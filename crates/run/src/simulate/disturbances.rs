@@ -232,6 +232,7 @@ fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
         | Disturbance::Frozen { .. }
         | Disturbance::PdPaused(_)
         | Disturbance::PdKilled(_)
+        | Disturbance::Failpoint { .. }
         | Disturbance::AbandonTransactions => 0,
     }
 }
@@ -310,7 +311,7 @@ impl InForce {
             Disturbance::FlippedBit { .. } => {
                 format!("{} a flipped bit", counted(met, "read", "returned", "returned"))
             }
-            Disturbance::AbandonTransactions => return None,
+            Disturbance::AbandonTransactions | Disturbance::Failpoint { .. } => return None,
             Disturbance::PdPaused(place) | Disturbance::PdKilled(place) => {
                 let how = match simulation.pd_state(member(*place)) {
                     SimulatedProcessState::Running => return None,

@@ -93,6 +93,8 @@ pub(super) fn of(message: Option<&str>, circumstances: Circumstances) -> Option<
         None if !trapped => ExitKind::Unexplained,
         _ if mentions(&MACHINE) => ExitKind::Machine,
         _ if mentions(&GAVE_UP) => ExitKind::Unexplained,
+        // The user set `return` at a failpoint that has no value to return.
+        _ if text.contains("return is not supported for the fail point") => ExitKind::Unexplained,
         _ if at_start => ExitKind::FailedRestart,
         _ => ExitKind::Crash,
     })

@@ -21,6 +21,7 @@ impl ClusterProcesses for LocalCluster {
     fn stores(&self) -> BTreeMap<StoreId, StorePlace> {
         let place = |slot: &Slot| StorePlace {
             address: slot.called().to_string(),
+            status: slot.status_addr,
             process: slot.process.as_ref().map(|process| process.identity().clone()),
         };
         self.stores.iter().map(|(id, slot)| (*id, place(slot))).collect()

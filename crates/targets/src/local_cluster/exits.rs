@@ -7,6 +7,7 @@ use super::launcher::{ENDED_ON_ITS_DISK, Slot};
 use crate::{
     cluster_processes::EndedProcess,
     exits::{Circumstances, IncarnationLog},
+    failpoints::{FAULT_MARKER, USER_MARKER},
 };
 use disk::DiskCondition;
 use histories::fault::ExitKind;
@@ -23,6 +24,9 @@ use std::{
 const SILENT_FAILURES_MIN: u32 = 3;
 /// The time in which another program that took a server's port accepts a connection.
 const CONNECT_WITHIN: Duration = Duration::from_millis(200);
+
+/// The end of a process that panicked because the user's failpoint told it to.
+const ENDED_AT_OWN_FAILPOINT: &str = "crashed at a failpoint of --failpoint";
 
 /// One life of a process, from its start to its exit.
 #[derive(Debug, Default)]
@@ -84,10 +88,18 @@ impl Slot {
         if self.is_foreign && self.incarnation.log.record().is_some() {
             self.diagnose("killed while it was exiting".into(), None);
         }
+        if self.ended.as_deref() == Some(ENDED_AT_OWN_FAILPOINT) {
+            // The fault that killed it decides when it runs again.
+            self.ended = Some("killed".into());
+        }
     }
 
-    /// Returns true if the process exited from a fault that is healed, and can be restarted now.
+    /// Returns true if the process exited from a fault that is healed or at the user's failpoint,
+    /// and can be restarted now.
     pub fn is_late_exit(&self) -> bool {
+        if self.ended.as_deref() == Some(ENDED_AT_OWN_FAILPOINT) {
+            return true;
+        }
         if !self.incarnation.outlived_fault || self.ended.as_deref() != Some(ENDED_ON_ITS_DISK) {
             return false;
         }
@@ -101,6 +113,15 @@ impl Slot {
     fn diagnose(&mut self, status: String, signal: Option<Signal>) {
         self.note_injected_errors();
         let Incarnation { log, has_served, met_error, .. } = &self.incarnation;
+        let message = log.record().and_then(|(record, _)| record.message).unwrap_or_default();
+        if message.contains(FAULT_MARKER) {
+            self.ended = Some("crashed at a fault's failpoint".into());
+            return;
+        }
+        if message.contains(USER_MARKER) {
+            self.ended = Some(ENDED_AT_OWN_FAILPOINT.into());
+            return;
+        }
         let since_injected_error = met_error.map(|at| at.elapsed());
         let circumstances = Circumstances { signal, at_start: !has_served, since_injected_error };
         let Some(exit) = log.diagnose(circumstances) else {
@@ -166,5 +187,16 @@ mod tests {
         slot.begin_incarnation();
         slot.died(failure);
         assert!(slot.by_itself.len() == 1 && !slot.is_late_exit());
+
+        let log = tempfile::NamedTempFile::new().expect("a file");
+        slot.log = log.path().to_owned();
+        for (marker, is_restarted) in [(FAULT_MARKER, false), (USER_MARKER, true)] {
+            std::fs::write(&log, "").expect("written");
+            slot.begin_incarnation();
+            std::fs::write(&log, format!("[t] [FATAL] [a.rs:1] [\"{marker} 1.\"]\n"))
+                .expect("written");
+            slot.died(failure);
+            assert_eq!((slot.by_itself.len(), slot.is_late_exit()), (1, is_restarted), "{marker}");
+        }
     }
 }

@@ -88,6 +88,9 @@ impl UnderTest {
                 let paused = Arc::clone(&self.paused);
                 return self.processor.begin(fault, percent, paused, process).map_err(failed);
             }
+            Disturbance::Failpoint { store, point, delay_ms } => {
+                return self.set_failpoint(fault, store, point, delay_ms).await;
+            }
             Disturbance::AbandonTransactions => {
                 self.abandoning.begin(fault);
                 return Ok(());
@@ -187,6 +190,9 @@ impl UnderTest {
         let of_pd = |it: &PdDown| (it.process.clone(), it.killed, it.name.clone());
         let Some((process, killed, name)) = lock(&self.disturbances.down).get(&fault).map(of_pd)
         else {
+            if self.is_failpoint_hit(fault).is_some() {
+                return self.end_failpoint(fault).await;
+            }
             if self.abandoning.has(fault) {
                 return Ok(self.abandoning.end(fault));
             }

@@ -196,6 +196,10 @@ impl Target for UnderTest {
         Box::pin(until_accepted(move || self.pd.transfer_peer(region, from, to)))
     }
 
+    fn remove_replica(&self, region: RegionId, from: StoreId) -> Pending<'_, ()> {
+        Box::pin(until_accepted(move || self.pd.remove_peer(region, from)))
+    }
+
     fn merge(&self, source: RegionId, target: RegionId) -> Pending<'_, ()> {
         // The caller retries the merge.
         Box::pin(async move { self.pd.merge_regions(source, target).await.map_err(failed) })
@@ -258,6 +262,10 @@ impl Target for UnderTest {
 
     fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
         Box::pin(self.begin_disturbance(fault, what))
+    }
+
+    fn has_taken_effect(&self, fault: usize) -> Pending<'_, bool> {
+        Box::pin(async move { Ok(self.is_failpoint_hit(fault) == Some(true)) })
     }
 
     fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {

@@ -6,6 +6,7 @@
 //! its processes (`ClusterProcesses`).
 
 mod disturbances;
+mod failpoints;
 mod faults;
 mod full_disks;
 mod late_exits;
@@ -78,6 +79,7 @@ pub struct UnderTest {
     /// same reason.
     pd_processes: Mutex<Vec<Option<ProcessIdentity>>>,
     disturbances: Disturbances,
+    failpoints: failpoints::Failpoints,
     /// The network between the processes, where it can be disturbed, and that of the one client
     /// that can be cut off.
     network: Arc<Network>,
@@ -347,6 +349,7 @@ impl UnderTest {
             places: Arc::new(Mutex::new(places)),
             pd_processes,
             disturbances: Disturbances::default(),
+            failpoints: failpoints::Failpoints::default(),
             network,
             clocks,
             disks,

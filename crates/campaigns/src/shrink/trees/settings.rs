@@ -1,4 +1,4 @@
-//! Plans with fewer server settings.
+//! Plans with fewer server settings or failpoints.
 
 use plan::{
     Plan,
@@ -6,8 +6,8 @@ use plan::{
 };
 use std::ops::Range;
 
-/// Returns the plan without some of its stress groups, then without some of the user's settings. A
-/// group goes as a whole, because its settings may be legal only together.
+/// Returns the plan without some of its stress groups, then without some of the user's settings and
+/// failpoints. A group goes as a whole: its settings may be legal only together.
 pub fn fewer(plan: &Plan) -> Vec<Plan> {
     let target = &plan.config.target;
     let without = |remove: fn(&mut BinariesConfig, Range<usize>), run| {
@@ -19,7 +19,8 @@ pub fn fewer(plan: &Plan) -> Vec<Plan> {
     };
     let groups = runs(target.stress_groups().len()).map(|run| without(remove_groups, run));
     let settings = runs(target.settings().len()).map(|run| without(remove_settings, run));
-    groups.chain(settings).collect()
+    let failpoints = runs(target.failpoints().len()).map(|run| without(remove_failpoints, run));
+    groups.chain(settings).chain(failpoints).collect()
 }
 
 /// Returns all of a list, then each half, each quarter, and so on down to single items.
@@ -32,6 +33,10 @@ fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
 
 fn remove_settings(binaries: &mut BinariesConfig, run: Range<usize>) {
     binaries.settings.drain(run);
+}
+
+fn remove_failpoints(binaries: &mut BinariesConfig, run: Range<usize>) {
+    binaries.failpoints.drain(run);
 }
 
 fn remove_groups(binaries: &mut BinariesConfig, run: Range<usize>) {
@@ -52,6 +57,7 @@ mod tests {
     fn repeated_shrinking_leaves_the_settings_that_a_failure_needs() {
         let target = TargetConfig::Binaries(BinariesConfig {
             settings: (0..7).map(|it| format!("k{it}=1").parse().expect("a setting")).collect(),
+            failpoints: ["a=panic", "b=yield"].map(|it| it.parse().expect("valid")).into(),
             stress: Some(Stress::default()),
             ..BinariesConfig::default()
         });
@@ -63,11 +69,13 @@ mod tests {
         let fails = |plan: &Plan| {
             ["k1", "k6"].iter().all(|key| keys(plan).iter().any(|it| it == key))
                 && plan.config.target.stress_groups().contains(&needed)
+                && plan.config.target.failpoints().iter().any(|it| it.name == "b")
         };
         while let Some(simpler) = fewer(&plan).into_iter().find(fails) {
             plan = simpler;
         }
         assert_eq!(keys(&plan), ["k1", "k6"]);
         assert_eq!(plan.config.target.stress_groups(), [needed]);
+        assert_eq!(plan.config.target.failpoints().len(), 1);
     }
 }

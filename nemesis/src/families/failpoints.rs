@@ -1,0 +1,303 @@
+//! The fault `failpoint`: a delay or a crash at a named place in one store, and the changes of
+//! regions that lead the store through that place.
+//!
+//! Afterwards the store is made the leader, so that clients read the state that it was left with.
+
+use crate::{
+    action::{Action, Whom},
+    capability::Capability,
+    disturb::{Aim, Disturbing},
+    disturbance::Disturbance,
+    draw::Draw,
+    failpoint::{Failpoint, Trigger},
+    injection::{Ended, Injection},
+    select::{choose_move, choose_neighbours},
+    shared_state::{Down, SharedState},
+    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
+    target::{Region, StoreId},
+};
+use histories::{FaultEvent, FaultStep, fault::field};
+use rand::seq::IndexedRandom;
+use std::{collections::BTreeSet, time::Duration};
+
+/// The delays: within a request, around a heartbeat, and beyond the fast profile's lease and
+/// election timeout.
+const DELAYS_MS: [u64; 5] = [10, 50, 300, 1_200, 2_500];
+/// The number of times that a trigger is repeated. A delay shows in the log at the second pass.
+const ROUNDS_MAX: u32 = 4;
+/// The time in which the workload must reach a point.
+const LOAD_HITS_WITHIN: Duration = Duration::from_secs(10);
+/// The time in which a hit shows in the log after its trigger.
+const LOGGED_WITHIN: Duration = Duration::from_secs(1);
+/// The same for a panic, whose backtrace is resolved first.
+const PANIC_LOGGED_WITHIN: Duration = Duration::from_secs(5);
+/// The time in which another pass runs into a hot point that is set to pause.
+const NEXT_PASS_WITHIN_MS: u64 = 200;
+/// The time for which a store lags, so that a short Raft log is compacted past it.
+const LAG_MS: u64 = 2_000;
+/// The number of regions that a store is made to lead afterwards.
+const LED_REGIONS_MAX: usize = 3;
+/// The time in which PD replaces a removed peer.
+const PEER_RETURNS_WITHIN: Duration = Duration::from_secs(20);
+
+pub(super) const FAILPOINT: FaultSpec = FaultSpec {
+    name: "failpoint",
+    description: "Delays or crashes one store at a failpoint, and causes the split, merge, \
+                  snapshot or leader transfer that passes through it.",
+    family: Family::Process,
+    requires: &[Capability::Binaries, Capability::Failpoints],
+    topology: Topology::replicas(3),
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 8, guided: (Layer::Ambient, 8), nightly: false },
+    confirmed_by: Confirmation::Failpoint,
+    draw,
+};
+
+fn draw(draw: &mut Draw<'_>) -> Action {
+    let requests = draw.config.requests;
+    let reached: Vec<_> = Failpoint::ALL.iter().filter(|it| it.is_reached_by(requests)).collect();
+    let point = *reached[draw.between(0, reached.len() as u64 - 1) as usize];
+    let crash = point.crashes && draw.chance(0.4);
+    let delay_ms = DELAYS_MS[draw.between(0, DELAYS_MS.len() as u64 - 1) as usize];
+    let whom = match point.trigger {
+        Trigger::Load(Whom::Leader) | Trigger::Transfer => Whom::Leader,
+        Trigger::Snapshot => Whom::One,
+        Trigger::Load(_) | Trigger::Split | Trigger::Merge => draw.leader_or_one(),
+    };
+    let delay_ms = (!crash).then_some(delay_ms);
+    Action::Failpoint { point, whom, delay_ms, length_ms: draw.length_ms }
+}
+
+impl Injection {
+    pub(super) async fn failpoint(
+        &mut self,
+        point: Failpoint,
+        whom: Whom,
+        delay_ms: Option<u64>,
+        length_ms: u64,
+    ) -> Result<(), Ended> {
+        let set = Disturbing::new(Aim::Store(whom), move |site| {
+            Some(Disturbance::Failpoint { store: site.store()?, point, delay_ms })
+        });
+        let stores = self.begin_disturbance(set, length_ms).await?;
+        let Some(&store) = stores.first() else { return Ok(()) };
+        if point.is_hot() {
+            self.await_effect(LOAD_HITS_WITHIN).await?;
+            self.hold(if delay_ms.is_some() { length_ms } else { NEXT_PASS_WITHIN_MS }).await?;
+        } else {
+            let within = if delay_ms.is_some() { LOGGED_WITHIN } else { PANIC_LOGGED_WITHIN };
+            for round in 0..ROUNDS_MAX {
+                // PD rejects a request while a peer is behind, which is what the point causes.
+                match self.trigger(point.trigger, store, round).await {
+                    Err(Ended::Error(error)) => tracing::debug!(%error, "a trigger failed"),
+                    other => other?,
+                }
+                if self.await_effect(within).await? {
+                    break;
+                }
+            }
+        }
+        self.end_disturbance().await?;
+        if point.trigger == Trigger::Snapshot {
+            // A peer that crashed in its first snapshot is still a learner.
+            let target = &self.shared.target;
+            let is_promoted = || async move {
+                let regions = target.regions().await.ok()?;
+                regions.iter().all(|region| !region.learners.contains(&store)).then_some(())
+            };
+            self.shared.until(PEER_RETURNS_WITHIN, is_promoted).await?;
+        }
+        self.let_lead(store).await
+    }
+
+    /// Makes a store the leader of the first few regions in which it votes.
+    pub(super) async fn let_lead(&mut self, store: StoreId) -> Result<(), Ended> {
+        let regions = self.shared.target.regions().await.unwrap_or_default();
+        let follows = |it: &&Region| it.voters.contains(&store) && it.leader != Some(store);
+        for region in regions.iter().filter(follows).take(LED_REGIONS_MAX) {
+            self.lead(region.id, store).await?;
+        }
+        Ok(())
+    }
+
+    async fn trigger(&mut self, trigger: Trigger, store: StoreId, round: u32) -> Result<(), Ended> {
+        let region = self.region_on(store).await?;
+        match trigger {
+            Trigger::Load(_) => Ok(()),
+            Trigger::Split => self.split_region(&region).await,
+            Trigger::Merge => self.merge_on(store, &region).await,
+            Trigger::Transfer => {
+                self.lead(region.id, store).await?;
+                self.hold(NEXT_PASS_WITHIN_MS).await?;
+                self.hand_over(store, &region).await
+            }
+            Trigger::Snapshot => {
+                if region.leader == Some(store) {
+                    self.hand_over(store, &region).await?;
+                }
+                if round == 0 {
+                    self.lag(store).await
+                } else {
+                    self.recreate_peer(store, &region).await
+                }
+            }
+        }
+    }
+
+    /// Draws a region with a leader and with a voter on the store.
+    async fn region_on(&mut self, store: StoreId) -> Result<Region, Ended> {
+        self.find(|_, regions, random| {
+            let fits = |it: &&Region| it.leader.is_some() && it.voters.contains(&store);
+            let regions: Vec<&Region> = regions.iter().filter(fits).collect();
+            regions.choose(random).map(|region| (*region).clone())
+        })
+        .await
+    }
+
+    async fn hand_over(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
+        let down = self.shared.down();
+        match region.voters.iter().find(|it| **it != store && !down.contains(it)) {
+            Some(other) => self.lead(region.id, *other).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Merges two regions of the store. If it has no two neighbours, one is split first.
+    async fn merge_on(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
+        let pair = |shared: &SharedState, regions: &[Region], random: &mut _| {
+            let mut regions = regions.to_vec();
+            regions.retain(|region| region.voters.contains(&store));
+            choose_neighbours(&regions, &others_down(shared, store), true, random)
+        };
+        if self.find(|shared, regions, random| Some(pair(shared, regions, random))).await?.is_none()
+        {
+            self.split_region(region).await?;
+        }
+        let (source, target) = self.find(pair).await?;
+        self.merge_into(&source, &target).await.map(drop)
+    }
+
+    /// Pauses the store for a while. With small log limits its peers then need snapshots, which
+    /// replace data that they were serving.
+    async fn lag(&mut self, store: StoreId) -> Result<(), Ended> {
+        let region = self.region_on(store).await?;
+        // The failpoint keeps other faults away from the store.
+        self.shared.note_paused(&[store]);
+        self.taken.push((store, Down::Paused));
+        self.hurt(Down::Paused, &region, &[store], LAG_MS).await?;
+        self.hold(LAG_MS).await?;
+        self.heal(Down::Paused, &[store]).await
+    }
+
+    /// Moves the store's peer away and back. Without a spare store it is removed, and PD adds it
+    /// again.
+    async fn recreate_peer(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
+        let stores: Vec<StoreId> =
+            self.shared.target.stores().await?.iter().map(|store| store.id).collect();
+        let spare = |shared: &SharedState, _: &[Region], random: &mut _| {
+            Some(choose_move(std::slice::from_ref(region), &stores, &BTreeSet::new(), random))
+                .filter(|_| others_down(shared, store).is_empty())
+        };
+        if let Some((_, _, spare)) = self.find(spare).await? {
+            self.move_peer(region, store, spare).await?;
+            return self.move_peer(region, spare, store).await;
+        }
+        // Two voters of which one is lost for ever would never serve again.
+        if region.voters.len() < 3 || !region.voters.iter().all(|it| stores.contains(it)) {
+            return Err(Ended::Error(format!("region {} has too few voters", region.id)));
+        }
+        let step = FaultEvent::new(FaultStep::MoveReplica).with(field::REGION, region.id);
+        self.begin(step.clone().with(field::FROM, store).with(field::TO, store));
+        let removed = self.remove_and_await_peer(store, region).await;
+        let mut ended = step;
+        if let Ok(true) = removed {
+            let effect = format!("the peer of region {} on store-{store} was removed", region.id);
+            ended.set(field::CHANGED, effect);
+        }
+        self.complete(ended);
+        removed.map(drop)
+    }
+
+    /// Removes a peer, and waits until it is back or the store has crashed at its failpoint.
+    /// Returns false if the peer was not removed.
+    async fn remove_and_await_peer(&self, store: StoreId, region: &Region) -> Result<bool, Ended> {
+        let (target, id) = (&self.shared.target, region.id);
+        target.remove_replica(id, store).await?;
+        let has_voter = || async move {
+            let regions = target.regions().await.ok()?;
+            Some(regions.iter().find(|it| it.id == id)?.voters.contains(&store))
+        };
+        let is_gone = || async move { (has_voter().await == Some(false)).then_some(()) };
+        if self.await_operator(&[id], PEER_RETURNS_WITHIN, is_gone).await?.is_none() {
+            return Ok(false);
+        }
+        let crashes =
+            matches!(self.disturbance, Some(Disturbance::Failpoint { delay_ms: None, .. }));
+        let fault = self.record.fault;
+        let is_back = || async move {
+            if crashes && target.has_taken_effect(fault).await == Ok(true) {
+                return Some(());
+            }
+            has_voter().await?.then_some(())
+        };
+        self.shared.until(PEER_RETURNS_WITHIN, is_back).await?;
+        Ok(true)
+    }
+}
+
+/// The stores that other faults have taken.
+fn others_down(shared: &SharedState, own: StoreId) -> BTreeSet<StoreId> {
+    let mut down = shared.down();
+    down.remove(&own);
+    down
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Action, Failpoint, Faults, Requests, ScheduleConfig, schedule};
+    use std::collections::BTreeSet;
+
+    fn drawn(requests: Requests) -> BTreeSet<(&'static str, bool)> {
+        let config = ScheduleConfig {
+            faults: Faults::parse(&["failpoint"]).expect("known"),
+            replicas: 3,
+            interval_ms: 100,
+            pause_ms_min: 100,
+            pause_ms_max: 100,
+            drift_ppm_max: 0,
+            all_clocks: false,
+            requests,
+            duration_ms: 300_000,
+            seed: 1,
+        };
+        let point = |action| match action {
+            Action::Failpoint { point, delay_ms, .. } => (point.name(), delay_ms.is_none()),
+            other => panic!("{other:?}"),
+        };
+        schedule(&config).into_iter().map(|fault| point(fault.what)).collect()
+    }
+
+    #[test]
+    fn only_points_that_the_workload_reaches_are_drawn() {
+        let all = drawn(Requests {
+            compare_and_swap: true,
+            transactions: true,
+            async_commit: true,
+            pessimistic_locks: true,
+        });
+        for point in Failpoint::ALL {
+            assert!(all.contains(&(point.name(), false)), "{point:?}");
+            assert_eq!(all.contains(&(point.name(), true)), point.crashes, "{point:?}");
+        }
+        let raw = drawn(Requests::default());
+        assert!(raw.contains(&("apply_before_split", true)));
+        assert!(!raw.contains(&("before-set-lock-in-memory", false)));
+    }
+
+    #[test]
+    fn a_plan_cannot_name_another_point() {
+        assert!(serde_json::from_str::<Failpoint>("\"destroy_peer\"").is_ok());
+        assert!(serde_json::from_str::<Failpoint>("\"../config\"").is_err());
+    }
+}
