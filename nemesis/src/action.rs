@@ -3,7 +3,10 @@
 //!
 //! Stores are not named here: a role is resolved to stores when the fault is injected.
 
-use crate::{failpoint::Failpoint, families::FaultKind};
+use crate::{
+    failpoint::Failpoint,
+    families::{FaultKind, Operation},
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -336,6 +339,13 @@ pub enum Action {
         /// The time for which a point that the workload passes keeps delaying, milliseconds.
         length_ms: u64,
     },
+    /// Perform an operation of an administrator.
+    Operate {
+        /// The operation.
+        operation: Operation,
+        /// The time between two of its steps, milliseconds.
+        length_ms: u64,
+    },
 }
 
 /// One fault of a schedule.
@@ -428,6 +438,7 @@ impl Action {
             | Self::PausePd { length_ms, .. }
             | Self::KillPd { length_ms, .. }
             | Self::Failpoint { length_ms, .. }
+            | Self::Operate { length_ms, .. }
             | Self::AbandonTransactions { length_ms } => Some(length_ms),
             Self::TransferLeader
             | Self::MoveReplica

@@ -6,6 +6,7 @@
 use crate::{
     action::Shape,
     failpoint::Failpoint,
+    families::Operation,
     target::{Pds, Region, StoreId},
 };
 pub use histories::fault::field::NetworkPlace;
@@ -162,6 +163,13 @@ pub enum Disturbance {
         /// The delay; `None` = a crash.
         delay_ms: Option<u64>,
     },
+    /// An operation of an administrator is under way.
+    Operation {
+        /// The operation.
+        operation: Operation,
+        /// The store; `None` = one that does not exist yet.
+        store: Option<StoreId>,
+    },
 }
 
 impl Disturbance {
@@ -189,6 +197,7 @@ impl Disturbance {
             Self::PdKilled(_) => (FaultStep::KillPd, FaultStep::StartPd),
             Self::AbandonTransactions => (FaultStep::StartAbandoning, FaultStep::StopAbandoning),
             Self::Failpoint { .. } => (FaultStep::StartFailpoint, FaultStep::StopFailpoint),
+            Self::Operation { .. } => (FaultStep::StartOperation, FaultStep::StopOperation),
         }
     }
 
@@ -220,6 +229,9 @@ impl Disturbance {
             }
             Self::CpuPressure { percent, .. } => step.with(field::PERCENT, percent),
             Self::DiskAlmostFull { .. } => step.with(field::ALMOST, true),
+            Self::Operation { operation, .. } => {
+                step.with(field::OPERATION, operation.name().to_owned())
+            }
             Self::Failpoint { point, delay_ms, .. } => step
                 .with(field::FAILPOINT, point.name().to_owned())
                 .with(field::DELAY_MS_MAX, delay_ms),
@@ -259,6 +271,7 @@ impl Disturbance {
             | Self::Frozen { store }
             | Self::Failpoint { store, .. }
             | Self::MemoryPressure { store } => Some(*store),
+            Self::Operation { operation, store } if operation.takes_store() => *store,
             _ => None,
         }
     }
@@ -272,6 +285,7 @@ impl Disturbance {
             | Self::DiskAlmostFull { store }
             | Self::Failpoint { store, .. }
             | Self::FlippedBit { store } => Some(*store),
+            Self::Operation { operation, store } if operation.takes_store() => *store,
             _ => None,
         }
     }

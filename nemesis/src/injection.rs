@@ -50,7 +50,7 @@ pub(crate) async fn inject(
 pub(crate) struct Injection {
     pub(crate) shared: Arc<SharedState>,
     pub(crate) record: FaultRecord,
-    random: ChaCha8Rng,
+    pub(crate) random: ChaCha8Rng,
     /// The stores that this fault has down now.
     pub(crate) taken: Vec<(StoreId, Down)>,
     /// The current disturbance of this fault.

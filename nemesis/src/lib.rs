@@ -42,7 +42,7 @@ pub use capability::{Capability, DisksToHurt, Possible};
 pub use deprecated::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
-pub use families::FaultKind;
+pub use families::{FaultKind, Operation};
 pub use faults::{Faults, FaultsError, did_you_mean};
 pub use injection::StepRequest;
 pub use journal::{HealReport, JournalError, heal, left_paused};

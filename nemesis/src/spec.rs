@@ -48,6 +48,8 @@ pub enum Family {
     Pd,
     /// The tester's clients.
     Client,
+    /// The operations of an administrator.
+    Operation,
 }
 
 impl Family {
@@ -61,6 +63,7 @@ impl Family {
             Self::Clock => "Clock",
             Self::Pd => "PD",
             Self::Client => "Client",
+            Self::Operation => "Maintenance",
         }
     }
 }

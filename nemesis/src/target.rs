@@ -7,7 +7,9 @@
 
 #![expect(clippy::disallowed_types, reason = "the time of a signal to a real process")]
 
-use crate::{action::DiskErrors, disturbance::Disturbance, process::ProcessState};
+use crate::{
+    action::DiskErrors, disturbance::Disturbance, families::Operation, process::ProcessState,
+};
 use serde::Serialize;
 use std::{pin::Pin, sync::Arc, time::Instant};
 use thiserror::Error;
@@ -229,6 +231,11 @@ pub trait Target: Send + Sync {
     /// Disturbs network, disks, clocks or PD on behalf of a fault.
     fn disturb(&self, _fault: usize, _what: Disturbance) -> Pending<'_, ()> {
         Box::pin(async { Err(TargetError::Unsupported("disturb network, disks, clocks or PD")) })
+    }
+
+    /// Checks that an operation makes sense and is safe now. The error gives the reason if not.
+    fn may_operate(&self, _operation: Operation, _store: Option<StoreId>) -> Pending<'_, ()> {
+        Box::pin(async { Err(TargetError::Unsupported("perform an administrator's operations")) })
     }
 
     /// Returns true once a fault's disturbance has had the effect that the fault waits for.

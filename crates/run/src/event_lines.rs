@@ -80,7 +80,14 @@ fn failpoint(invoked: &FaultEvent) -> Option<String> {
     Some(format!("set {} to {effect} at {}", hurt(invoked), invoked.get(field::FAILPOINT)?))
 }
 
+/// Returns the line for an operation that begins.
+fn operation(invoked: &FaultEvent) -> Option<String> {
+    let store = if invoked.stores().is_empty() { "a store".to_owned() } else { names(invoked) };
+    Some(format!("began to {} {store}", invoked.get(field::OPERATION)?))
+}
+
 /// Returns a step in words. `affected` names the stores of its fault.
+#[expect(clippy::too_many_lines, reason = "one arm for each step")]
 fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
     let affected = if affected.is_empty() { "PD" } else { affected };
     let region = invoked.get(field::REGION);
@@ -139,6 +146,10 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::StartMemoryPressure => format!("no more memory for {}", hurt(invoked)),
         FaultStep::StartFailpoint => failpoint(invoked)?,
         FaultStep::StopFailpoint => ended("removed the failpoint", seen),
+        FaultStep::StartOperation => operation(invoked)?,
+        FaultStep::StopOperation => {
+            seen.get(field::TOUCHED).unwrap_or_else(|| "the operation had no effect".to_owned())
+        }
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
         FaultStep::StopMemoryPressure => ended("the store gets memory again", seen),

@@ -9,6 +9,7 @@ use crate::{
     clocks::Clocks,
     exits::{IncarnationLog, ProcessExit},
     groups::Group,
+    local_cluster::LocalCluster,
     network::Network,
     small_disks::SmallDisk,
 };
@@ -62,6 +63,11 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
 
     /// Starts killed stores again: same address, same data. Stores that run are left as they are.
     fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
+
+    /// The cluster itself, if its processes were started here.
+    fn local(&mut self) -> Option<&mut LocalCluster> {
+        None
+    }
 
     /// The network between the processes, if it can be disturbed.
     fn network(&self) -> Option<Arc<Network>> {

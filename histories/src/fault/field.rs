@@ -105,6 +105,8 @@ fields! {
     WALL_OFFSET_MS "wall_offset_ms" i64 = Json::as_i64;
     /// The name of a failpoint.
     FAILPOINT "failpoint" String = text;
+    /// The verb of an administrator's operation: `restart`.
+    OPERATION "operation" String = text;
     /// The observed effect of a disturbance, in words.
     TOUCHED "touched" String = text;
 

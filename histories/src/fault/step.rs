@@ -119,6 +119,10 @@ steps! {
     StartFailpoint "start-failpoint" Disturbs,
     /// The failpoint is removed, by a restart if it was set to crash.
     StopFailpoint "stop-failpoint" Restores,
+    /// An operation of an administrator begins, such as a graceful restart.
+    StartOperation "start-operation" Disturbs,
+    /// The operation is completed.
+    StopOperation "stop-operation" Restores,
     /// PD is paused.
     PausePd "pause-pd" Disturbs,
     /// PD is resumed.

@@ -11,9 +11,12 @@ mod disk;
 mod failpoints;
 mod merges;
 mod network;
+mod operations;
 mod pd;
 mod process;
 mod region;
+
+pub use operations::Operation;
 
 use crate::{
     action::{Action, DiskErrors},
@@ -75,6 +78,7 @@ fault_kinds! {
     HungPdDisk = disk::HUNG_PD_DISK,
     FlipBit = disk::FLIP_BIT,
     Failpoint = failpoints::FAILPOINT,
+    RollingRestart = operations::ROLLING_RESTART,
 }
 
 impl Injection {
@@ -153,6 +157,10 @@ impl Injection {
             Action::PausePd { leader, .. } => pd::pause(leader),
             Action::KillPd { leader, .. } => pd::kill(leader),
             Action::TransferPdLeader => return self.transfer_pd_leader().await,
+
+            Action::Operate { operation, length_ms } => {
+                return self.operate(operation, length_ms).await;
+            }
 
             Action::AbandonTransactions { .. } => {
                 Disturbing::everywhere(Disturbance::AbandonTransactions)

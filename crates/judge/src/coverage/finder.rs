@@ -342,7 +342,10 @@ fn sent_away(step: &FaultEvent) -> Vec<u64> {
         step.step,
         FaultStep::StartFreeze | FaultStep::StartHungDisk | FaultStep::StartFlipBit
     );
-    if is_out || step.step.kind() == StepKind::Hurts {
+    let is_stopped = step
+        .get(field::OPERATION)
+        .is_some_and(|it| matches!(&*it, "restart" | "upgrade" | "replace"));
+    if is_out || is_stopped || step.step.kind() == StepKind::Hurts {
         return stores;
     }
     let cuts = step.get(field::CUTS).unwrap_or_default();

@@ -233,6 +233,7 @@ fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
         | Disturbance::PdPaused(_)
         | Disturbance::PdKilled(_)
         | Disturbance::Failpoint { .. }
+        | Disturbance::Operation { .. }
         | Disturbance::AbandonTransactions => 0,
     }
 }
@@ -311,7 +312,9 @@ impl InForce {
             Disturbance::FlippedBit { .. } => {
                 format!("{} a flipped bit", counted(met, "read", "returned", "returned"))
             }
-            Disturbance::AbandonTransactions | Disturbance::Failpoint { .. } => return None,
+            Disturbance::AbandonTransactions
+            | Disturbance::Failpoint { .. }
+            | Disturbance::Operation { .. } => return None,
             Disturbance::PdPaused(place) | Disturbance::PdKilled(place) => {
                 let how = match simulation.pd_state(member(*place)) {
                     SimulatedProcessState::Running => return None,

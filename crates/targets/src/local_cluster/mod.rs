@@ -17,6 +17,7 @@ mod cluster_file;
 mod disk_faults;
 mod exits;
 mod launcher;
+mod maintenance;
 mod pd_repair;
 mod startup;
 

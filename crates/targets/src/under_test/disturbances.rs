@@ -91,6 +91,9 @@ impl UnderTest {
             Disturbance::Failpoint { store, point, delay_ms } => {
                 return self.set_failpoint(fault, store, point, delay_ms).await;
             }
+            Disturbance::Operation { operation, store } => {
+                return self.begin_operation(fault, operation, store).await;
+            }
             Disturbance::AbandonTransactions => {
                 self.abandoning.begin(fault);
                 return Ok(());
@@ -192,6 +195,9 @@ impl UnderTest {
         else {
             if self.is_failpoint_hit(fault).is_some() {
                 return self.end_failpoint(fault).await;
+            }
+            if self.operations.has(fault) {
+                return self.complete_operation(fault).await;
             }
             if self.abandoning.has(fault) {
                 return Ok(self.abandoning.end(fault));

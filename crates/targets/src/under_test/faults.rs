@@ -10,8 +10,9 @@ use client::pd_http::{PdHttpError, PdRegion};
 use disk::Lost;
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, PausedProcesses, Pds, Pending, ProcessIdentity,
-    ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId, Target, TargetError,
+    Capabilities, DiskErrors, Disturbance, Operation, PausedProcesses, Pds, Pending,
+    ProcessIdentity, ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId,
+    Target, TargetError,
 };
 use std::{
     sync::{
@@ -262,6 +263,10 @@ impl Target for UnderTest {
 
     fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
         Box::pin(self.begin_disturbance(fault, what))
+    }
+
+    fn may_operate(&self, operation: Operation, store: Option<StoreId>) -> Pending<'_, ()> {
+        Box::pin(self.check_operation(operation, store))
     }
 
     fn has_taken_effect(&self, fault: usize) -> Pending<'_, bool> {

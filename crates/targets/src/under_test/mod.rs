@@ -10,6 +10,7 @@ mod failpoints;
 mod faults;
 mod full_disks;
 mod late_exits;
+mod operations;
 
 use super::{
     attached::AttachedCluster,
@@ -80,6 +81,7 @@ pub struct UnderTest {
     pd_processes: Mutex<Vec<Option<ProcessIdentity>>>,
     disturbances: Disturbances,
     failpoints: failpoints::Failpoints,
+    operations: operations::Operations,
     /// The network between the processes, where it can be disturbed, and that of the one client
     /// that can be cut off.
     network: Arc<Network>,
@@ -350,6 +352,7 @@ impl UnderTest {
             pd_processes,
             disturbances: Disturbances::default(),
             failpoints: failpoints::Failpoints::default(),
+            operations: operations::Operations::default(),
             network,
             clocks,
             disks,

@@ -1,0 +1,45 @@
+//! What an administrator does to the processes of a local cluster.
+
+use super::LocalCluster;
+use crate::UnderTestError;
+use nix::sys::signal::Signal;
+use std::{
+    os::unix::process::ExitStatusExt,
+    time::{Duration, Instant},
+};
+
+/// The time in which a store must exit on SIGTERM. By default TiKV spends up to 20 s on moving its
+/// leaders away.
+const EXITS_WITHIN: Duration = Duration::from_mins(1);
+const POLL: Duration = Duration::from_millis(20);
+
+impl LocalCluster {
+    /// Terminates a store with SIGTERM. Returns the time that it took to exit cleanly; `None` if it
+    /// crashed instead, or had to be killed.
+    pub(crate) fn stop_store(&mut self, id: u64) -> Result<Option<Duration>, UnderTestError> {
+        self.notice_ended();
+        let Some(slot) = self.stores.get_mut(&id) else { return Ok(None) };
+        let Some(mut process) = slot.process.take() else { return Ok(None) };
+        let begun = Instant::now();
+        process.ask_to_end();
+        let status = loop {
+            match process.ended() {
+                None if begun.elapsed() < EXITS_WITHIN => std::thread::sleep(POLL),
+                status => break status.or_else(|| process.kill()),
+            }
+        };
+        slot.incarnation.outlived_fault = false;
+        match status {
+            // A store that has only just started has no handler for the signal yet.
+            Some(status)
+                if !status.success() && status.signal() != Some(Signal::SIGTERM as i32) =>
+            {
+                slot.died(status);
+            }
+            _ => slot.killed(),
+        }
+        self.launcher.close(slot.number);
+        self.write_cluster_file()?;
+        Ok(status.filter(std::process::ExitStatus::success).map(|_| begun.elapsed()))
+    }
+}

@@ -1,0 +1,104 @@
+//! Executes the operations of an administrator on a cluster that was started here.
+//!
+//! An operation has a beginning and a completion. Healing calls the completion, also when the run
+//! ends early, and calls it again if it fails, so it must be safe to repeat.
+
+use super::{UnderTest, faults::failed};
+use crate::{UnderTestError, local_cluster::LocalCluster, locks::lock};
+use nemesis::{Operation, ProcessState, StoreId, TargetError};
+use std::{collections::BTreeMap, sync::Mutex};
+
+/// The operations under way, by fault.
+#[derive(Debug, Default)]
+pub(super) struct Operations(Mutex<BTreeMap<usize, UnderWay>>);
+
+#[derive(Debug, Clone)]
+struct UnderWay {
+    operation: Operation,
+    store: StoreId,
+    /// What the beginning achieved, in words; `None` = nothing.
+    achieved: Option<String>,
+}
+
+impl Operations {
+    pub(super) fn has(&self, fault: usize) -> bool {
+        lock(&self.0).contains_key(&fault)
+    }
+}
+
+impl UnderTest {
+    pub(super) async fn check_operation(
+        &self,
+        operation: Operation,
+        store: Option<StoreId>,
+    ) -> Result<(), TargetError> {
+        if let Some(store) = store.filter(|store| !lock(&self.places).contains_key(store)) {
+            return Err(TargetError::NoSuchStore(store));
+        }
+        match operation {
+            Operation::Restart => self.on_local(|_| Ok(())).await,
+        }
+    }
+
+    pub(super) async fn begin_operation(
+        &self,
+        fault: usize,
+        operation: Operation,
+        store: Option<StoreId>,
+    ) -> Result<(), TargetError> {
+        self.check_operation(operation, store).await?;
+        let note = |store, achieved| {
+            lock(&self.operations.0).insert(fault, UnderWay { operation, store, achieved });
+        };
+        let store = store.ok_or_else(|| failed("the operation names no store"))?;
+        // Noted first, so that a half-done operation is completed too.
+        note(store, None);
+        let achieved = match operation {
+            Operation::Restart => self.stop_store(store).await?,
+        };
+        note(store, achieved);
+        Ok(())
+    }
+
+    /// Completes a fault's operation, and returns its result in words; `None` = it had none.
+    pub(super) async fn complete_operation(
+        &self,
+        fault: usize,
+    ) -> Result<Option<String>, TargetError> {
+        let Some(under_way) = lock(&self.operations.0).get(&fault).cloned() else {
+            return Ok(None);
+        };
+        let UnderWay { operation, store, achieved } = under_way;
+        let result = match operation {
+            Operation::Restart => {
+                let runs = self.start_stopped(store).await?;
+                achieved.filter(|_| runs).map(|stopped| stopped + " and was restarted")
+            }
+        };
+        lock(&self.operations.0).remove(&fault);
+        Ok(result)
+    }
+
+    /// Terminates a store. Returns its clean exit in words, if it had one.
+    async fn stop_store(&self, store: StoreId) -> Result<Option<String>, TargetError> {
+        // A store that shuts down waits for PD, and nothing could start PD meanwhile.
+        let _pd_runs = self.disturbances.with_pd().await?;
+        let took = self.on_local(move |cluster| cluster.stop_store(store)).await?;
+        Ok(took.map(|it| format!("store-{store} exited {:.1} s after SIGTERM", it.as_secs_f64())))
+    }
+
+    /// Starts a stopped store. Returns false if a disk fault keeps it down.
+    async fn start_stopped(&self, store: StoreId) -> Result<bool, TargetError> {
+        self.restart(store).await?;
+        Ok(self.process_of(store).is_some_and(|it| it.state() != ProcessState::Gone))
+    }
+
+    pub(super) async fn on_local<T: Send + 'static>(
+        &self,
+        act: impl FnOnce(&mut LocalCluster) -> Result<T, UnderTestError> + Send + 'static,
+    ) -> Result<T, TargetError> {
+        let done = self.with_processes(|cluster, _| cluster.local().map(act)).await;
+        let unsupported = TargetError::Unsupported("operate stores that it did not start");
+        done.map_err(failed)?.ok_or(unsupported)?.map_err(failed)
+    }
+}

@@ -1,0 +1,96 @@
+//! Operations that people perform on a running cluster.
+//!
+//! The target executes each [`Operation`] on one store and reports its result. This file chooses
+//! the stores, and afterwards lets them lead, so that clients read what the operation left there.
+
+use crate::{
+    action::Action,
+    capability::Capability,
+    disturb::{Aim, Disturbing},
+    disturbance::Disturbance,
+    injection::{Ended, Injection},
+    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
+    target::StoreId,
+};
+use rand::seq::SliceRandom;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// An operation on one store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Operation {
+    /// Terminate the store with SIGTERM, and start it again.
+    Restart,
+}
+
+impl Operation {
+    /// Returns the verb for a history.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Restart => "restart",
+        }
+    }
+
+    /// Returns true if the store is out of service meanwhile, so that other faults must avoid it.
+    pub(crate) fn takes_store(self) -> bool {
+        matches!(self, Self::Restart)
+    }
+}
+
+pub(super) const ROLLING_RESTART: FaultSpec = FaultSpec {
+    name: "rolling-restart",
+    description: "Terminates each store in turn with SIGTERM, and restarts it.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 2, guided: (Layer::Outage, 1), nightly: false },
+    confirmed_by: Confirmation::Measured("a clean exit and a new process"),
+    draw: |draw| Action::Operate { operation: Operation::Restart, length_ms: draw.length_ms },
+};
+
+impl Injection {
+    pub(super) async fn operate(
+        &mut self,
+        operation: Operation,
+        length_ms: u64,
+    ) -> Result<(), Ended> {
+        match operation {
+            Operation::Restart => self.roll(operation, length_ms).await,
+        }
+    }
+
+    /// Executes an operation on every store in turn, with this time between two stores.
+    async fn roll(&mut self, operation: Operation, between_ms: u64) -> Result<(), Ended> {
+        let mut stores = self.store_ids().await?;
+        stores.shuffle(&mut self.random);
+        let mut obstacle = None;
+        for store in stores {
+            if let Err(error) = self.shared.target.may_operate(operation, Some(store)).await {
+                obstacle = Some(error);
+                continue;
+            }
+            if self.record.begun_ns.is_some() {
+                self.hold(between_ms).await?;
+            }
+            let shared = Arc::clone(&self.shared);
+            let on_store = Disturbing::new(Aim::Cluster, move |site| {
+                site.victims = vec![store];
+                let is_free = !shared.down().contains(&store);
+                is_free.then_some(Disturbance::Operation { operation, store: Some(store) })
+            });
+            self.begin_disturbance(on_store, 0).await?;
+            self.end_disturbance().await?;
+            // A store can lead only once it has caught up, so this also waits for that.
+            self.let_lead(store).await?;
+        }
+        obstacle.filter(|_| self.record.begun_ns.is_none()).map_or(Ok(()), |it| Err(it.into()))
+    }
+
+    async fn store_ids(&self) -> Result<Vec<StoreId>, Ended> {
+        Ok(self.shared.target.stores().await?.iter().map(|store| store.id).collect())
+    }
+}
