@@ -25,6 +25,7 @@ generated! {
     eraftpb = "eraftpb": "The kind of a membership change.";
     raft_serverpb = "raft_serverpb": "What stores send each other.";
     tikvpb = "tikvpb": "A store's service.";
+    debugpb = "debugpb": "A store's debug service.";
     pdpb = "pdpb": "PD's service.";
     keyspacepb = "keyspacepb": "PD's service for keyspaces.";
     pd_peer = "pd_peer": "What the PDs of an embedded cluster tell each other.";

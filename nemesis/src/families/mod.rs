@@ -79,6 +79,7 @@ fault_kinds! {
     FlipBit = disk::FLIP_BIT,
     Failpoint = failpoints::FAILPOINT,
     RollingRestart = operations::ROLLING_RESTART,
+    Compact = operations::COMPACT,
 }
 
 impl Injection {

@@ -4,7 +4,7 @@
 //! the stores, and afterwards lets them lead, so that clients read what the operation left there.
 
 use crate::{
-    action::Action,
+    action::{Action, Whom},
     capability::Capability,
     disturb::{Aim, Disturbing},
     disturbance::Disturbance,
@@ -23,6 +23,8 @@ use std::sync::Arc;
 pub enum Operation {
     /// Terminate the store with SIGTERM, and start it again.
     Restart,
+    /// Compact the store's column families.
+    Compact,
 }
 
 impl Operation {
@@ -30,6 +32,7 @@ impl Operation {
     pub fn name(self) -> &'static str {
         match self {
             Self::Restart => "restart",
+            Self::Compact => "compact",
         }
     }
 
@@ -52,6 +55,19 @@ pub(super) const ROLLING_RESTART: FaultSpec = FaultSpec {
     draw: |draw| Action::Operate { operation: Operation::Restart, length_ms: draw.length_ms },
 };
 
+pub(super) const COMPACT: FaultSpec = FaultSpec {
+    name: "compact",
+    description: "Flushes and compacts all data of one store, as `tikv-ctl compact` does.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 2, guided: (Layer::Ambient, 2), nightly: false },
+    confirmed_by: Confirmation::Measured("new SST files for the workload's regions"),
+    draw: |_| Action::Operate { operation: Operation::Compact, length_ms: 0 },
+};
+
 impl Injection {
     pub(super) async fn operate(
         &mut self,
@@ -60,6 +76,7 @@ impl Injection {
     ) -> Result<(), Ended> {
         match operation {
             Operation::Restart => self.roll(operation, length_ms).await,
+            Operation::Compact => self.on_voter(operation, length_ms).await,
         }
     }
 
@@ -88,6 +105,20 @@ impl Injection {
             self.let_lead(store).await?;
         }
         obstacle.filter(|_| self.record.begun_ns.is_none()).map_or(Ok(()), |it| Err(it.into()))
+    }
+
+    /// Executes an operation on one voter, with this time between its beginning and completion.
+    async fn on_voter(&mut self, operation: Operation, length_ms: u64) -> Result<(), Ended> {
+        let on_voter = Disturbing::new(Aim::Store(Whom::One), move |site| {
+            Some(Disturbance::Operation { operation, store: Some(site.store()?) })
+        });
+        let stores = self.begin_disturbance(on_voter, length_ms).await?;
+        self.hold(length_ms).await?;
+        self.end_disturbance().await?;
+        for store in stores {
+            self.let_lead(store).await?;
+        }
+        Ok(())
     }
 
     async fn store_ids(&self) -> Result<Vec<StoreId>, Ended> {

@@ -3,6 +3,8 @@
 //! An operation has a beginning and a completion. Healing calls the completion, also when the run
 //! ends early, and calls it again if it fails, so it must be safe to repeat.
 
+mod compaction;
+
 use super::{UnderTest, faults::failed};
 use crate::{UnderTestError, local_cluster::LocalCluster, locks::lock};
 use nemesis::{Operation, ProcessState, StoreId, TargetError};
@@ -36,7 +38,7 @@ impl UnderTest {
             return Err(TargetError::NoSuchStore(store));
         }
         match operation {
-            Operation::Restart => self.on_local(|_| Ok(())).await,
+            Operation::Restart | Operation::Compact => self.on_local(|_| Ok(())).await,
         }
     }
 
@@ -55,6 +57,7 @@ impl UnderTest {
         note(store, None);
         let achieved = match operation {
             Operation::Restart => self.stop_store(store).await?,
+            Operation::Compact => self.compact(store).await?,
         };
         note(store, achieved);
         Ok(())
@@ -74,6 +77,7 @@ impl UnderTest {
                 let runs = self.start_stopped(store).await?;
                 achieved.filter(|_| runs).map(|stopped| stopped + " and was restarted")
             }
+            Operation::Compact => achieved,
         };
         lock(&self.operations.0).remove(&fault);
         Ok(result)
