@@ -72,7 +72,7 @@ pub fn describe(lost: &Lost) -> Option<String> {
 /// The disks of a cluster's stores, and of PD.
 #[derive(Debug, Default)]
 pub struct Disks {
-    disks: BTreeMap<NetworkPlace, Arc<Disk>>,
+    disks: Mutex<BTreeMap<NetworkPlace, Arc<Disk>>>,
     in_force: Mutex<BTreeMap<usize, InForce>>,
 }
 
@@ -100,7 +100,16 @@ pub struct EndedDisturbance {
 impl Disks {
     /// The disks by their owners.
     pub fn of(disks: BTreeMap<NetworkPlace, Arc<Disk>>) -> Self {
-        Self { disks, in_force: Mutex::default() }
+        Self { disks: Mutex::new(disks), in_force: Mutex::default() }
+    }
+
+    /// Adds the disks of new stores.
+    pub fn extend(&self, disks: BTreeMap<NetworkPlace, Arc<Disk>>) {
+        lock(&self.disks).extend(disks);
+    }
+
+    fn disk(&self, place: NetworkPlace) -> Option<Arc<Disk>> {
+        lock(&self.disks).get(&place).cloned()
     }
 
     /// Begins a fault's disturbance. Returns false if it is none of these disks.
@@ -112,7 +121,7 @@ impl Disks {
             | Disturbance::FlippedBit { store } => NetworkPlace::Store(store),
             _ => return false,
         };
-        let Some(disk) = self.disks.get(&place) else { return false };
+        let Some(disk) = self.disk(place) else { return false };
         let it = InForce { what: what.clone(), place, before: disk.counts(), is_over: false };
         let mut in_force = lock(&self.in_force);
         in_force.insert(fault, it);
@@ -131,7 +140,7 @@ impl Disks {
         let mut in_force = lock(&self.in_force);
         let it = in_force.get_mut(&fault)?;
         it.is_over = true;
-        let now = self.disks.get(&it.place)?.counts();
+        let now = self.disk(it.place)?.counts();
         let (count, description) = match &it.what {
             Disturbance::SlowDisk { times, .. } => {
                 (now.slowed - it.before.slowed, format!("took {times} times as long"))
@@ -159,7 +168,7 @@ impl Disks {
 
     /// Sets a disk to the sum of the disturbances in force.
     fn apply(&self, in_force: &BTreeMap<usize, InForce>, place: NetworkPlace) {
-        let Some(disk) = self.disks.get(&place) else { return };
+        let Some(disk) = self.disk(place) else { return };
         let mut sum = DiskCondition::HEALTHY;
         for it in in_force.values().filter(|it| it.place == place && !it.is_over) {
             match it.what {

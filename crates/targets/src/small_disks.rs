@@ -148,7 +148,7 @@ pub fn unmount(directory: &Path) -> io::Result<()> {
 /// The small disks of a cluster's stores.
 #[derive(Debug, Default)]
 pub struct SmallDisks {
-    disks: BTreeMap<StoreId, Arc<SmallDisk>>,
+    disks: Mutex<BTreeMap<StoreId, Arc<SmallDisk>>>,
     in_force: Mutex<BTreeMap<usize, InForce>>,
 }
 
@@ -165,7 +165,12 @@ struct InForce {
 impl SmallDisks {
     /// The disks by store.
     pub fn of(disks: BTreeMap<StoreId, Arc<SmallDisk>>) -> Self {
-        Self { disks, in_force: Mutex::default() }
+        Self { disks: Mutex::new(disks), in_force: Mutex::default() }
+    }
+
+    /// Adds the disks of new stores.
+    pub fn extend(&self, disks: BTreeMap<StoreId, Arc<SmallDisk>>) {
+        lock(&self.disks).extend(disks);
     }
 
     /// Begins a fault's disturbance; `None` = it is none of these disks.
@@ -174,7 +179,7 @@ impl SmallDisks {
         else {
             return None;
         };
-        let disk = self.disks.get(&store)?;
+        let disk = lock(&self.disks).get(&store)?.clone();
         // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.in_force).insert(fault, InForce { store, is_over: false, touched: None });
         Some(disk.fill(matches!(what, Disturbance::DiskAlmostFull { .. })))
@@ -185,7 +190,7 @@ impl SmallDisks {
     pub fn end(&self, fault: usize) -> Option<io::Result<EndedDisturbance>> {
         let mut in_force = lock(&self.in_force);
         let it = in_force.get(&fault)?;
-        let (store, disk) = (it.store, self.disks.get(&it.store)?);
+        let (store, disk) = (it.store, lock(&self.disks).get(&it.store)?.clone());
         let touched = if it.is_over {
             it.touched.clone()
         } else {

@@ -80,6 +80,7 @@ fault_kinds! {
     Failpoint = failpoints::FAILPOINT,
     RollingRestart = operations::ROLLING_RESTART,
     Compact = operations::COMPACT,
+    AddStore = operations::ADD_STORE,
 }
 
 impl Injection {

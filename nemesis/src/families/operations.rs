@@ -9,6 +9,7 @@ use crate::{
     disturb::{Aim, Disturbing},
     disturbance::Disturbance,
     injection::{Ended, Injection},
+    select::choose,
     spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::StoreId,
 };
@@ -25,6 +26,8 @@ pub enum Operation {
     Restart,
     /// Compact the store's column families.
     Compact,
+    /// Start a new store.
+    Add,
 }
 
 impl Operation {
@@ -33,7 +36,13 @@ impl Operation {
         match self {
             Self::Restart => "restart",
             Self::Compact => "compact",
+            Self::Add => "add",
         }
+    }
+
+    /// Returns true if the cluster afterwards differs from the one that its plan describes.
+    pub fn is_lasting(self) -> bool {
+        !matches!(self, Self::Restart | Self::Compact)
     }
 
     /// Returns true if the store is out of service meanwhile, so that other faults must avoid it.
@@ -68,6 +77,19 @@ pub(super) const COMPACT: FaultSpec = FaultSpec {
     draw: |_| Action::Operate { operation: Operation::Compact, length_ms: 0 },
 };
 
+pub(super) const ADD_STORE: FaultSpec = FaultSpec {
+    name: "add-store",
+    description: "Starts a new store, and moves a replica and its leadership there.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Victim::Nobody]),
+    search: Search { weight: 2, guided: (Layer::Change, 1), nightly: false },
+    confirmed_by: Confirmation::Measured("a voter on the new store, reported by PD"),
+    draw: |_| Action::Operate { operation: Operation::Add, length_ms: 0 },
+};
+
 impl Injection {
     pub(super) async fn operate(
         &mut self,
@@ -77,6 +99,7 @@ impl Injection {
         match operation {
             Operation::Restart => self.roll(operation, length_ms).await,
             Operation::Compact => self.on_voter(operation, length_ms).await,
+            Operation::Add => self.add_store().await,
         }
     }
 
@@ -119,6 +142,29 @@ impl Injection {
             self.let_lead(store).await?;
         }
         Ok(())
+    }
+
+    async fn add_store(&mut self) -> Result<(), Ended> {
+        let operation = Operation::Add;
+        self.shared.target.may_operate(operation, None).await?;
+        let before = self.store_ids().await?;
+        let add = Disturbing::everywhere(Disturbance::Operation { operation, store: None });
+        self.begin_disturbance(add, 0).await?;
+        let Some(new) = self.store_since(&before).await? else { return Ok(()) };
+        // PD does not balance regions that are as small as the workload's.
+        let (region, from) = self
+            .find(|shared, regions, random| choose(Whom::One, regions, &shared.down(), random))
+            .await?;
+        if !region.voters.contains(&new) {
+            self.move_peer(&region, from[0], new).await?;
+        }
+        self.end_disturbance().await?;
+        self.let_lead(new).await
+    }
+
+    /// Returns the newest store, unless it is one of these.
+    async fn store_since(&self, before: &[StoreId]) -> Result<Option<StoreId>, Ended> {
+        Ok(self.store_ids().await?.into_iter().max().filter(|store| !before.contains(store)))
     }
 
     async fn store_ids(&self) -> Result<Vec<StoreId>, Ended> {

@@ -12,6 +12,7 @@ use super::children::{ChildEnd, Children};
 use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
 use judge::{Judging, RunVerdict};
+use nemesis::Action;
 use plan::{
     Plan,
     config::{ClusterShape, DiskMode, TargetConfig},
@@ -236,7 +237,10 @@ async fn one(
     let is_whole = is_valid && troubles.is_empty() && cluster.target.lost_processes().is_empty();
     // A disk that lost power, or that hung, may show it later.
     let hurts_disks = matches!(cluster.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
-    if is_whole && !hurts_disks {
+    let alters_cluster = plan.schedule.iter().any(
+        |fault| matches!(fault.what, Action::Operate { operation, .. } if operation.is_lasting()),
+    );
+    if is_whole && !hurts_disks && !alters_cluster {
         delete_keys(&plan.config, &cluster.target, &progress).await;
         *held = Some(cluster);
     } else {

@@ -125,6 +125,11 @@ impl PdHttp {
         self.get::<StoreAnswer>(&format!("store/{id}")).await.map(PdStore::from)
     }
 
+    /// Sets the number of peers per minute that PD adds to a store, and removes from it.
+    pub async fn set_store_limit(&self, id: u64, per_minute: u32) -> Result<(), PdHttpError> {
+        self.post(&format!("store/{id}/limit"), &json!({ "rate": per_minute })).await
+    }
+
     /// The distinct builds of TiKV in the cluster, followed by PD's.
     pub async fn builds(&self) -> Result<Vec<ServerBuild>, PdHttpError> {
         let answer: StoresAnswer = self.get("stores").await?;

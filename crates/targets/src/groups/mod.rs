@@ -361,7 +361,7 @@ pub fn remove(directory: &Path) -> io::Result<()> {
 /// The groups of a cluster's stores.
 #[derive(Debug, Default)]
 pub struct Groups {
-    groups: BTreeMap<StoreId, Arc<Group>>,
+    groups: Mutex<BTreeMap<StoreId, Arc<Group>>>,
     in_force: Mutex<BTreeMap<usize, InForce>>,
 }
 
@@ -378,7 +378,12 @@ struct InForce {
 impl Groups {
     /// The groups by store.
     pub fn of(groups: BTreeMap<StoreId, Arc<Group>>) -> Self {
-        Self { groups, in_force: Mutex::default() }
+        Self { groups: Mutex::new(groups), in_force: Mutex::default() }
+    }
+
+    /// Adds the groups of new stores.
+    pub fn extend(&self, groups: BTreeMap<StoreId, Arc<Group>>) {
+        lock(&self.groups).extend(groups);
     }
 
     /// Returns true if these groups carry such a disturbance out.
@@ -386,7 +391,7 @@ impl Groups {
         match what {
             Disturbance::Frozen { .. } | Disturbance::MemoryPressure { .. } => true,
             Disturbance::SlowDisk { .. } => {
-                self.groups.values().any(|group| group.device.is_some())
+                lock(&self.groups).values().any(|group| group.device.is_some())
             }
             _ => false,
         }
@@ -400,7 +405,8 @@ impl Groups {
         else {
             return Err("this is no disturbance of a control group".into());
         };
-        let group = self.groups.get(&store).ok_or("the store has no control group")?;
+        let group =
+            lock(&self.groups).get(&store).cloned().ok_or("the store has no control group")?;
         let (begun, before) = (Instant::now(), group.met(what));
         // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.in_force).insert(fault, InForce { what: what.clone(), store, begun, before });
@@ -411,7 +417,7 @@ impl Groups {
     pub fn restore(&self, fault: usize) -> Option<EndedDisturbance> {
         let mut in_force = lock(&self.in_force);
         let it = in_force.remove(&fault)?;
-        let group = self.groups.get(&it.store)?;
+        let group = lock(&self.groups).get(&it.store)?.clone();
         let met = group.met(&it.what) - it.before;
         let touched = match it.what {
             Disturbance::Frozen { .. } => {

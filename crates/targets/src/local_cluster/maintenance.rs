@@ -14,6 +14,11 @@ const EXITS_WITHIN: Duration = Duration::from_mins(1);
 const POLL: Duration = Duration::from_millis(20);
 
 impl LocalCluster {
+    /// Returns the number of stores beyond those that the cluster was started with.
+    pub(crate) fn extra_stores(&self) -> usize {
+        self.stores.len().saturating_sub(self.launcher.shape.stores as usize)
+    }
+
     /// Terminates a store with SIGTERM. Returns the time that it took to exit cleanly; `None` if it
     /// crashed instead, or had to be killed.
     pub(crate) fn stop_store(&mut self, id: u64) -> Result<Option<Duration>, UnderTestError> {

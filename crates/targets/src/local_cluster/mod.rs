@@ -47,6 +47,8 @@ pub struct LocalCluster {
     pds: Vec<Slot>,
     /// The stores by id.
     stores: BTreeMap<u64, Slot>,
+    /// The stores that left the cluster or never joined it, with their ids. None of them runs.
+    retired: Vec<(Option<u64>, Slot)>,
     /// The control groups of all stores.
     groups: Vec<Arc<Group>>,
     /// The small disks under the data of stores, if faults fill them.
@@ -182,7 +184,8 @@ impl LocalCluster {
     pub fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {
         self.notice_ended();
         let stores = self.stores.iter_mut().map(|(id, slot)| (Some(*id), slot));
-        let slots = self.pds.iter_mut().map(|slot| (None, slot)).chain(stores);
+        let retired = self.retired.iter_mut().map(|(id, slot)| (*id, slot));
+        let slots = self.pds.iter_mut().map(|slot| (None, slot)).chain(stores).chain(retired);
         let ended: Vec<EndedProcess> = slots
             .flat_map(|(store, slot)| {
                 slot.by_itself.drain(..).map(move |ended| EndedProcess { store, ..ended })
@@ -215,7 +218,8 @@ impl LocalCluster {
         for process in slots().filter_map(|slot| slot.process.as_ref()) {
             process.ask_to_end();
         }
-        for slot in self.stores.values_mut().chain(&mut self.pds) {
+        let retired = self.retired.iter_mut().map(|(_, slot)| slot);
+        for slot in self.stores.values_mut().chain(&mut self.pds).chain(retired) {
             if let Some(mut process) = slot.process.take()
                 && !process.end(until)
                 && !is_foreign

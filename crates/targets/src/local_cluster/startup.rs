@@ -2,7 +2,7 @@
 
 use super::{
     LocalCluster,
-    addresses::Addresses,
+    addresses::{Addresses, loopback},
     cluster_file::ProcessEntry,
     exits::Incarnation,
     launcher::{Foreign, Launcher, Slot, start_pds, start_side_by_side, start_store, store_id},
@@ -95,7 +95,9 @@ impl LocalCluster {
         }
         let run_path = run_path.to_owned();
         let (stores, groups, small_disks) = (BTreeMap::new(), Vec::new(), Vec::new());
-        let mut cluster = Self { run_path, record, launcher, pds, stores, groups, small_disks };
+        let retired = Vec::new();
+        let mut cluster =
+            Self { run_path, record, launcher, pds, stores, retired, groups, small_disks };
         cluster.record.note_started(cluster.describe().started())?;
         cluster.start_first_time(&addresses.stores, serves)?;
         cluster.write_cluster_file()?;
@@ -120,34 +122,60 @@ impl LocalCluster {
         start_store(launcher, pds, first)?;
         serves(&first.entry(store_id(first)));
         start_side_by_side(launcher, pds, others.iter_mut(), serves)?;
-        for mut slot in slots {
+        for slot in slots {
             if let Some(id) = store_id(&slot) {
-                // A store is named after its id in PD; real PD chooses the ids.
-                slot.name_after(id).map_err(UnderTestError::Io)?;
-                self.launcher.clocks.name(slot.number, id);
-                if let Some(network) = &self.launcher.network {
-                    network.name(slot.number, id);
-                }
-                self.stores.insert(id, slot);
+                self.admit_store(id, slot)?;
             }
         }
         Ok(())
     }
 
+    /// Starts one more store, at this address or a free one. Returns its id.
+    pub(crate) fn add_store(&mut self, at: Option<SocketAddr>) -> Result<u64, UnderTestError> {
+        let index = self.stores.len() + self.retired.len();
+        let mut slots = [self.new_slot(index, (at.unwrap_or(loopback(0)), loopback(0)))?];
+        let started = self
+            .make_groups(&slots)
+            .and_then(|()| self.mount_small_disks(&slots))
+            .and_then(|()| start_store(&self.launcher, &self.pds_inside(), &mut slots[0]));
+        let [slot] = slots;
+        let Some(id) = store_id(&slot) else {
+            self.retired.push((None, slot));
+            started?;
+            return Err(UnderTestError::Unexpected("a new store has no id".into()));
+        };
+        self.admit_store(id, slot)?;
+        self.write_cluster_file()?;
+        Ok(id)
+    }
+
+    /// Names a store that runs for the first time after its id in PD, which real PD chooses.
+    fn admit_store(&mut self, id: u64, mut slot: Slot) -> Result<(), UnderTestError> {
+        slot.name_after(id).map_err(UnderTestError::Io)?;
+        self.launcher.clocks.name(slot.number, id);
+        if let Some(network) = &self.launcher.network {
+            network.name(slot.number, id);
+        }
+        self.stores.insert(id, slot);
+        Ok(())
+    }
+
     /// Makes the control groups of stores, once the record says so.
     fn make_groups(&mut self, slots: &[Slot]) -> Result<(), UnderTestError> {
-        self.groups = slots.iter().filter_map(|slot| slot.group.clone()).collect();
+        let new = || slots.iter().filter_map(|slot| slot.group.clone());
+        self.groups.extend(new());
         let directories = self.groups.iter().flat_map(|group| group.directories());
         self.record.note_groups(directories.collect())?;
-        self.groups.iter().try_for_each(|group| group.make()).map_err(UnderTestError::Io)
+        new().try_for_each(|group| group.make()).map_err(UnderTestError::Io)
     }
 
     /// Mounts the small disks of stores, once the record says so.
     fn mount_small_disks(&mut self, slots: &[Slot]) -> Result<(), UnderTestError> {
-        self.small_disks = slots.iter().filter_map(|slot| slot.small_disk.clone()).collect();
+        let new = || slots.iter().filter_map(|slot| slot.small_disk.clone());
+        self.small_disks.extend(new());
         let directories = self.small_disks.iter().map(|disk| disk.directory().to_owned());
         self.record.note_mounts(directories.collect())?;
-        self.small_disks.iter().try_for_each(|disk| disk.mount()).map_err(UnderTestError::Io)
+        new().try_for_each(|disk| disk.mount()).map_err(UnderTestError::Io)
     }
 
     fn new_slot(

@@ -4,6 +4,7 @@
 //! ends early, and calls it again if it fails, so it must be safe to repeat.
 
 mod compaction;
+mod membership;
 
 use super::{UnderTest, faults::failed};
 use crate::{UnderTestError, local_cluster::LocalCluster, locks::lock};
@@ -39,6 +40,7 @@ impl UnderTest {
         }
         match operation {
             Operation::Restart | Operation::Compact => self.on_local(|_| Ok(())).await,
+            Operation::Add => self.check_room_for_store().await,
         }
     }
 
@@ -52,12 +54,16 @@ impl UnderTest {
         let note = |store, achieved| {
             lock(&self.operations.0).insert(fault, UnderWay { operation, store, achieved });
         };
-        let store = store.ok_or_else(|| failed("the operation names no store"))?;
+        let store = match store {
+            Some(store) => store,
+            None => self.add_store(None).await?,
+        };
         // Noted first, so that a half-done operation is completed too.
         note(store, None);
         let achieved = match operation {
             Operation::Restart => self.stop_store(store).await?,
             Operation::Compact => self.compact(store).await?,
+            Operation::Add => None,
         };
         note(store, achieved);
         Ok(())
@@ -78,6 +84,7 @@ impl UnderTest {
                 achieved.filter(|_| runs).map(|stopped| stopped + " and was restarted")
             }
             Operation::Compact => achieved,
+            Operation::Add => self.joined(store).await,
         };
         lock(&self.operations.0).remove(&fault);
         Ok(result)

@@ -1,0 +1,78 @@
+//! Changes which stores the cluster has.
+//!
+//! Invariant: an operation leaves at least as many stores as the plan has, so that every other
+//! fault stays possible.
+
+use crate::{
+    ClusterProcesses,
+    locks::lock,
+    under_test::{UnderTest, faults::failed},
+};
+use nemesis::{StoreId, TargetError};
+use std::{net::SocketAddr, time::Duration};
+use tokio::time::{Instant, sleep};
+
+/// The largest number of stores beyond those of the plan: each needs memory and ports.
+const EXTRA_STORES_MAX: usize = 2;
+/// The peers per minute that PD may add to a new store. Its default of 15 is meant for large ones.
+const PEERS_PER_MINUTE: u32 = 600;
+/// The longest wait for PD to report a change. It checks the states of stores every 10 s.
+const CHANGES_WITHIN: Duration = Duration::from_secs(90);
+const POLL: Duration = Duration::from_millis(250);
+
+impl UnderTest {
+    pub(super) async fn check_room_for_store(&self) -> Result<(), TargetError> {
+        if self.on_local(|cluster| Ok(cluster.extra_stores())).await? < EXTRA_STORES_MAX {
+            return Ok(());
+        }
+        Err(failed(format_args!("the cluster already has {EXTRA_STORES_MAX} added stores")))
+    }
+
+    /// Starts a new store, and waits until PD may give it peers.
+    pub(super) async fn add_store(&self, at: Option<SocketAddr>) -> Result<StoreId, TargetError> {
+        let pd_runs = self.disturbances.with_pd().await?;
+        let add = self.on_local(move |cluster| {
+            Ok((cluster.add_store(at)?, cluster.disks(), cluster.small_disks(), cluster.groups()))
+        });
+        let (store, disks, small_disks, groups) = add.await?;
+        drop(pd_runs);
+        self.disks.extend(disks);
+        self.small_disks.extend(small_disks);
+        self.groups.extend(groups);
+        if let Some(place) = lock(&self.places).get(&store) {
+            self.network.note_called(store, &place.address);
+        }
+        let is_up = || async move {
+            self.has_state(store, "Up").await
+                && self.pd.set_store_limit(store, PEERS_PER_MINUTE).await.is_ok()
+        };
+        if !eventually(is_up).await {
+            tracing::warn!("PD does not report the new store-{store} as up");
+        }
+        Ok(store)
+    }
+
+    /// Describes a new store, if it has a voter.
+    pub(super) async fn joined(&self, store: StoreId) -> Option<String> {
+        let regions = self.pd.regions().await.ok()?;
+        let voters = regions.iter().filter(|it| it.voter_stores().contains(&store)).count();
+        let all = regions.len();
+        (voters > 0).then(|| format!("store-{store} joined and votes in {voters} of {all} regions"))
+    }
+
+    async fn has_state(&self, store: StoreId, state: &str) -> bool {
+        self.pd.store(store).await.is_ok_and(|it| it.state == state)
+    }
+}
+
+/// Polls a condition. Returns false if it does not hold in time.
+async fn eventually<F: Future<Output = bool>>(holds: impl Fn() -> F) -> bool {
+    let deadline = Instant::now() + CHANGES_WITHIN;
+    while !holds().await {
+        if Instant::now() >= deadline {
+            return false;
+        }
+        sleep(POLL).await;
+    }
+    true
+}
