@@ -81,6 +81,7 @@ fault_kinds! {
     RollingRestart = operations::ROLLING_RESTART,
     Compact = operations::COMPACT,
     AddStore = operations::ADD_STORE,
+    DecommissionStore = operations::DECOMMISSION_STORE,
 }
 
 impl Injection {

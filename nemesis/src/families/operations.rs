@@ -28,6 +28,8 @@ pub enum Operation {
     Compact,
     /// Start a new store.
     Add,
+    /// Let PD move all replicas off the store, and terminate it.
+    Decommission,
 }
 
 impl Operation {
@@ -37,6 +39,7 @@ impl Operation {
             Self::Restart => "restart",
             Self::Compact => "compact",
             Self::Add => "add",
+            Self::Decommission => "decommission",
         }
     }
 
@@ -47,7 +50,7 @@ impl Operation {
 
     /// Returns true if the store is out of service meanwhile, so that other faults must avoid it.
     pub(crate) fn takes_store(self) -> bool {
-        matches!(self, Self::Restart)
+        !matches!(self, Self::Compact | Self::Add)
     }
 }
 
@@ -90,6 +93,20 @@ pub(super) const ADD_STORE: FaultSpec = FaultSpec {
     draw: |_| Action::Operate { operation: Operation::Add, length_ms: 0 },
 };
 
+pub(super) const DECOMMISSION_STORE: FaultSpec = FaultSpec {
+    name: "decommission-store",
+    description: "Deletes a store in PD, waits until its replicas have moved, and terminates it. \
+                  Adds a store first if the cluster would shrink below `--stores`.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::None,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 2, guided: (Layer::Change, 1), nightly: false },
+    confirmed_by: Confirmation::Measured("the state Tombstone, reported by PD"),
+    draw: |_| Action::Operate { operation: Operation::Decommission, length_ms: 0 },
+};
+
 impl Injection {
     pub(super) async fn operate(
         &mut self,
@@ -98,7 +115,9 @@ impl Injection {
     ) -> Result<(), Ended> {
         match operation {
             Operation::Restart => self.roll(operation, length_ms).await,
-            Operation::Compact => self.on_voter(operation, length_ms).await,
+            Operation::Compact | Operation::Decommission => {
+                self.on_voter(operation, length_ms).await
+            }
             Operation::Add => self.add_store().await,
         }
     }
@@ -135,10 +154,11 @@ impl Injection {
         let on_voter = Disturbing::new(Aim::Store(Whom::One), move |site| {
             Some(Disturbance::Operation { operation, store: Some(site.store()?) })
         });
+        let before = self.store_ids().await?;
         let stores = self.begin_disturbance(on_voter, length_ms).await?;
         self.hold(length_ms).await?;
         self.end_disturbance().await?;
-        for store in stores {
+        for store in stores.into_iter().chain(self.store_since(&before).await?) {
             self.let_lead(store).await?;
         }
         Ok(())

@@ -130,6 +130,18 @@ impl PdHttp {
         self.post(&format!("store/{id}/limit"), &json!({ "rate": per_minute })).await
     }
 
+    /// Takes a store offline: PD moves its peers away, then makes it a tombstone. A store whose data
+    /// `is_lost` cannot come back, and gives up its address at once.
+    pub async fn delete_store(&self, id: u64, is_lost: bool) -> Result<(), PdHttpError> {
+        let force = if is_lost { "?force=true" } else { "" };
+        self.ask(&format!("store/{id}{force}"), &Ask::Delete).await.map(|_| ())
+    }
+
+    /// Brings a store back that is offline but not yet a tombstone.
+    pub async fn cancel_store_deletion(&self, id: u64) -> Result<(), PdHttpError> {
+        self.post(&format!("store/{id}/state?state=Up"), &json!({})).await
+    }
+
     /// The distinct builds of TiKV in the cluster, followed by PD's.
     pub async fn builds(&self) -> Result<Vec<ServerBuild>, PdHttpError> {
         let answer: StoresAnswer = self.get("stores").await?;

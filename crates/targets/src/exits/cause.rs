@@ -95,6 +95,10 @@ pub(super) fn of(message: Option<&str>, circumstances: Circumstances) -> Option<
         _ if mentions(&GAVE_UP) => ExitKind::Unexplained,
         // The user set `return` at a failpoint that has no value to return.
         _ if text.contains("return is not supported for the fail point") => ExitKind::Unexplained,
+        // A store was restarted in the moment in which its decommissioning finished.
+        _ if at_start && mentions(&["storetombstone", "store is tombstone"]) => {
+            ExitKind::Unexplained
+        }
         _ if at_start => ExitKind::FailedRestart,
         _ => ExitKind::Crash,
     })

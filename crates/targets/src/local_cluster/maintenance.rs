@@ -19,6 +19,21 @@ impl LocalCluster {
         self.stores.len().saturating_sub(self.launcher.shape.stores as usize)
     }
 
+    /// Kills a store for good, and removes its data. Its logs stay.
+    pub(crate) fn retire_store(&mut self, id: u64) -> Result<(), UnderTestError> {
+        self.kill(&[id], &[])?;
+        let Some(slot) = self.stores.remove(&id) else { return Ok(()) };
+        // A mounted disk is cleared when the cluster terminates.
+        if slot.disk.is_none()
+            && slot.small_disk.is_none()
+            && let Err(error) = std::fs::remove_dir_all(&slot.data_dir)
+        {
+            tracing::warn!(%error, "the data of {} is left", slot.name);
+        }
+        self.retired.push((Some(id), slot));
+        self.write_cluster_file()
+    }
+
     /// Terminates a store with SIGTERM. Returns the time that it took to exit cleanly; `None` if it
     /// crashed instead, or had to be killed.
     pub(crate) fn stop_store(&mut self, id: u64) -> Result<Option<Duration>, UnderTestError> {

@@ -27,6 +27,10 @@ impl Operations {
     pub(super) fn has(&self, fault: usize) -> bool {
         lock(&self.0).contains_key(&fault)
     }
+
+    fn count(&self, operation: Operation) -> usize {
+        lock(&self.0).values().filter(|it| it.operation == operation).count()
+    }
 }
 
 impl UnderTest {
@@ -39,7 +43,9 @@ impl UnderTest {
             return Err(TargetError::NoSuchStore(store));
         }
         match operation {
-            Operation::Restart | Operation::Compact => self.on_local(|_| Ok(())).await,
+            Operation::Restart | Operation::Compact | Operation::Decommission => {
+                self.on_local(|_| Ok(())).await
+            }
             Operation::Add => self.check_room_for_store().await,
         }
     }
@@ -64,6 +70,7 @@ impl UnderTest {
             Operation::Restart => self.stop_store(store).await?,
             Operation::Compact => self.compact(store).await?,
             Operation::Add => None,
+            Operation::Decommission => self.begin_decommission(store).await.map(|()| None)?,
         };
         note(store, achieved);
         Ok(())
@@ -85,6 +92,7 @@ impl UnderTest {
             }
             Operation::Compact => achieved,
             Operation::Add => self.joined(store).await,
+            Operation::Decommission => self.complete_decommission(store).await?,
         };
         lock(&self.operations.0).remove(&fault);
         Ok(result)

@@ -8,7 +8,7 @@ use crate::{
     locks::lock,
     under_test::{UnderTest, faults::failed},
 };
-use nemesis::{StoreId, TargetError};
+use nemesis::{Operation, StoreId, TargetError};
 use std::{net::SocketAddr, time::Duration};
 use tokio::time::{Instant, sleep};
 
@@ -58,6 +58,34 @@ impl UnderTest {
         let voters = regions.iter().filter(|it| it.voter_stores().contains(&store)).count();
         let all = regions.len();
         (voters > 0).then(|| format!("store-{store} joined and votes in {voters} of {all} regions"))
+    }
+
+    /// Takes a store offline in PD, after adding another if the cluster has none to spare.
+    pub(super) async fn begin_decommission(&self, store: StoreId) -> Result<(), TargetError> {
+        let leaving = self.operations.count(Operation::Decommission);
+        if self.on_local(|cluster| Ok(cluster.extra_stores())).await? < leaving {
+            self.add_store(None).await?;
+        }
+        self.pd.delete_store(store, false).await.map_err(failed)
+    }
+
+    /// Terminates a store once it is a tombstone. If that takes too long, the store stays.
+    pub(super) async fn complete_decommission(
+        &self,
+        store: StoreId,
+    ) -> Result<Option<String>, TargetError> {
+        eventually(
+            || async move { self.pd.store(store).await.is_ok_and(|it| it.state != "Offline") },
+        )
+        .await;
+        // PD rejects this if, and only if, the store has become a tombstone.
+        let cancelled = self.pd.cancel_store_deletion(store).await;
+        if cancelled.is_ok() || !self.has_state(store, "Tombstone").await {
+            return cancelled.map(|()| None).map_err(failed);
+        }
+        self.stop_store(store).await?;
+        self.on_local(move |cluster| cluster.retire_store(store)).await?;
+        Ok(Some(format!("store-{store} gave up its replicas and is a tombstone")))
     }
 
     async fn has_state(&self, store: StoreId, state: &str) -> bool {
