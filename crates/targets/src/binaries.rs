@@ -95,10 +95,11 @@ pub fn store_serves(
 ) -> Option<Ready> {
     let pds: Vec<String> = pds.iter().map(ToString::to_string).collect();
     let pd = PdHttp::of_members(&pds, ASK_WITHIN, None).ok()?;
-    let stores = blocking(async move { pd.stores().await.ok() })?;
-    let id = stores.iter().find(|store| store.address == called.to_string())?.id;
     // A registered store stays known for ever; only its port shows that it runs again.
     std::net::TcpStream::connect_timeout(&addr, ASK_WITHIN).ok()?;
+    let stores = blocking(async move { pd.stores().await.ok() })?;
+    // A store that was replaced may still be listed at the address, with a lower id.
+    let id = stores.iter().rfind(|store| store.address == called.to_string())?.id;
     Some(Ready::Store { id, addr, status_addr })
 }
 

@@ -17,6 +17,12 @@ pub fn missing(
     if up < stores_wanted {
         return Some(format!("{up} of {stores_wanted} stores are up"));
     }
+    let has_peer = |store: &&PdStore| {
+        regions.iter().flat_map(|region| &region.peers).any(|peer| peer.store_id == store.id)
+    };
+    if let Some(store) = stores.iter().filter(|store| store.state == "Offline").find(has_peer) {
+        return Some(format!("store-{} was deleted and still has replicas", store.id));
+    }
     if regions.len() < regions_min {
         return Some(format!("{} of {regions_min} regions are there", regions.len()));
     }
@@ -104,6 +110,8 @@ mod tests {
         let down = [store(1, "Up"), store(2, "Down"), store(3, "Up")];
         assert_eq!(say(&down, &whole).as_deref(), Some("2 of 3 stores are up"));
         assert_eq!(say(&stores, &whole[..1]).as_deref(), Some("1 of 2 regions are there"));
+        let replaced = [store(1, "Up"), store(2, "Offline"), store(3, "Up"), store(4, "Up")];
+        assert!(say(&replaced, &whole).is_some_and(|it| it.starts_with("store-2 ")));
         let hole = vec![region(10, b"", Some(b"k")), region(11, b"m", None)];
         assert_eq!(
             say(&stores, &hole).as_deref(),

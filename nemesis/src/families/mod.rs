@@ -82,6 +82,7 @@ fault_kinds! {
     Compact = operations::COMPACT,
     AddStore = operations::ADD_STORE,
     DecommissionStore = operations::DECOMMISSION_STORE,
+    ReplaceStore = operations::REPLACE_STORE,
 }
 
 impl Injection {

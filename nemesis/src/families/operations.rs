@@ -16,7 +16,10 @@ use crate::{
 use rand::seq::SliceRandom;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
+
+/// The longest wait for a cluster that can afford to lose a disk.
+const SAFE_WITHIN: Duration = Duration::from_secs(30);
 
 /// An operation on one store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -30,6 +33,8 @@ pub enum Operation {
     Add,
     /// Let PD move all replicas off the store, and terminate it.
     Decommission,
+    /// Lose the store's disk, delete the store in PD, and start an empty one.
+    Replace,
 }
 
 impl Operation {
@@ -40,6 +45,7 @@ impl Operation {
             Self::Compact => "compact",
             Self::Add => "add",
             Self::Decommission => "decommission",
+            Self::Replace => "replace",
         }
     }
 
@@ -107,6 +113,20 @@ pub(super) const DECOMMISSION_STORE: FaultSpec = FaultSpec {
     draw: |_| Action::Operate { operation: Operation::Decommission, length_ms: 0 },
 };
 
+pub(super) const REPLACE_STORE: FaultSpec = FaultSpec {
+    name: "replace-store",
+    description: "Kills a store and destroys its data, deletes it in PD, and starts an empty one. \
+                  Begins only while the cluster is healthy.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries],
+    topology: Topology::replicas(3),
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 2, guided: (Layer::Outage, 1), nightly: false },
+    confirmed_by: Confirmation::Measured("no replica left on the old store, reported by PD"),
+    draw: |draw| Action::Operate { operation: Operation::Replace, length_ms: draw.length_ms },
+};
+
 impl Injection {
     pub(super) async fn operate(
         &mut self,
@@ -119,6 +139,10 @@ impl Injection {
                 self.on_voter(operation, length_ms).await
             }
             Operation::Add => self.add_store().await,
+            Operation::Replace => {
+                self.await_safety(operation).await?;
+                self.on_voter(operation, length_ms).await
+            }
         }
     }
 
@@ -151,7 +175,12 @@ impl Injection {
 
     /// Executes an operation on one voter, with this time between its beginning and completion.
     async fn on_voter(&mut self, operation: Operation, length_ms: u64) -> Result<(), Ended> {
+        let shared = Arc::clone(&self.shared);
         let on_voter = Disturbing::new(Aim::Store(Whom::One), move |site| {
+            // Another fault may be about to remove a replica.
+            if operation == Operation::Replace && !shared.down().is_empty() {
+                return None;
+            }
             Some(Disturbance::Operation { operation, store: Some(site.store()?) })
         });
         let before = self.store_ids().await?;
@@ -160,6 +189,19 @@ impl Injection {
         self.end_disturbance().await?;
         for store in stores.into_iter().chain(self.store_since(&before).await?) {
             self.let_lead(store).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits until no other fault has taken a store, and the target allows the operation.
+    async fn await_safety(&self, operation: Operation) -> Result<(), Ended> {
+        let shared = &self.shared;
+        let is_safe = || async move {
+            shared.down().is_empty().then_some(())?;
+            shared.target.may_operate(operation, None).await.ok()
+        };
+        if shared.until(SAFE_WITHIN, is_safe).await?.is_none() {
+            shared.target.may_operate(operation, None).await?;
         }
         Ok(())
     }

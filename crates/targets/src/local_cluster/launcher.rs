@@ -146,7 +146,6 @@ pub struct Slot {
     /// The unexpected exits of the process that were not yet reported.
     pub by_itself: Vec<EndedProcess>,
     /// The guards of the process's ports while it does not run.
-    #[expect(dead_code, reason = "it holds them by being there")]
     pub held: Vec<HeldPort>,
 }
 

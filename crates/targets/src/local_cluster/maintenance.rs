@@ -4,6 +4,7 @@ use super::LocalCluster;
 use crate::UnderTestError;
 use nix::sys::signal::Signal;
 use std::{
+    net::SocketAddr,
     os::unix::process::ExitStatusExt,
     time::{Duration, Instant},
 };
@@ -32,6 +33,16 @@ impl LocalCluster {
         }
         self.retired.push((Some(id), slot));
         self.write_cluster_file()
+    }
+
+    /// Returns the address of a retired store for its successor, unless a proxy or a network
+    /// namespace owns it.
+    pub(crate) fn release_address(&mut self, id: u64) -> Option<SocketAddr> {
+        let (_, slot) = self.retired.iter_mut().find(|(retired, _)| *retired == Some(id))?;
+        self.launcher.network.is_none().then(|| {
+            slot.held.clear();
+            slot.addr
+        })
     }
 
     /// Terminates a store with SIGTERM. Returns the time that it took to exit cleanly; `None` if it

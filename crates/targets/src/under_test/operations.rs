@@ -47,6 +47,7 @@ impl UnderTest {
                 self.on_local(|_| Ok(())).await
             }
             Operation::Add => self.check_room_for_store().await,
+            Operation::Replace => self.check_redundancy().await,
         }
     }
 
@@ -71,6 +72,9 @@ impl UnderTest {
             Operation::Compact => self.compact(store).await?,
             Operation::Add => None,
             Operation::Decommission => self.begin_decommission(store).await.map(|()| None)?,
+            Operation::Replace => {
+                self.on_local(move |cluster| cluster.retire_store(store)).await.map(|()| None)?
+            }
         };
         note(store, achieved);
         Ok(())
@@ -93,6 +97,7 @@ impl UnderTest {
             Operation::Compact => achieved,
             Operation::Add => self.joined(store).await,
             Operation::Decommission => self.complete_decommission(store).await?,
+            Operation::Replace => self.rebuilt(store, self.replace(store).await?).await,
         };
         lock(&self.operations.0).remove(&fault);
         Ok(result)

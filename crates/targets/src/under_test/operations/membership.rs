@@ -5,10 +5,12 @@
 
 use crate::{
     ClusterProcesses,
+    cluster_processes::StorePlace,
     locks::lock,
+    observed_cluster::ObservedCluster,
     under_test::{UnderTest, faults::failed},
 };
-use nemesis::{Operation, StoreId, TargetError};
+use nemesis::{Operation, ProcessState, StoreId, TargetError};
 use std::{net::SocketAddr, time::Duration};
 use tokio::time::{Instant, sleep};
 
@@ -86,6 +88,48 @@ impl UnderTest {
         self.stop_store(store).await?;
         self.on_local(move |cluster| cluster.retire_store(store)).await?;
         Ok(Some(format!("store-{store} gave up its replicas and is a tombstone")))
+    }
+
+    /// Checks that every region keeps a majority if any one disk is lost.
+    pub(super) async fn check_redundancy(&self) -> Result<(), TargetError> {
+        let is_running = |place: &StorePlace| {
+            place.process.as_ref().is_some_and(|it| it.state() != ProcessState::Gone)
+        };
+        let all_run = lock(&self.places).values().all(is_running);
+        let obstacle = match self.missing().await {
+            Some(missing) => missing,
+            None if !all_run => "a store is down".to_owned(),
+            None if self.pd.max_replicas().await.map_err(failed)? < 3 => {
+                "regions have fewer than 3 replicas".to_owned()
+            }
+            None => return Ok(()),
+        };
+        Err(failed(format_args!("losing a disk is not safe while {obstacle}")))
+    }
+
+    /// Deletes a lost store in PD, and starts an empty one.
+    pub(super) async fn replace(&self, lost: StoreId) -> Result<StoreId, TargetError> {
+        let is_deleted = || async move {
+            self.pd.delete_store(lost, true).await.is_ok()
+                || self.has_state(lost, "Tombstone").await
+        };
+        if !eventually(is_deleted).await {
+            return Err(failed(format_args!("PD did not delete store-{lost}")));
+        }
+        let address = self.on_local(move |cluster| Ok(cluster.release_address(lost))).await?;
+        self.add_store(address).await
+    }
+
+    /// Waits until PD has rebuilt the replicas of a lost store, and describes that.
+    pub(super) async fn rebuilt(&self, lost: StoreId, new: StoreId) -> Option<String> {
+        let is_rebuilt = || async move {
+            self.pd.regions().await.is_ok_and(|regions| {
+                regions.iter().flat_map(|region| &region.peers).all(|peer| peer.store_id != lost)
+            })
+        };
+        eventually(is_rebuilt)
+            .await
+            .then(|| format!("store-{new} replaced store-{lost}, whose replicas were all rebuilt"))
     }
 
     async fn has_state(&self, store: StoreId, state: &str) -> bool {
