@@ -53,6 +53,8 @@ pub enum Capability {
     Binaries,
     /// A build of TiKV with the feature `failpoints`.
     Failpoints,
+    /// A second TiKV binary to upgrade to.
+    SecondBinary,
 }
 
 /// The faults that the disks of a cluster can have.
@@ -100,6 +102,8 @@ pub struct Possible {
     pub binaries: bool,
     /// The stores are not known to lack failpoints.
     pub failpoints: bool,
+    /// The user has named a second TiKV binary.
+    pub second_binary: bool,
     /// The number of stores.
     pub stores: u32,
     /// The number of replicas of a region.
@@ -157,6 +161,7 @@ impl Capability {
                 (cluster.binaries, "inject a fault that needs real TiKV: use --target binaries")
             }
             Self::Failpoints => (cluster.failpoints, "set failpoints: its TiKV was built without"),
+            Self::SecondBinary => (cluster.second_binary, "upgrade without --upgrade-to PATH"),
             // The clients are the tester's own.
             Self::ClientProxy | Self::DirectTransactions => return None,
         };

@@ -178,6 +178,7 @@ mod tests {
         memory: true,
         binaries: true,
         failpoints: true,
+        second_binary: true,
         stores: 6,
         replicas: 3,
         pds: 3,

@@ -75,6 +75,8 @@ fn keep_settings(version: &mut Version, original: &TargetConfig) -> Result<(), F
             binaries.settings = original.settings().to_vec();
             binaries.stress = original.stress().cloned();
             binaries.failpoints = original.failpoints().to_vec();
+            binaries.upgrades = original.upgrade_to().is_some();
+            binaries.upgrade_to = original.upgrade_to().map(Path::to_owned);
         }
         _ if original.settings().is_empty()
             && original.failpoints().is_empty()

@@ -258,6 +258,9 @@ fn default_test() -> Result<TestArgs, Failure> {
 pub struct InternalRunArgs {
     /// A run directory with its plan, and nothing else yet; the folder of the runs' clusters.
     pub directory: PathBuf,
+    /// The second `tikv-server` of a plan that upgrades.
+    #[arg(long)]
+    pub upgrade_to: Option<PathBuf>,
 }
 
 /// The argument of `internal-supervisor`: the rest comes through its standard input.

@@ -5,7 +5,7 @@
 //! values, or one sentence that names the missing flag. At a terminal the user is asked instead.
 //! Starts nothing, and contacts nobody.
 
-use super::target::{on_path, program, servers};
+use super::target::{on_path, program, second_binary, servers};
 use crate::failure::Failure;
 use clap::Args;
 use plan::{
@@ -27,6 +27,9 @@ pub struct NamedArgs {
     /// binaries: the program pd-server [default: the plan's, if it is the one on PATH]
     #[arg(long, value_name = "PATH")]
     pub pd_server: Option<PathBuf>,
+    /// binaries: the second tikv-server, if the plan has a rolling upgrade
+    #[arg(long, value_name = "PATH", hide_short_help = true)]
+    pub upgrade_to: Option<PathBuf>,
     /// binaries, playground: version of TiKV and PD, which tiup installs if needed
     #[arg(long, value_name = "VERSION")]
     pub version: Option<String>,
@@ -135,6 +138,14 @@ impl NamedArgs {
     }
 
     fn programs(&self, binaries: &mut BinariesConfig) -> Result<Missing, Failure> {
+        if binaries.upgrades != self.upgrade_to.is_some() {
+            return Err(Failure::usage(if binaries.upgrades {
+                "the plan upgrades to a second tikv-server: name it with --upgrade-to PATH"
+            } else {
+                "--upgrade-to is for a plan that was made with it, and this one was not"
+            }));
+        }
+        binaries.upgrade_to = self.upgrade_to.as_deref().map(second_binary).transpose()?;
         if let Some(version) = &self.version {
             let (tikv, pd) = (self.tikv_server.as_deref(), self.pd_server.as_deref());
             (binaries.tikv_server, binaries.pd_server) = servers(tikv, pd, Some(version))?;
@@ -212,6 +223,7 @@ impl NamedArgs {
         let given = [
             ("--tikv-server", self.tikv_server.is_some(), "binaries"),
             ("--pd-server", self.pd_server.is_some(), "binaries"),
+            ("--upgrade-to", self.upgrade_to.is_some(), "binaries"),
             ("--version", self.version.is_some(), "binaries or playground"),
             ("--pd", !self.pd.is_empty(), "attach"),
             ("--ssh", !self.ssh.is_empty(), "attach"),

@@ -38,6 +38,9 @@ pub struct TargetArgs {
     #[arg(long, value_name = "PATH")]
     #[arg(hide_short_help = true)]
     pub pd_server: Option<PathBuf>,
+    /// binaries: the tikv-server that --nemesis rolling-upgrade restarts stores with
+    #[arg(long, value_name = "PATH", hide_short_help = true)]
+    pub upgrade_to: Option<PathBuf>,
     /// binaries, playground: TiKV splits regions larger than this, e.g. 1MB [default: TiKV's own]
     #[arg(long, value_name = "SIZE")]
     #[arg(hide_short_help = true)]
@@ -114,6 +117,7 @@ impl TargetArgs {
             TargetName::Binaries => {
                 let (tikv, pd) = (self.tikv_server.as_deref(), self.pd_server.as_deref());
                 let (tikv_server, pd_server) = servers(tikv, pd, self.version.as_deref())?;
+                let upgrade_to = self.upgrade_to.as_deref().map(second_binary).transpose()?;
                 Ok(TargetConfig::Binaries(BinariesConfig {
                     stress: self.settings.stress(&tikv_server),
                     consistency_check: false,
@@ -123,6 +127,8 @@ impl TargetArgs {
                     settings: self.settings.settings()?,
                     failpoints: self.failpoint.clone(),
                     lacks_failpoints: false,
+                    upgrades: upgrade_to.is_some(),
+                    upgrade_to,
                 }))
             }
             TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
@@ -210,6 +216,7 @@ impl TargetArgs {
         let given: [(&str, bool, &[TargetName]); _] = [
             (settings.unwrap_or_default(), settings.is_some(), &[binaries]),
             ("--failpoint", !self.failpoint.is_empty(), &[binaries]),
+            ("--upgrade-to", self.upgrade_to.is_some(), &[binaries]),
             ("--tikv-server", self.tikv_server.is_some(), &[binaries]),
             ("--pd-server", self.pd_server.is_some(), &[binaries]),
             ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),
@@ -255,6 +262,11 @@ pub(super) fn servers(
         _ => program(given, name, &format!("--{name}")),
     };
     Ok((server(tikv, Component::Tikv, "tikv-server")?, server(pd, Component::Pd, "pd-server")?))
+}
+
+/// Returns the program of `--upgrade-to`.
+pub(super) fn second_binary(given: &Path) -> Result<PathBuf, Failure> {
+    program(Some(given), "tikv-server", "--upgrade-to")
 }
 
 /// Returns the path of tiup, which a flag needs.

@@ -6,14 +6,17 @@ use crate::{
     commands::test,
     failure::{Exit, Failure},
 };
-use plan::Plan;
+use plan::{Plan, config::TargetConfig};
 use run_directory::RunDirectory;
 
 /// Executes the plan in its directory. The command that started this one has already confirmed the
 /// faults with the user, and counts the run.
 pub fn command(args: &InternalRunArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::at(args.directory.clone());
-    let plan = Plan::read(&run.plan())?;
+    let mut plan = Plan::read(&run.plan())?;
+    if let TargetConfig::Binaries(binaries) = &mut plan.config.target {
+        binaries.upgrade_to.clone_from(&args.upgrade_to);
+    }
     test::carry_out_in(&plan, &run, RunOptions::default(), None)
 }
 

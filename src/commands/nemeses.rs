@@ -66,6 +66,7 @@ fn offered(kind: FaultKind, targets: &[TargetConfig]) -> String {
         "FUSE/tmpfs" => Some(format!("{} (with /dev/fuse, or for root)", target.name())),
         "libfaketime" => Some(format!("{} (with libfaketime)", target.name())),
         "failpoints" => Some(format!("{} (built with failpoints)", target.name())),
+        "upgrade" => Some(format!("{} (with --upgrade-to)", target.name())),
         "cgroup" => Some(format!("{} (with control groups)", target.name())),
         _ => Some(target.name().to_owned()),
     };
@@ -88,6 +89,7 @@ fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
     match target {
         _ if can_suffer(target, kind.name()).is_err() => "–",
         TargetConfig::Binaries(_) if kind.requires(Capability::Failpoints) => "failpoints",
+        TargetConfig::Binaries(_) if kind.requires(Capability::SecondBinary) => "upgrade",
         TargetConfig::Binaries(_) if kind.hurts_clocks() => "libfaketime",
         TargetConfig::Embedded | TargetConfig::Binaries(_) => match user {
             User::Other if kind.hurts_disks() => "userns",
@@ -161,6 +163,7 @@ pub(super) fn targets() -> [TargetConfig; 5] {
         TargetConfig::Binaries(BinariesConfig {
             tikv_server,
             pd_server,
+            upgrades: true,
             ..BinariesConfig::default()
         }),
         TargetConfig::Playground(PlaygroundConfig {

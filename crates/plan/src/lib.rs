@@ -397,6 +397,7 @@ fn possible_in<S: AsRef<str>>(
         memory,
         binaries: matches!(target, TargetConfig::Binaries(_)),
         failpoints: matches!(target, TargetConfig::Binaries(it) if !it.lacks_failpoints),
+        second_binary: matches!(target, TargetConfig::Binaries(it) if it.upgrades),
         stores,
         replicas,
         pds,

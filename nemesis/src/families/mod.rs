@@ -83,6 +83,7 @@ fault_kinds! {
     AddStore = operations::ADD_STORE,
     DecommissionStore = operations::DECOMMISSION_STORE,
     ReplaceStore = operations::REPLACE_STORE,
+    RollingUpgrade = operations::ROLLING_UPGRADE,
 }
 
 impl Injection {

@@ -35,6 +35,8 @@ pub enum Operation {
     Decommission,
     /// Lose the store's disk, delete the store in PD, and start an empty one.
     Replace,
+    /// Terminate the store with SIGTERM, and start the second binary on its data.
+    Upgrade,
 }
 
 impl Operation {
@@ -46,6 +48,7 @@ impl Operation {
             Self::Add => "add",
             Self::Decommission => "decommission",
             Self::Replace => "replace",
+            Self::Upgrade => "upgrade",
         }
     }
 
@@ -127,6 +130,19 @@ pub(super) const REPLACE_STORE: FaultSpec = FaultSpec {
     draw: |draw| Action::Operate { operation: Operation::Replace, length_ms: draw.length_ms },
 };
 
+pub(super) const ROLLING_UPGRADE: FaultSpec = FaultSpec {
+    name: "rolling-upgrade",
+    description: "Terminates each store in turn, and restarts it with the binary of `--upgrade-to`.",
+    family: Family::Operation,
+    requires: &[Capability::Binaries, Capability::SecondBinary],
+    topology: Topology::ANY,
+    voters_lost: VotersLost::One,
+    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
+    search: Search { weight: 2, guided: (Layer::Outage, 1), nightly: false },
+    confirmed_by: Confirmation::Measured("a new process of another executable"),
+    draw: |draw| Action::Operate { operation: Operation::Upgrade, length_ms: draw.length_ms },
+};
+
 impl Injection {
     pub(super) async fn operate(
         &mut self,
@@ -134,7 +150,7 @@ impl Injection {
         length_ms: u64,
     ) -> Result<(), Ended> {
         match operation {
-            Operation::Restart => self.roll(operation, length_ms).await,
+            Operation::Restart | Operation::Upgrade => self.roll(operation, length_ms).await,
             Operation::Compact | Operation::Decommission => {
                 self.on_voter(operation, length_ms).await
             }

@@ -74,7 +74,8 @@ impl Attempts {
         plan: &Plan,
         runs_dir: &Path,
     ) -> Result<PlanAttempt, CampaignError> {
-        if !plan.config.target.is_ours() {
+        // The process that holds a cluster reads plans, which do not name the second binary.
+        if !plan.config.target.is_ours() || plan.config.target.upgrade_to().is_some() {
             return self.make_apart(plan, runs_dir);
         }
         heal::before_a_run()?;
@@ -127,7 +128,9 @@ impl Attempts {
 
     fn run(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
         let output = run.output();
-        let arguments = ["internal-run".to_owned(), run.path().display().to_string()];
+        let mut arguments = vec!["internal-run".to_owned(), run.path().display().to_string()];
+        let upgrade_to = plan.config.target.upgrade_to();
+        arguments.extend(upgrade_to.map(|path| format!("--upgrade-to={}", path.display())));
         let time_max = Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX;
         self.children.run(&arguments, &output, time_max)?;
         Ok(judged_by_itself(run))

@@ -57,6 +57,12 @@ pub struct BinariesConfig {
     /// True if `tikv-server` was found to have no failpoints, so that `mix` leaves them out.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_failpoints: bool,
+    /// True if the plan needs a second `tikv-server`, which `--upgrade-to` names.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub upgrades: bool,
+    /// That program. Only the command line gives it, so it is never in a file.
+    #[serde(skip)]
+    pub upgrade_to: Option<PathBuf>,
     /// Extreme settings drawn from the seed. The user's settings win over them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stress: Option<Stress>,
@@ -343,6 +349,11 @@ impl TargetConfig {
         if let Self::Binaries(binaries) = self { &binaries.settings } else { &[] }
     }
 
+    /// Returns the second `tikv-server`, if the command line has named one.
+    pub fn upgrade_to(&self) -> Option<&Path> {
+        if let Self::Binaries(binaries) = self { binaries.upgrade_to.as_deref() } else { None }
+    }
+
     /// Returns the user's failpoints.
     pub fn failpoints(&self) -> &[OwnFailpoint] {
         if let Self::Binaries(binaries) = self { &binaries.failpoints } else { &[] }
@@ -372,7 +383,17 @@ impl TargetConfig {
                 it.version.iter().map(|version| ("version", version.clone())).collect()
             }
             Self::Binaries(it) => {
-                vec![("tikv-server", shown(&it.tikv_server)), ("pd-server", shown(&it.pd_server))]
+                let mut names = vec![
+                    ("tikv-server", shown(&it.tikv_server)),
+                    ("pd-server", shown(&it.pd_server)),
+                ];
+                if it.upgrades {
+                    names.push((
+                        "upgrade-to",
+                        it.upgrade_to.as_deref().map_or("PATH".into(), shown),
+                    ));
+                }
+                names
             }
             Self::Attach(it) => {
                 let mut names = vec![("pd", it.pd.join(","))];

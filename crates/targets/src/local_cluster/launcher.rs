@@ -19,6 +19,7 @@ use cluster::{pd::MemberPlace, process::Ready};
 use disk::Disk;
 use plan::config::{BinariesConfig, ClusterShape};
 use std::{
+    collections::BTreeSet,
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::Arc,
@@ -111,6 +112,8 @@ pub struct Foreign {
     pub programs: BinariesConfig,
     pub pd_config: PathBuf,
     pub tikv_config: PathBuf,
+    /// The numbers of the stores that run the second binary.
+    pub upgraded: BTreeSet<ProcessNumber>,
 }
 
 /// The end of a process that met an error of its disk, by a fault.
@@ -394,7 +397,13 @@ fn start_foreign_store(
     let bends_clock = launcher.shape.wall_clocks;
     let preloaded = bends_clock.then(|| Preloaded::by(clock_file)).transpose()?;
     let mut command = preloaded.as_ref().map_or_else(Vec::new, Preloaded::command);
-    command.extend(binaries::tikv_command(&foreign.programs, pds, (at, called), files));
+    let mut programs = foreign.programs.clone();
+    if let Some(second) =
+        programs.upgrade_to.take().filter(|_| foreign.upgraded.contains(&slot.number))
+    {
+        programs.tikv_server = second;
+    }
+    command.extend(binaries::tikv_command(&programs, pds, (at, called), files));
     let printed = slot.log.with_extension("output.log");
     let serves = || binaries::store_serves(pds, (at, called));
     let born = |pid| {

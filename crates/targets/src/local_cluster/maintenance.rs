@@ -45,6 +45,20 @@ impl LocalCluster {
         })
     }
 
+    /// Returns true if there is a second binary, and the store does not run it yet.
+    pub(crate) fn can_upgrade(&self, id: u64) -> bool {
+        self.launcher.foreign.as_ref().zip(self.stores.get(&id)).is_some_and(|(foreign, slot)| {
+            foreign.programs.upgrade_to.is_some() && !foreign.upgraded.contains(&slot.number)
+        })
+    }
+
+    /// Makes a store run the second binary from its next start on.
+    pub(crate) fn upgrade(&mut self, id: u64) {
+        if let Some((foreign, slot)) = self.launcher.foreign.as_mut().zip(self.stores.get(&id)) {
+            foreign.upgraded.insert(slot.number);
+        }
+    }
+
     /// Terminates a store with SIGTERM. Returns the time that it took to exit cleanly; `None` if it
     /// crashed instead, or had to be killed.
     pub(crate) fn stop_store(&mut self, id: u64) -> Result<Option<Duration>, UnderTestError> {

@@ -19,7 +19,12 @@ use crate::{
 use cluster::pd::MemberPlace;
 use disk::Disk;
 use plan::config::{BinariesConfig, ClusterShape, DiskMode, NetworkMode};
-use std::{collections::BTreeMap, net::SocketAddr, path::Path, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::SocketAddr,
+    path::Path,
+    sync::Arc,
+};
 
 impl LocalCluster {
     /// Starts PD and then the stores on this machine's loopback interface. They serve when this
@@ -70,6 +75,7 @@ impl LocalCluster {
                     programs: programs.clone(),
                     pd_config,
                     tikv_config,
+                    upgraded: BTreeSet::new(),
                 })
             })
             .transpose()?;
@@ -134,6 +140,10 @@ impl LocalCluster {
     pub(crate) fn add_store(&mut self, at: Option<SocketAddr>) -> Result<u64, UnderTestError> {
         let index = self.stores.len() + self.retired.len();
         let mut slots = [self.new_slot(index, (at.unwrap_or(loopback(0)), loopback(0)))?];
+        // PD rejects a store that is older than all others.
+        if let Some(foreign) = self.launcher.foreign.as_mut().filter(|it| !it.upgraded.is_empty()) {
+            foreign.upgraded.insert(slots[0].number);
+        }
         let started = self
             .make_groups(&slots)
             .and_then(|()| self.mount_small_disks(&slots))

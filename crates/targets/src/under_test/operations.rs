@@ -19,7 +19,7 @@ pub(super) struct Operations(Mutex<BTreeMap<usize, UnderWay>>);
 struct UnderWay {
     operation: Operation,
     store: StoreId,
-    /// What the beginning achieved, in words; `None` = nothing.
+    /// What the beginning achieved in words, or the old executable of an upgrade.
     achieved: Option<String>,
 }
 
@@ -48,6 +48,10 @@ impl UnderTest {
             }
             Operation::Add => self.check_room_for_store().await,
             Operation::Replace => self.check_redundancy().await,
+            Operation::Upgrade => {
+                let can = self.on_local(move |it| Ok(store.is_some_and(|id| it.can_upgrade(id))));
+                can.await?.then_some(()).ok_or_else(|| failed("no store is left to upgrade"))
+            }
         }
     }
 
@@ -70,6 +74,16 @@ impl UnderTest {
         let achieved = match operation {
             Operation::Restart => self.stop_store(store).await?,
             Operation::Compact => self.compact(store).await?,
+            Operation::Upgrade => {
+                let old = self.executable_of(store);
+                self.stop_store(store).await?;
+                self.on_local(move |cluster| {
+                    cluster.upgrade(store);
+                    Ok(())
+                })
+                .await?;
+                old
+            }
             Operation::Add => None,
             Operation::Decommission => self.begin_decommission(store).await.map(|()| None)?,
             Operation::Replace => {
@@ -94,6 +108,12 @@ impl UnderTest {
                 let runs = self.start_stopped(store).await?;
                 achieved.filter(|_| runs).map(|stopped| stopped + " and was restarted")
             }
+            Operation::Upgrade => {
+                self.start_stopped(store).await?;
+                let change =
+                    achieved.zip(self.executable_of(store)).filter(|(old, new)| old != new);
+                change.map(|(_, new)| format!("store-{store} now runs {new}"))
+            }
             Operation::Compact => achieved,
             Operation::Add => self.joined(store).await,
             Operation::Decommission => self.complete_decommission(store).await?,
@@ -109,6 +129,12 @@ impl UnderTest {
         let _pd_runs = self.disturbances.with_pd().await?;
         let took = self.on_local(move |cluster| cluster.stop_store(store)).await?;
         Ok(took.map(|it| format!("store-{store} exited {:.1} s after SIGTERM", it.as_secs_f64())))
+    }
+
+    /// Returns the path of the executable that a store runs, as the kernel has it.
+    fn executable_of(&self, store: StoreId) -> Option<String> {
+        let process = procfs::process::Process::new(self.process_of(store)?.pid.cast_signed());
+        Some(process.ok()?.exe().ok()?.display().to_string())
     }
 
     /// Starts a stopped store. Returns false if a disk fault keeps it down.
