@@ -4,6 +4,7 @@
 
 use super::{case::Case, effects};
 use crate::place::Place;
+use nemesis::Capability;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -21,9 +22,18 @@ const POLL: Duration = Duration::from_millis(200);
 /// Runs a case and asserts its effects.
 pub fn run(case: &Case) {
     let (tikv, pd) = (binary("TIKV_SERVER"), binary("PD_SERVER"));
-    let binaries = format!("--tikv-server {tikv} --pd-server {pd}");
+    let mut binaries = format!("--tikv-server {tikv} --pd-server {pd}");
     let prefix = format!("real-tikv-{}-", case.name);
     let mut place = Place(tempfile::TempDir::with_prefix(prefix).expect("a directory"));
+    if case.faults.iter().any(|(kind, ..)| kind.requires(Capability::SecondBinary)) {
+        // The same build under another name is another executable to the kernel.
+        let (first, second) =
+            (fs::canonicalize(&tikv).expect("a file"), place.0.path().join("second"));
+        fs::hard_link(&first, &second)
+            .or_else(|_| fs::copy(&first, &second).map(drop))
+            .expect("a copy");
+        binaries += " --upgrade-to second";
+    }
     let plan = case.write_plan(&place, &format!("--target binaries {binaries}"));
     place.0.disable_cleanup(true);
     let mut tester = place.start(&format!("replay plan.json {binaries}"));

@@ -13,6 +13,7 @@ mod cases;
 mod effects;
 mod execution;
 mod failpoints;
+mod maintenance;
 
 use crate::place::Place;
 use clap::ValueEnum;
@@ -34,7 +35,11 @@ fn assert_covered<T: PartialEq + Debug>(all: &[T], used: impl Iterator<Item = T>
 
 #[test]
 fn the_cases_cover_every_fault() {
-    let faults = cases::ALL.iter().chain([&failpoints::DELAYS]).flat_map(|case| case.faults);
+    let faults = cases::ALL
+        .iter()
+        .chain([&failpoints::DELAYS])
+        .chain(maintenance::ALL)
+        .flat_map(|case| case.faults);
     assert_covered(&FaultKind::ALL, faults.map(|(kind, ..)| *kind));
 }
 
