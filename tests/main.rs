@@ -44,6 +44,7 @@ mod server_settings;
 mod simulation;
 mod targets;
 mod tiup;
+mod transaction_findings;
 mod transcript;
 mod transport;
 mod walkthrough;

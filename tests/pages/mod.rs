@@ -7,6 +7,7 @@ mod axe;
 mod browser;
 mod processes;
 mod served;
+mod transactions;
 mod watched;
 
 use browser::Browser;

@@ -144,6 +144,7 @@ pub(crate) fn conclude(
         keys_judged: Some(KeysJudged::of(&checked)),
         places: Places::new(),
         servers: Servers::default(),
+        transaction_evidence: Vec::new(),
         checked,
     }
 }

@@ -18,6 +18,7 @@ use crate::{
     servers::Servers,
     timestamps::TimestampsJudged,
     traffic::{OutcomeCounts, Served},
+    transaction_evidence::Evidence,
     transactions::TransactionsSeen,
     versions::TestedVersion,
 };
@@ -127,6 +128,9 @@ pub struct Judgement {
     /// The part of the servers in the findings, by their logs.
     #[serde(skip_serializing_if = "Servers::is_empty", default)]
     pub servers: Servers,
+    /// Timestamps, stores and MVCC records for the first anomalies of transactions.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub transaction_evidence: Vec<Evidence>,
     /// The checker's verdict on the operations.
     pub checked: Verdict,
 }
@@ -205,6 +209,11 @@ impl Judgement {
         self.faults.iter().filter(|fault| fault.seen.confirmed)
     }
 
+    /// The evidence for an anomaly of transactions, if it was collected.
+    pub fn evidence_for(&self, anomaly: &checker::Anomalous) -> Option<&Evidence> {
+        self.transaction_evidence.iter().find(|it| it.is_of(anomaly))
+    }
+
     /// The judgement of something that was not judged.
     pub fn of_nothing(why: &str) -> Self {
         Self {
@@ -238,6 +247,7 @@ impl Judgement {
             keys_judged: None,
             places: Places::new(),
             servers: Servers::default(),
+            transaction_evidence: Vec::new(),
             checked: Verdict::default(),
         }
     }

@@ -19,6 +19,7 @@ use crate::{
     servers,
     timestamps::TimestampFinder,
     traffic::Traffic,
+    transaction_evidence::{self, Evidence},
     transactions::PromiseFinder,
     vacuity::TRANSACTION,
 };
@@ -184,6 +185,7 @@ pub fn judge_watched(
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &all_places);
+    judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
     Ok(judgement)
 }
 
@@ -207,6 +209,16 @@ fn coverage_finder_for(path: &Path, judging: &Judging) -> CoverageFinder {
         }
         _ => CoverageFinder::default(),
     }
+}
+
+/// The evidence for anomalies of transactions, from the history and its run directory.
+fn evidence(path: &Path, judging: &Judging, checked: &Verdict) -> Vec<Evidence> {
+    let Some(transactions) = &checked.transactions else { return Vec::new() };
+    let run = path.parent().filter(|_| !judging.named);
+    let run = run.map(|it| run_directory::RunDirectory::at(it.to_owned()));
+    // A pipe can be read only once.
+    let history = (path.is_file() && path != Path::new("-")).then_some(path);
+    transaction_evidence::collect(transactions, history, run.as_ref())
 }
 
 /// The name of the target if the history itself does not name one.

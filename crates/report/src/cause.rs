@@ -67,6 +67,26 @@ impl Clock {
     }
 }
 
+/// The time from a request to its response.
+#[derive(Debug, Clone, Copy)]
+pub struct Span {
+    /// The time of the request.
+    pub invoked_ns: u64,
+    /// The time of the response.
+    pub answered_ns: u64,
+}
+
+impl Span {
+    fn of(finding: &Finding) -> Self {
+        Self { invoked_ns: finding.invoke_ns, answered_ns: answered_ns(finding) }
+    }
+}
+
+/// Returns true if a history's times are more than the order of its lines.
+pub fn has_clock(judgement: &Judgement) -> bool {
+    Clock::of(judgement).is_real
+}
+
 /// The keys with the same kind of anomaly.
 pub struct Group<'a> {
     /// The anomaly.
@@ -252,7 +272,7 @@ fn of_group(judgement: &Judgement, group: &Group<'_>, room: usize) -> Vec<Ending
     rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     if clock.is_real {
         rows.push(EndingRow::prose("when", when(judgement, group)));
-        rows.push(EndingRow::prose("why?", why(judgement, example)));
+        rows.push(EndingRow::prose("why?", why(judgement, Span::of(example))));
         rows.extend(servers(judgement, example).map(|it| EndingRow::prose("servers", it)));
     }
     rows.extend(drawing::draw(example, room).into_iter().map(EndingRow::drawn));
@@ -442,7 +462,7 @@ fn when(judgement: &Judgement, group: &Group<'_>) -> String {
         2 => format!("at {first} and {last}{JOINT}s"),
         number => format!("all {} between {first} and {last}{JOINT}s", count(number as u64)),
     }];
-    parts.extend(after_steps(judgement, observers()));
+    parts.extend(after_steps(judgement, observers().map(|it| it.finish_ns)));
     let clients: BTreeSet<i64> = observers().map(|it| it.client).collect();
     let is_idle = |client: &i64| judgement.idle_clients.contains(&client.cast_unsigned());
     let word = if clients.len() == 1 { "client" } else { "clients" };
@@ -457,14 +477,14 @@ fn when(judgement: &Judgement, group: &Group<'_>) -> String {
 
 /// Returns the time from a step on a store to the answers, if all answers followed the same kind of
 /// step.
-fn after_steps<'a>(
+pub fn after_steps(
     judgement: &Judgement,
-    observers: impl Iterator<Item = &'a Participant>,
+    answers_ns: impl Iterator<Item = Option<u64>>,
 ) -> Option<String> {
     let mut steps: BTreeMap<u64, &StoreFaultStep> = BTreeMap::new();
     let (mut shortest_ns, mut longest_ns) = (u64::MAX, 0);
-    for observer in observers {
-        let answered_ns = observer.finish_ns?;
+    for answered_ns in answers_ns {
+        let answered_ns = answered_ns?;
         let step = last_step(judgement, answered_ns)?;
         steps.insert(step.at_ns, step);
         shortest_ns = shortest_ns.min(answered_ns - step.at_ns);
@@ -503,7 +523,7 @@ fn done(step: &FaultStep) -> &'static str {
 /// Returns a sentence on the store that led until a fault hit it, and on its successor. Returns
 /// none if the fault before this finding hit no leader.
 pub fn who_led(judgement: &Judgement, finding: &Finding) -> Option<String> {
-    let why = why(judgement, finding).replace(JOINT, " ");
+    let why = why(judgement, Span::of(finding)).replace(JOINT, " ");
     let led: Vec<&str> = why.split("; ").filter(|part| part.contains(" led ")).collect();
     (!led.is_empty()).then(|| format!("{}.", led.join("; ")))
 }
@@ -514,11 +534,11 @@ fn answered_ns(finding: &Finding) -> u64 {
 }
 
 /// Returns the fault that was in force at an answer or had just ended.
-fn fault_near<'a>(judgement: &'a Judgement, finding: &Finding) -> Option<&'a FaultSeen> {
+pub fn fault_near(judgement: &Judgement, span: Span) -> Option<&FaultSeen> {
     let near = judgement.faults.iter().map(|fault| &fault.seen).filter(|seen| {
         !seen.only_replicas
-            && seen.begin_ns <= answered_ns(finding)
-            && finding.invoke_ns <= seen.end_ns + BEFORE_NS
+            && seen.begin_ns <= span.answered_ns
+            && span.invoked_ns <= seen.end_ns + BEFORE_NS
     });
     near.max_by_key(|seen| seen.begin_ns)
 }
@@ -531,7 +551,7 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
     let answered = servers.answered.iter().find(|it| it.client == client && it.finish_ns == at_ns);
     let region = answered
         .map(|it| it.region)
-        .or_else(|| fault_near(judgement, finding).and_then(|fault| fault.region))?;
+        .or_else(|| fault_near(judgement, Span::of(finding)).and_then(|fault| fault.region))?;
     let leads = |it: &Elected| {
         let (store, term) = (it.store, it.term);
         format!("store-{store} leads region {region} since {}, in term {term}", about(it.at_ns))
@@ -552,9 +572,9 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
 }
 
 /// Returns the preceding events of the fault that was in force or had just ended.
-fn why(judgement: &Judgement, finding: &Finding) -> String {
-    let (invoked_ns, answered_ns) = (finding.invoke_ns, answered_ns(finding));
-    let Some(fault) = fault_near(judgement, finding) else {
+pub fn why(judgement: &Judgement, span: Span) -> String {
+    let Span { invoked_ns, answered_ns } = span;
+    let Some(fault) = fault_near(judgement, span) else {
         let when = if judgement.faults.is_empty() { "" } else { ", nor shortly before" };
         return format!("no fault was in force{when}");
     };

@@ -130,6 +130,11 @@ impl EndingRow {
         Self { kind: Kind::Drawn, ..Self::prose("", text) }
     }
 
+    /// Returns this row with a label.
+    pub fn labelled(self, label: &'static str) -> Self {
+        Self { label, ..self }
+    }
+
     /// Returns the words.
     pub fn text(&self) -> &str {
         &self.text

@@ -2,14 +2,17 @@
 //!
 //! In: a judgement. Out: the reason for a verdict on them, and rows with the gravest anomaly.
 
+mod evidence;
+pub mod tables;
+
 use super::{
     figures::{counted, listed},
-    frame::{EndingRow, MARK, cut},
+    frame::{EndingRow, JOINT, MARK, cut},
 };
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
     Judgement,
-    counterexamples::{places, size_note},
+    counterexamples::{cycle_line, places, size_note},
 };
 
 /// The maximal number of characters shown of a sentence.
@@ -63,11 +66,20 @@ pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<Endi
     let Some(transactions) = &judgement.checked.transactions else { return Vec::new() };
     let mut rows = Vec::new();
     let mut anomalies = transactions.ranked().into_iter();
-    if let Some(Anomalous { counterexample: found, .. }) = anomalies.next() {
+    if let Some(anomaly) = anomalies.next() {
+        let (found, known) = (&anomaly.counterexample, judgement.evidence_for(anomaly));
         rows.push(EndingRow::prose(label, cut(&found.sentence, SENTENCE_MAX)));
         rows.extend(places(found, &judgement.places).map(|it| EndingRow::prose("", it)));
         rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
+        rows.extend(known.into_iter().flat_map(|it| evidence::context(judgement, found, it)));
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
+        if !anomaly.cycle.is_empty() {
+            // Lines break only between edges.
+            let line = cycle_line(&anomaly.cycle).replace(' ', &JOINT.to_string());
+            let line = line.replace(&format!("{JOINT}─["), " ─[");
+            rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
+        }
+        rows.extend(known.into_iter().flat_map(evidence::tables));
     }
     for Anomalous { kind, counterexample, .. } in anomalies.by_ref().take(NAMED_MAX) {
         let sentence = cut(&counterexample.sentence, SENTENCE_MAX);

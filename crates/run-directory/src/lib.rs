@@ -97,6 +97,11 @@ impl RunDirectory {
         self.path.join("cluster-samples.jsonl")
     }
 
+    /// The path of the MVCC records that a transactional run on real TiKV saves at its end.
+    pub fn mvcc(&self) -> PathBuf {
+        self.path.join("mvcc.jsonl")
+    }
+
     /// The path of the chances of failing, by the moment of the run.
     pub fn chances(&self) -> PathBuf {
         self.path.join("chances.json")

@@ -19,7 +19,7 @@ fn batch_transport() {
     let mut tester = place.start(&format!(
         "test --target binaries --tikv-server {tikv} --pd-server {pd} --stores 3 --transport batch \
          --workload set --concurrency 12 --nemesis partition-leader --nemesis-interval 8 --time 25 \
-         --seed 1"
+         --op-timeout 8 --seed 1"
     ));
     let mut pages = BTreeMap::new();
     while tester.try_wait().expect("a child").is_none() {

@@ -10,6 +10,7 @@ mod batch;
 mod batch_commands;
 mod connection;
 mod inspect;
+pub mod mvcc;
 mod pd;
 mod point;
 mod regions;

@@ -97,19 +97,23 @@ impl Servers {
 /// Reads what the run's files say about the servers' part in the findings.
 pub fn read(run: &RunDirectory, judgement: &Judgement) -> Servers {
     let findings = &judgement.checked.findings;
-    let Some(first_ns) = findings.iter().map(|it| it.invoke_ns).min() else {
+    let transactions = || judgement.transaction_evidence.iter().flat_map(|it| &it.transactions);
+    let invoked = findings.iter().map(|it| it.invoke_ns);
+    let Some(first_ns) = invoked.chain(transactions().map(|it| it.invoke_ns)).min() else {
         return Servers::default();
     };
     let observers = findings.iter().filter_map(|it| it.participant(FindingRole::Observer));
     let answers = observers.filter_map(|it| Some((it.client.cast_unsigned(), it.finish_ns?)));
     let answers: BTreeSet<(u64, u64)> = answers.take(ANSWERS_MAX).collect();
-    let last_ns = answers.iter().map(|(_, ns)| *ns).max().unwrap_or(first_ns);
+    let finished = transactions().map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
+    let last_ns = answers.iter().map(|(_, ns)| *ns).chain(finished).max().unwrap_or(first_ns);
     let answered = answered(&run.history(), &answers);
     let faults = judgement.faults.iter().map(|fault| &fault.seen);
     let regions: BTreeSet<u64> = faults
         .filter(|fault| fault.begin_ns <= last_ns)
         .filter_map(|fault| fault.region)
         .chain(answered.iter().map(|it| it.region))
+        .chain(transactions().flat_map(|it| &it.served_by).map(|it| it.region))
         .collect();
     let mut lines = lines(run, judgement, &regions);
     lines.retain(|(at_ns, ..)| *at_ns <= last_ns);
@@ -162,6 +166,9 @@ fn answered(history: &Path, answers: &BTreeSet<(u64, u64)>) -> Vec<Answered> {
         error: Option<String>,
     }
     let mut found = Vec::new();
+    if answers.is_empty() {
+        return found;
+    }
     let Ok(text) = jsonl::text(history) else { return found };
     plain_file::each_line(text, |line| {
         if !line.ends_with(b"]}") {

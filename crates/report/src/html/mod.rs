@@ -66,6 +66,7 @@ pub fn judged(run: &RunDirectory) -> Result<Judgement, JudgeError> {
                 && let Ok(again) = judge::judge(&run.history(), &judge::Judging::default())
             {
                 *recorded = again.checked.transactions;
+                judgement.transaction_evidence = again.transaction_evidence;
             }
             Ok(judgement)
         }
@@ -88,14 +89,13 @@ fn page(
     refused: Option<&str>,
 ) -> Result<String, ReportError> {
     let causes = violations::causes(judgement);
-    let mut facts = match Facts::read(&run.history(), selection(judgement, &causes)) {
+    let facts = match Facts::read(&run.history(), selection(judgement, &causes)) {
         Err(error) if refused.is_none() && judgement.parts.is_none() => {
             return Err(judge::unreadable(&run.history(), &error).into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
         facts => facts.unwrap_or_default(),
     };
-    facts.wanted.extend(transactions::drawn(judgement));
     let Shown { mut data, left_out } = Shown::of(run, judgement, &facts);
     data["keys"] = violations::whole_keys(&causes, &facts).into();
     let errors = errors::by_kind(&run.history());

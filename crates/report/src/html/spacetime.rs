@@ -45,9 +45,14 @@ type Bars = BTreeMap<u64, (f64, f64, f64)>;
 
 /// Returns the picture as SVG.
 pub fn draw(picture: &Picture<'_>) -> Markup {
+    draw_labelled(picture, &picture.facts.wanted)
+}
+
+/// Returns the picture with these bars for its operations, by the event that invoked them.
+pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperation>) -> Markup {
     let Picture { facts, judgement, operations, .. } = *picture;
     let found: Vec<(u64, &WholeOperation)> =
-        operations.iter().filter_map(|index| Some((*index, facts.wanted.get(index)?))).collect();
+        operations.iter().filter_map(|index| Some((*index, labelled.get(index)?))).collect();
     if found.is_empty() {
         return html! {};
     }

@@ -1,41 +1,61 @@
-//! Shows the anomalies of transactions: a section for each anomaly, with a sentence, and a picture
-//! of the smallest part of the history that shows it, a bar for each transaction.
+//! Shows the anomalies of transactions: a section for each anomaly, with a sentence, a timeline of
+//! its counterexample, its dependency cycle, and tables of timestamps and MVCC records.
 //!
 //! In: the judgement and the facts. Out: HTML that is readable without scripts. All that comes from
 //! a run is escaped.
 
+mod cycle;
+mod evidence;
+
 use super::{
     facts::{Facts, WholeOperation, shown},
     spacetime::{self, Picture},
+    stores_said,
 };
-use checker::{Anomalous, Counterexample, TransactionsVerdict};
+use checker::{Anomalous, Counterexample, TransactionsVerdict, with_tag_apart};
 use histories::{
-    Answer, Committed, Operation, Outcome, Process, Seen, Step, Transaction, What,
+    Answer, Committed, Operation, Outcome, Process, Scan, Seen, Step, Transaction, What,
     import::number_in_file,
 };
-use judge::{Judgement, counterexamples::size_note};
+use judge::{
+    Judgement,
+    counterexamples::{cycle_line, size_note},
+};
 use maud::{Markup, html};
 
 /// The maximal number of anomalies shown.
 const SHOWN_MAX: usize = 5;
-
-/// The transactions of counterexamples, each with only the steps that matter, by the event that
-/// invoked it.
-pub fn drawn(judgement: &Judgement) -> impl Iterator<Item = (u64, WholeOperation)> + '_ {
-    anomalies(judgement).flat_map(|it| operations(&it.counterexample))
-}
+/// The most pairs of a scan that are named.
+const PAIRS_MAX: usize = 3;
 
 /// Returns the sections, one for each anomaly.
 pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
-    html! { @for Anomalous { kind, counterexample: found, .. } in anomalies(judgement) {
+    html! { @for (number, anomaly) in (1..).zip(anomalies(judgement)) {
+        @let Anomalous { kind, counterexample: found, cycle } = anomaly;
+        @let known = judgement.evidence_for(anomaly);
         @let (operations, clash) = (&found.operations, found.about.as_slice());
         section {
             h2 { "What went wrong: " (kind) }
             p.paragraph { (found.sentence) }
-            (spacetime::draw(&Picture { facts, judgement, operations, clash, steps: &[] }))
+            // A transaction can be in several anomalies, with another number and other steps in each.
+            @let bars = self::operations(found).into_iter().collect();
+            (spacetime::draw_labelled(&Picture { facts, judgement, operations, clash, steps: &[] }, &bars))
             p.dim {
                 "A lane for each client, a bar for each transaction; blue ones only read. The steps "
                 "are those without which nothing would be wrong. Pink behind: faults in force."
+            }
+            @if !cycle.is_empty() {
+                h3 { "Dependency cycle" }
+                p { code { (cycle_line(cycle)) } }
+                (cycle::draw(cycle, known.map_or(&[], |it| &it.transactions)))
+            }
+            @if let Some(known) = known {
+                (evidence::transactions(known, &steps(found), number))
+                (evidence::records(known, number))
+            }
+            // Findings of single keys have the same table in their own section.
+            @if number == 1 && judgement.checked.findings.is_empty() {
+                (stores_said::table(&judgement.servers))
             }
             details {
                 summary { "The drawing as text" }
@@ -48,6 +68,12 @@ pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
 
 fn anomalies(judgement: &Judgement) -> impl Iterator<Item = &Anomalous> {
     judgement.checked.transactions.iter().flat_map(TransactionsVerdict::ranked).take(SHOWN_MAX)
+}
+
+/// The steps of each transaction of a counterexample.
+fn steps(found: &Counterexample) -> Vec<String> {
+    let unnamed = |label: &str| label.split_once(": ").map(|(_, steps)| steps.to_owned());
+    operations(found).iter().map(|(_, it)| unnamed(&it.label).unwrap_or_default()).collect()
 }
 
 /// The transactions of a counterexample. Its events are in the order of time, as the list of the
@@ -91,26 +117,44 @@ fn operations(found: &Counterexample) -> Vec<(u64, WholeOperation)> {
 /// A transaction in a few words: `r a → 1 · w b = 2`.
 fn label(request: &Transaction, committed: Option<&Committed>) -> String {
     let steps = request.steps_seen(committed).map(|(step, seen)| {
-        let key = shown(step.key());
-        match (step, seen) {
-            (Step::Write(_, value), _) => format!("w {key} = {}", shown(value)),
-            (Step::Append(_, value), _) => format!("append {key} {}", shown(value)),
-            (Step::Delete(_), _) => format!("delete {key}"),
-            (_, Some(Seen::Value(None))) => format!("r {key} → nothing"),
-            (_, Some(Seen::Value(Some(value)))) => format!("r {key} → {}", shown(value)),
-            (_, Some(Seen::List(list))) => {
-                let end = list.last().map_or_else(String::new, |value| shown(value));
-                format!("r {key} → {} elements to {end}", list.len())
-            }
-            (_, Some(Seen::Pairs(pairs))) => format!("scan from {key} → {} keys", pairs.len()),
-            (Step::Insert(_, value) | Step::WriteUnlocked(_, value), _) => {
-                format!("{} {key} = {}", step.name(), shown(value))
-            }
-            (Step::Scan(_) | Step::AssertAbsent(_) | Step::Lock(_), _) => {
-                format!("{} {key}", step.name())
-            }
-            (_, None) => format!("r {key}"),
-        }
+        let (name, key) = (step.name(), shown(step.key()));
+        let asked = match (step, step.value()) {
+            (Step::Scan(scan), _) => range(scan),
+            (Step::Append(..), Some(element)) => format!("{name} {key} {}", shown(element)),
+            (_, Some(written)) => format!("{name} {key} = {}", value(written)),
+            (_, None) => format!("{name} {key}"),
+        };
+        let seen = seen.map(|it| format!(" → {}", response(it))).unwrap_or_default();
+        format!("{asked}{seen}")
     });
     steps.collect::<Vec<_>>().join(" · ")
+}
+
+fn range(Scan { start, end, limit, reverse }: &Scan) -> String {
+    let name = if *reverse { "reverse scan" } else { "scan" };
+    let limit = if *limit == 0 { String::new() } else { format!(" limit {limit}") };
+    format!("{name} [{}, {}){limit}", shown(start), shown(end))
+}
+
+fn response(seen: &Seen) -> String {
+    match seen {
+        Seen::Value(None) => "nothing".to_owned(),
+        Seen::Value(Some(seen)) => value(seen),
+        Seen::List(list) => {
+            let end = list.last().map_or_else(String::new, |value| shown(value));
+            format!("{} elements to {end}", list.len())
+        }
+        Seen::Pairs(pairs) => {
+            let pair =
+                |(key, seen): &(Vec<u8>, Vec<u8>)| format!("{} = {}", shown(key), value(seen));
+            let mut named: Vec<String> = pairs.iter().take(PAIRS_MAX).map(pair).collect();
+            let more = pairs.len() - named.len();
+            named.extend((more > 0).then(|| format!("{more} more")));
+            format!("{{{}}}", named.join(", "))
+        }
+    }
+}
+
+fn value(bytes: &[u8]) -> String {
+    with_tag_apart(&shown(bytes))
 }

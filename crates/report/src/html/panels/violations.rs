@@ -37,7 +37,14 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
         };
         Some((scan.finish_ns, word.to_owned()))
     });
-    let mut violations: Vec<(u64, String)> = findings.chain(unnamed).chain(scans).collect();
+    // Only a few anomalies of transactions are explained, so only the first of a kind is marked.
+    let mut kinds = BTreeSet::new();
+    let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies).filter_map(|it| {
+        let (_, observer) = judgement.evidence_for(it)?.observer(&it.counterexample)?;
+        kinds.insert(it.kind).then(|| (observer.invoke_ns, it.kind.to_string()))
+    });
+    let mut violations: Vec<(u64, String)> =
+        findings.chain(unnamed).chain(scans).chain(anomalies).collect();
     violations.sort();
     let apart_ns = facts.end_ns / MARKS_APART;
     let mut marks: Vec<(u64, String, usize)> = Vec::new();

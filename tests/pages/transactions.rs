@@ -1,0 +1,42 @@
+//! The section of a transaction anomaly, in a browser.
+
+use super::{Browser, axe, look, make_run, report};
+use serde_json::json;
+
+/// A key that would run a script if it were not escaped.
+const KEY: &str = "</text><img src=x onerror=alert(1)>";
+
+/// A read misses a write that was acknowledged before it began.
+const HISTORY: &str = r#"{"format":"jepsen-tikv history","version":2}
+{"index":0,"time":1000000,"process":0,"type":"invoke","f":"txn","key":null,"value":{"mode":"optimistic","isolation":"snapshot","steps":[["w","KEY","129 0-1"]]}}
+{"index":1,"time":2000000,"process":0,"type":"ok","f":"txn","key":null,"value":{"mode":"optimistic","isolation":"snapshot","steps":[["w","KEY","129 0-1"]],"start_ts":463268945671258110,"commit_ts":463268945671258111}}
+{"index":2,"time":3000000,"process":1,"type":"invoke","f":"txn","key":null,"value":{"mode":"optimistic","isolation":"snapshot","steps":[["r","KEY",null]]}}
+{"index":3,"time":4000000,"process":1,"type":"ok","f":"txn","key":null,"value":{"mode":"optimistic","isolation":"snapshot","steps":[["r","KEY",null]],"start_ts":463268945671258112}}
+"#;
+
+#[test]
+#[ignore = "needs Chromium and npm"]
+fn an_anomaly_has_its_cycle_and_records_with_keys_as_text() {
+    let runs = tempfile::tempdir().expect("a directory");
+    let record = json!({"cf": "write", "type": "Put", "value": "129 0-1", "notes": [KEY],
+        "start-ts": "463268945671258110", "commit-ts": "463268945671258111"});
+    let records = json!({"key": KEY, "region": 8, "store": 1, "records": [record]});
+    let run = make_run(runs.path(), "stale", "");
+    std::fs::write(run.join("mvcc.jsonl"), format!("{records}\n")).expect("written");
+    let page = report(runs.path(), "stale", &HISTORY.replace("KEY", KEY));
+    let mut browser = Browser::start();
+    look(&mut browser, &page, "transactions");
+    axe::assert_accessible(&mut browser, "transactions");
+    let mut texts = |selector: &str| {
+        browser.evaluate(&format!(
+            "[...document.querySelectorAll('{selector}')].map(it => it.textContent)"
+        ))
+    };
+    assert_eq!(texts("img"), json!([]));
+    let edges = texts(".cycle title");
+    let is_labelled =
+        |at: usize, label: &str| edges[at].as_str().is_some_and(|it| it.starts_with(label));
+    assert!(is_labelled(0, &format!("rw on {KEY}")) && is_labelled(1, "real time"), "{edges}");
+    let cells = texts("tr.drawn td");
+    assert_eq!([&cells[0], &cells[3], &cells[4]], ["463268945671258111", "129", "0-1"]);
+}
