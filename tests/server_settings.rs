@@ -26,6 +26,9 @@ fn settings_reach_their_stores_and_the_plan() {
     let plan: Value = serde_json::from_str(&read("plan.json")).expect("JSON");
     let settings = json!(["raftstore.capacity=2GB", "2:raftstore.capacity=3GB"]);
     assert_eq!(plan["config"]["target"]["settings"], settings);
+    let verdict: Value = serde_json::from_str(&read("verdict.json")).expect("JSON");
+    let compared = json!({ "regions": 1, "replicas": 3, "keys": 11, "differing-keys": 0 });
+    assert_eq!(verdict["replica-comparison"], compared);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The cases: one cluster for each family of faults, with the workloads spread over them, and one
 //! for each lie and each mode of replica reads.
 
+mod server_side;
 mod transport;
 
 use super::{case::Case, execution};

@@ -120,6 +120,9 @@ impl Anomalies {
         if !judgement.endless_calls.is_empty() {
             anomalies.add(AnomalyClass::EndlessCalls, None, "endless calls".into());
         }
+        if judgement.replicas_differ().is_some() {
+            anomalies.add(AnomalyClass::ReplicaDivergence, None, "replica divergence".into());
+        }
         for crash in &judgement.crashes {
             if crash.is_divergence() {
                 anomalies.add(AnomalyClass::ReplicaDivergence, None, "replica divergence".into());

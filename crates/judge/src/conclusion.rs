@@ -120,6 +120,8 @@ pub(crate) fn conclude(
         target: text("target").unwrap_or_default(),
         versions: TestedVersion::all_of(header),
         crashes,
+        replica_comparison: None,
+        server_activity: None,
         modes,
         operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
         parts: None,

@@ -23,7 +23,12 @@ use crate::{
     versions::TestedVersion,
 };
 use checker::{DecidedBy, KeyVerdict, Validity, Verdict};
-use histories::{Shard, fault::ModeEffect, import::FilePosition, jsonl::Text};
+use histories::{
+    Shard,
+    fault::{ModeEffect, ReplicaComparison, ServerActivity},
+    import::FilePosition,
+    jsonl::Text,
+};
 use run_directory::{
     plain_file::{self, VERDICT_BYTES_MAX},
     write_whole,
@@ -60,6 +65,12 @@ pub struct Judgement {
     /// The server crashes that no injected fault excuses, grouped by signature.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub crashes: Vec<ServerCrash>,
+    /// The comparison of the workload's data on all replicas after healing.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub replica_comparison: Option<ReplicaComparison>,
+    /// The stress settings and the internal work of real TiKV.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub server_activity: Option<ServerActivity>,
     /// The requested lie and read modes, and the number of times each took effect.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub modes: Vec<ModeEffect>,
@@ -197,6 +208,7 @@ impl Judgement {
             && self.timestamps.iter().all(|timestamps| timestamps.broken == 0)
             && self.transactions.iter().all(|transactions| transactions.broken().is_none())
             && !self.crashes.iter().any(ServerCrash::is_divergence)
+            && self.replicas_differ().is_none()
     }
 
     /// Returns true if a server crashed, and neither a response nor a replica was found wrong.
@@ -224,6 +236,8 @@ impl Judgement {
             target: String::new(),
             versions: Vec::new(),
             crashes: Vec::new(),
+            replica_comparison: None,
+            server_activity: None,
             modes: Vec::new(),
             operations: BTreeMap::new(),
             parts: None,

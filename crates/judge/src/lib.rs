@@ -23,6 +23,7 @@ mod error;
 pub mod experiment;
 mod fault_effect;
 pub mod faults_seen;
+mod internals;
 mod judgement;
 pub mod key_count;
 pub mod leaders_under_faults;

@@ -10,6 +10,7 @@ use crate::{
     experiment::ExperimentFinder,
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
+    internals::InternalsFinder,
     judgement::{Judgement, Places},
     key_count::CountFinder,
     leaders_under_faults::LeadersUnderFaults,
@@ -103,6 +104,7 @@ pub fn judge_watched(
     let mut recovery = RecoveryFinder::default();
     let (mut ended, mut early) = (EndedFinder::default(), EarlyFinder::default());
     let mut not_whole = NotWholeFinder::default();
+    let mut internals = InternalsFinder::default();
     let mut timestamps = TimestampFinder::default();
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
@@ -135,6 +137,7 @@ pub fn judge_watched(
         early.observe(event);
         modes::observe(&mut modes, event);
         not_whole.observe(event);
+        internals.observe(event);
         timestamps.observe(event);
         let idle = event.observed(&FaultStep::IdleClients);
         idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
@@ -182,6 +185,7 @@ pub fn judge_watched(
         ended_ns,
     };
     let mut judgement = conclude(&header, &traffic, found, checked);
+    internals.finish(&mut judgement);
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &all_places);

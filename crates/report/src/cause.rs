@@ -182,6 +182,7 @@ pub fn headline(judgement: &Judgement) -> String {
     let endless = judgement.endless_calls.iter();
     let endless = endless.map(|it| format!("calls of {} do not end", it.operation));
     parts.extend(endless);
+    parts.extend(judgement.replicas_differ());
     parts.extend(crashes::headline(judgement));
     if judgement.is_only_crashed() {
         return format!("{}; no wrong response was found", parts.join("; "));

@@ -9,6 +9,7 @@ use super::{
     faults::{summary, table},
     figures::{about, count, counted, listed},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
+    internals,
     larger_budget::larger_budget,
     little, transactions,
 };
@@ -101,7 +102,8 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     }
     match judgement.validity {
         Validity::Invalid => {
-            let causes = cause::rows(judgement, room.drawing);
+            let mut causes = cause::rows(judgement, room.drawing);
+            causes.extend(internals::differences(judgement));
             let is_first = causes.is_empty() && judgement.crashes.is_empty();
             rows.extend(causes.into_iter().chain(crashes));
             rows.extend(reasons(judgement, if is_first { "what" } else { "also" }));
@@ -125,6 +127,7 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         rows.push(EndingRow::prose("keys", text));
     }
     rows.extend(transactions::promise(judgement));
+    rows.extend(internals::rows(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
     if !allowed.is_empty() {
@@ -327,8 +330,10 @@ fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     let of_experiment =
         |reason: &String| judgement.experiment.iter().any(|finding| finding.said == *reason);
     let ended = judgement.ended_by_themselves.iter().map(EndedByItself::reason);
-    let ended: Vec<String> =
-        ended.chain(judgement.crashes.iter().map(ServerCrash::reason)).collect();
+    let ended: Vec<String> = ended
+        .chain(judgement.crashes.iter().map(ServerCrash::reason))
+        .chain(judgement.replicas_differ())
+        .collect();
     let mut lines = ended_by_themselves(judgement);
     let reasons: Vec<&String> = judgement
         .reasons

@@ -15,6 +15,7 @@ mod frame;
 #[cfg(test)]
 mod goldens;
 pub mod html;
+mod internals;
 mod larger_budget;
 mod transactions;
 

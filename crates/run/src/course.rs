@@ -21,6 +21,7 @@ use crate::{
     RunError,
     audience::{Audience, Running},
     cluster_samples,
+    inspection::Inspection,
     interrupt::{Interrupt, Urgency},
     listener::RunEvent,
     recording::Recording,
@@ -124,6 +125,7 @@ impl Course<'_> {
         interrupt: &Interrupt,
     ) -> Result<Vec<String>, RunError> {
         let (target, recording) = (&self.stage.cluster, &workers.recording);
+        let inspection = Inspection::begin(&self.stage).await;
         let watched = cluster_samples::watch(
             &self.run.samples(),
             target.pd_endpoints(),
@@ -143,7 +145,13 @@ impl Course<'_> {
         let asking = self.ask_for_timestamps(recording, &polling_stop_signal);
         let worked = self.work(workers, recorder, looking, interrupt).await?;
 
-        let settled = self.settle(recording, worked.counted);
+        let settled = async {
+            self.settle(recording, worked.counted).await;
+            if let Some(inspection) = &inspection {
+                self.progress.phase("comparing the replicas", None);
+                inspection.compare_replicas(recording).await;
+            }
+        };
         tokio::select! {
             () = settled => {}
             () = interrupt.at_least(Urgency::Early), if !worked.interrupted => {
@@ -151,6 +159,9 @@ impl Course<'_> {
             }
         }
         drop(watched);
+        if let Some(inspection) = inspection {
+            inspection.finish(recording).await;
+        }
         let _ = stop_polling.send(true);
         asking.join_all().await;
         watcher::note_ended(target, recording, self.progress);

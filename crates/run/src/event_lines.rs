@@ -190,6 +190,8 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         | FaultStep::EndedByItself
         | FaultStep::NotWhole
         | FaultStep::ModeEffect
+        | FaultStep::ReplicaComparison
+        | FaultStep::ServerActivity
         | FaultStep::Other(_) => return None,
     };
     Some(match seen.get(field::ERROR) {

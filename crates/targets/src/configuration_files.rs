@@ -101,7 +101,7 @@ fn reserved_space() -> Vec<Setting> {
 /// the interval leaves time to hibernate. Stress makes more regions, and so needs more checks.
 pub fn consistency_check(profile: Profile, programs: &BinariesConfig) -> Vec<Setting> {
     let interval = match profile {
-        Profile::Fast if programs.stress.is_some() && !programs.needs_idle_regions() => "250ms",
+        Profile::Fast if programs.stress.is_some() && !programs.needs_idle_regions() => "500ms",
         Profile::Fast => "1s",
         Profile::Tikv => "10s",
     };

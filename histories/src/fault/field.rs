@@ -1,6 +1,6 @@
 //! The fields of a nemesis's line, each with its name and type.
 
-use super::ExitDiagnosis;
+use super::{ExitDiagnosis, ReplicaComparison, ServerActivity};
 use crate::cluster_sample::ProcessWord;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value as Json, json};
@@ -158,6 +158,11 @@ fields! {
     DIAGNOSIS "diagnosis" ExitDiagnosis = known;
     /// The milliseconds between the detection of its exit and this line, of a process that ended.
     AGO_MS "ago_ms" u64 = Json::as_u64;
+
+    /// The result of a comparison of replicas.
+    COMPARISON "comparison" ReplicaComparison = known;
+    /// The counts of the stores' internal work.
+    ACTIVITY "activity" ServerActivity = known;
 
     /// The number of times that a mode was tried.
     TRIES "tries" u64 = Json::as_u64;

@@ -13,10 +13,14 @@ mod diagnosis;
 pub mod field;
 mod key_bounds;
 mod mode_effect;
+mod replica_comparison;
+mod server_activity;
 mod step;
 
 pub use diagnosis::{ExitDiagnosis, ExitKind};
 pub use mode_effect::ModeEffect;
+pub use replica_comparison::{NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry};
+pub use server_activity::ServerActivity;
 pub use step::{FaultStep, StepKind};
 
 use crate::event::What;

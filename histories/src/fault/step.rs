@@ -163,6 +163,10 @@ steps! {
     NotWhole "not-whole" Observes,
     /// The number of times that a requested lie or read mode took effect.
     ModeEffect "mode-effect" Observes,
+    /// The workload's data was read from every replica.
+    ReplicaComparison "replica-comparison" Observes,
+    /// The internal work of the stores, by their metrics.
+    ServerActivity "server-activity" Observes,
 }
 
 /// The kinds of step.

@@ -14,6 +14,7 @@ pub mod mvcc;
 mod pd;
 mod point;
 mod regions;
+mod replicas;
 mod scan;
 mod transactions;
 
@@ -34,6 +35,7 @@ use proto::kvrpcpb::Context;
 use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};
 use regions::{RegionCache, Route};
+pub use replicas::{ReplicaPages, ReplicaScan};
 use std::collections::BTreeMap;
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,

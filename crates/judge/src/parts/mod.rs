@@ -83,6 +83,7 @@ impl Merged {
         let merged = self.verdict.get_or_insert_with(empty);
         merged.target.clone_from(&judgement.target);
         merged.versions.clone_from(&judgement.versions);
+        crate::internals::merge(merged, judgement);
         for mode in &judgement.modes {
             modes::add(&mut merged.modes, mode.clone());
         }

@@ -113,9 +113,9 @@ pub const GROUPS: &[Group] = &[
         percent: 85,
         variants: &[
             "raftstore.raft-log-gc-count-limit=12 raftstore.merge-max-log-gap=11
-             raftstore.raft-log-gc-threshold=1 raftstore.raft-log-gc-tick-interval=100ms",
+             raftstore.raft-log-gc-threshold=4 raftstore.raft-log-gc-tick-interval=100ms",
             "raftstore.raft-log-gc-count-limit=50 raftstore.merge-max-log-gap=49
-             raftstore.raft-log-gc-threshold=5 raftstore.raft-log-gc-tick-interval=200ms",
+             raftstore.raft-log-gc-threshold=10 raftstore.raft-log-gc-tick-interval=200ms",
         ],
         ..ANY
     },

@@ -6,6 +6,7 @@
 //! histories or verdicts. It works with any TiKV: it asks only PD's HTTP API and the Prometheus
 //! pages of the status ports.
 
+mod activity;
 mod backoff;
 mod changes;
 #[cfg(test)]
@@ -18,6 +19,7 @@ mod sampler;
 #[cfg(test)]
 mod traffic_tests;
 
+pub use activity::ActivityCounter;
 pub use changes::changes;
 pub use histories::cluster_sample::{ProcessSeen, ProcessWord, Sample, StoreSeen};
 pub use range::range;

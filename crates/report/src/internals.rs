@@ -1,0 +1,82 @@
+//! The rows of the summary about the inside of real TiKV: stress settings, internal work, replicas.
+//!
+//! In: a judgement. Out: rows. Decides nothing.
+
+use super::{
+    figures::{count, counted},
+    frame::{EndingRow, JOINT, cut},
+};
+use histories::fault::{
+    NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry, ServerActivity,
+};
+use judge::Judgement;
+
+/// The number of differences shown, and of parts that were not compared.
+const SHOWN_MAX: usize = 2;
+/// The number of characters shown of a key, of a value, and of an error.
+const KEY_MAX: usize = 60;
+const VALUE_MAX: usize = 24;
+const REASON_MAX: usize = 100;
+
+/// Returns the first keys on which replicas differ.
+pub fn differences(judgement: &Judgement) -> Vec<EndingRow> {
+    let all = judgement.replica_comparison.iter().flat_map(|it| &it.differences);
+    all.take(SHOWN_MAX).map(|it| EndingRow::prose("differs", difference(it))).collect()
+}
+
+/// Returns the rows about stress, activity and the extent of the comparison.
+pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
+    let activity = judgement.server_activity.clone().unwrap_or_default();
+    let mut counts = activity.counts;
+    let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
+    let events = counts.iter().filter(|(_, times)| **times > 0);
+    let events = events.map(|(event, times)| format!("{event}{JOINT}{}", count(*times)));
+    let mut replicas: Vec<String> = judgement.replica_comparison.iter().flat_map(extent).collect();
+    replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));
+    let rows = [
+        ("stress", activity.stress.join(", ")),
+        ("stores", events.collect::<Vec<_>>().join(" · ")),
+        ("replicas", replicas.join(" · ")),
+    ];
+    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
+    rows.map(|(label, text)| EndingRow::prose(label, text)).collect()
+}
+
+fn extent(comparison: &ReplicaComparison) -> Vec<String> {
+    let ReplicaComparison { regions, replicas, keys, differing_keys, not_compared, .. } =
+        comparison;
+    let mut parts = Vec::new();
+    if *replicas > 0 {
+        let outcome = match differing_keys {
+            0 => "agree on".to_owned(),
+            differing => format!("differ on {} of", count(*differing)),
+        };
+        let (regions, keys) = (counted(*regions, "region"), counted(*keys, "key"));
+        parts.push(format!("{} of {regions} {outcome} {keys}", counted(*replicas, "replica")));
+    }
+    parts.extend(not_compared.iter().take(SHOWN_MAX).map(skipped));
+    if not_compared.len() > SHOWN_MAX {
+        parts.push("more in verdict.json".to_owned());
+    }
+    parts
+}
+
+fn skipped(NotCompared { region, store, reason }: &NotCompared) -> String {
+    let region = region.map_or_else(|| "the rest".to_owned(), |id| format!("region {id}"));
+    let store = store.map(|id| format!(" on store-{id}")).unwrap_or_default();
+    format!("not compared: {region}{store} ({})", cut(reason, REASON_MAX))
+}
+
+fn difference(ReplicaDifference { region, key, leader, replicas }: &ReplicaDifference) -> String {
+    let response = |(store, entry): &(u64, ReplicaEntry)| {
+        let role = if store == leader { " (leader)" } else { "" };
+        let entry = match entry {
+            ReplicaEntry::Absent => "no value".to_owned(),
+            ReplicaEntry::Value(value) => format!("\"{}\"", cut(&value.to_string(), VALUE_MAX)),
+            ReplicaEntry::Locked(start_ts) => format!("a lock of transaction {start_ts}"),
+        };
+        format!("store-{store}{role} has {entry}")
+    };
+    let responses: Vec<String> = replicas.iter().map(response).collect();
+    format!("{} in region {region}: {}", cut(&key.to_string(), KEY_MAX), responses.join(", "))
+}

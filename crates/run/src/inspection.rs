@@ -1,0 +1,85 @@
+//! Looks inside real TiKV that the run started: counts its internal work, and compares its replicas.
+//!
+//! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
+
+use crate::{recording::Recording, replica_comparison, stage::Stage};
+use client::direct::ReplicaScan;
+use futures::{FutureExt, TryFutureExt};
+use histories::{
+    FaultEvent, FaultStep,
+    fault::{ServerActivity, field},
+};
+use plan::config::TargetConfig;
+use std::time::Duration;
+use targets::{observe::ActivityCounter, under_test::UnderTest};
+
+/// The time for which a replica that does not respond is tried again. A debug build that panics
+/// can hang for half a minute before it logs the cause and exits.
+const PATIENCE: Duration = Duration::from_secs(45);
+/// The same once a process has exited and stays down.
+const PATIENCE_AFTER_LOSS: Duration = Duration::from_secs(2);
+/// The intended size of a page, and its largest number of keys.
+const PAGE_BYTES: usize = 4 << 20;
+const PAGE_KEYS_MAX: usize = 1024;
+
+/// The inspection of one run.
+pub struct Inspection<'a> {
+    stage: &'a Stage<'a, UnderTest>,
+    activity: ActivityCounter,
+}
+
+impl<'a> Inspection<'a> {
+    /// Begins to count. Returns `None` for the embedded cluster, and for a cluster that others use.
+    pub async fn begin(stage: &'a Stage<'a, UnderTest>) -> Option<Self> {
+        match stage.plan.config.target {
+            TargetConfig::Binaries(_) | TargetConfig::Playground(_) => {
+                Some(Self { stage, activity: ActivityCounter::begin(stage.cluster.pd()).await })
+            }
+            TargetConfig::Embedded | TargetConfig::Simulated | TargetConfig::Attach(_) => None,
+        }
+    }
+
+    /// Compares the workload's data on all replicas. The clients must have stopped.
+    pub async fn compare_replicas(&self, recording: &Recording) {
+        let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
+        let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
+        let workload = &self.stage.plan.config.workload;
+        let is_transactional = workload.name.is_transactional();
+        let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
+        let read = |start| {
+            let scan = ReplicaScan { is_transactional, start, end: end.clone(), limit };
+            client.scan_replicas(scan).map_err(|error| error.message).boxed()
+        };
+        let patience = || {
+            if self.stage.cluster.lost_processes().is_empty() {
+                PATIENCE
+            } else {
+                PATIENCE_AFTER_LOSS
+            }
+        };
+        let result = replica_comparison::compare(&read, (start, end.clone()), &patience).await;
+        record(
+            recording,
+            FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result),
+        );
+    }
+
+    /// Records the counts.
+    pub async fn finish(self, recording: &Recording) {
+        let groups = self.stage.plan.config.target.stress_groups();
+        let activity = ServerActivity {
+            stress: groups.iter().map(|group| group.name.clone()).collect(),
+            counts: self.activity.finish().await,
+        };
+        record(
+            recording,
+            FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity),
+        );
+    }
+}
+
+fn record(recording: &Recording, observation: FaultEvent) {
+    for what in observation.pair() {
+        recording.nemesis(what);
+    }
+}

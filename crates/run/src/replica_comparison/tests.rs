@@ -1,0 +1,64 @@
+//! The comparison against scripted replicas, in virtual time.
+
+use super::*;
+use futures::FutureExt;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+/// Compares two regions with one key each, `a` and `m`. The script gets the number of the read and
+/// a store, and returns that store's value: empty for none, `None` if it does not respond.
+async fn compared(script: fn(u32, u64) -> Option<String>) -> ReplicaComparison {
+    let reads = AtomicU32::new(0);
+    let read = |start: Key| {
+        let number = reads.fetch_add(1, Ordering::Relaxed);
+        let page = |store| {
+            let value = script(number, store).ok_or_else(|| "no response".to_owned())?;
+            let entry = (start.clone(), ReplicaEntry::Value(Text(value.clone().into())));
+            Ok([entry].into_iter().filter(|_| !value.is_empty()).collect())
+        };
+        let (region, until) = if start == b"a" { (10, b"m") } else { (20, b"z") };
+        let pages = (1..=3).map(|store| (store, page(store))).collect();
+        std::future::ready(Ok(ReplicaPages { region, leader: 1, until: until.to_vec(), pages }))
+            .boxed()
+    };
+    compare(&read, (b"a".to_vec(), b"z".to_vec()), &|| Duration::from_secs(10)).await
+}
+
+fn equal() -> ReplicaComparison {
+    ReplicaComparison { regions: 2, replicas: 6, keys: 2, ..ReplicaComparison::default() }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_follower_that_lacks_a_key_is_found() {
+    let found = compared(|_, store| Some(if store == 3 { "" } else { "v" }.into())).await;
+    let value = || ReplicaEntry::Value(Text(b"v".to_vec()));
+    assert_eq!(found.differing_keys, 2);
+    assert_eq!(
+        found.differences[0].replicas,
+        [(1, value()), (2, value()), (3, ReplicaEntry::Absent)]
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn late_writes_and_passing_errors_are_no_difference() {
+    // Writes land between the replicas' reads in each of the first four rounds.
+    let late = |read: u32, store| Some((read + u32::from(store == 3)).min(4).to_string());
+    assert_eq!(compared(late).await, equal());
+    assert_eq!(compared(|read, store| (read > 4 || store != 2).then(|| "v".into())).await, equal());
+}
+
+#[tokio::test(start_paused = true)]
+async fn what_cannot_be_read_is_not_compared() {
+    let places = |found: &ReplicaComparison| -> Vec<_> {
+        found.not_compared.iter().map(|it| (it.region, it.store)).collect()
+    };
+    let down = compared(|_, store| (store != 2).then(|| "v".into())).await;
+    assert_eq!((down.replicas, down.differing_keys), (4, 0));
+    assert_eq!(places(&down), [(Some(10), Some(2)), (Some(20), Some(2))]);
+
+    let alone = compared(|_, store| (store == 1).then(|| "v".into())).await;
+    assert_eq!((alone.regions, alone.replicas, alone.keys), (0, 0, 0));
+
+    let changing = compared(|read, store| Some(format!("{read}-{store}"))).await;
+    assert_eq!((changing.replicas, changing.differing_keys), (0, 0));
+    assert_eq!(places(&changing), [(Some(10), None), (Some(20), None)]);
+}
