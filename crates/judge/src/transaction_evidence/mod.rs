@@ -4,10 +4,13 @@
 //! [`Evidence`] for each of the first anomalies, a part of `verdict.json`. It decides nothing, and
 //! leaves out what the files do not say.
 
+mod excerpt;
 #[cfg(test)]
 mod tests;
 
-use crate::mvcc::{self, Excerpt, Ts};
+pub use excerpt::{Excerpt, ExcerptRow};
+
+use crate::mvcc::{self, Ts};
 use checker::{Anomalous, AnomalyKind, Counterexample, TransactionsVerdict};
 use histories::{
     Answer, ClientId, Event, Key, Mode, Operation, Outcome, Process, Step, What, jsonl,
@@ -135,7 +138,7 @@ pub(crate) fn collect(
     let saved = run.map(|run| mvcc::read(run, &keys)).unwrap_or_default();
     for evidence in &mut all {
         let saved = evidence.keys.iter().take(KEYS_MAX).filter_map(|key| saved.get(&key.0));
-        evidence.mvcc = saved.map(|it| mvcc::excerpt(it, &evidence.transactions)).collect();
+        evidence.mvcc = saved.map(|it| excerpt::excerpt(it, &evidence.transactions)).collect();
     }
     all
 }

@@ -108,7 +108,7 @@ fn a_failed_transaction_is_recognised_by_its_value() {
     let saved = json!({"key": "x", "region": 8, "store": 1, "records": records});
     let steps = vec![Step::Append("x".into(), "1-5".into())];
     let failed = Involved { outcome: TransactionOutcome::Fail, steps, ..Involved::default() };
-    let excerpt = mvcc::excerpt(&serde_json::from_value(saved).expect("records"), &[failed]);
+    let excerpt = excerpt::excerpt(&serde_json::from_value(saved).expect("records"), &[failed]);
     let written: Vec<_> = excerpt.rows.iter().map(|it| it.written_by).collect();
     assert_eq!(written, [None, Some(1), None]);
 }

@@ -12,8 +12,7 @@ use crate::{
 use checker::Counterexample;
 use judge::{
     Judgement,
-    mvcc::Excerpt,
-    transaction_evidence::{Evidence, Involved, ServedBy},
+    transaction_evidence::{Evidence, Excerpt, Involved, ServedBy},
 };
 
 /// The most keys named, and the most regions.

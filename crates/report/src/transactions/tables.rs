@@ -6,8 +6,8 @@ use crate::figures::{counted, listed};
 use checker::split_tag;
 use histories::Mode;
 use judge::{
-    mvcc::{ColumnFamily, Excerpt, ExcerptRow, Ts},
-    transaction_evidence::{Involved, TransactionOutcome},
+    mvcc::{ColumnFamily, Ts},
+    transaction_evidence::{Excerpt, ExcerptRow, Involved, TransactionOutcome},
 };
 
 /// The columns of [`transaction`].

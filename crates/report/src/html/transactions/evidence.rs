@@ -3,7 +3,7 @@
 //! In: the evidence, and the steps of each transaction in words. Out: HTML, escaped.
 
 use crate::{frame::JOINT, transactions::tables};
-use judge::{mvcc::Excerpt, transaction_evidence::Evidence};
+use judge::transaction_evidence::{Evidence, Excerpt};
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn::Prose};
 

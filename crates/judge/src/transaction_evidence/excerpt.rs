@@ -3,8 +3,8 @@
 //! In: all saved records of the key, and the counterexample's transactions. Out: the records that
 //! they wrote or should have read, with one neighbour on each side, and the key's lock.
 
-use super::{ColumnFamily, KeyRecords, Record, Ts, shortened};
-use crate::transaction_evidence::{Involved, TransactionOutcome};
+use super::{Involved, TransactionOutcome};
+use crate::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
 use histories::{Key, Mode, Step, jsonl::Text};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -51,7 +51,7 @@ pub struct ExcerptRow {
     pub newest_at_for_update: Vec<usize>,
 }
 
-pub(crate) fn excerpt(saved: &KeyRecords, transactions: &[Involved]) -> Excerpt {
+pub(super) fn excerpt(saved: &KeyRecords, transactions: &[Involved]) -> Excerpt {
     let (key, records) = (&saved.key.0, &saved.records);
     let newest_at = |ts: Option<Ts>| {
         let ts = ts?;

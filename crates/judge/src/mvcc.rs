@@ -11,11 +11,6 @@
 //!   {"cf":"write","type":"Put","start-ts":"41","commit-ts":"43","value":"129 18-51"}]}
 //! ```
 
-mod excerpt;
-
-pub(crate) use excerpt::excerpt;
-pub use excerpt::{Excerpt, ExcerptRow};
-
 use histories::{Key, jsonl::Text};
 use run_directory::{RunDirectory, plain_file};
 use serde::{Deserialize, Serialize};
