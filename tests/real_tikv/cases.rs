@@ -2,6 +2,7 @@
 //! for each lie and each mode of replica reads.
 
 mod server_side;
+mod transaction_findings;
 mod transport;
 
 use super::{case::Case, execution};

@@ -24,6 +24,7 @@ use crate::{
     inspection::Inspection,
     interrupt::{Interrupt, Urgency},
     listener::RunEvent,
+    mvcc_dump,
     recording::Recording,
     recording_cost,
     scenario::{self, Script, ScriptParts},
@@ -206,6 +207,11 @@ impl Course<'_> {
         // Without PD, or without most of the stores, waiting longer would not help.
         let within = if target.lost().is_none() { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
         self.stage.count(recording, one_more_is_put, within).await;
+        if is_read_again && self.stage.plan.config.target != TargetConfig::Embedded {
+            self.progress.phase("saving MVCC records", None);
+            let (client, keys) = (self.stage.direct_library(), recording.written_keys());
+            mvcc_dump::save(&client, keys, &self.run.mvcc()).await;
+        }
     }
 
     /// Records that the cluster is not whole, and which of its processes hang.

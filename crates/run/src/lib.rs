@@ -19,6 +19,7 @@ pub mod interrupt;
 mod leaders;
 pub mod listener;
 pub mod measurement;
+mod mvcc_dump;
 pub mod open_files;
 pub mod pace;
 mod reading_again;
