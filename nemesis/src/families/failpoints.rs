@@ -37,6 +37,8 @@ const NEXT_PASS_WITHIN_MS: u64 = 200;
 const LAG_MS: u64 = 2_000;
 /// The number of regions that a store is made to lead afterwards.
 const LED_REGIONS_MAX: usize = 3;
+/// The time in which PD hears that a restarted store has caught up.
+const CATCHES_UP_WITHIN: Duration = Duration::from_secs(15);
 /// The time in which PD replaces a removed peer.
 const PEER_RETURNS_WITHIN: Duration = Duration::from_secs(20);
 
@@ -115,8 +117,11 @@ impl Injection {
     pub(super) async fn let_lead(&mut self, store: StoreId) -> Result<(), Ended> {
         let regions = self.shared.target.regions().await.unwrap_or_default();
         let follows = |it: &&Region| it.voters.contains(&store) && it.leader != Some(store);
+        // PD rejects a transfer until it has heard that the peer has caught up.
+        let mut patience = CATCHES_UP_WITHIN;
         for region in regions.iter().filter(follows).take(LED_REGIONS_MAX) {
-            self.lead(region.id, store).await?;
+            self.lead_within(region.id, store, patience).await?;
+            patience = Duration::ZERO;
         }
         Ok(())
     }

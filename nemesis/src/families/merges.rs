@@ -18,6 +18,8 @@ use crate::{
 use histories::{FaultEvent, FaultStep, What, fault::field};
 use std::time::Duration;
 
+/// The time between two requests for a leader transfer that PD rejects.
+const ASK_AGAIN_MS: u64 = 500;
 /// The longest time that a merge may take: PD may have to move the source's replicas first.
 const MERGE_PATIENCE: Duration = Duration::from_secs(20);
 /// The number of tries for a merge that something has to meet.
@@ -291,12 +293,30 @@ impl Injection {
 
     /// Moves a region's leader, as a part of a fault that needs it there.
     pub(super) async fn lead(&mut self, region: RegionId, to: StoreId) -> Result<(), Ended> {
+        self.lead_within(region, to, Duration::ZERO).await
+    }
+
+    /// Like [`Self::lead`], but asks again for this long while PD rejects the transfer.
+    pub(super) async fn lead_within(
+        &mut self,
+        region: RegionId,
+        to: StoreId,
+        patience: Duration,
+    ) -> Result<(), Ended> {
         let mut step = FaultEvent::new(FaultStep::TransferLeader)
             .with(field::PREPARES, self.record.fault as u64)
             .with(field::REGION, region)
             .with(field::TO, to);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
-        match self.shared.target.transfer_leader(region, to).await {
+        let deadline = tokio::time::Instant::now() + patience;
+        let mut accepted = self.shared.target.transfer_leader(region, to).await;
+        while accepted.is_err()
+            && tokio::time::Instant::now() < deadline
+            && self.hold(ASK_AGAIN_MS).await.is_ok()
+        {
+            accepted = self.shared.target.transfer_leader(region, to).await;
+        }
+        match accepted {
             Ok(()) => step.set(field::MOVED, self.await_leader(region, to).await?),
             Err(error) => step.set(field::ERROR, error.to_string()),
         }
