@@ -16,9 +16,9 @@ pub mod key_range;
 pub mod numbered;
 mod reading;
 pub mod scenario;
-pub mod stress;
 pub mod times;
 
+pub use config::stress;
 pub use error::PlanError;
 pub use nemesis::{Confirmation, FaultKind};
 

@@ -11,6 +11,7 @@ mod failpoints;
 mod flags;
 mod operations;
 mod settings;
+pub mod stress;
 mod target;
 mod transactions;
 mod transport;

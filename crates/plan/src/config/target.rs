@@ -3,8 +3,9 @@
 //! In: values as the command line gives them. Out: a [`TargetConfig`], part of the plan, and its
 //! [`Offers`], against which a plan is checked before anything starts.
 
+use super::stress::Stress;
 use super::{OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX, flags::shell_word};
-use crate::{PlanError, stress::Stress};
+use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

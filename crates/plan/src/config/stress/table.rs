@@ -72,10 +72,12 @@ pub const GROUPS: &[Group] = &[
         percent: 40,
         per_store: false,
         needs: &[Need::DefaultRegionSize, Need::DataKib(0, 128)],
-        variants: &["coprocessor.region-split-size=8KB coprocessor.region-max-size=12KB
+        variants: &[
+            "coprocessor.region-split-size=8KB coprocessor.region-max-size=12KB
                      raftstore.region-split-check-diff=1KB
                      raftstore.split-region-check-tick-interval=500ms
-                     raftstore.raft-log-gc-size-limit=64MB raftstore.raft-log-gc-count-limit=50000"],
+                     raftstore.raft-log-gc-size-limit=64MB raftstore.raft-log-gc-count-limit=50000",
+        ],
         ..ANY
     },
     Group {
@@ -83,10 +85,12 @@ pub const GROUPS: &[Group] = &[
         percent: 40,
         per_store: false,
         needs: &[Need::DefaultRegionSize, Need::DataKib(128, 4 << 10)],
-        variants: &["coprocessor.region-split-size=128KB coprocessor.region-max-size=192KB
+        variants: &[
+            "coprocessor.region-split-size=128KB coprocessor.region-max-size=192KB
                      raftstore.region-split-check-diff=8KB
                      raftstore.split-region-check-tick-interval=500ms
-                     raftstore.raft-log-gc-size-limit=64MB raftstore.raft-log-gc-count-limit=50000"],
+                     raftstore.raft-log-gc-size-limit=64MB raftstore.raft-log-gc-count-limit=50000",
+        ],
         ..ANY
     },
     // Splitting goes on until each region has few reads or one key.
@@ -106,7 +110,11 @@ pub const GROUPS: &[Group] = &[
         variants: &["raftstore.right-derive-when-split=false"],
         ..ANY
     },
-    Group { name: "merge-retries", variants: &["raftstore.merge-check-tick-interval=100ms"], ..ANY },
+    Group {
+        name: "merge-retries",
+        variants: &["raftstore.merge-check-tick-interval=100ms"],
+        ..ANY
+    },
     // A follower that misses a few entries needs a snapshot. The merge gap must be below the limit.
     Group {
         name: "log-compaction",
