@@ -9,7 +9,6 @@ use crate::{
     clocks::Clocks,
     exits::{IncarnationLog, ProcessExit},
     groups::Group,
-    local_cluster::LocalCluster,
     network::Network,
     small_disks::SmallDisk,
 };
@@ -39,7 +38,7 @@ pub struct StorePlace {
 }
 
 /// The processes of a cluster.
-pub trait ClusterProcesses: Send + std::fmt::Debug {
+pub trait ClusterProcesses: std::any::Any + Send + std::fmt::Debug {
     /// The addresses of PD's members, `host:port`.
     fn pd_endpoints(&self) -> Vec<String>;
 
@@ -63,11 +62,6 @@ pub trait ClusterProcesses: Send + std::fmt::Debug {
 
     /// Starts killed stores again: same address, same data. Stores that run are left as they are.
     fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
-
-    /// The cluster itself, if its processes were started here.
-    fn local(&mut self) -> Option<&mut LocalCluster> {
-        None
-    }
 
     /// The network between the processes, if it can be disturbed.
     fn network(&self) -> Option<Arc<Network>> {

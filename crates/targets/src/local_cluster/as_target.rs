@@ -46,10 +46,6 @@ impl ClusterProcesses for LocalCluster {
         Self::start_killed_stores(self, stores)
     }
 
-    fn local(&mut self) -> Option<&mut LocalCluster> {
-        Some(self)
-    }
-
     fn network(&self) -> Option<Arc<Network>> {
         self.launcher.network.clone()
     }

@@ -6,7 +6,7 @@
 //! would keep PD from being started.
 
 use super::{UnderTest, faults::failed, full_disks::UsageLog};
-use crate::{disks::EndedDisturbance, locks::lock};
+use crate::{cluster_processes::ClusterProcesses, disks::EndedDisturbance, locks::lock};
 use nemesis::{Disturbance, NetworkPlace, ProcessIdentity, ProcessState, StoreId, TargetError};
 use std::{
     collections::BTreeMap,
@@ -236,7 +236,7 @@ impl UnderTest {
             ProcessState::Gone => Some(format!("{name} was gone")),
         };
         if killed {
-            self.change(|cluster| cluster.start_killed_pds()).await?;
+            self.change(ClusterProcesses::start_killed_pds).await?;
         } else {
             let paused = Arc::clone(&self.paused);
             let resumed = spawn_blocking(move || paused.resume(&[process])).await;

@@ -25,6 +25,8 @@ struct State {
     timestamp: u64,
     commits: u64,
     versions: BTreeMap<Key, Vec<(u64, Value)>>,
+    /// The last commit that locked each key. As in TiKV, it conflicts like a write.
+    lock_commits: BTreeMap<Key, u64>,
 }
 
 struct Open {
@@ -77,6 +79,7 @@ impl Open {
         let is_newer = |key: &Key| {
             let last = state.versions.get(key).and_then(|versions| versions.last());
             last.is_some_and(|(commit_ts, _)| *commit_ts > self.start_ts)
+                || state.lock_commits.get(key).is_some_and(|commit_ts| *commit_ts > self.start_ts)
         };
         let has_conflict = self.writes.keys().chain(&self.locked).any(is_newer);
         if has_conflict && !self.library.loses_updates {
@@ -84,6 +87,7 @@ impl Open {
         }
         let is_unknown = !self.writes.is_empty() && number.is_multiple_of(7);
         if !is_unknown || number.is_multiple_of(2) {
+            state.lock_commits.extend(self.locked.iter().map(|key| (key.clone(), commit_ts)));
             for (key, value) in self.writes.clone() {
                 state.versions.entry(key).or_default().push((commit_ts, value));
             }
