@@ -2,7 +2,10 @@
 
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use plan::{config::{ServerSetting, Servers}, stress::Stress};
+use plan::{
+    config::{ServerSetting, Servers},
+    stress::Stress,
+};
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named};
 use std::path::{Path, PathBuf};
 

@@ -13,7 +13,10 @@ use campaigns::{coverage, parts};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::{consent, survey::{reject_bad_settings, surveyed}};
+use targets::{
+    consent,
+    survey::{reject_bad_settings, surveyed},
+};
 
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {

@@ -68,8 +68,8 @@ fn scans_inserts_locks_and_latest_reads_are_checked_as_the_oracle_checks_them() 
         };
         valid += u64::from(said.validity == Validity::Valid);
         let has_any = |made: &Made| made.fate == Fate::Committed && made.start_ts.is_some();
-let is_timed = history.all.iter().all(has_timestamps) && history.all.iter().any(has_any);
-unknown += u64::from(said.validity == Validity::Unknown && is_timed);
+        let is_timed = history.all.iter().all(has_timestamps) && history.all.iter().any(has_any);
+        unknown += u64::from(said.validity == Validity::Unknown && is_timed);
     }
     assert!((count / 5..count * 9 / 10).contains(&valid), "{valid} are valid");
     // What is left has a lock and a write at one timestamp.

@@ -65,11 +65,14 @@ pub async fn version(program: &Path) -> Result<String, UnderTestError> {
     printed(command, program, "--version").await
 }
 
-async fn printed(mut command: tokio::process::Command, program: &Path, flag: &str) -> Result<String, UnderTestError> {
+async fn printed(
+    mut command: tokio::process::Command,
+    program: &Path,
+    flag: &str,
+) -> Result<String, UnderTestError> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output();
-    let failed = |why: String| {
-        UnderTestError::Process(format!("{} {flag} {why}", program.display()))
-    };
+    let failed =
+        |why: String| UnderTestError::Process(format!("{} {flag} {why}", program.display()));
     let output = tokio::time::timeout(CHECK_WITHIN, output).await;
     let output = output.map_err(|_| failed(format!("took over {} s", CHECK_WITHIN.as_secs())))?;
     let output = output.map_err(|error| failed(format!("did not start: {error}")))?;
