@@ -37,7 +37,8 @@ const EVENTS: [(&str, &str, &[&str], Counted); 16] = {
     const KV: &str = r#"db="kv""#;
     const SUCCESS: &str = r#"status="success""#;
     [
-        ("snapshots", "tikv_raftstore_snapshot_total", &[r#"type="apply""#, SUCCESS], Growth),
+        // TiKV's count of applied snapshots shows a burst only when the next snapshot comes.
+        ("snapshots", "tikv_raftstore_raft_ready_handled_total", &[r#"type="snapshot""#], Growth),
         ("ingestions", ENGINE, &[KV, r#"type="ingestion""#], Growth),
         ("flushes", ENGINE, &[KV, r#"type="flush""#], Growth),
         ("compactions", ENGINE, &[KV, r#"type="compaction""#], Growth),
