@@ -213,7 +213,7 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
         .expect("the binary starts");
     let stderr = tester.stderr.take().expect("it is piped");
     let mut lines = BufReader::new(stderr).lines().map_while(Result::ok);
-    assert!(lines.any(|line| line.contains("judging ")), "it says that it judges");
+    assert!(lines.any(|line| line.contains("checking the history")), "it says that it checks");
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
     let rest = lines.collect::<Vec<_>>().join("\n");
