@@ -76,6 +76,10 @@ pub struct Branch {
     pub seed: u64,
 }
 
+/// Settings with which TiKV removes old versions as soon as it has a new safe point. By default it
+/// waits for a compaction, which a short run never has. `--stress` draws its own.
+const PROMPT_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-threshold=0.9"];
+
 /// Returns true if replicas hold the same bytes at the same log index, as TiKV's consistency check
 /// assumes. Each replica drops expired values and old versions when it compacts, and deleting a
 /// range removes files from under the snapshot that is being hashed.
@@ -260,6 +264,10 @@ impl Plan {
             clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
             binaries.consistency_check = replicas_stay_identical(&config.workload);
+            if config.workload.transactions.gc && binaries.stress.is_none() {
+                // They come first, so that the user's settings win.
+                binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
+            }
         }
         config
     }

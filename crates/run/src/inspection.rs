@@ -7,7 +7,7 @@ use client::direct::ReplicaScan;
 use futures::{FutureExt, TryFutureExt};
 use histories::{
     FaultEvent, FaultStep,
-    fault::{ServerActivity, field},
+    fault::{ModeEffect, ServerActivity, field},
 };
 use plan::config::TargetConfig;
 use std::time::Duration;
@@ -71,6 +71,14 @@ impl<'a> Inspection<'a> {
             stress: groups.iter().map(|group| group.name.clone()).collect(),
             counts: self.activity.finish().await,
         };
+        // A safe point that no store acted on has tested nothing.
+        if self.stage.plan.config.workload.transactions.gc {
+            let times = activity.counts.get(ServerActivity::GC_VERSIONS).copied().unwrap_or(0);
+            let removed = ModeEffect { name: "--gc (versions removed)".into(), times, tries: None };
+            for what in removed.events() {
+                recording.nemesis(what);
+            }
+        }
         record(
             recording,
             FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity),

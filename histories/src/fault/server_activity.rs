@@ -20,6 +20,8 @@ pub struct ServerActivity {
 impl ServerActivity {
     /// The name of the count of consistency checks that a replica passed.
     pub const CONSISTENCY_CHECKS: &str = "consistency-checks";
+    /// The name of the count of versions that garbage collection removed.
+    pub const GC_VERSIONS: &str = "gc-versions";
 
     /// Adds the counts of a later part of the same run.
     pub fn add(&mut self, other: Self) {

@@ -57,7 +57,7 @@ const EVENTS: [(&str, &str, &[&str], Counted); 16] = {
         ("lock-overflows", "tikv_in_memory_pessimistic_locking", &[r#"result="full""#], Growth),
         ("gc-rounds", "tikv_gcworker_autogc_safe_point", &[], Steps),
         // The compaction filter and the GC worker both report here.
-        ("gc-versions", "tikv_storage_mvcc_gc_delete_versions_sum", &[], Growth),
+        (ServerActivity::GC_VERSIONS, "tikv_storage_mvcc_gc_delete_versions_sum", &[], Growth),
         ("gc-versions-in-compactions", "tikv_gc_compaction_filtered", &[], Growth),
         (
             ServerActivity::CONSISTENCY_CHECKS,
