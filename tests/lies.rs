@@ -4,7 +4,7 @@
 use crate::place::Place;
 use std::fs;
 
-const SMALL: &str = "--nemesis none --stores 3 --keys 10 --concurrency 8 --time 5";
+const SMALL: &str = "--nemesis none --stores 3 --keys 10 --concurrency 8 --time 8";
 
 /// The lies that break a promise.
 const LIES: [&str; 5] =

@@ -309,7 +309,14 @@ async fn transfer(target: &UnderTest) -> Tried {
     let Some(to) = region.voters.iter().copied().find(|store| *store != leader) else {
         return Ok(Limits("the region has only one replica".into()));
     };
-    target.transfer_leader(region.id, to).await?;
+    if let Err(error) = target.transfer_leader(region.id, to).await {
+        // PD rejects the transfer if it has just moved the leader there by itself.
+        let (now, by) = led(target).await?;
+        if now.id != region.id || by != to {
+            return Err(error.into());
+        }
+        return Box::pin(transfer(target)).await;
+    }
     until(|| async { led(target).await.is_ok_and(|(now, by)| now.id != region.id || by == to) })
         .await
         .ok_or_else(|| format!("PD agreed, but store-{to} does not lead region {}", region.id))?;
