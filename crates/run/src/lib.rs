@@ -99,8 +99,21 @@ impl Run<'_> {
     pub fn carry_out(&self, purpose: Purpose) -> BoxFuture<'_, Result<Vec<String>, RunError>> {
         async move {
             let interrupt = Interrupt::listen().map_err(RunError::System)?;
-            let target = self.start(self.directory, &interrupt).await?;
-            let result = self.carry_out_on(&target, purpose, &interrupt).await;
+            self.carry_out_until(purpose, &interrupt).await
+        }
+        .boxed()
+    }
+
+    /// Like [`Self::carry_out`], for a caller that listens for signals already. A listener of the
+    /// run's own would miss a signal that came before it.
+    pub fn carry_out_until<'a>(
+        &'a self,
+        purpose: Purpose,
+        interrupt: &'a Interrupt,
+    ) -> BoxFuture<'a, Result<Vec<String>, RunError>> {
+        async move {
+            let target = self.start(self.directory, interrupt).await?;
+            let result = self.carry_out_on(&target, purpose, interrupt).await;
             self.progress.phase(self.plan.config.target.ending(), None);
             target.terminate().await;
             result

@@ -53,7 +53,7 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
     let mut parts = 0;
     while interrupt.urgency() == Urgency::None && args.parts.is_none_or(|most| parts < most) {
         parts += 1;
-        let ended = monitor.part()?;
+        let ended = monitor.part(&interrupt)?;
         if ended == Some(Validity::Invalid) && !args.keep_going {
             break;
         }
@@ -90,9 +90,9 @@ impl Monitor {
     }
 
     /// Carries out the next part. Returns its verdict; `None` if it could not be carried out.
-    fn part(&mut self) -> Result<Option<Validity>, Failure> {
+    fn part(&mut self, interrupt: &Interrupt) -> Result<Option<Validity>, Failure> {
         let files = self.folder.begin()?;
-        let (judged, troubles) = match self.carry_out(&files) {
+        let (judged, troubles) = match self.carry_out(&files, interrupt) {
             Ok(troubles) => {
                 (judge::of_run(&files, &Judging::default()).map_err(Failure::from), troubles)
             }
@@ -104,7 +104,11 @@ impl Monitor {
         self.conclude(&files, judged, &troubles)
     }
 
-    fn carry_out(&self, files: &RunDirectory) -> Result<Vec<String>, Failure> {
+    fn carry_out(
+        &self,
+        files: &RunDirectory,
+        interrupt: &Interrupt,
+    ) -> Result<Vec<String>, Failure> {
         let state = &self.folder.state;
         let mut config = self.config.clone();
         config.seed = state.seed.wrapping_add(state.parts);
@@ -125,7 +129,7 @@ impl Monitor {
             audience: &self.measured,
         };
         let runtime = Runtime::new().map_err(Failure::software)?;
-        let troubles = runtime.block_on(run.carry_out(Purpose::Test));
+        let troubles = runtime.block_on(run.carry_out_until(Purpose::Test, interrupt));
         runtime.shutdown_timeout(Duration::from_secs(5));
         troubles.map_err(|error| Failure::from(error).explained(files))
     }

@@ -49,7 +49,14 @@ pub struct MonitorFolder {
     /// The numbers so far.
     pub state: MonitorState,
     /// Released by the kernel, however this process ends.
-    _lock: File,
+    lock: File,
+}
+
+impl Drop for MonitorFolder {
+    fn drop(&mut self) {
+        // Closing is not enough while a child that another thread has forked holds a copy.
+        let _ = self.lock.unlock();
+    }
 }
 
 impl MonitorFolder {
@@ -77,7 +84,7 @@ impl MonitorFolder {
             Err(TryLockError::Error(error)) => return Err(cannot(error)),
         }
         let state = Self::read(&path.join("monitor.json"))?;
-        Ok(Self { path, state, _lock: lock })
+        Ok(Self { path, state, lock })
     }
 
     fn read(file: &Path) -> Result<MonitorState, Failure> {
