@@ -56,9 +56,10 @@ fn outside() {
     ];
     let trials = checks.map(|(name, check)| {
         let trial = Trial::test(name, move || {
-            check(&Place::new());
+            let place = Place::new();
+            check(&place);
             let mounts = fs::read_to_string("/proc/self/mounts").expect("read");
-            assert!(!mounts.contains("jepsen-tikv"), "{mounts}");
+            assert!(!mounts.contains(&*place.dir.path().to_string_lossy()), "{mounts}");
             Ok(())
         });
         trial.with_kind("needs FUSE").with_ignored_flag(true)
@@ -241,7 +242,7 @@ fn kill_keeps(place: &Place) {
 fn inside(dir: &Path, check: &str) {
     let at = |name: &str| dir.join(name);
     let mounts = fs::read_to_string("/proc/self/mounts").expect("read");
-    assert!(mounts.contains("jepsen-tikv"), "{mounts}");
+    assert!(mounts.contains(&format!("jepsen-tikv {} ", dir.display())), "{mounts}");
     let error = |done: io::Result<()>| done.expect_err("it fails").raw_os_error();
     match check {
         "posix" => inside_posix(dir),
