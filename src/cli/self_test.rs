@@ -21,7 +21,7 @@ pub struct SelfTestArgs {
     #[arg(long, value_delimiter = ',')]
     #[arg(value_parser = Suggested(defect_names), hide_possible_values = true)]
     pub only: Vec<String>,
-    /// Only the half of the defects that take the least time and luck
+    /// Only the defects that show soonest
     #[arg(long)]
     pub quick: bool,
     /// Random seed of the first try of each defect; the next tries count on from it [default:
