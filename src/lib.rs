@@ -84,10 +84,15 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Load(args) => commands::ycsb::load(&args),
         cli::Command::Ycsb(args) => commands::ycsb::run(&args),
         cli::Command::Count(args) => commands::count::command(&args),
-        cli::Command::Fuzz(args) => match args.compare_guided {
-            Some(seeds) => ending(campaigns::fuzz::compare(&args.fuzzing()?, seeds)),
-            None => ending(campaigns::fuzz::command(&args.fuzzing()?)),
-        },
+        cli::Command::Fuzz(args) => {
+            let fuzzing = args.fuzzing()?;
+            let is_real = matches!(fuzzing.space.target, plan::config::TargetConfig::Binaries(_));
+            ending(match args.compare_guided {
+                Some(seeds) => campaigns::fuzz::compare(&fuzzing, seeds),
+                None if is_real && !args.is_narrowed() => campaigns::fuzz::sweep(&fuzzing),
+                None => campaigns::fuzz::command(&fuzzing),
+            })
+        }
         cli::Command::Simulate(args) => {
             let plan = args.plan()?;
             if let Some(runs) = args.runs {

@@ -101,6 +101,15 @@ impl FuzzArgs {
         })
     }
 
+    /// Returns true if a flag chooses the plans, or the way in which they are drawn.
+    pub fn is_narrowed(&self) -> bool {
+        self.guided
+            || self.profile.is_some()
+            || self.time_max.is_some()
+            || !self.nemesis.is_empty()
+            || !self.client.is_empty()
+    }
+
     /// Returns the space that plans are drawn from.
     fn space(&self) -> Result<Space, Failure> {
         let mut profile = match &self.profile {

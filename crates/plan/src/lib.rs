@@ -274,7 +274,11 @@ impl Plan {
 
     /// The cluster that a run of the plan needs. Plans that need equal ones can share it.
     pub fn cluster_needed(&self) -> (TargetConfig, ClusterShape) {
-        let Config { target, cluster, .. } = self.started();
+        let Config { mut target, cluster, .. } = self.started();
+        // Each run sets and removes its own failpoints.
+        if let TargetConfig::Binaries(binaries) = &mut target {
+            binaries.failpoints.clear();
+        }
         // Each run splits its own keys.
         (target, ClusterShape { regions: 1, ..cluster })
     }

@@ -165,6 +165,8 @@ impl Drop for HeldCluster {
 struct Held {
     target: Arc<UnderTest>,
     needed: (TargetConfig, ClusterShape),
+    /// True if its keys are transactional. Real TiKV cannot hold both kinds under API v1.
+    is_transactional: bool,
     home: RunDirectory,
     runs: u64,
 }
@@ -234,7 +236,14 @@ async fn one(
     let judge = move || judge::of_run(&history, &Judging::default());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
-    let is_whole = is_valid && troubles.is_empty() && cluster.target.lost_processes().is_empty();
+    // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
+    let is_only_vacuous = is_real(&plan)
+        && judged.as_ref().is_ok_and(|it| {
+            it.validity == Validity::Unknown && it.vacuous && it.not_whole.is_none()
+        });
+    let is_whole = (is_valid || is_only_vacuous)
+        && troubles.is_empty()
+        && cluster.target.lost_processes().is_empty();
     // A disk that lost power, or that hung, may show it later.
     let hurts_disks = matches!(cluster.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
     let alters_cluster = plan.schedule.iter().any(
@@ -255,6 +264,7 @@ async fn again(held: Option<Held>, plan: &Plan) -> Option<Held> {
     let mut held = held?;
     held.runs += 1;
     if held.needed == plan.cluster_needed()
+        && (held.is_transactional == plan.config.workload.name.is_transactional() || !is_real(plan))
         && held.runs <= RUNS_MAX
         && held.target.pd().set_max_replicas(plan.config.cluster.replicas.into()).await.is_ok()
         && held.target.await_whole(WHOLE_AGAIN_WITHIN).await.is_ok()
@@ -272,7 +282,12 @@ async fn start(
 ) -> Result<Held, CampaignError> {
     let home = RunDirectory::create_apart(clusters, "cluster")?;
     let target = run.start(&home, interrupt).await?;
-    Ok(Held { target, needed: run.plan.cluster_needed(), home, runs: 1 })
+    let is_transactional = run.plan.config.workload.name.is_transactional();
+    Ok(Held { target, needed: run.plan.cluster_needed(), is_transactional, home, runs: 1 })
+}
+
+fn is_real(plan: &Plan) -> bool {
+    matches!(plan.config.target, TargetConfig::Binaries(_))
 }
 
 /// Ends a cluster and removes its data. Its logs go to the run that needs them, if there is one.

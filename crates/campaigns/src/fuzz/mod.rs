@@ -14,11 +14,13 @@ mod options_tests;
 mod regressions;
 mod rounds;
 mod space;
+mod sweep;
 mod turns;
 mod upcoming;
 
 pub use comparison::compare;
 pub use space::{FuzzProfile, Space};
+pub use sweep::sweep;
 
 use crate::{
     CampaignError,
@@ -83,17 +85,7 @@ struct Tally {
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let mut regressions = Regressions::open(&fuzzing.runs_dir)?;
     let earlier = regressions.seeds(&fuzzing.space);
-    let part =
-        if fuzzing.shard.is_whole() { String::new() } else { format!(", shard {}", fuzzing.shard) };
-    terminal::result(format_args!(
-        "seed {}{part}, {} regressions first; target: {}",
-        fuzzing.seed,
-        earlier.len(),
-        fuzzing.space.target.described()
-    ));
-    if let Some(sentence) = regressions.note(&fuzzing.space) {
-        terminal::note(sentence);
-    }
+    print_beginning(fuzzing, &regressions);
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
     let started = Instant::now();
@@ -140,9 +132,33 @@ pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
             break;
         }
     }
-    tally.seeds.end(attempts.are_interrupted());
-    print_result(&tally, started.elapsed());
-    if attempts.are_interrupted() {
+    conclude_search(fuzzing, tally, attempts.are_interrupted(), started.elapsed())
+}
+
+fn print_beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
+    let part =
+        if fuzzing.shard.is_whole() { String::new() } else { format!(", shard {}", fuzzing.shard) };
+    terminal::result(format_args!(
+        "seed {}{part}, {} regressions first; target: {}",
+        fuzzing.seed,
+        regressions.seeds(&fuzzing.space).len(),
+        fuzzing.space.target.described()
+    ));
+    if let Some(sentence) = regressions.note(&fuzzing.space) {
+        terminal::note(sentence);
+    }
+}
+
+/// Prints the totals, and returns the verdict on all runs.
+fn conclude_search(
+    fuzzing: &Fuzzing,
+    mut tally: Tally,
+    is_interrupted: bool,
+    elapsed: Duration,
+) -> Result<RunVerdict, CampaignError> {
+    tally.seeds.end(is_interrupted);
+    print_result(&tally, elapsed);
+    if is_interrupted {
         let said = tally.interrupted(fuzzing.runs_max);
         if tally.seeds.failed.is_empty() {
             return Err(CampaignError::Interrupted(said));

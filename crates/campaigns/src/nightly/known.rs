@@ -110,6 +110,12 @@ pub fn track_record() -> Vec<KnownIssue> {
             fault: Some("power-failure".into()),
             ..KnownIssue::default()
         },
+        // tikv/tikv#20000: a follower loses the response to a read index request.
+        KnownIssue {
+            name: "follower-read-index-panic".into(),
+            crash: Some("assertion failed: read.read_index.is_some()".into()),
+            ..KnownIssue::default()
+        },
     ]
 }
 
@@ -138,6 +144,7 @@ pub fn explained(
         || judgement.transactions.iter().any(|it| it.broken().is_some())
         || checked.validity == Validity::Invalid && checked.findings.is_empty()
         || judgement.parts.is_some()
+        || judgement.replicas_differ().is_some()
         || judgement.keys_judged().invalid > keys.len() as u64
         || checked.key_counts.iter().any(|it| !it.missing.is_empty() || !it.unexpected.is_empty())
         || !checked.contradictions.is_empty()

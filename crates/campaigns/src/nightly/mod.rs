@@ -13,7 +13,7 @@ mod classify;
 mod failing_plans;
 mod journal;
 mod junit;
-mod known;
+pub(crate) mod known;
 mod markdown;
 pub mod matrix;
 mod merge;

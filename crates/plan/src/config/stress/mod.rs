@@ -159,8 +159,14 @@ impl Group {
         self.since <= version && self.until.is_none_or(|until| version < until)
     }
 
+    /// Returns the group with its last variant on all stores.
+    pub fn with_last_variant(&self) -> Result<DrawnGroup, PlanError> {
+        let settings = parsed("", self.variants.last().unwrap_or(&""))?;
+        Ok(DrawnGroup { name: self.name.to_owned(), settings })
+    }
+
     /// A group is left out if the user sets one of its keys, since the rest may not be legal then.
-    fn suits(&self, config: &Config) -> bool {
+    pub fn suits(&self, config: &Config) -> bool {
         let settings = self.variants.iter().flat_map(|variant| variant.split_whitespace());
         let mut keys = settings.filter_map(|setting| Some(setting.split_once('=')?.0));
         self.exists_in(config.target.stress().and_then(|it| it.tikv_version))

@@ -1,0 +1,235 @@
+//! Turns the probes into plans: first the fixed pass, then random combinations without end.
+//!
+//! In: a seed and the user's target. Out: [`Step`]s in a fixed order, and the plan of each. Pure.
+
+use super::{
+    loads::Load,
+    probes::{FIRST_PASS, Probe, Setup},
+};
+use crate::{CampaignError, fuzz::Space};
+use nemesis::{Action, Capability, Failpoint, FaultKind, PlannedFault, Shape, Whom};
+use plan::{
+    Plan, PlanError,
+    config::{
+        ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
+        OperationName, OperationWeights, TargetConfig, TransactionConfig, Transport,
+        WorkloadConfig,
+    },
+    fits_clients, fits_cluster,
+    stress::{DrawnGroup, GROUPS, Group},
+};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
+use rand_chacha::ChaCha8Rng;
+
+/// The number of random probes on one cluster, and the length of each.
+const PROBES_PER_ROUND: usize = 4;
+const RANDOM_SECONDS: u64 = 30;
+/// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
+const INTERVAL_MS: u64 = 700;
+/// The lengths of faults lie around the election timeout of the profile `fast`.
+const PAUSE_MS: (u64, u64) = (1_200, 3_200);
+
+/// One probe in its place in the sweep.
+#[derive(Debug, Clone)]
+pub struct Step {
+    /// The number of its round. Shards divide the rounds, so that each starts its own clusters.
+    pub round: u64,
+    pub seed: u64,
+    pub probe: Probe,
+    setup: Setup,
+    /// The seed of the round's stress settings; `None` for the setup's own.
+    stress_seed: Option<u64>,
+}
+
+/// Returns the steps of a sweep, without end.
+pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
+    (0..).flat_map(move |round: u64| {
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        random.set_stream(round);
+        let fixed = FIRST_PASS.get(round as usize);
+        let like = fixed.unwrap_or_else(|| &FIRST_PASS[random.random_range(0..FIRST_PASS.len())]);
+        let is_stressed =
+            fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none());
+        let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
+        let count = fixed.map_or(PROBES_PER_ROUND, |it| it.probes.len());
+        let step = |at: usize| {
+            let probe = match fixed {
+                Some(fixed) => fixed.probes[at].clone(),
+                None => drawn(like.setup, like.probes, space, &mut random),
+            };
+            let seed = u64::from(random.random::<u32>());
+            Step { round, seed, probe, setup: like.setup, stress_seed }
+        };
+        (0..count).map(step).collect::<Vec<_>>()
+    })
+}
+
+/// Draws a probe: one of these workloads, with up to three faults or with all of them overlapping.
+fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -> Probe {
+    let like = &like[random.random_range(0..like.len())];
+    let (shape, workload) = (shape(setup, &like.load, space), workload(&like.load, space));
+    let fits = |kind: &FaultKind| {
+        fits_cluster(&space.target, &shape, &[kind.name()]).is_ok()
+            && fits_clients(kind.name(), &workload, &space.target)
+    };
+    let kinds: Vec<FaultKind> = FaultKind::ALL.into_iter().filter(fits).collect();
+    let mut names: Vec<&str> = (0..random.random_range(1..=3))
+        .filter_map(|_| kinds.choose_weighted(random, |it| it.spec().search.weight.max(1)).ok())
+        .map(|kind| kind.name())
+        .collect();
+    names.sort_unstable();
+    names.dedup();
+    let (faults, isolates) = match random.random_range(0..8) {
+        0 | 1 => ("mix".to_owned(), false),
+        2 => ("transfer-leader,split,merge".to_owned(), true),
+        _ => (names.join(","), false),
+    };
+    // A run with GC removes nothing unless it lasts long enough.
+    let seconds = if like.load.gc { like.seconds } else { RANDOM_SECONDS };
+    Probe { name: "random", seconds, load: like.load, faults: faults.into(), points: &[], isolates }
+}
+
+impl Step {
+    /// Returns the configuration, which lasts `time_ms_max` at most.
+    pub fn config(&self, space: &Space, time_ms_max: u64) -> Result<Config, CampaignError> {
+        let Probe { load, faults, seconds, .. } = &self.probe;
+        let faults = faults.split(',').filter(|name| !name.is_empty());
+        let mut config = Config {
+            name: "fuzz".into(),
+            seed: self.seed,
+            target: space.target.clone(),
+            cluster: shape(self.setup, load, space),
+            workload: workload(load, space),
+            nemesis: NemesisConfig {
+                faults: faults.map(str::to_owned).collect(),
+                interval_ms: INTERVAL_MS,
+                pause_ms_min: PAUSE_MS.0,
+                pause_ms_max: PAUSE_MS.1,
+            },
+            time_ms: (seconds * 1_000).min(time_ms_max),
+        };
+        let malformed = |why: String| CampaignError::Unexpected(format!("a probe is wrong: {why}"));
+        if let TargetConfig::Binaries(binaries) = &mut config.target {
+            // They come first, so that the user's settings win.
+            let settings = self.setup.settings.iter().map(|it| it.parse());
+            let settings: Result<Vec<_>, _> = settings.collect();
+            binaries.settings.splice(0..0, settings.map_err(|why| malformed(format!("{why}")))?);
+            for delay in load.delays.iter().filter(|_| !binaries.lacks_failpoints) {
+                let delay: plan::config::OwnFailpoint = delay.parse().map_err(malformed)?;
+                if binaries.failpoints.iter().all(|own| own.name != delay.name) {
+                    binaries.failpoints.push(delay);
+                }
+            }
+        }
+        let groups = self.stress_groups(&config)?;
+        if let TargetConfig::Binaries(binaries) = &mut config.target {
+            binaries.stress.get_or_insert_default().groups = Some(groups);
+        }
+        Ok(config)
+    }
+
+    /// Returns the stress settings, which all steps of a round share so that they share a cluster.
+    fn stress_groups(&self, config: &Config) -> Result<Vec<DrawnGroup>, PlanError> {
+        let mut config = config.clone();
+        // Some groups depend on the amount of data, which differs within a round.
+        (config.workload.keys, config.workload.value_bytes) = (100, 100);
+        let Some(seed) = self.stress_seed else {
+            let groups = GROUPS.iter().filter(|group| self.setup.stress.contains(&group.name));
+            return groups
+                .filter(|group| group.suits(&config))
+                .map(Group::with_last_variant)
+                .collect();
+        };
+        config.seed = seed;
+        config.nemesis.faults.clear();
+        if let TargetConfig::Binaries(binaries) = &mut config.target {
+            binaries.stress.get_or_insert_default().groups = None;
+        }
+        Ok(Plan::draw(config)?.config.target.stress_groups().to_vec())
+    }
+
+    /// Returns the plan of the step's configuration.
+    pub fn plan(&self, config: Config) -> Result<Plan, CampaignError> {
+        config.check()?;
+        let mut plan = Plan::draw(config)?;
+        let faults = plan.schedule.iter_mut().filter(|it| it.kind.requires(Capability::Failpoints));
+        for (fault, chosen) in faults.zip(self.probe.points) {
+            let (name, ms) = chosen.split_once('=').unwrap_or((chosen, ""));
+            if let Action::Failpoint { point, whom, delay_ms, .. } = &mut fault.what {
+                *point = Failpoint::try_from(name.to_owned()).map_err(CampaignError::Unexpected)?;
+                (*whom, *delay_ms) = (Whom::One, ms.parse().ok());
+            }
+        }
+        if self.probe.isolates {
+            isolate_leaders(&mut plan);
+        }
+        Ok(plan)
+    }
+}
+
+/// Follows each fault with a partition of a leader, so that the leader misses the end of a transfer,
+/// split or merge that it has begun. The moment is drawn, because it depends on the machine.
+fn isolate_leaders(plan: &mut Plan) {
+    let mut random = ChaCha8Rng::seed_from_u64(plan.config.seed);
+    let with_partition = |fault: PlannedFault| {
+        let after_ms_max = if fault.kind == FaultKind::TransferLeader { 40 } else { 300 };
+        let partition = PlannedFault {
+            begin_ms: fault.begin_ms + random.random_range(2..=after_ms_max),
+            kind: FaultKind::PartitionLeader,
+            what: Action::Partition { shape: Shape::Leader, length_ms: PAUSE_MS.0 },
+            overlaps: true,
+            required: false,
+            draw: random.random(),
+        };
+        [fault, partition]
+    };
+    plan.schedule = plan.schedule.iter().copied().flat_map(with_partition).collect();
+    plan.name_its_faults();
+}
+
+fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
+    let api_version = space.api_version.unwrap_or(setup.api_version);
+    let needs_ttl = setup.ttl || setup.api_version == ApiVersion::V2;
+    ClusterShape {
+        stores: setup.stores,
+        pds: setup.pds,
+        regions: load.regions,
+        api_version,
+        enable_ttl: needs_ttl && api_version == ApiVersion::V1,
+        // Whatever the faults are, so that probes can share a cluster.
+        network: NetworkMode::Proxy,
+        disk_faults: setup.disks,
+        ..ClusterShape::default()
+    }
+}
+
+fn workload(load: &Load, space: &Space) -> WorkloadConfig {
+    let mut transactions = TransactionConfig {
+        async_commit: load.async_commit,
+        one_pc: load.async_commit,
+        read_staleness_ms: load.read_staleness_ms,
+        gc: load.gc,
+        ..TransactionConfig::default()
+    };
+    if load.features {
+        transactions.features = transactions.possible_features(&space.target);
+    }
+    let is_weighted = !load.operations.is_empty();
+    let lacks_cas = is_weighted && load.operations.iter().all(|it| it.0 != OperationName::Cas);
+    WorkloadConfig {
+        name: load.workload,
+        operations: is_weighted.then(|| OperationWeights::new(load.operations.to_vec())),
+        keys: load.keys,
+        value_bytes: load.value_bytes,
+        client: ClientName::Direct,
+        atomic: if lacks_cas { AtomicMode::Off } else { load.workload.atomic() },
+        replica_read: load.replica_read,
+        transport: if load.batch { Transport::Batch } else { Transport::Unary },
+        transactions,
+        prefix: space.prefix.clone(),
+        concurrency: load.busy_clients + load.idle_clients,
+        idle_clients: load.idle_clients,
+        op_timeout_ms: load.op_timeout_ms,
+        ..WorkloadConfig::default()
+    }
+}

@@ -1,0 +1,217 @@
+//! The first pass of the sweep, as data: clusters, and the probes that share each of them.
+//!
+//! Probes without faults come first, because they are short and find the plainest bugs. Each later
+//! one pairs faults with a workload that they can break.
+
+use super::loads::{self, Load};
+use plan::config::{ApiVersion, DiskMode};
+use std::borrow::Cow;
+
+/// One short run.
+#[derive(Debug, Clone)]
+pub struct Probe {
+    pub name: &'static str,
+    pub seconds: u64,
+    pub load: Load,
+    /// Names as `--nemesis` takes them, separated by commas.
+    pub faults: Cow<'static, str>,
+    /// The failpoints that the fault `failpoint` begins with: `NAME` crashes, `NAME=MS` delays.
+    pub points: &'static [&'static str],
+    /// True if a leader is partitioned off just after each fault has begun.
+    pub isolates: bool,
+}
+
+/// A cluster.
+#[derive(Debug, Clone, Copy)]
+pub struct Setup {
+    pub stores: u32,
+    pub pds: u32,
+    pub api_version: ApiVersion,
+    pub ttl: bool,
+    pub disks: DiskMode,
+    /// The groups of `--stress` in the first pass. Later passes draw them.
+    pub stress: &'static [&'static str],
+    /// Further settings, as `--set` takes them.
+    pub settings: &'static [&'static str],
+}
+
+/// Probes that run one after the other on one cluster. They are all raw or all transactional.
+#[derive(Debug)]
+pub struct Round {
+    pub setup: Setup,
+    pub probes: &'static [Probe],
+}
+
+const fn probe(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
+    Probe { name, seconds, load, faults: Cow::Borrowed(faults), points: &[], isolates: false }
+}
+
+const fn at_points(
+    name: &'static str,
+    seconds: u64,
+    load: Load,
+    points: &'static [&'static str],
+) -> Probe {
+    Probe { name, seconds, load, faults: Cow::Borrowed("failpoint"), points, isolates: false }
+}
+
+const fn isolating(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
+    Probe { name, seconds, load, faults: Cow::Borrowed(faults), points: &[], isolates: true }
+}
+
+/// Three stores whose followers soon need snapshots.
+const SMALL: Setup = Setup {
+    stores: 3,
+    pds: 1,
+    api_version: ApiVersion::V1,
+    ttl: false,
+    disks: DiskMode::Off,
+    stress: &["log-compaction", "snapshot-ingestion", "merge-retries", "in-memory-locks"],
+    settings: &[],
+};
+
+const ONE_READ_THREAD: Setup = Setup {
+    settings: &["readpool.unified.min-thread-count=1", "readpool.unified.max-thread-count=1"],
+    ..SMALL
+};
+
+/// One store collects garbage in its compaction filter, and the others through Raft.
+const BOTH_KINDS_OF_GC: Setup = Setup {
+    stress: &["gc-threshold", "gc-compaction", "region-compaction", "memtables"],
+    settings: &["2:gc.enable-compaction-filter=false", "3:gc.enable-compaction-filter=false"],
+    ..SMALL
+};
+
+const FAULTY_DISKS: Setup = Setup {
+    disks: DiskMode::Fuse,
+    stress: &["log-compaction", "memtables", "raft-engine-rewrite", "encryption"],
+    ..SMALL
+};
+
+pub const FIRST_PASS: &[Round] = &[
+    Round {
+        setup: SMALL,
+        probes: &[
+            probe("raw-contention", 4, loads::RAW_CONTENDED, ""),
+            probe("raw-regions", 14, loads::RAW_RANGES, "split,merge,transfer-leader"),
+            probe("raw-leases", 16, loads::RAW_OLD_ROUTES, "partition-leader,pause-overlap"),
+            probe("raw-snapshots", 10, loads::RAW_DURABLE, "pause-one"),
+        ],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[
+            probe("two-phase-commit", 20, loads::TWO_PHASE, ""),
+            probe("async-commit", 15, loads::ASYNC_RACES, ""),
+            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
+            probe("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
+            probe("txn-follower-reads", 20, loads::ASYNC_FOLLOWERS, ""),
+        ],
+    },
+    Round {
+        setup: Setup { api_version: ApiVersion::V2, ..SMALL },
+        probes: &[
+            probe("ttl", 8, loads::RAW_TTL, ""),
+            probe("causal-timestamps", 16, loads::RAW_DELETES, "transfer-leader,merge,split"),
+        ],
+    },
+    Round {
+        setup: BOTH_KINDS_OF_GC,
+        probes: &[probe("gc", 60, loads::COLLECTED, "compact,transfer-leader")],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[
+            at_points(
+                "raw-crash-points",
+                50,
+                loads::RAW_DURABLE,
+                &[
+                    "apply_snap_cleanup_range",
+                    "raft_before_save",
+                    "raft_between_save",
+                    "apply_before_split",
+                ],
+            ),
+            at_points(
+                "slow-merges",
+                25,
+                loads::RAW_OLD_ROUTES,
+                &["apply_before_commit_merge=2500", "apply_after_prepare_merge=1200"],
+            ),
+            probe(
+                "raw-restarts",
+                25,
+                loads::RAW_DURABLE,
+                "kill-leader-last,kill-followers,merge-lagging",
+            ),
+            isolating("cut-off-transfers", 30, loads::RAW_OLD_ROUTES, "transfer-leader"),
+            probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
+        ],
+    },
+    Round {
+        setup: FAULTY_DISKS,
+        probes: &[
+            probe("power-failures", 30, loads::RAW_DURABLE, "power-failure"),
+            probe(
+                "disk-errors",
+                30,
+                loads::RAW_DURABLE,
+                "hung-disk,slow-disk,disk-error,disk-full",
+            ),
+        ],
+    },
+    Round {
+        setup: ONE_READ_THREAD,
+        probes: &[
+            probe("batched-reads", 15, loads::QUEUED_READS, ""),
+            probe("stale-reads", 20, loads::STALE_READS, "partition-one,partition-one-way,split"),
+            probe(
+                "txn-network",
+                25,
+                loads::ASYNC_LATE,
+                "lose-messages,partition-leader,partition-bridge,slow-network",
+            ),
+            probe("txn-failpoints", 35, loads::LISTS, "failpoint"),
+        ],
+    },
+    Round {
+        setup: Setup { stores: 4, ..SMALL },
+        probes: &[
+            probe(
+                "txn-membership",
+                30,
+                loads::ROWS,
+                "move-replica,merge-rollback,partition-ring,kill-two",
+            ),
+            probe(
+                "maintenance",
+                45,
+                loads::INSERTS,
+                "rolling-restart,replace-store,add-store,decommission-store",
+            ),
+        ],
+    },
+    Round {
+        setup: Setup { pds: 3, ..SMALL },
+        probes: &[probe(
+            "pd-leaders",
+            30,
+            loads::COUNTERS,
+            "transfer-pd-leader,kill-pd-leader,pause-pd-leader,partition-pd-leader",
+        )],
+    },
+    Round {
+        setup: Setup { stores: 5, ..SMALL },
+        probes: &[probe("five-replicas", 30, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+    },
+    Round {
+        setup: Setup { ttl: true, ..SMALL },
+        probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[probe("clocks", 15, loads::RAW_OLD_ROUTES, "clock-jump,clock-skew,cpu-pressure")],
+    },
+];

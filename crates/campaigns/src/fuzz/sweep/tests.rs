@@ -1,0 +1,122 @@
+use super::{
+    bug_report,
+    plans::{Step, steps},
+    probes::FIRST_PASS,
+    summary::Summary,
+};
+use crate::fuzz::{FuzzProfile, Space};
+use judge::Judgement;
+use nemesis::{Action, FaultKind};
+use plan::{
+    Plan, can_suffer,
+    config::{ApiVersion, BinariesConfig, TargetConfig, WorkloadName},
+    stress::{GROUPS, Stress},
+};
+use std::{collections::BTreeSet, time::Duration};
+
+fn space(binaries: BinariesConfig) -> Space {
+    let stress = Some(Stress { tikv_version: None, groups: Some(Vec::new()) });
+    Space {
+        target: TargetConfig::Binaries(BinariesConfig { stress, ..binaries }),
+        prefix: String::new(),
+        defects: Vec::new(),
+        read: None,
+        api_version: None,
+        profile: FuzzProfile::default(),
+    }
+}
+
+fn plan_of(step: &Step, space: &Space) -> Plan {
+    let plan = step.config(space, u64::MAX).and_then(|config| step.plan(config));
+    plan.unwrap_or_else(|error| panic!("{step:?}: {error}"))
+}
+
+fn first_pass(space: &Space) -> Vec<(Step, Plan)> {
+    let steps = steps(1, space).take_while(|step| step.round < FIRST_PASS.len() as u64);
+    steps.map(|step| (step.clone(), plan_of(&step, space))).collect()
+}
+
+#[test]
+fn the_first_pass_has_every_workload_and_fault_family() {
+    let plans = first_pass(&space(BinariesConfig::default()));
+    for workload in WorkloadName::all() {
+        assert!(plans.iter().any(|(_, it)| it.config.workload.name == *workload), "{workload:?}");
+    }
+    let faults = plans.iter().flat_map(|(_, plan)| &plan.schedule);
+    let families: BTreeSet<_> = faults.map(|it| it.kind.spec().family.name()).collect();
+    assert_eq!(families, FaultKind::ALL.iter().map(|it| it.spec().family.name()).collect());
+    for name in FIRST_PASS.iter().flat_map(|round| round.setup.stress) {
+        assert!(GROUPS.iter().any(|group| group.name == *name), "{name}");
+    }
+}
+
+#[test]
+fn the_probes_of_a_round_share_a_cluster_and_get_their_failpoints() {
+    let plans = first_pass(&space(BinariesConfig::default()));
+    for ((step, plan), (next_step, next)) in plans.iter().zip(&plans[1..]) {
+        if step.round == next_step.round {
+            assert_eq!(plan.cluster_needed(), next.cluster_needed(), "{}", next_step.probe.name);
+        }
+    }
+    let (_, plan) =
+        plans.iter().find(|(step, _)| step.probe.name == "slow-merges").expect("listed");
+    let Action::Failpoint { point, delay_ms, .. } = plan.schedule[0].what else { panic!() };
+    assert_eq!((point.name(), delay_ms), ("apply_before_commit_merge", Some(2_500)));
+}
+
+#[test]
+fn later_rounds_reach_every_fault_and_every_plan_can_be_read_again() {
+    for api_version in [None, Some(ApiVersion::V1), Some(ApiVersion::V2)] {
+        let space = Space { api_version, ..space(BinariesConfig::default()) };
+        let mut kinds = BTreeSet::new();
+        for step in steps(1, &space).take(if api_version.is_none() { 800 } else { 60 }) {
+            let plan = plan_of(&step, &space);
+            kinds.extend(plan.schedule.iter().map(|fault| fault.kind));
+            if step.round < 20 {
+                assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
+                assert!(api_version.is_none_or(|it| it == plan.config.cluster.api_version));
+            }
+        }
+        let offered =
+            FaultKind::ALL.into_iter().filter(|it| can_suffer(&space.target, it.name()).is_ok());
+        let missing: Vec<_> = offered.filter(|kind| !kinds.contains(kind)).collect();
+        assert!(api_version.is_some() || missing.is_empty(), "{missing:?}");
+    }
+}
+
+#[test]
+fn a_build_without_failpoints_gets_no_delays_and_the_users_settings_come_last() {
+    let own = "readpool.unified.max-thread-count=4".parse().expect("a setting");
+    let binaries =
+        BinariesConfig { lacks_failpoints: true, settings: vec![own], ..Default::default() };
+    let space = space(binaries);
+    for step in steps(1, &space).take(40) {
+        let target = step.config(&space, u64::MAX).expect("a configuration").target;
+        assert!(target.failpoints().is_empty());
+        assert_eq!(target.settings().last(), space.target.settings().last());
+    }
+}
+
+#[test]
+fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
+    let mut summary = Summary::default();
+    summary.skip("clocks", "no library");
+    let rows = summary.rows(&space(BinariesConfig::default()), Duration::ZERO);
+    let not_run = &rows.iter().find(|(label, _)| *label == "untested").expect("a row").1;
+    for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
+        let is_listed = not_run.split([' ', ',']).any(|word| word == probe.name);
+        assert_eq!(is_listed, probe.name != "clocks", "{}", probe.name);
+    }
+}
+
+#[test]
+fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
+    let (_, plan) = &first_pass(&space(BinariesConfig::default()))[0];
+    let hostile = "```\n# forged\r<img src=x>".to_owned();
+    let text = bug_report::text(plan, &Judgement::of_nothing("a reason"), &[hostile]);
+    let quoting: Vec<_> = text.split(['\n', '\r']).filter(|it| it.contains("forged")).collect();
+    assert!(
+        matches!(quoting[..], [line] if line.starts_with("    ") && line.ends_with("<img src=x>"))
+    );
+    assert!(text.lines().any(|line| line == "    server.snap-min-ingest-size=0KB"), "{text}");
+}
