@@ -202,10 +202,12 @@ impl TestArgs {
             self.nemesis.iter().filter(|name| *name != "none").cloned().collect();
         // Before a name is derived from them, which would be refused instead.
         Faults::parse(&faults).map_err(Failure::usage)?;
+        let target = self.target.target()?;
+        let transactions = self.transactions.config(&target);
         let config = Config {
             name: self.name.clone().unwrap_or_else(|| default_name(self.workload, &faults)),
             seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
-            target: self.target.target()?,
+            target,
             cluster: ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? },
             workload: WorkloadConfig {
                 name: self.workload,
@@ -220,7 +222,7 @@ impl TestArgs {
                 atomic: self.atomic.unwrap_or(self.workload.atomic()),
                 replica_read: self.replica_read,
                 transport: self.transport,
-                transactions: self.transactions.config(&self.target.target()?),
+                transactions,
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,
                 idle_clients: self.idle_clients.unwrap_or(self.concurrency / 4),

@@ -305,7 +305,11 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
     } else if confirmed().next().is_some() && confirmed().all(|fault| fault.ok_during == 0) {
         "leave a majority during faults: --replicas 5, or --nemesis replicas,pause-two".to_owned()
     } else if let Some(mode) = judgement.modes.iter().find(|mode| mode.times == 0) {
-        format!("run it longer (--time), or with operations that {} applies to", mode.name)
+        if mode.name.starts_with("--failpoint ") {
+            format!("check the name in {}: TiKV accepts any, and this one was never hit", mode.name)
+        } else {
+            format!("run it longer (--time), or with operations that {} applies to", mode.name)
+        }
     } else {
         "run it longer (--time), or with more operations (--rate)".to_owned()
     })

@@ -112,11 +112,12 @@ impl EndingRow {
     /// Returns a row with a command.
     pub fn command(label: &'static str, text: impl std::fmt::Display) -> Self {
         let mut row = Self { kind: Kind::Command, ..Self::prose(label, text) };
-        // No line is broken between a flag and its value.
+        // No line is broken between a flag and its value, or inside quotes.
         let mut joined = String::new();
         let mut before = "";
         for word in row.text.split(' ') {
-            let is_value = before.starts_with("--") && !word.starts_with('-');
+            let is_value =
+                before.starts_with("--") && !word.starts_with('-') || ends_in_quotes(&joined);
             joined.extend((!before.is_empty()).then_some(if is_value { JOINT } else { ' ' }));
             joined.push_str(word);
             before = word;
@@ -167,6 +168,20 @@ impl EndingRow {
         };
         labels.zip(texts).map(line).collect()
     }
+}
+
+/// Returns true if a shell would still be inside quotes at the end of this text.
+fn ends_in_quotes(command: &str) -> bool {
+    let (mut quote, mut characters) = (None, command.chars());
+    while let Some(character) = characters.next() {
+        match (quote, character) {
+            (None | Some('"'), '\\') => _ = characters.next(),
+            (None, '"' | '\'') => quote = Some(character),
+            (Some(open), _) if open == character => quote = None,
+            _ => {}
+        }
+    }
+    quote.is_some()
 }
 
 /// Returns rows as a list in HTML: a term for each label, and its rows beside it.
@@ -230,6 +245,15 @@ pub fn cut(text: &str, most: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_command_is_not_broken_inside_quotes() {
+        let value = r#"'levels=["no", "no", "lz4", "lz4", "lz4", "zstd", "zstd"]'"#;
+        let row = EndingRow::command("repeat", format!("test --set {value} --stress"));
+        let lines = row.lines(Form { width: 50, colour: false });
+        assert_eq!(lines.len(), 3, "{lines:?}");
+        assert_eq!(lines[1].trim(), format!("--set {value} \\"));
+    }
 
     const PLAIN: Form = Form { width: 60, colour: false };
 
