@@ -137,7 +137,7 @@ pub const QUEUED_READS: Load = Load {
     workload: WorkloadName::TxnRegister,
     keys: 40,
     regions: 1,
-    busy_clients: 48,
+    busy_clients: 36,
     op_timeout_ms: 8_000,
     features: false,
     delays: &["localreader_on_find_delegate=50%sleep(10)"],

@@ -165,7 +165,7 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: ONE_READ_THREAD,
         probes: &[
-            probe("batched-reads", 15, loads::QUEUED_READS, ""),
+            probe("batched-reads", 20, loads::QUEUED_READS, ""),
             probe("stale-reads", 20, loads::STALE_READS, "partition-one,partition-one-way,split"),
             probe(
                 "txn-network",
