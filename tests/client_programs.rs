@@ -62,8 +62,8 @@ fn a_program_learns_of_the_api_that_stores_speak() {
 #[ignore = "long: runs real clusters"]
 fn a_client_that_reports_a_failure_for_a_success_is_caught() {
     let place = Place::new();
-    // Every third answer to a write is turned around.
-    let lie = r#"0~3s/"type":"ok","f":"put"/"type":"fail","f":"put"/"#;
+    // Every answer to a put is turned around.
+    let lie = r#"s/"type":"ok","f":"put"/"type":"fail","f":"put"/"#;
     let program =
         format!("sh -c \"{BINARY} internal-client | sed -u '{}'\"", lie.replace('"', "\\\""));
     let (code, said) = run(&place, &program, "");

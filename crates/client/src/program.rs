@@ -244,11 +244,14 @@ impl Process {
         let refused = |error: io::Error| format!("the client's program cannot be started: {error}");
         let Program { requests, replies, process } = start().map_err(refused)?;
         let mut started = Self { requests, replies: BufReader::new(replies), _running: process };
-        let said = timeout(READY_WITHIN, started.exchange(session)).await;
+        // A program that exits at once may not take the line. What it printed says more.
+        let greet = async { (started.send(session).await, started.receive().await) };
+        let said = timeout(READY_WITHIN, greet).await;
         let late = || format!("the client's program was not ready within {READY_WITHIN:?}");
-        let said = said.map_err(|_| late())??;
+        let (sent, said) = said.map_err(|_| late())?;
+        let said = said?;
         match serde_json::from_slice(&said) {
-            Ok(Ready::Serves { protocol: PROTOCOL }) => Ok(started),
+            Ok(Ready::Serves { protocol: PROTOCOL }) => sent.map(|()| started),
             Ok(Ready::Serves { protocol }) => Err(format!(
                 "the client's program speaks version {protocol} of the protocol, not {PROTOCOL}"
             )),
@@ -258,7 +261,8 @@ impl Process {
     }
 
     async fn ask(&mut self, operation: &Operation) -> Result<RequestOutcome, String> {
-        let line = self.exchange(&exchange::request(operation)).await?;
+        self.send(&exchange::request(operation)).await?;
+        let line = self.receive().await?;
         let (outcome, error) = exchange::reply(operation, &line)
             .map_err(|reason| format!("{}: {reason}", not_understood(&line)))?;
         let error = || {
@@ -272,11 +276,13 @@ impl Process {
         })
     }
 
-    /// Sends a line and reads the one that answers it.
-    async fn exchange(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
+    async fn send(&mut self, line: &[u8]) -> Result<(), String> {
         let broken = |error: io::Error| format!("the client's program does not read: {error}");
         self.requests.write_all(&[line, b"\n"].concat()).await.map_err(broken)?;
-        self.requests.flush().await.map_err(broken)?;
+        self.requests.flush().await.map_err(broken)
+    }
+
+    async fn receive(&mut self) -> Result<Vec<u8>, String> {
         let mut reply = Vec::new();
         let mut replies = (&mut self.replies).take(REPLY_BYTES_MAX);
         let read = replies.read_until(b'\n', &mut reply).await;
