@@ -166,9 +166,10 @@ fn verified(history: &History, proof: TransactionsProof) -> Result<Option<Proved
 #[test]
 fn proofs_hold_and_nothing_proves_the_opposite() {
     let (mut unproved, all) = (0, histories() / 4);
-    // The last ones: one of unknown outcome locks; only timestamps are wrong; commits at one time;
+    // The last ones: one of unknown outcome commits between two starts at one timestamp;
+    // one of unknown outcome locks; only timestamps are wrong; commits at one time;
     // a read that would say something else without an append before it.
-    for seed in (0..all).chain([105_607, 106_624, 114_058, 328_182, 554_150]) {
+    for seed in (0..all).chain([51_638, 105_607, 106_624, 114_058, 328_182, 554_150]) {
         let (is_repetitive, has_stale_reads) = (seed % 3 == 1, seed % 3 == 2);
         let has_all_steps = seed < all && seed % 5 < 2;
         let kind = Kind { is_repetitive, has_stale_reads, has_all_steps, is_long: false };

@@ -93,10 +93,16 @@ impl Transactions {
         let too_late = later.filter_map(|txn| txn.returned).min().unwrap_or(u64::MAX);
         // The last moments at which the key was given this value, and at which it had another one.
         let (mut given, mut other) = (value.is_none().then_some((0, 0)), None);
+        // A commit of unknown outcome has no timestamp, so an order may have it between two
+        // transactions that read at one timestamp. Those then do not contradict each other.
+        let mut unknown = self.0.values().filter(|txn| txn.returned.is_none());
+        let is_uncertain = unknown.any(|txn| txn.writes().any(|it| it == key));
         for txn in self.0.values() {
+            let is_reader = || txn.timed_reads().any(|read| read == (moment, key, value));
+            let is_earlier = |at| at < moment || at == moment && (!is_uncertain || is_reader());
             let reads = txn
                 .timed_reads()
-                .filter(|(at, of, it)| *of == key && *at <= moment && *it != value);
+                .filter(|(at, of, it)| *of == key && is_earlier(*at) && *it != value);
             other = other.max(reads.map(|(at, ..)| at).max());
             let mut writes =
                 txn.steps.iter().map(|it| &it.0).filter(|it| it.is_write() && it.key() == key);
