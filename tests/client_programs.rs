@@ -62,12 +62,15 @@ fn a_program_learns_of_the_api_that_stores_speak() {
 #[ignore = "long: runs real clusters"]
 fn a_client_that_reports_a_failure_for_a_success_is_caught() {
     let place = Place::new();
-    // Every answer to a put is turned around.
-    let lie = r#"s/"type":"ok","f":"put"/"type":"fail","f":"put"/"#;
+    // Every tenth answer to a write is turned around.
+    let lie = r#"0~10s/"type":"ok","f":"put"/"type":"fail","f":"put"/"#;
     let program =
         format!("sh -c \"{BINARY} internal-client | sed -u '{}'\"", lie.replace('"', "\\\""));
-    let (code, said) = run(&place, &program, "");
-    assert_eq!(code, Some(1), "{said}");
+    // A busy machine needs longer until such a write is read.
+    let flags = SMALL.replace("--time 4", "--time 60 --fail-fast");
+    let mut command = place.command(&format!("test {flags}"));
+    let output = command.args(["--client-command", &program]).output().expect("it runs");
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
     assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
 }
 

@@ -4,7 +4,8 @@
 //! In: run directories with their plans, an [`Order`] a line. Out: each run's history, verdict and
 //! output in its directory, and a file with its exit code. Starting a cluster takes longer than
 //! many a run, so the next run takes the last one's if it needs the same and nothing happened that
-//! might outlast a run: only a valid run with every fault healed leaves its cluster to the next.
+//! might outlast a run: only a valid run with every fault healed leaves its cluster to the next,
+//! or on real binaries a vacuous one.
 //! The next one has keys of its own, and PD's number of replicas is set back. Everything else is a
 //! new cluster, and so is every tenth run, because regions that were split stay.
 
