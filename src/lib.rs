@@ -86,11 +86,10 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Count(args) => commands::count::command(&args),
         cli::Command::Fuzz(args) => {
             let fuzzing = args.fuzzing()?;
-            let is_real = matches!(fuzzing.space.target, plan::config::TargetConfig::Binaries(_));
-            ending(match args.compare_guided {
-                Some(seeds) => campaigns::fuzz::compare(&fuzzing, seeds),
-                None if is_real && !args.is_narrowed() => campaigns::fuzz::sweep(&fuzzing),
-                None => campaigns::fuzz::command(&fuzzing),
+            ending(match (args.compare_guided, args.sweep(&fuzzing)?) {
+                (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
+                (None, Some(options)) => campaigns::fuzz::sweep(&fuzzing, &options),
+                (None, None) => campaigns::fuzz::command(&fuzzing),
             })
         }
         cli::Command::Simulate(args) => {

@@ -100,6 +100,8 @@ impl Failpoint {
             Trigger::Transfer,
             Needs::PessimisticLocks,
         ),
+        // The Raft thread falls behind, while reads go on under the lease.
+        delay("begin_raft_poller", Trigger::Transfer, Needs::Nothing),
         delay_or_crash("apply_before_split", Trigger::Split),
         // The steps of a merge, in order.
         delay_or_crash("apply_before_prepare_merge", Trigger::Merge),

@@ -6,7 +6,7 @@ use super::{
     target::TargetArgs,
 };
 use crate::failure::{Exit, Failure};
-use campaigns::fuzz::{FuzzProfile, Fuzzing, Space};
+use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, SweepOptions, probe_names};
 use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
@@ -26,7 +26,7 @@ pub struct FuzzArgs {
     /// Number of runs, at most [default: 100, or no limit with --for]
     #[arg(long)]
     pub runs: Option<u64>,
-    /// Time limit (seconds, or with a unit: 30m); the run in progress is finished
+    /// Time limit (seconds, or with a unit: 30m)
     #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Random seed of the plans [default: drawn, and printed]
@@ -41,6 +41,13 @@ pub struct FuzzArgs {
     /// Measure on this many seeds how much sooner a guided fuzzing finds each --defect
     #[arg(long, value_name = "SEEDS", hide = true, requires = "defect")]
     pub compare_guided: Option<u64>,
+    /// Run only these probes of the sweep, separated by commas (--target binaries)
+    #[arg(long, value_delimiter = ',', value_name = "NAME", hide_possible_values = true)]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(probe_names()))]
+    pub probe: Vec<String>,
+    /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: 1]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
+    pub jobs: Option<u32>,
     /// Go on after a failure
     #[arg(long)]
     pub keep_going: bool,
@@ -101,8 +108,25 @@ impl FuzzArgs {
         })
     }
 
+    /// Returns the options of the sweep, or `None` if plans are drawn at random instead.
+    pub fn sweep(&self, fuzzing: &Fuzzing) -> Result<Option<SweepOptions>, Failure> {
+        if matches!(fuzzing.space.target, TargetConfig::Binaries(_)) && !self.is_narrowed() {
+            return Ok(Some(SweepOptions {
+                jobs: self.jobs.unwrap_or(1),
+                probes: self.probe.clone(),
+            }));
+        }
+        if self.jobs.is_some() || !self.probe.is_empty() {
+            return Err(Failure::usage(
+                "--jobs and --probe need the sweep: --target binaries, without --profile, --nemesis, \
+                 --client, --time-max or --guided",
+            ));
+        }
+        Ok(None)
+    }
+
     /// Returns true if a flag chooses the plans, or the way in which they are drawn.
-    pub fn is_narrowed(&self) -> bool {
+    fn is_narrowed(&self) -> bool {
         self.guided
             || self.profile.is_some()
             || self.time_max.is_some()

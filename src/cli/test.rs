@@ -182,7 +182,7 @@ impl TestArgs {
             _ if self.workload.is_transactional() => ClientName::Direct,
             _ if self.transport == Transport::Batch => ClientName::Direct,
             ReplicaRead::Leader => ClientName::TikvClient,
-            ReplicaRead::Follower | ReplicaRead::Any => ClientName::Direct,
+            ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => ClientName::Direct,
         });
         match (self.client_retries, client) {
             (Switch::Off, _) => Ok(client),

@@ -78,6 +78,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             }
         }
         "fuzz" if given("--simulate") => add("--time-max 2s"),
+        // The seed rules out faults that change the set of stores: the stand-ins for PD and TiKV
+        // cannot, so such a fault waits for minutes.
+        "fuzz" if given("binaries") => add("--time-max 1s --profile small.toml --seed 1"),
         "fuzz" => add("--time-max 1s --profile small.toml"),
         "scenario" => add("--window 1 --gap-max 5m --keys 100"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),

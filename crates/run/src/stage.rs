@@ -139,7 +139,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             tries: None,
         });
         let read_mode = match workload.replica_read {
-            ReplicaRead::Follower | ReplicaRead::Any => Some("--replica-read"),
+            ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => {
+                Some("--replica-read")
+            }
             ReplicaRead::Leader => {
                 (workload.transactions.read_staleness_ms > 0).then_some("--read-staleness")
             }

@@ -60,6 +60,8 @@ fn small() -> Vec<Setting> {
     vec![
         ("memory-usage-limit", "1GB".into()),
         ("server.graceful-shutdown-timeout", "1s".into()),
+        // Empty histograms are most of `/metrics`, and of the CPU time that it costs.
+        ("server.simplify-metrics", true.into()),
         ("storage.reserve-space", "0KB".into()),
         ("storage.reserve-raft-space", "0KB".into()),
         ("storage.block-cache.capacity", "64MB".into()),

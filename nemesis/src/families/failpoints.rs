@@ -131,7 +131,7 @@ impl Injection {
         match trigger {
             Trigger::Load(_) => Ok(()),
             Trigger::Split => self.split_region(&region).await,
-            Trigger::Merge => self.merge_on(store, &region).await,
+            Trigger::Merge => self.merge_on(store, &region, round).await,
             Trigger::Transfer => {
                 self.lead(region.id, store).await?;
                 self.hold(NEXT_PASS_WITHIN_MS).await?;
@@ -168,8 +168,9 @@ impl Injection {
         }
     }
 
-    /// Merges two regions of the store. If it has no two neighbours, one is split first.
-    async fn merge_on(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
+    /// Merges two regions of the store. If it has no two neighbours, one is split first. The
+    /// store leads only one of them, first the source, so that the other one goes on without it.
+    async fn merge_on(&mut self, store: StoreId, region: &Region, round: u32) -> Result<(), Ended> {
         let pair = |shared: &SharedState, regions: &[Region], random: &mut _| {
             let mut regions = regions.to_vec();
             regions.retain(|region| region.voters.contains(&store));
@@ -180,6 +181,14 @@ impl Injection {
             self.split_region(region).await?;
         }
         let (source, target) = self.find(pair).await?;
+        let (led, other) =
+            if round.is_multiple_of(2) { (&source, &target) } else { (&target, &source) };
+        if led.leader != Some(store) {
+            self.lead(led.id, store).await?;
+        }
+        if other.leader == Some(store) {
+            self.hand_over(store, other).await?;
+        }
         self.merge_into(&source, &target).await.map(drop)
     }
 

@@ -16,7 +16,7 @@ use judge::{Judging, RunVerdict};
 use nemesis::Action;
 use plan::{
     Plan,
-    config::{ClusterShape, DiskMode, TargetConfig},
+    config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
 };
 use report::{Output, conclude};
 use run::{
@@ -94,9 +94,16 @@ pub struct HeldCluster {
     runner: Option<Runner>,
     /// The number of runs so far, which makes their keys different.
     runs: u64,
+    /// True if each run ends at its first violation.
+    pub(super) fail_fast: bool,
 }
 
 impl HeldCluster {
+    /// Returns one whose runs end at their first violation.
+    pub fn failing_fast() -> Self {
+        Self { runner: None, runs: 0, fail_fast: true }
+    }
+
     /// Gives a plan keys of its own.
     pub fn with_own_keys(&mut self, plan: &Plan) -> Plan {
         self.runs += 1;
@@ -264,8 +271,9 @@ async fn one(
 async fn again(held: Option<Held>, plan: &Plan) -> Option<Held> {
     let mut held = held?;
     held.runs += 1;
+    let holds_both = !is_real(plan) || plan.config.cluster.api_version == ApiVersion::V2;
     if held.needed == plan.cluster_needed()
-        && (held.is_transactional == plan.config.workload.name.is_transactional() || !is_real(plan))
+        && (held.is_transactional == plan.config.workload.name.is_transactional() || holds_both)
         && held.runs <= RUNS_MAX
         && held.target.pd().set_max_replicas(plan.config.cluster.replicas.into()).await.is_ok()
         && held.target.await_whole(WHOLE_AGAIN_WITHIN).await.is_ok()
@@ -294,9 +302,11 @@ fn is_real(plan: &Plan) -> bool {
 /// Ends a cluster and removes its data. Its logs go to the run that needs them, if there is one.
 async fn end(held: Option<Held>, logs_to: Option<&RunDirectory>) {
     let Some(held) = held else { return };
-    held.target.terminate().await;
     if let Some(run) = logs_to {
+        held.target.terminate().await;
         keep_logs(&held.home, run);
+    } else {
+        held.target.discard().await;
     }
     let _ = std::fs::remove_dir_all(held.home.path());
 }

@@ -20,7 +20,7 @@ mod upcoming;
 
 pub use comparison::compare;
 pub use space::{FuzzProfile, Space};
-pub use sweep::sweep;
+pub use sweep::{SweepOptions, probe_names, sweep};
 
 use crate::{
     CampaignError,

@@ -45,7 +45,12 @@ fn drawn() -> Vec<Value> {
             .into_iter()
             .filter(|it| it.name() != "delete-range")
             .collect(),
-        replica_reads: vec![ReplicaRead::Leader, ReplicaRead::Follower, ReplicaRead::Any],
+        replica_reads: vec![
+            ReplicaRead::Leader,
+            ReplicaRead::Follower,
+            ReplicaRead::Any,
+            ReplicaRead::Former,
+        ],
         ..FuzzProfile::default()
     };
     let spaces = [TargetConfig::Embedded, TargetConfig::Simulated].map(|target| Space {

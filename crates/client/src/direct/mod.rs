@@ -9,6 +9,7 @@
 mod batch;
 mod batch_commands;
 mod connection;
+mod former;
 mod inspect;
 pub mod mvcc;
 mod pd;
@@ -29,6 +30,7 @@ use crate::{
 };
 pub use batch_commands::{BatchCommands, BatchCounts};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
+use former::FormerRoutes;
 use futures::future::BoxFuture;
 use pd::Pd;
 use proto::kvrpcpb::Context;
@@ -60,6 +62,9 @@ pub enum ReadFrom {
     Follower,
     /// All replicas in turn.
     Any,
+    /// Former leaders and regions as well as the current leader. Every request asks PD for its
+    /// route, so that writes find a new leader at once.
+    Former,
 }
 
 /// Options of the direct client.
@@ -109,6 +114,7 @@ impl DirectOptions {
 pub struct DirectClient {
     pd: Pd,
     regions: Mutex<RegionCache>,
+    former: Mutex<FormerRoutes>,
     stores: Mutex<BTreeMap<u64, StoreClient<Connection>>>,
     /// The number of reads so far that any of several replicas may answer.
     replica_reads: AtomicUsize,
@@ -133,6 +139,7 @@ impl DirectClient {
         Self {
             pd: Pd::new(pd_endpoints, options.pd_timeout, Arc::clone(&options.connector)),
             regions: Mutex::default(),
+            former: Mutex::default(),
             stores: Mutex::default(),
             replica_reads: AtomicUsize::new(0),
             replica_read_counts: Mutex::default(),
@@ -215,8 +222,21 @@ impl DirectClient {
 
     fn remember(&self, mut route: Route) -> Route {
         self.decode_bounds(&mut route.region);
-        self.regions().insert(route.clone());
+        if self.options.replica_read == ReadFrom::Former {
+            self.former().note(&route, tokio::time::Instant::now());
+        } else {
+            self.regions().insert(route.clone());
+        }
         route
+    }
+
+    /// The route of a read: a former one that fits, if it is its turn.
+    fn for_read(&self, current: Route, fits: impl Fn(&Route) -> bool) -> Route {
+        self.former().choose(fits).unwrap_or(current)
+    }
+
+    fn former(&self) -> MutexGuard<'_, FormerRoutes> {
+        self.former.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A key as regions have it.
@@ -254,7 +274,20 @@ impl DirectClient {
         refusal: impl FnOnce(&mut T) -> Option<Refusal>,
     ) -> Result<T, ClientError> {
         let only_followers = match self.options.replica_read {
-            ReadFrom::Leader => return self.attempt(route, log, ask, refusal).await,
+            ReadFrom::Former if self.former().has(route) => {
+                self.replica_read_counts().sent += 1;
+                let mut is_rejected = false;
+                let refusal = |answer: &mut T| refusal(answer).inspect(|_| is_rejected = true);
+                let result = self.attempt(route, log, ask, refusal).await;
+                self.replica_read_counts().served += u64::from(is_rejected || result.is_ok());
+                if is_rejected {
+                    self.former().retire(route);
+                }
+                return result;
+            }
+            ReadFrom::Leader | ReadFrom::Former => {
+                return self.attempt(route, log, ask, refusal).await;
+            }
             ReadFrom::Follower => true,
             ReadFrom::Any => false,
         };
@@ -324,7 +357,8 @@ impl DirectClient {
                         .flat_map(|it| &mut it.current_regions)
                         .for_each(|region| self.decode_bounds(region));
                     let taken = Route { leader: peer, ..route.clone() };
-                    if let Some(store) = self.regions().learn(&taken, &error) {
+                    let has_cache = self.options.replica_read != ReadFrom::Former;
+                    if has_cache && let Some(store) = self.regions().learn(&taken, &error) {
                         self.stores().remove(&store);
                     }
                     let kind = RegionErrorKind::of(&error);

@@ -7,7 +7,7 @@ use proto::kvrpcpb::{RawCasRequest, RawDeleteRequest, RawGetRequest, RawPutReque
 
 impl DirectClient {
     pub(super) async fn get(&self, key: &[u8], log: &AttemptLog) -> Result<Answer, ClientError> {
-        let route = self.route(key).await?;
+        let route = self.for_read(self.route(key).await?, |it| it.contains(key));
         let answer = self
             .attempt_read(
                 &route,

@@ -35,6 +35,13 @@ impl Route {
         replicas.get(turn.checked_rem(replicas.len())?).map(|peer| **peer)
     }
 
+    /// Returns true if the routes are of the same region, or have keys in common.
+    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+        self.region.id == other.region.id
+            || (other.end().is_none_or(|end| self.start() < end)
+                && self.end().is_none_or(|end| other.start() < end))
+    }
+
     pub(crate) fn contains(&self, key: &[u8]) -> bool {
         key >= self.start() && self.end().is_none_or(|end| key < end)
     }
@@ -70,12 +77,7 @@ impl RegionCache {
 
     /// Caches a region and drops the regions that overlap it.
     pub(crate) fn insert(&mut self, route: Route) {
-        let overlaps = |old: &Route| {
-            old.region.id == route.region.id
-                || (route.end().is_none_or(|end| old.start() < end)
-                    && old.end().is_none_or(|end| route.start() < end))
-        };
-        self.routes.retain(|_, old| !overlaps(old));
+        self.routes.retain(|_, old| !old.overlaps(&route));
         self.routes.insert(route.region.start_key.clone(), route);
     }
 

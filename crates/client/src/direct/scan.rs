@@ -84,8 +84,11 @@ impl DirectClient {
         limit: usize,
         log: &AttemptLog,
     ) -> Result<(Route, Vec<KvPair>), ClientError> {
-        let route =
-            if scan.reverse { self.route_below(end).await? } else { self.route(start).await? };
+        let route = if scan.reverse {
+            self.for_read(self.route_below(end).await?, |it| it.reaches_up_to(end))
+        } else {
+            self.for_read(self.route(start).await?, |it| it.contains(start))
+        };
         let lower = start.max(route.start()).to_vec();
         let upper = match (end, route.end()) {
             (Some(end), Some(bound)) => Some(end.min(bound)),

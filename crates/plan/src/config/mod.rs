@@ -214,6 +214,8 @@ pub enum ReplicaRead {
     Follower,
     /// All replicas in turn
     Any,
+    /// Also former leaders and regions, which must reject them (raw workloads)
+    Former,
 }
 
 impl ReplicaRead {
@@ -585,6 +587,9 @@ impl Config {
                 "--replica-read needs --client direct: tikv-client's raw client reads from leaders only"
                     .into(),
             );
+        }
+        if workload.replica_read == ReplicaRead::Former && workload.name.is_transactional() {
+            return refuse("--replica-read former needs a raw workload, such as register".into());
         }
         if workload.atomic == AtomicMode::Mixed && workload.client == ClientName::Command {
             return refuse("--atomic mixed is not part of the protocol of --client-command".into());

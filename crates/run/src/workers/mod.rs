@@ -29,6 +29,7 @@ pub fn replica_read(planned: config::ReplicaRead) -> ReadFrom {
         config::ReplicaRead::Leader => ReadFrom::Leader,
         config::ReplicaRead::Follower => ReadFrom::Follower,
         config::ReplicaRead::Any => ReadFrom::Any,
+        config::ReplicaRead::Former => ReadFrom::Former,
     }
 }
 

@@ -210,10 +210,25 @@ impl LocalCluster {
         }
     }
 
+    /// Kills every process, for a cluster whose data and logs nobody needs.
+    pub(crate) fn kill_all(&mut self) {
+        for slot in self.stores.values_mut().chain(&mut self.pds) {
+            slot.process = None;
+        }
+    }
+
     /// Terminates every process: signals all at once, then waits for all together.
     pub fn terminate_all(&mut self) {
         let is_foreign = self.launcher.foreign.is_some();
         let until = Instant::now() + if is_foreign { FOREIGN_END_WITHIN } else { END_WITHIN };
+        if is_foreign {
+            // A TiKV that shuts down waits for PD, so PD goes last.
+            let stores = self.stores.values_mut().filter_map(|slot| slot.process.as_mut());
+            let stores: Vec<_> = stores.inspect(|process| process.ask_to_end()).collect();
+            for process in stores {
+                process.end(until);
+            }
+        }
         let slots = || self.stores.values().chain(&self.pds);
         for process in slots().filter_map(|slot| slot.process.as_ref()) {
             process.ask_to_end();

@@ -12,11 +12,14 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use tokio::task::JoinSet;
+use tokio::{task::JoinSet, time::Instant};
 
 /// The deadline for a page. A busy store misses the sampler's, which is below a second.
 const PATIENCE: Duration = Duration::from_secs(8);
-const BETWEEN_READS: Duration = Duration::from_secs(3);
+/// The bounds of the time between two reads, and its ratio to the time that a read took. A page
+/// costs a debug build a third of a second of CPU time.
+const BETWEEN_READS: (Duration, Duration) = (Duration::from_secs(3), Duration::from_secs(15));
+const REST_PER_READ: u32 = 20;
 /// Tells one process of a store from the next.
 const STARTED: &str = "process_start_time_seconds";
 
@@ -95,13 +98,14 @@ impl ActivityCounter {
         let stores = pd.tikv_stores().await.unwrap_or_default();
         let last = stores.iter().map(|store| (store.id, None)).collect();
         let counts = Arc::new(Mutex::new(Counts { last, sums: BTreeMap::new() }));
-        read_all(pd, &counts).await;
+        let mut took = read_all(pd, &counts).await;
         let mut polling = JoinSet::new();
         let (polled, polled_counts) = (pd.clone(), Arc::clone(&counts));
         polling.spawn(async move {
             loop {
-                tokio::time::sleep(BETWEEN_READS).await;
-                read_all(&polled, &polled_counts).await;
+                let rest = (took * REST_PER_READ).clamp(BETWEEN_READS.0, BETWEEN_READS.1);
+                tokio::time::sleep(rest).await;
+                took = took.min(read_all(&polled, &polled_counts).await);
             }
         });
         Self { pd: pd.clone(), counts, polling }
@@ -115,8 +119,10 @@ impl ActivityCounter {
     }
 }
 
-async fn read_all(pd: &PdHttp, counts: &Mutex<Counts>) {
-    let Ok(http) = client::http_client(None).timeout(PATIENCE).build() else { return };
+/// Reads every store's page, and returns the time that it took.
+async fn read_all(pd: &PdHttp, counts: &Mutex<Counts>) -> Duration {
+    let begun = Instant::now();
+    let Ok(http) = client::http_client(None).timeout(PATIENCE).build() else { return PATIENCE };
     let stores = pd.tikv_stores().await.unwrap_or_default();
     let read = |store: PdStore| {
         let request = http.get(format!("http://{}/metrics", store.status_address));
@@ -127,6 +133,7 @@ async fn read_all(pd: &PdHttp, counts: &Mutex<Counts>) {
         }
     };
     join_all(stores.into_iter().map(read)).await;
+    begun.elapsed()
 }
 
 impl Counts {

@@ -459,6 +459,17 @@ impl UnderTest {
         Ok(missing)
     }
 
+    /// Like [`Self::terminate`], but kills the processes that were started here, which is faster.
+    pub async fn discard(&self) {
+        // Other targets have no such processes.
+        let kill = self.on_local(|cluster| {
+            cluster.kill_all();
+            Ok(())
+        });
+        let _ = kill.await;
+        self.terminate().await;
+    }
+
     /// Terminates every process in order, paused ones too.
     pub fn terminate(&self) -> BoxFuture<'_, ()> {
         async move {

@@ -21,6 +21,8 @@ pub struct Load {
     /// Clients with a region cache of their own, which still ask a deposed leader.
     pub idle_clients: u32,
     pub op_timeout_ms: u64,
+    /// Operations per second; `None` = as many as the cluster manages.
+    pub rate: Option<u64>,
     pub replica_read: ReplicaRead,
     /// True for the transport `BatchCommands`.
     pub batch: bool,
@@ -44,6 +46,7 @@ pub const RAW_CONTENDED: Load = Load {
     busy_clients: 12,
     idle_clients: 2,
     op_timeout_ms: 2_000,
+    rate: None,
     replica_read: ReplicaRead::Leader,
     batch: true,
     async_commit: false,
@@ -58,20 +61,26 @@ pub const RAW_RANGES: Load = Load {
     operations: &[(Get, 3), (Put, 5), (Delete, 1), (Scan, 5), (BatchGet, 2), (BatchPut, 1)],
     keys: 24,
     busy_clients: 8,
-    idle_clients: 12,
+    replica_read: ReplicaRead::Former,
     ..RAW_CONTENDED
 };
 
-/// Writers give up on a silent leader and find the next one, while many readers keep old routes.
+/// Writers give up on a silent leader and find the next one, while readers still ask the old one.
+/// The rate leaves the cluster enough CPU time for the short deadline.
 pub const RAW_OLD_ROUTES: Load = Load {
-    operations: &[(Get, 1), (Put, 2)],
+    operations: &[(Get, 3), (Put, 2)],
+    keys: 2,
     regions: 1,
-    busy_clients: 4,
-    idle_clients: 24,
-    op_timeout_ms: 300,
+    idle_clients: 6,
+    op_timeout_ms: 200,
+    rate: Some(150),
+    replica_read: ReplicaRead::Former,
     batch: false,
     ..RAW_CONTENDED
 };
+
+/// The same, with enough keys and regions for splits and merges.
+pub const RAW_OLD_REGIONS: Load = Load { keys: 8, regions: 4, ..RAW_OLD_ROUTES };
 
 /// So many keys that a lost write is seldom overwritten before the replicas are compared.
 pub const RAW_DURABLE: Load = Load {
@@ -102,9 +111,9 @@ pub const RAW_DELETES: Load = Load {
 /// Every step of a transaction, with clients that stall and requests that arrive late or twice.
 pub const TWO_PHASE: Load = Load {
     workload: WorkloadName::Table,
-    keys: 8,
+    keys: 20,
     regions: 3,
-    busy_clients: 8,
+    busy_clients: 14,
     idle_clients: 0,
     features: true,
     ..RAW_CONTENDED
@@ -126,6 +135,8 @@ pub const ASYNC_FOLLOWERS: Load = Load { replica_read: ReplicaRead::Any, ..ASYNC
 /// Lists keep every write, so each read checks the order of all earlier ones.
 pub const LISTS: Load = Load {
     workload: WorkloadName::Append,
+    keys: 8,
+    busy_clients: 8,
     async_commit: true,
     features: false,
     idle_clients: 2,
@@ -135,9 +146,9 @@ pub const LISTS: Load = Load {
 /// TiKV merges point reads into batches only while its read pool has a queue.
 pub const QUEUED_READS: Load = Load {
     workload: WorkloadName::TxnRegister,
-    keys: 40,
+    keys: 60,
     regions: 1,
-    busy_clients: 36,
+    busy_clients: 24,
     op_timeout_ms: 8_000,
     features: false,
     delays: &["localreader_on_find_delegate=50%sleep(10)"],

@@ -22,62 +22,97 @@ use crate::{
 use checker::Validity;
 use judge::RunVerdict;
 use plan::{Plan, config::TargetConfig};
-use std::time::{Duration, Instant};
+use plans::Step;
+pub use probes::probe_names;
+use std::{
+    panic::resume_unwind,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
 use summary::Summary;
 use targets::{
     heal,
-    survey::{has_failpoints, surveyed, tikv_version},
+    survey::{has_failpoints, tikv_version},
 };
 
 /// A probe that would be cut shorter than this by `--for` is not begun.
 const SHORTEST_PROBE: Duration = Duration::from_secs(4);
 
-/// A sweep in progress.
+/// The options that only a sweep has.
+#[derive(Debug, Clone)]
+pub struct SweepOptions {
+    /// The number of clusters that run at once.
+    pub jobs: u32,
+    /// The probes to run, once each; empty = all, and then random combinations.
+    pub probes: Vec<String>,
+}
+
+/// A sweep in progress, which its jobs share.
 struct Sweep<'a> {
     fuzzing: &'a Fuzzing,
+    space: Space,
     attempts: Attempts,
-    held: HeldCluster,
-    tally: Tally,
-    counted: RunsCounted,
-    summary: Summary,
+    results: Mutex<Results>,
     started: Instant,
 }
 
+struct Results {
+    tally: Tally,
+    counted: RunsCounted,
+    summary: Summary,
+    /// True once a job has ended with an error.
+    is_broken: bool,
+}
+
 /// Runs the sweep. The target must be real binaries.
-pub fn sweep(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
+pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, CampaignError> {
+    let started = Instant::now();
     let regressions = Regressions::open(&fuzzing.runs_dir)?;
     let earlier = regressions.seeds(&fuzzing.space);
     super::print_beginning(fuzzing, &regressions);
     heal::before_a_run()?;
-    let space = inspected(&fuzzing.space);
-    let mut sweep = Sweep {
+    let sweep = Sweep {
         fuzzing,
+        space: inspected(&fuzzing.space),
         attempts: Attempts::new()?,
-        held: HeldCluster::default(),
-        tally: Tally::begin(fuzzing),
-        counted: RunsCounted::new(&fuzzing.runs_dir),
-        summary: Summary::default(),
-        started: Instant::now(),
+        results: Mutex::new(Results {
+            tally: Tally::begin(fuzzing),
+            counted: RunsCounted::new(&fuzzing.runs_dir),
+            summary: Summary::default(),
+            is_broken: false,
+        }),
+        started,
     };
+    let mut held = HeldCluster::failing_fast();
     for (place, seed) in (0..fuzzing.runs_max).zip(&earlier) {
         if fuzzing.shard.has_place(place) && sweep.time_left().is_some() {
-            sweep.run("regression", &generate::plan(*seed, &fuzzing.space, None)?)?;
+            sweep.run(&mut held, "regression", &generate::plan(*seed, &fuzzing.space, None)?)?;
         }
     }
-    let steps = (earlier.len() as u64..fuzzing.runs_max).zip(plans::steps(fuzzing.seed, &space));
-    for (_, step) in steps.filter(|(_, step)| fuzzing.shard.has_place(step.round)) {
-        let Some(left) = sweep.time_left() else { break };
-        let config = step.config(&space, u64::try_from(left.as_millis()).unwrap_or(u64::MAX))?;
-        // The machine or the build may lack what a fault needs.
-        let possible = surveyed(config.clone()).map_err(|error| error.to_string());
-        match possible.and_then(|_| step.plan(config).map_err(|error| error.to_string())) {
-            Ok(plan) => sweep.run(step.probe.name, &plan)?,
-            Err(reason) => sweep.summary.skip(step.probe.name, &reason),
-        }
-    }
-    let Sweep { attempts, held, tally, summary, started, .. } = sweep;
     drop(held);
-    summary.print(&space, started.elapsed());
+    let steps = plans::chosen_steps(fuzzing.seed, &sweep.space, &options.probes);
+    let steps = (earlier.len() as u64..fuzzing.runs_max).zip(steps).map(|(_, step)| step);
+    let steps = Mutex::new(steps.filter(|step| fuzzing.shard.has_place(step.round)).peekable());
+    // A job takes a whole round, because its probes share a cluster.
+    let next_round = || {
+        let mut steps = steps.lock().unwrap_or_else(PoisonError::into_inner);
+        let round = steps.peek()?.round;
+        Some(std::iter::from_fn(|| steps.next_if(|step| step.round == round)).collect::<Vec<_>>())
+    };
+    let job = || {
+        let done = sweep.work(std::iter::from_fn(&next_round).flatten());
+        done.inspect_err(|_| sweep.results().is_broken = true)
+    };
+    std::thread::scope(|scope| {
+        let others: Vec<_> = (1..options.jobs).map(|_| scope.spawn(job)).collect();
+        job()?;
+        others.into_iter().try_for_each(|it| it.join().unwrap_or_else(|it| resume_unwind(it)))
+    })?;
+    drop(steps);
+    let Sweep { space, attempts, results, .. } = sweep;
+    let Results { tally, summary, .. } =
+        results.into_inner().unwrap_or_else(PoisonError::into_inner);
+    summary.print(&space, started.elapsed() * options.jobs);
     super::conclude_search(fuzzing, tally, attempts.are_interrupted(), started.elapsed())
 }
 
@@ -96,35 +131,61 @@ fn inspected(space: &Space) -> Space {
 }
 
 impl Sweep<'_> {
+    fn results(&self) -> MutexGuard<'_, Results> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs steps until the sweep is over.
+    fn work(&self, steps: impl Iterator<Item = Step>) -> Result<(), CampaignError> {
+        let mut held = HeldCluster::failing_fast();
+        for step in steps {
+            let Some(left) = self.time_left() else { break };
+            let left_ms = u64::try_from(left.as_millis()).unwrap_or(u64::MAX);
+            match step.possible_plan(&self.space, left_ms)? {
+                Ok(plan) => self.run(&mut held, step.probe.name, &plan)?,
+                Err(reason) => self.results().summary.skip(step.probe.name, &reason),
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the time that the next probe may take, or `None` if the sweep is over.
     fn time_left(&self) -> Option<Duration> {
-        let has_failed = !self.tally.seeds.failed.is_empty() && !self.fuzzing.keep_going;
+        let Results { tally, summary, is_broken, .. } = &*self.results();
+        let has_failed = !tally.seeds.failed.is_empty() && !self.fuzzing.keep_going;
         let time_max = self.fuzzing.time_max.unwrap_or(Duration::MAX);
-        let left = time_max.saturating_sub(self.started.elapsed() + self.summary.mean_overhead());
-        let is_first = self.tally.seeds.runs() == 0;
-        let goes_on = !has_failed && !self.attempts.are_interrupted();
+        let left = time_max.saturating_sub(self.started.elapsed() + summary.mean_overhead());
+        let is_first = tally.seeds.runs() == 0;
+        let goes_on = !has_failed && !is_broken && !self.attempts.are_interrupted();
         (goes_on && (left >= SHORTEST_PROBE || is_first)).then_some(left.max(SHORTEST_PROBE))
     }
 
     /// Runs one plan, counts it and prints its result.
-    fn run(&mut self, name: &'static str, plan: &Plan) -> Result<(), CampaignError> {
-        let Self { fuzzing, attempts, held, .. } = self;
+    fn run(
+        &self,
+        held: &mut HeldCluster,
+        name: &'static str,
+        plan: &Plan,
+    ) -> Result<(), CampaignError> {
+        let Self { fuzzing, attempts, .. } = self;
         let begun = Instant::now();
         let attempt = attempts.make_held(held, plan, &fuzzing.runs_dir)?;
+        // The lock also keeps the lines of one run together.
+        let Results { tally, counted, summary, .. } = &mut *self.results();
         let is_invalid = attempt.validity() == Validity::Invalid;
         if attempts.are_interrupted() && !is_invalid {
             fuzzing.discard(attempt);
             return Ok(());
         }
-        self.summary.count(name, plan, &attempt, begun.elapsed());
+        summary.count(name, plan, &attempt, begun.elapsed());
         let known = known_issue(plan, &attempt);
         if known.is_some() {
-            self.tally.seeds.unknown += 1;
+            tally.seeds.unknown += 1;
         } else {
-            self.tally.count(plan.config.seed, plan, &attempt)?;
+            tally.count(plan.config.seed, plan, &attempt)?;
         }
         if let Ok(judgement) = &attempt.judged {
-            self.counted.count(plan, &judgement.coverage);
+            counted.count(plan, &judgement.coverage);
         }
         let result = known.as_ref().map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
         terminal::note(format_args!(
@@ -142,7 +203,7 @@ impl Sweep<'_> {
         if known.is_none() {
             print_report(plan, &attempt)?;
         }
-        self.summary.found(&attempt, known, self.started.elapsed());
+        summary.found(&attempt, known, self.started.elapsed());
         Ok(())
     }
 }

@@ -12,7 +12,7 @@ use plan::{
     Plan, PlanError,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
-        OperationName, OperationWeights, TargetConfig, TransactionConfig, Transport,
+        OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig, Transport,
         WorkloadConfig,
     },
     fits_clients, fits_cluster,
@@ -20,6 +20,7 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
+use targets::survey::surveyed;
 
 /// The number of random probes on one cluster, and the length of each.
 const PROBES_PER_ROUND: usize = 4;
@@ -64,6 +65,13 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
     })
 }
 
+/// Returns the steps of these probes, or all steps if none is named.
+pub fn chosen_steps(seed: u64, space: &Space, names: &[String]) -> impl Iterator<Item = Step> {
+    steps(seed, space)
+        .take_while(|step| names.is_empty() || step.round < FIRST_PASS.len() as u64)
+        .filter(|step| names.is_empty() || names.iter().any(|name| name == step.probe.name))
+}
+
 /// Draws a probe: one of these workloads, with up to three faults or with all of them overlapping.
 fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -> Probe {
     let like = &like[random.random_range(0..like.len())];
@@ -79,17 +87,33 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
         .collect();
     names.sort_unstable();
     names.dedup();
-    let (faults, isolates) = match random.random_range(0..8) {
+    let (mut faults, isolates) = match random.random_range(0..8) {
         0 | 1 => ("mix".to_owned(), false),
-        2 => ("transfer-leader,split,merge".to_owned(), true),
+        2 if setup.stores > 1 => ("transfer-leader,split,merge".to_owned(), true),
         _ => (names.join(","), false),
     };
+    // Without a change of regions or leaders there would be no former route.
+    if like.load.replica_read == ReplicaRead::Former && !faults.contains("split") && faults != "mix"
+    {
+        faults += ",split";
+    }
     // A run with GC removes nothing unless it lasts long enough.
     let seconds = if like.load.gc { like.seconds } else { RANDOM_SECONDS };
     Probe { name: "random", seconds, load: like.load, faults: faults.into(), points: &[], isolates }
 }
 
 impl Step {
+    /// Returns the plan, or the reason why the machine or the build cannot run it.
+    pub fn possible_plan(
+        &self,
+        space: &Space,
+        time_ms_max: u64,
+    ) -> Result<Result<Plan, String>, CampaignError> {
+        let config = self.config(space, time_ms_max)?;
+        let possible = surveyed(config.clone()).map_err(|error| error.to_string());
+        Ok(possible.and_then(|_| self.plan(config).map_err(|error| error.to_string())))
+    }
+
     /// Returns the configuration, which lasts `time_ms_max` at most.
     pub fn config(&self, space: &Space, time_ms_max: u64) -> Result<Config, CampaignError> {
         let Probe { load, faults, seconds, .. } = &self.probe;
@@ -153,7 +177,7 @@ impl Step {
         config.check()?;
         let mut plan = Plan::draw(config)?;
         let faults = plan.schedule.iter_mut().filter(|it| it.kind.requires(Capability::Failpoints));
-        for (fault, chosen) in faults.zip(self.probe.points) {
+        for (fault, chosen) in faults.zip(self.probe.points.iter().cycle()) {
             let (name, ms) = chosen.split_once('=').unwrap_or((chosen, ""));
             if let Action::Failpoint { point, whom, delay_ms, .. } = &mut fault.what {
                 *point = Failpoint::try_from(name.to_owned()).map_err(CampaignError::Unexpected)?;
@@ -192,6 +216,7 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
     let needs_ttl = setup.ttl || setup.api_version == ApiVersion::V2;
     ClusterShape {
         stores: setup.stores,
+        replicas: setup.stores.min(3),
         pds: setup.pds,
         regions: load.regions,
         api_version,
@@ -230,6 +255,7 @@ fn workload(load: &Load, space: &Space) -> WorkloadConfig {
         concurrency: load.busy_clients + load.idle_clients,
         idle_clients: load.idle_clients,
         op_timeout_ms: load.op_timeout_ms,
+        rate: load.rate,
         ..WorkloadConfig::default()
     }
 }

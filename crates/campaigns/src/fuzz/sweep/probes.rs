@@ -15,7 +15,7 @@ pub struct Probe {
     pub load: Load,
     /// Names as `--nemesis` takes them, separated by commas.
     pub faults: Cow<'static, str>,
-    /// The failpoints that the fault `failpoint` begins with: `NAME` crashes, `NAME=MS` delays.
+    /// The failpoints that the fault `failpoint` takes in turn: `NAME` crashes, `NAME=MS` delays.
     pub points: &'static [&'static str],
     /// True if a leader is partitioned off just after each fault has begun.
     pub isolates: bool,
@@ -35,7 +35,8 @@ pub struct Setup {
     pub settings: &'static [&'static str],
 }
 
-/// Probes that run one after the other on one cluster. They are all raw or all transactional.
+/// Probes that run one after the other on one cluster. Under API v1 they are all raw or all
+/// transactional.
 #[derive(Debug)]
 pub struct Round {
     pub setup: Setup,
@@ -66,11 +67,22 @@ const SMALL: Setup = Setup {
     api_version: ApiVersion::V1,
     ttl: false,
     disks: DiskMode::Off,
-    stress: &["log-compaction", "snapshot-ingestion", "merge-retries", "in-memory-locks"],
+    stress: &[
+        "log-compaction",
+        "snapshot-ingestion",
+        "snapshot-cleanup",
+        "merge-retries",
+        "in-memory-locks",
+    ],
     settings: &[],
 };
 
-const ONE_READ_THREAD: Setup = Setup {
+/// Without replication a cluster starts sooner and serves twice as much, which suits the storage
+/// and transaction layers. Under API v2 it takes raw and transactional keys.
+const ONE_STORE: Setup = Setup {
+    stores: 1,
+    api_version: ApiVersion::V2,
+    stress: &["merge-retries"],
     settings: &["readpool.unified.min-thread-count=1", "readpool.unified.max-thread-count=1"],
     ..SMALL
 };
@@ -90,38 +102,49 @@ const FAULTY_DISKS: Setup = Setup {
 
 pub const FIRST_PASS: &[Round] = &[
     Round {
-        setup: SMALL,
+        setup: ONE_STORE,
         probes: &[
-            probe("raw-contention", 4, loads::RAW_CONTENDED, ""),
-            probe("raw-regions", 14, loads::RAW_RANGES, "split,merge,transfer-leader"),
-            probe("raw-leases", 16, loads::RAW_OLD_ROUTES, "partition-leader,pause-overlap"),
-            probe("raw-snapshots", 10, loads::RAW_DURABLE, "pause-one"),
+            probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
+            probe("ttl", 6, loads::RAW_TTL, ""),
+            probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
+            probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
+            probe("async-commit", 12, loads::ASYNC_RACES, ""),
+            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
     Round {
         setup: SMALL,
         probes: &[
-            probe("two-phase-commit", 20, loads::TWO_PHASE, ""),
-            probe("async-commit", 15, loads::ASYNC_RACES, ""),
-            probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("raw-leases", 15, loads::RAW_OLD_ROUTES, "partition-leader,pause-leader"),
+            at_points("slow-transfers", 12, loads::RAW_OLD_ROUTES, &["begin_raft_poller=300"]),
+            probe("raw-snapshots", 8, loads::RAW_DURABLE, "pause-one"),
+            at_points(
+                "slow-merges",
+                15,
+                loads::RAW_OLD_REGIONS,
+                &["apply_before_commit_merge=1200"],
+            ),
+        ],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[
+            probe("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
             probe("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
             probe("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
-            probe("txn-follower-reads", 20, loads::ASYNC_FOLLOWERS, ""),
-        ],
-    },
-    Round {
-        setup: Setup { api_version: ApiVersion::V2, ..SMALL },
-        probes: &[
-            probe("ttl", 8, loads::RAW_TTL, ""),
-            probe("causal-timestamps", 16, loads::RAW_DELETES, "transfer-leader,merge,split"),
         ],
     },
     Round {
         setup: BOTH_KINDS_OF_GC,
-        probes: &[probe("gc", 60, loads::COLLECTED, "compact,transfer-leader")],
+        probes: &[probe("gc", 50, loads::COLLECTED, "compact,transfer-leader")],
     },
     Round {
-        setup: SMALL,
+        setup: FAULTY_DISKS,
+        probes: &[probe("power-failures", 30, loads::RAW_DURABLE, "power-failure")],
+    },
+    Round {
+        setup: Setup { ttl: true, ..SMALL },
         probes: &[
             at_points(
                 "raw-crash-points",
@@ -134,46 +157,35 @@ pub const FIRST_PASS: &[Round] = &[
                     "apply_before_split",
                 ],
             ),
-            at_points(
-                "slow-merges",
-                25,
-                loads::RAW_OLD_ROUTES,
-                &["apply_before_commit_merge=2500", "apply_after_prepare_merge=1200"],
-            ),
+            probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
+            probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all"),
+        ],
+    },
+    Round {
+        setup: Setup { api_version: ApiVersion::V2, ..SMALL },
+        probes: &[
+            probe("causal-timestamps", 20, loads::RAW_DELETES, "transfer-leader,merge,split"),
+            isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),
+            probe("overlapping-pauses", 15, loads::RAW_OLD_ROUTES, "pause-overlap"),
             probe(
                 "raw-restarts",
-                25,
+                30,
                 loads::RAW_DURABLE,
                 "kill-leader-last,kill-followers,merge-lagging",
             ),
-            isolating("cut-off-transfers", 30, loads::RAW_OLD_ROUTES, "transfer-leader"),
-            probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
         ],
     },
     Round {
-        setup: FAULTY_DISKS,
+        setup: SMALL,
         probes: &[
-            probe("power-failures", 30, loads::RAW_DURABLE, "power-failure"),
-            probe(
-                "disk-errors",
-                30,
-                loads::RAW_DURABLE,
-                "hung-disk,slow-disk,disk-error,disk-full",
-            ),
-        ],
-    },
-    Round {
-        setup: ONE_READ_THREAD,
-        probes: &[
-            probe("batched-reads", 20, loads::QUEUED_READS, ""),
-            probe("stale-reads", 20, loads::STALE_READS, "partition-one,partition-one-way,split"),
+            probe("stale-reads", 25, loads::STALE_READS, "partition-one,partition-one-way,split"),
             probe(
                 "txn-network",
-                25,
+                30,
                 loads::ASYNC_LATE,
                 "lose-messages,partition-leader,partition-bridge,slow-network",
             ),
-            probe("txn-failpoints", 35, loads::LISTS, "failpoint"),
+            probe("txn-failpoints", 40, loads::LISTS, "failpoint"),
         ],
     },
     Round {
@@ -203,15 +215,25 @@ pub const FIRST_PASS: &[Round] = &[
         )],
     },
     Round {
+        setup: FAULTY_DISKS,
+        probes: &[probe(
+            "disk-errors",
+            30,
+            loads::RAW_DURABLE,
+            "hung-disk,slow-disk,disk-error,disk-full",
+        )],
+    },
+    Round {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 30, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     Round {
-        setup: Setup { ttl: true, ..SMALL },
-        probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
-    },
-    Round {
         setup: SMALL,
-        probes: &[probe("clocks", 15, loads::RAW_OLD_ROUTES, "clock-jump,clock-skew,cpu-pressure")],
+        probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
     },
 ];
+
+/// Returns the names of the probes of the first pass, in order.
+pub fn probe_names() -> impl Iterator<Item = &'static str> {
+    FIRST_PASS.iter().flat_map(|round| round.probes).map(|probe| probe.name)
+}

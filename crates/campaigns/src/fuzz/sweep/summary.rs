@@ -1,6 +1,6 @@
 //! The last screen of a sweep: what was tested, what was not, and the distinct findings.
 
-use super::{bug_report, probes::FIRST_PASS};
+use super::{bug_report, probes::probe_names};
 use crate::{attempts::PlanAttempt, fuzz::Space};
 use checker::Validity;
 use judge::anomalies::Anomalies;
@@ -95,6 +95,7 @@ impl Summary {
         self.spent.saturating_sub(self.under_test) / self.runs.max(1)
     }
 
+    /// `elapsed` is the sum over all jobs.
     pub fn print(&self, space: &Space, elapsed: Duration) {
         let room = Form::of_stdout().room();
         terminal::result("");
@@ -108,7 +109,7 @@ impl Summary {
 
     /// Returns the rows of the screen, each with its label.
     pub(super) fn rows(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
-        let probes = || FIRST_PASS.iter().flat_map(|round| round.probes).map(|probe| probe.name);
+        let probes = probe_names;
         let share = 100.0 * self.under_test.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
             "{} of {} probes, {share:.0} % of the time under test; workloads: {}",

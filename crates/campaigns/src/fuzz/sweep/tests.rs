@@ -61,7 +61,7 @@ fn the_probes_of_a_round_share_a_cluster_and_get_their_failpoints() {
     let (_, plan) =
         plans.iter().find(|(step, _)| step.probe.name == "slow-merges").expect("listed");
     let Action::Failpoint { point, delay_ms, .. } = plan.schedule[0].what else { panic!() };
-    assert_eq!((point.name(), delay_ms), ("apply_before_commit_merge", Some(2_500)));
+    assert_eq!((point.name(), delay_ms), ("apply_before_commit_merge", Some(1_200)));
 }
 
 #[test]

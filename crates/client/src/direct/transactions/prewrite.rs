@@ -64,6 +64,12 @@ impl Open {
                     let is_repeated = part.iter().any(|key| unanswered.contains(key));
                     return Err(self.prewrite_refused(error, is_repeated));
                 }
+                if self.yields(&response.errors) && part.iter().all(|it| !unanswered.contains(it)) {
+                    // These keys are not locked, and no request for them is in flight.
+                    self.may_be_committed = false;
+                    let why = "a newer transaction has locked one of its keys";
+                    return Err(ClientError::new(Cause::StoreMessage, why));
+                }
                 if !response.errors.is_empty() {
                     waiting.extend(part);
                     locks.extend(response.errors.into_iter().filter_map(|error| error.locked));
@@ -87,6 +93,13 @@ impl Open {
             }
         }
         Ok(if is_async { Locked::Decided(commit_ts) } else { Locked::Ordinary })
+    }
+
+    /// Returns true if an optimistic transaction met the lock of a newer one. It then fails, as in
+    /// client-go: two that each locked one region would otherwise wait for each other.
+    fn yields(&self, errors: &[KeyError]) -> bool {
+        let mut locks = errors.iter().filter_map(|error| error.locked.as_ref());
+        self.for_update_ts == 0 && locks.any(|lock| lock.lock_version > self.start_ts)
     }
 
     /// Notes what a refused prewrite proves. `is_repeated` is true if an earlier request for one of
