@@ -4,7 +4,6 @@
 //! to meet each mechanism. So a fixed pass of probes comes first (`probes`, `loads`), and random
 //! combinations follow (`plans`). Nothing here knows which bug a build has.
 
-mod bug_report;
 mod loads;
 mod plans;
 mod probes;
@@ -16,6 +15,7 @@ use super::{Fuzzing, Space, Tally, generate, print_report, regressions::Regressi
 use crate::{
     CampaignError,
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
+    bug_report,
     coverage::RunsCounted,
     nightly::known,
 };

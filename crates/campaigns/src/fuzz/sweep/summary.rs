@@ -1,7 +1,7 @@
 //! The last screen of a sweep: what was tested, what was not, and the distinct findings.
 
-use super::{bug_report, probes::probe_names};
-use crate::{attempts::PlanAttempt, fuzz::Space};
+use super::probes::probe_names;
+use crate::{attempts::PlanAttempt, bug_report, fuzz::Space};
 use checker::Validity;
 use judge::anomalies::Anomalies;
 use nemesis::FaultKind;

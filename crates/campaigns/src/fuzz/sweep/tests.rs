@@ -1,10 +1,12 @@
 use super::{
-    bug_report,
     plans::{Step, steps},
     probes::FIRST_PASS,
     summary::Summary,
 };
-use crate::fuzz::{FuzzProfile, Space};
+use crate::{
+    bug_report,
+    fuzz::{FuzzProfile, Space},
+};
 use judge::Judgement;
 use nemesis::{Action, FaultKind};
 use plan::{

@@ -30,7 +30,7 @@ pub fn write(attempt: &PlanAttempt) -> Result<(), CampaignError> {
     Ok(write_whole(&path(&attempt.run), text.as_bytes())?)
 }
 
-pub(super) fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String {
+pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String {
     let target = &plan.config.target;
     let stress = target.stress_groups().iter().flat_map(|group| &group.settings);
     let settings = stress.chain(target.settings()).map(ToString::to_string);
