@@ -30,7 +30,10 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
         for (shard, folder) in [("1/1", "whole"), ("1/2", "a"), ("2/2", "b")] {
             said(&place, &format!("{command} --shard {shard} --runs-dir {folder}"), 0);
         }
-        said(&place, "nightly merge b a --out both", 0);
+        // The second merge counts nothing again.
+        for _ in 0..2 {
+            said(&place, "nightly merge b a --out both", 0);
+        }
         let seeds = json(&place, "both/seeds.json");
         let count = |field: &str| seeds[field].as_u64().expect("a number");
         assert_eq!(count("valid") + count("unknown"), 4, "{seeds}");

@@ -141,6 +141,12 @@ impl FuzzArgs {
             None => FuzzProfile::default(),
         };
         let config = self.shared(&profile)?;
+        // A running cluster takes either raw or transactional keys, and tikv-client's transactions
+        // have known bugs.
+        let is_attached = matches!(config.target, TargetConfig::Attach(_));
+        if self.profile.is_none() && self.client.is_empty() && !is_attached {
+            profile = FuzzProfile::broad();
+        }
         if !self.nemesis.is_empty() {
             Faults::parse(&self.nemesis).map_err(Failure::usage)?;
             profile.faults.clone_from(&self.nemesis);
@@ -169,16 +175,14 @@ impl FuzzArgs {
             }
             None => Failure::usage(reason),
         })?;
-        let space = Space {
+        Ok(Space {
             read: self.read(&config),
             api_version: self.api_version,
             target: config.target,
             prefix: config.workload.prefix,
             defects: config.cluster.defects,
             profile,
-        };
-        // A comparison searches for each defect by itself.
-        Ok(if self.compare_guided.is_some() { space } else { space.fitted_to_defects() })
+        })
     }
 
     /// Returns the checked common part of all plans: the target, as it was found, and its defects.

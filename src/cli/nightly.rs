@@ -18,7 +18,7 @@ pub struct NightlyArgs {
     /// The subcommand, if it is not a night that is wanted.
     #[command(subcommand)]
     pub command: Option<NightlyCommand>,
-    /// File of runs and settings (docs/nightly.md) [default: the built-in matrix on the embedded
+    /// File of runs and settings (docs/nightly.md) [default: the sweep on the embedded
     /// cluster]
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
@@ -104,10 +104,7 @@ impl NightlyArgs {
 
     /// Returns the checked settings of the night.
     fn settings(&self) -> Result<NightSettings, Failure> {
-        let mut settings = match &self.config {
-            Some(path) => NightSettings::read(path)?,
-            None => NightSettings::default(),
-        };
+        let mut settings = NightSettings::chosen(self.config.as_deref())?;
         if let Some(ms) = self.budget {
             settings.budget = Span { ms };
         }

@@ -127,6 +127,9 @@ cases! {
     // Without faults: a follower panics if it loses a read-index response (tikv/tikv#20000).
     reads_of_followers: "--workload register --replica-read follower --client direct --time 6" []
     reads_of_any_replica: "--workload ycsb-a --replica-read any --client direct --time 6" []
+    reads_of_former_routes: "--workload register --replica-read former --time 10" [
+        Split "" => "was split",
+    ]
     transaction_steps: "--workload table --regions 3 --replica-read any --time 20" []
     transaction_features: "--workload table --keys 8 --regions 3 --async-commit --1pc \
                            --txn-features all --time 30" []

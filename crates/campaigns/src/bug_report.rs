@@ -2,32 +2,90 @@
 //!
 //! All text from servers and plans stands in indented code blocks, where Markdown has no markup.
 
-use crate::{CampaignError, attempts::PlanAttempt};
+use crate::CampaignError;
 use judge::Judgement;
-use plan::Plan;
+use plan::{Plan, config::TargetConfig};
 use report::{Form, RunContext};
-use run_directory::{RunDirectory, write_whole};
+use run_directory::{
+    RunDirectory,
+    plain_file::{self, SMALL_BYTES_MAX},
+    shown_path, write_whole,
+};
 use std::{
     fs::File,
     io::{BufRead, BufReader},
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 
+const FILE: &str = "bug-report.md";
+const SMALLEST_PLAN: &str = "smallest-plan.json";
+const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
 const LINE_CHARS_MAX: usize = 400;
 
 pub fn path(run: &RunDirectory) -> PathBuf {
-    run.path().join("bug-report.md")
+    run.path().join(FILE)
 }
 
-/// Writes the report of a failed attempt into its run directory.
-pub fn write(attempt: &PlanAttempt) -> Result<(), CampaignError> {
-    let Ok(judgement) = &attempt.judged else { return Ok(()) };
+/// Writes the report of a failed run, if that ran on real TiKV.
+pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     // The plan in the directory has the key prefix that the run used.
-    let plan = Plan::read(&attempt.run.plan())?;
-    let text = text(&plan, judgement, &log_lines(&attempt.run));
-    Ok(write_whole(&path(&attempt.run), text.as_bytes())?)
+    let plan = Plan::read(&run.plan())?;
+    let is_real =
+        matches!(plan.config.target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
+    let Some(judgement) = judge::read_verdict(run).filter(|_| is_real) else { return Ok(()) };
+    Ok(write_whole(&path(run), text(&plan, &judgement, &log_lines(run)).as_bytes())?)
+}
+
+/// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
+pub fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
+    if run.join(SMALLEST_PLAN).exists() {
+        return Ok(());
+    }
+    replace_steps(run, &steps("plan.json", plan, rate))
+}
+
+/// Puts a shrunk plan and its rate into a run's report, and the plan beside it.
+pub fn note_smallest(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
+    if !run.join(FILE).is_file() {
+        return Ok(());
+    }
+    write_whole(&run.join(SMALLEST_PLAN), &plan.to_json()?)?;
+    replace_steps(run, &steps(SMALLEST_PLAN, plan, rate))
+}
+
+/// Replaces one section, because the user may have edited the others.
+fn replace_steps(run: &Path, steps: &str) -> Result<(), CampaignError> {
+    let path = run.join(FILE);
+    let Ok(text) = plain_file::read_to_string(&path, SMALL_BYTES_MAX) else { return Ok(()) };
+    let Some((before, rest)) = text.split_once(&format!("\n## {STEPS}")) else { return Ok(()) };
+    let after = rest.find("\n## ").map_or("", |at| &rest[at..]);
+    write_whole(&path, format!("{before}{steps}{after}").as_bytes())?;
+    terminal::note(format_args!("updated {}", shown_path(&path)));
+    Ok(())
+}
+
+fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
+    let mut block = vec![plan.describe()];
+    block.extend(rate.iter().cloned());
+    block.push(format!("jepsen-tikv replay {file} --times 10 --tikv-server PATH --pd-server PATH"));
+    let advice = if rate.is_empty() {
+        " It failed in its only run. `replay --times` and `shrink` on the run directory add its rate and a smaller plan here."
+    } else {
+        ""
+    };
+    section(STEPS, &format!("The plan is the attached `{file}`.{advice}"), &block)
+}
+
+fn section(heading: &str, introduction: &str, block: &[String]) -> String {
+    let mut lines = vec![String::new(), format!("## {heading}"), String::new()];
+    if !introduction.is_empty() {
+        lines.extend([introduction.to_owned(), String::new()]);
+    }
+    lines.extend(block.is_empty().then(|| "    none".to_owned()));
+    lines.extend(block.iter().map(|line| format!("    {}", terminal::escaped(line))));
+    lines.join("\n") + "\n"
 }
 
 pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String {
@@ -36,37 +94,20 @@ pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String 
     let settings = stress.chain(target.settings()).map(ToString::to_string);
     let failpoints = target.failpoints().iter().map(|point| format!("failpoint {point}"));
     let form = Form { width: 100, colour: false };
-    let sections = [
-        ("Versions", "", judgement.versions.iter().map(ToString::to_string).collect()),
-        (
+    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    [
+        "# Bug report\n".to_owned(),
+        section("Versions", "", &versions),
+        section(
             "Settings",
             "The tester's defaults (small caches, 100 ms Raft ticks), and these. `N:` is the N-th store.",
-            settings.chain(failpoints).collect(),
+            &settings.chain(failpoints).collect::<Vec<_>>(),
         ),
-        (
-            "Steps to reproduce",
-            "The attached `plan.json` failed in its only run, and has not been shrunk. \
-             `replay` measures how often it fails, and `shrink` makes it smaller.",
-            vec![
-                plan.describe(),
-                "jepsen-tikv replay plan.json --times 10 --tikv-server PATH --pd-server PATH"
-                    .into(),
-                "jepsen-tikv shrink plan.json --tikv-server PATH --pd-server PATH".into(),
-            ],
-        ),
-        ("What happened", "", report::ending(judgement, &RunContext::default(), form)),
-        ("Logs", "The last errors of each server.", log_lines.to_vec()),
-    ];
-    let mut lines = vec!["# Bug report".to_owned()];
-    for (heading, introduction, block) in sections {
-        lines.extend([String::new(), format!("## {heading}"), String::new()]);
-        if !introduction.is_empty() {
-            lines.extend([introduction.to_owned(), String::new()]);
-        }
-        let block = if block.is_empty() { vec!["none".to_owned()] } else { block };
-        lines.extend(block.iter().map(|line| format!("    {}", terminal::escaped(line))));
-    }
-    lines.join("\n") + "\n"
+        steps("plan.json", plan, &[]),
+        section("What happened", "", &report::ending(judgement, &RunContext::default(), form)),
+        section("Logs", "The last errors of each server.", log_lines),
+    ]
+    .concat()
 }
 
 /// Returns the last fatal and error lines of each server's log.
@@ -88,4 +129,30 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
         quoted.extend_from_slice(&errors[errors.len().saturating_sub(LOG_LINES_MAX)..]);
     }
     quoted
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::config::Config;
+
+    #[test]
+    fn a_shrunk_plan_replaces_the_steps_and_keeps_the_users_edits() {
+        let run = tempfile::tempdir().expect("a directory");
+        let plan = Plan::draw(Config::default()).expect("a plan");
+        let edited = text(&plan, &Judgement::of_nothing("a reason"), &[]) + "\n## Mine\n";
+        std::fs::write(run.path().join(FILE), &edited).expect("written");
+        let read = || std::fs::read_to_string(run.path().join(FILE)).expect("readable");
+
+        note_rate(run.path(), &plan, &["3 of 10".into()]).expect("noted");
+        let with = |file, rate: &str| {
+            edited.replace(&steps("plan.json", &plan, &[]), &steps(file, &plan, &[rate.into()]))
+        };
+        assert_ne!(read(), edited);
+        assert_eq!(read(), with("plan.json", "3 of 10"));
+        note_smallest(run.path(), &plan, &["9 of 10".into()]).expect("noted");
+        note_rate(run.path(), &plan, &["4 of 10".into()]).expect("ignored");
+        assert_eq!(read(), with(SMALLEST_PLAN, "9 of 10"));
+        assert_eq!(Plan::read(&run.path().join(SMALLEST_PLAN)).expect("a plan"), plan);
+    }
 }

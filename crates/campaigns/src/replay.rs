@@ -8,6 +8,7 @@
 use crate::{
     CampaignError,
     attempts::{Attempts, PlanAttempt},
+    bug_report,
     coverage::RunsCounted,
     seed_shards::SeedRecord,
 };
@@ -28,6 +29,8 @@ pub fn many(
     times: u32,
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
+    // The link `latest` will point to another run later.
+    let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
     consent::ask(plan)?;
     heal::before_a_run()?;
     let virtual_time = plan.config.target == TargetConfig::Simulated;
@@ -60,9 +63,9 @@ pub fn many(
     }
     let original = shown_by(from);
     if rate.all() > 0 {
-        for line in rate.describe(original.as_ref()) {
-            terminal::result(line);
-        }
+        let lines = rate.describe(original.as_ref());
+        lines.iter().for_each(terminal::result);
+        terminal::complain(bug_report::note_rate(from, plan, &lines));
     }
     if attempts.are_interrupted() {
         let said = rate.interrupted(times);

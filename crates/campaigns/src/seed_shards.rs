@@ -11,7 +11,7 @@
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
-use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap};
+use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap, nightly::merged};
 use checker::Validity;
 use histories::Shard;
 use judge::RunVerdict;
@@ -194,7 +194,13 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
     terminal::result(format_args!("{}{rest}", whole.describe()));
     if terminal::complain(whole.write(out, "seeds.json")).is_some() {
         terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
-        terminal::complain(whole.coverage.save(out));
+        let mut new = CoverageMap::default();
+        for record in &shards {
+            if merged::note(out, &format!("{} {}", record.campaign, record.shard), None)? {
+                new.add(&record.coverage);
+            }
+        }
+        terminal::complain(new.save(out));
     }
     Ok(whole.verdict())
 }

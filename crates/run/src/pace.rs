@@ -126,15 +126,14 @@ async fn until(
 /// The faults at the target's pace. Their interval is never shorter than the default.
 fn at_pace(defaults: &NemesisConfig, free: Free, pace: Pace, time_ms: u64) -> NemesisConfig {
     let ms = |time: Option<Duration>| time.map_or(0, |time| time.as_millis() as u64);
-    let (restart_ms, election_ms) = (ms(pace.restart), ms(pace.election));
-    // A fault is over when its stores serve again; after it the clients get the same time
-    // undisturbed.
-    let recovers_ms = restart_ms.max(election_ms).max(2 * ms(pace.transfer));
+    // A slow restart delays only the fault after it: the nemesis waits for the clients to succeed.
+    let election_ms = ms(pace.election);
+    let recovers_ms = election_ms.max(2 * ms(pace.transfer));
     let most_ms = time_ms / FAULTS_MIN;
     let slower = |default_ms: u64, wanted_ms: u64| default_ms.max(wanted_ms.min(most_ms));
     let mut paced = defaults.clone();
     if free.interval {
-        paced.interval_ms = slower(defaults.interval_ms, restart_ms + recovers_ms);
+        paced.interval_ms = slower(defaults.interval_ms, recovers_ms);
     }
     if free.pause_max {
         // Some pauses must be long enough for another leader.
@@ -180,12 +179,12 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_takes_long_to_start_gets_as_much_time_to_serve() {
+    fn slow_elections_stretch_the_intervals_and_slow_restarts_do_not() {
         let paced = at_pace(&FAST, ALL, pace(7_000, 1_500), 60_000);
-        assert_eq!((paced.interval_ms, paced.pause_ms_max), (14_000, 4_000));
+        assert_eq!((paced.interval_ms, paced.pause_ms_max), (3_000, 4_000));
         // Some pauses are longer than an election.
         let paced = at_pace(&FAST, ALL, pace(2_000, 5_000), 60_000);
-        assert_eq!((paced.interval_ms, paced.pause_ms_max), (7_000, 10_000));
+        assert_eq!((paced.interval_ms, paced.pause_ms_max), (5_000, 10_000));
         let moves = Pace { transfer: Some(Duration::from_secs(2)), ..Pace::default() };
         assert_eq!(at_pace(&FAST, ALL, moves, 60_000).interval_ms, 4_000);
     }
@@ -194,7 +193,7 @@ mod tests {
     fn a_fast_cluster_and_a_short_run_keep_their_faults_and_flags_win() {
         assert_eq!(at_pace(&FAST, ALL, pace(300, 900), 60_000), FAST);
         assert_eq!(at_pace(&FAST, ALL, Pace::default(), 60_000), FAST);
-        assert_eq!(at_pace(&FAST, ALL, pace(7_000, 1_500), 20_000).interval_ms, 5_000);
+        assert_eq!(at_pace(&FAST, ALL, pace(1_500, 7_000), 20_000).interval_ms, 5_000);
         assert_eq!(at_pace(&FAST, Free::default(), pace(9_000, 9_000), 60_000), FAST);
     }
 }

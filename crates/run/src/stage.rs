@@ -19,7 +19,7 @@ use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_h
 use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use plan::{
     Plan,
-    config::{Config, ReplicaRead, Transport, value_name},
+    config::{ClientName, Config, ReplicaRead, TargetConfig, Transport, value_name},
     key_range::CountedRange,
 };
 use std::{path::Path, sync::Arc, time::Duration};
@@ -29,6 +29,11 @@ use workload::Workload;
 
 /// The time in which the keys must be counted.
 pub const COUNT_WITHIN: Duration = Duration::from_mins(1);
+
+/// The most keys and bytes in a batch of the load, and the least number of batches.
+const LOAD_BATCH_KEYS: usize = 64;
+const LOAD_BATCH_BYTES: usize = 256 << 10;
+const LOAD_BATCHES_MIN: u64 = 150;
 
 /// With a client's own retries, each of its tries may take an operation's time divided by this.
 /// Otherwise the first try would use up all of it, and nothing would be retried.
@@ -215,7 +220,24 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             idle_op_timeout: self.idle_op_timeout(),
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
+            load_batch: self.load_batch(),
         }
+    }
+
+    /// Real TiKV is loaded in batches. A client program need not have them.
+    fn load_batch(&self) -> usize {
+        let Config { target, workload, .. } = &self.plan.config;
+        let is_real = matches!(
+            target,
+            TargetConfig::Binaries(_) | TargetConfig::Playground(_) | TargetConfig::Attach(_)
+        );
+        let has_batches = matches!(workload.client, ClientName::Direct | ClientName::TikvClient);
+        if !is_real || !has_batches || workload.lie.is_some() || self.workload.is_transactional() {
+            return 1;
+        }
+        // A few keys load quickly anyway, and a lost put is easier to read than a lost batch.
+        let for_keys = (workload.keys / LOAD_BATCHES_MIN) as usize;
+        for_keys.min(LOAD_BATCH_BYTES / workload.value_bytes.max(1)).clamp(1, LOAD_BATCH_KEYS)
     }
 
     fn busy_clients(&self) -> u32 {

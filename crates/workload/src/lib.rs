@@ -290,6 +290,13 @@ impl Generator {
         Request::Single(Operation::Put { key, value: self.values.fresh(), ttl_s: None })
     }
 
+    /// The first write of several raw keys, for the load.
+    pub fn load_batch(&mut self, client: ClientId, keys: &[Key]) -> Request {
+        self.values.serve(client);
+        let pairs = keys.iter().map(|key| (key.clone(), self.values.fresh())).collect();
+        Request::Single(Operation::BatchPut { pairs })
+    }
+
     /// Takes a client's answer, so that a CAS can expect the present value.
     pub fn observe(&mut self, operation: &Operation, answer: &Answer) {
         match &mut self.kind {

@@ -141,7 +141,10 @@ impl Injection {
                 if region.leader == Some(store) {
                     self.hand_over(store, &region).await?;
                 }
-                if round == 0 {
+                // A crash is meant to be repaired from the log, so it cannot rely on a short one.
+                let crashes =
+                    matches!(self.disturbance, Some(Disturbance::Failpoint { delay_ms: None, .. }));
+                if round == u32::from(crashes) {
                     self.lag(store).await
                 } else {
                     self.recreate_peer(store, &region).await

@@ -36,7 +36,6 @@ pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignErro
     for defect in defects {
         let mut one = fuzzing.clone();
         one.space.defects = vec![defect.clone()];
-        one.space = one.space.fitted_to_defects();
         let (began, mut pairs) = (Instant::now(), Vec::new());
         for seed in fuzzing.seed..fuzzing.seed.saturating_add(seeds) {
             if share.is_some_and(|share| began.elapsed() >= share) {

@@ -78,7 +78,8 @@ fn shapes(space: &Space, shape: ClusterShape) -> impl Strategy<Value = ClusterSh
     } else {
         select(odd).boxed()
     };
-    let read = match space.read {
+    // A cluster without leases cannot have a defect of its leases.
+    let read = match space.read.or(Space::read_needed_by(&space.defects)) {
         Some(read) => Just(read).boxed(),
         None => prop_oneof![3 => Just(ReadMode::default()), 1 => Just(ReadMode::Lease)].boxed(),
     };
@@ -247,7 +248,8 @@ pub fn offered(space: &Space) -> Vec<FaultKind> {
     };
     // Only transactions have phases between which a client can stop.
     let workloads = &space.profile.workloads;
-    let transacts = !workloads.is_empty() && workloads.iter().all(|name| name.is_transactional());
+    let transacts = !workloads.is_empty() && workloads.iter().all(|name| name.is_transactional())
+        || space.profile.is_broad();
     let kinds = FaultKind::ALL.into_iter();
     let kinds = kinds.filter(|kind| transacts || !kind.requires(Capability::DirectTransactions));
     kinds.filter(|kind| may_occur(space, kind.name()) && is_offered(kind)).collect()
@@ -302,7 +304,7 @@ fn configurations(
         chosen.map(|kinds| kinds.iter().map(|kind| kind.name().to_owned()).collect());
     let shape = ClusterShape { defects: space.defects.clone(), ..ClusterShape::default() };
     let (target, stores_max) = (space.target.clone(), space.profile.stores.1 as u32);
-    let named = space.profile.faults.clone();
+    let (named, is_broad) = (space.profile.faults.clone(), space.profile.is_broad());
     let parts = (
         shapes(space, shape),
         workloads(space),
@@ -314,12 +316,17 @@ fn configurations(
     parts.prop_map(move |(mut cluster, mut workload, mut nemesis, time_ms, options)| {
         let (transactions, api, replica_read) = options;
         cluster.api_version = api;
-        // Only the direct client's raw reads can go to followers.
-        if workload.client == ClientName::Direct && !workload.name.is_transactional() {
+        // Only the direct client reads from followers. In a user's profile that is for raw reads.
+        if workload.client == ClientName::Direct && (is_broad || !workload.name.is_transactional())
+        {
             workload.replica_read = replica_read;
         }
         if workload.name.is_transactional() {
             workload.transactions = transactions;
+            // Stale reads choose their replica themselves.
+            if workload.transactions.read_staleness_ms > 0 {
+                workload.replica_read = ReplicaRead::Leader;
+            }
             // The crate has no stale reads.
             if workload.client != ClientName::Direct {
                 workload.transactions.read_staleness_ms = 0;

@@ -26,7 +26,7 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// The number of parents that are remembered: the last ones that reached something new.
 const PARENTS_MAX: usize = 32;
@@ -40,7 +40,7 @@ pub struct Plans<'a> {
     space: &'a Space,
     /// Seeds that failed before. Their plans are drawn by chance, and teach nothing: what another
     /// night found must not change this seed's plans.
-    earlier: Vec<u64>,
+    earlier: BTreeMap<u64, Space>,
     source: Source<'a>,
 }
 
@@ -81,14 +81,17 @@ impl<'a> Plans<'a> {
     pub fn new(
         space: &'a Space,
         seeds: impl Iterator<Item = (u64, u64)> + 'a,
-        earlier: Vec<u64>,
+        earlier: Vec<(u64, Space)>,
         guided: bool,
     ) -> Self {
+        let earlier = BTreeMap::from_iter(earlier);
         let source = if guided {
             Source::Guided(Box::new(seeds), Box::default())
         } else {
-            let drawn =
-                seeds.map(|(run, seed)| Ok((run, seed, generate::plan(seed, space, None)?)));
+            let spaces = earlier.clone();
+            let drawn = seeds.map(move |(run, seed)| {
+                Ok((run, seed, generate::plan(seed, spaces.get(&seed).unwrap_or(space), None)?))
+            });
             Source::ByChance(Box::new(Upcoming::new(Box::new(drawn))))
         };
         Self { space, earlier, source }
@@ -101,8 +104,8 @@ impl<'a> Plans<'a> {
             Source::Guided(seeds, guide) => (seeds, guide),
         };
         let Some((run, seed)) = seeds.next() else { return Ok(None) };
-        let plan = if self.earlier.contains(&seed) {
-            generate::plan(seed, self.space, None)?
+        let plan = if let Some(space) = self.earlier.get(&seed) {
+            generate::plan(seed, space, None)?
         } else {
             guide.plan(seed, self.space)?
         };
@@ -120,7 +123,7 @@ impl<'a> Plans<'a> {
     /// Notes what the run of a seed's plan reached.
     pub fn learn(&mut self, seed: u64, plan: &Plan, judgement: &Judgement) {
         let Source::Guided(_, guide) = &mut self.source else { return };
-        if self.earlier.contains(&seed) {
+        if self.earlier.contains_key(&seed) {
             return;
         }
         judgement.faults.iter().for_each(|fault| guide.edges.learn(&fault.seen));

@@ -20,11 +20,13 @@ mod upcoming;
 
 pub use comparison::compare;
 pub use space::{FuzzProfile, Space};
+pub(crate) use sweep::planned;
 pub use sweep::{SweepOptions, probe_names, sweep};
 
 use crate::{
     CampaignError,
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
+    bug_report,
     coverage::RunsCounted,
     seed_shards::SeedRecord,
 };
@@ -84,14 +86,14 @@ struct Tally {
 /// Runs the fuzzing.
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let mut regressions = Regressions::open(&fuzzing.runs_dir)?;
-    let earlier = regressions.seeds(&fuzzing.space);
+    let earlier = regressions.failed_in(&fuzzing.space);
     print_beginning(fuzzing, &regressions);
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
     let started = Instant::now();
     let mut tally = Tally::begin(fuzzing);
     let mut counted = RunsCounted::new(&fuzzing.runs_dir);
-    let seeds = fuzzing.seeds(earlier.clone());
+    let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
     let mut plans = Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided);
     let mut held = HeldCluster::default();
     loop {
@@ -118,8 +120,9 @@ pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
             continue;
         }
         attempt.keep(&fuzzing.runs_dir);
+        terminal::complain(bug_report::write(&attempt.run));
         // A guided plan is more than its seed: it stays in its run directory.
-        if !fuzzing.guided {
+        if !fuzzing.guided && !regressions.failed_in(&fuzzing.space).iter().any(|it| it.0 == seed) {
             regressions.add(seed, &fuzzing.space)?;
         }
         print_report(&plan, &attempt)?;
@@ -141,7 +144,7 @@ fn print_beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
     terminal::result(format_args!(
         "seed {}{part}, {} regressions first; target: {}",
         fuzzing.seed,
-        regressions.seeds(&fuzzing.space).len(),
+        regressions.failed_in(&fuzzing.space).len(),
         fuzzing.space.target.described()
     ));
     if let Some(sentence) = regressions.note(&fuzzing.space) {

@@ -69,17 +69,21 @@ impl Regressions {
         Ok(Self { path, is_new, failures })
     }
 
-    /// Returns the seeds that failed in this space.
-    pub fn seeds(&self, space: &Space) -> Vec<u64> {
-        let space = &remembered(space);
-        let same = |it: &&Failed| it.space == *space && it.generator == GENERATOR;
-        self.failures.iter().filter(same).map(|failed| failed.seed).collect()
+    /// Returns the seeds that failed under the flags of this space, each with the space that gives
+    /// its plan.
+    pub fn failed_in(&self, space: &Space) -> Vec<(u64, Space)> {
+        let spaces = meanings(space);
+        let with_space = |failed: &Failed| {
+            let space = spaces.iter().find(|it| remembered(it) == failed.space)?;
+            (failed.generator == GENERATOR).then(|| (failed.seed, space.clone()))
+        };
+        self.failures.iter().filter_map(with_space).collect()
     }
 
     /// Returns a sentence about the seeds that are left out, if there are any.
     pub fn note(&self, space: &Space) -> Option<String> {
-        let space = &remembered(space);
-        let other = |it: &&Failed| it.space == *space && it.generator != GENERATOR;
+        let spaces = meanings(space).map(|it| remembered(&it));
+        let other = |it: &&Failed| spaces.contains(&it.space) && it.generator != GENERATOR;
         let others: Vec<u32> =
             self.failures.iter().filter(other).map(|failed| failed.generator).collect();
         let generators: BTreeSet<String> = others.iter().map(ToString::to_string).collect();
@@ -115,6 +119,15 @@ impl Regressions {
     }
 }
 
+/// Returns a space, and the one that its flags stood for when searches were fitted to defects.
+fn meanings(space: &Space) -> [Space; 2] {
+    let mut older = space.clone();
+    if older.profile.is_broad() {
+        (older.profile.workloads, older.profile.replica_reads) = (Vec::new(), Vec::new());
+    }
+    [space.clone(), older.fitted_to_defects()]
+}
+
 /// Returns a space as the file stores it: permissions are not stored.
 fn remembered(space: &Space) -> Space {
     let mut space = space.clone();
@@ -134,6 +147,22 @@ mod tests {
         let defects = defects.iter().map(|it| it.parse().expect("a defect")).collect();
         let (target, prefix, read) = (TargetConfig::Simulated, String::new(), None);
         Space { target, prefix, defects, read, api_version: None, profile: FuzzProfile::default() }
+    }
+
+    impl Regressions {
+        fn seeds(&self, space: &Space) -> Vec<u64> {
+            self.failed_in(space).into_iter().map(|(seed, _)| seed).collect()
+        }
+    }
+
+    #[test]
+    fn a_seed_of_a_search_that_was_fitted_to_its_defect_keeps_its_space() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let mut regressions = Regressions::open(directory.path()).expect("none yet");
+        let fitted = space(&["read-skips-lock"]).fitted_to_defects();
+        regressions.add(3, &fitted).expect("noted");
+        let broad = Space { profile: FuzzProfile::broad(), ..space(&["read-skips-lock"]) };
+        assert_eq!(regressions.failed_in(&broad), [(3, fitted)]);
     }
 
     #[test]

@@ -39,8 +39,8 @@ pub struct Space {
 }
 
 impl Space {
-    /// Returns the space with the read mode and the workloads without which its defects have no
-    /// effect, unless others are chosen.
+    /// Returns the space with the read mode and the workloads that its defects need. Searches do not
+    /// use it, because they must not know the defect; older regressions were drawn from it.
     #[must_use]
     pub fn fitted_to_defects(mut self) -> Self {
         self.read = self.read.or(Self::read_needed_by(&self.defects));
@@ -122,6 +122,21 @@ impl Default for FuzzProfile {
 }
 
 impl FuzzProfile {
+    /// Returns the profile of a search that nobody has narrowed: every workload, raw and
+    /// transactional ones equally often, and reads from followers in a third of the plans.
+    pub fn broad() -> Self {
+        use ReplicaRead::{Any, Follower, Leader};
+        let raw = WorkloadName::all().iter().copied().filter(|it| !it.is_transactional()).cycle();
+        let workloads = raw.zip(WorkloadName::transactional()).flat_map(<[_; 2]>::from).collect();
+        let replica_reads = vec![Leader, Leader, Leader, Leader, Follower, Any];
+        Self { workloads, replica_reads, ..Self::default() }
+    }
+
+    /// Returns true if the workloads are those of [`Self::broad`].
+    pub(super) fn is_broad(&self) -> bool {
+        self.workloads == Self::broad().workloads
+    }
+
     /// Reads a profile. A wrong field is refused with its path and the reason.
     pub fn read(path: &Path) -> Result<Self, CampaignError> {
         let text = read_named_to_string(path, SMALL_BYTES_MAX)

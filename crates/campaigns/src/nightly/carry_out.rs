@@ -18,7 +18,7 @@ use crate::{
         children::{ChildEnd, Children, last_output_line, output_text},
         held::{HeldCluster, Order},
     },
-    coverage, self_test,
+    bug_report, coverage, self_test,
 };
 use judge::{Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
@@ -265,7 +265,10 @@ impl Steps {
         let plan = self.held.with_own_keys(step.plan);
         let run = RunDirectory::create(folder, &plan.config.name)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
-        let is_free = |flag: &str| !step.arguments.iter().any(|word| word.starts_with(flag));
+        // A plan that no flags of `test` stand for cannot be drawn again at another pace.
+        let is_free = |flag: &str| {
+            step.arguments[0] == "test" && !step.arguments.iter().any(|word| word.starts_with(flag))
+        };
         let order = Order {
             fail_fast: true,
             free_interval: is_free("--nemesis-interval"),
@@ -288,6 +291,9 @@ impl Steps {
                 keep_only_plan_and_verdict(run);
             }
             return Ok(());
+        }
+        if row.outcome == RunOutcome::Invalid {
+            terminal::complain(bug_report::write(run));
         }
         let archives = self.night.join("failing");
         std::fs::create_dir_all(&archives).map_err(CampaignError::Io)?;

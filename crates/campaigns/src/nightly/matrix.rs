@@ -48,12 +48,18 @@ pub struct Matrix {
     pub impossible: Vec<(String, String)>,
     /// The cells that earlier nights tried.
     tried: Tried,
+    /// True if earlier nights do not change the order.
+    is_fixed: bool,
 }
 
 /// The number of times that each cell ran in earlier nights, by label.
 pub type Tried = BTreeMap<String, u64>;
 
 impl Matrix {
+    pub(super) fn in_fixed_order() -> Self {
+        Self { is_fixed: true, ..Self::default() }
+    }
+
     /// Keeps the cells of a shard. The order that the seed draws decides, not earlier nights, which
     /// other machines may not know.
     pub fn keep(&mut self, shard: Shard) {
@@ -64,6 +70,9 @@ impl Matrix {
     /// Puts the cells first that were tried least in earlier nights. The seed, which is that of the
     /// matrix, decides between equals.
     pub fn least_tried_first(&mut self, seed: u64, tried: &Tried) {
+        if self.is_fixed {
+            return;
+        }
         self.tried.clone_from(tried);
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
     }
@@ -140,6 +149,9 @@ impl Choice {
 /// Combines the axes. A value that cannot be combined with anything is refused: it is a mistake,
 /// unless nobody chose it.
 pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, CampaignError> {
+    if settings.sweep == Some(true) {
+        return super::swept::of(settings, seed, read);
+    }
     let axes = settings.axes();
     let mut matrix = Matrix::default();
     for place in places(&axes.map(|(_, values)| values.len())) {
@@ -168,7 +180,7 @@ fn places(lengths: &[usize]) -> Vec<Vec<usize>> {
 }
 
 /// Joins the values to a label, without characters that a folder's name cannot have.
-fn label(values: &[(&str, &str)]) -> String {
+pub(super) fn label(values: &[(&str, &str)]) -> String {
     let plain = |value: &str| {
         let words = value.split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '-' | '_')));
         let words = words.map(|word| word.trim_matches('-')).filter(|word| !word.is_empty());
@@ -247,7 +259,7 @@ fn finished(
 }
 
 /// Splits a value as a shell does.
-fn words(value: &str) -> Result<Vec<String>, CampaignError> {
+pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
     shlex::split(value)
         .ok_or_else(|| CampaignError::Settings(format!("a quote is open in {value:?}")))
 }

@@ -11,6 +11,7 @@ use super::{
     failing_plans::FailingPlans,
     journal::NightJournal,
     matrix::{self, Matrix, ReadFlags},
+    merged,
     night::publish,
     nights::{JOURNAL, Nights},
     outcome::{NightRow, RunOutcome, StepReason},
@@ -85,16 +86,22 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
     let mut matrix = matrix::of(&header.settings, header.seed, args.read_flags)?;
     let nights = Nights::open(&args.out)?;
     let (night, mut journal) = nights.begin(header)?;
-    matrix.least_tried_first(journal.header.seed, &nights.tried_before(&night));
     let failing = FailingPlans::of(nights.path());
     for shard in &mut shards {
-        if let Some(Some(coverage)) = complain(CoverageMap::read(&shard.folder)) {
-            coverage.save_in_both(&night, nights.path());
+        let of = &shard.journal.header;
+        let identity = format!("{} {} {}", of.began, of.seed, of.shard);
+        let is_new = merged::note(nights.path(), &identity, Some(&night))?;
+        if let Some(Some(mut coverage)) = complain(CoverageMap::read(&shard.folder)) {
+            complain(coverage.clone().save(&night));
+            if is_new {
+                complain(coverage.save(nights.path()));
+            }
         }
         for row in &mut shard.journal.rows {
             adopt(row, &shard.folder, &night, &failing);
         }
     }
+    matrix.least_tried_first(journal.header.seed, &nights.tried_before(&night));
     let journals: Vec<&NightJournal> = shards.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
         journal.begun(label)?;

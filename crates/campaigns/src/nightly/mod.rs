@@ -17,12 +17,14 @@ pub(crate) mod known;
 mod markdown;
 pub mod matrix;
 mod merge;
+pub(crate) mod merged;
 mod night;
 mod nights;
 mod outcome;
 mod settings;
 mod situations;
 mod summary;
+mod swept;
 mod table;
 
 pub use merge::{Merging, merge};
@@ -113,7 +115,7 @@ fn begin(
     args: &Nightly,
     nights: &Nights,
     seed: u64,
-    settings: NightSettings,
+    mut settings: NightSettings,
 ) -> Result<(PathBuf, NightJournal), CampaignError> {
     let interrupted = if args.fresh { None } else { nights.interrupted()? };
     let Some((path, journal)) = interrupted else {
@@ -127,6 +129,10 @@ fn begin(
     };
     let header = &journal.header;
     let has_chosen = args.has_chosen;
+    // A night of an older version goes on with its matrix.
+    if header.settings.sweep.is_none() {
+        settings.sweep = None;
+    }
     // The user decides what is run, not a folder, which may be somebody else's.
     let starts =
         |it: &NightSettings| (it.axes().map(|axis| axis.1.to_vec()), it.known_issues.clone());

@@ -18,6 +18,11 @@ use std::path::Path;
 /// half.
 const WHOLE_SELF_TEST_FROM_MS: u64 = 2 * 3_600_000;
 
+/// The settings that only a matrix has.
+const MATRIX_KEYS: [&str; 5] = ["time", "workloads", "nemeses", "profiles", "clients"];
+/// The targets on which a sweep can start its clusters.
+const SWEPT: [&str; 2] = ["embedded", "binaries"];
+
 /// A duration, as flags take it: `90`, `"90s"`, `"10m"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "WrittenSpan", into = "String")]
@@ -105,6 +110,10 @@ pub struct NightSettings {
     /// The situations without which the night is unknown; `None` = those that its faults are for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub must_reach: Option<Vec<Sometimes>>,
+    /// True to run the sweep of `fuzz` on each target in place of the matrix. `None` in a journal
+    /// means the matrix; for the user's settings see [`Self::chosen`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sweep: Option<bool>,
 }
 
 impl Default for NightSettings {
@@ -124,6 +133,7 @@ impl Default for NightSettings {
             clients: owned(&["tikv-client", "direct"]),
             known_issues: Vec::new(),
             must_reach: None,
+            sweep: None,
         }
     }
 }
@@ -131,12 +141,41 @@ impl Default for NightSettings {
 impl NightSettings {
     /// Reads a file.
     pub fn read(path: &Path) -> Result<Self, CampaignError> {
+        Ok(Self::with_text(path)?.0)
+    }
+
+    fn with_text(path: &Path) -> Result<(Self, String), CampaignError> {
         let text = read_named_to_string(path, SMALL_BYTES_MAX)
             .map_err(|error| CampaignError::UnreadableSettings("settings", path.into(), error))?;
-        Self::parse(&text).map_err(|reason| {
+        let settings = Self::parse(&text).map_err(|reason| {
             let place = path.display();
             CampaignError::Settings(format!("{place}{reason}; docs/nightly.md lists the settings"))
-        })
+        })?;
+        Ok((settings, text))
+    }
+
+    /// Returns the settings of a user's file, or of none. They sweep unless the file says
+    /// otherwise, describes a matrix, or names a target that is not started here.
+    pub fn chosen(path: Option<&Path>) -> Result<Self, CampaignError> {
+        let Some(path) = path else { return Ok(Self { sweep: Some(true), ..Self::default() }) };
+        let (mut settings, text) = Self::with_text(path)?;
+        let file: toml::Table = text.parse().unwrap_or_default();
+        let has_matrix = MATRIX_KEYS.iter().any(|key| file.contains_key(*key));
+        let can_sweep =
+            settings.targets.iter().all(|it| SWEPT.iter().any(|kind| it.starts_with(kind)));
+        match settings.sweep {
+            None if can_sweep && !has_matrix => settings.sweep = Some(true),
+            Some(true) if has_matrix || !can_sweep => {
+                return Err(CampaignError::Settings(format!(
+                    "{}: sweep = true takes only the targets {}, and none of {}",
+                    path.display(),
+                    SWEPT.join(" and "),
+                    MATRIX_KEYS.join(", ")
+                )));
+            }
+            _ => {}
+        }
+        Ok(settings)
     }
 
     /// Parses the settings; the error says where the text is wrong, and how.
@@ -225,6 +264,20 @@ mod tests {
         assert_eq!(settings, expected);
         let again = toml::to_string(&settings).expect("written");
         assert_eq!(read(&again).expect("readable"), settings);
+    }
+
+    #[test]
+    fn a_file_sweeps_unless_it_describes_a_matrix_or_a_running_cluster() {
+        let sweep = |text: &str| {
+            let file = tempfile::NamedTempFile::new().expect("a file");
+            std::fs::write(file.path(), text).expect("written");
+            NightSettings::chosen(Some(file.path())).ok().map(|it| it.sweep == Some(true))
+        };
+        assert_eq!(sweep("budget = 600\ntargets = ['binaries']"), Some(true));
+        for matrix in ["sweep = false", "time = 20", "nemeses = ['mix']", "targets = ['attach']"] {
+            assert_eq!(sweep(matrix), Some(false), "{matrix}");
+        }
+        assert_eq!(sweep("sweep = true\nnemeses = ['mix']"), None);
     }
 
     #[test]

@@ -13,7 +13,7 @@ mod plan_hash;
 mod trees;
 mod trial;
 
-use crate::{CampaignError, attempts::Attempts, replay};
+use crate::{CampaignError, attempts::Attempts, bug_report, replay};
 use checker::Validity;
 use journal::ShrinkJournal;
 use judge::{Judging, RunVerdict, anomalies::Anomalies, counterexamples};
@@ -56,6 +56,8 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     }
     consent::ask(&plan)?;
     let folder = folder(&args.run)?;
+    // The link `latest` will point to another run later.
+    let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;
     let virtual_time = plan.config.target == TargetConfig::Simulated;
     let runs_dir = if virtual_time { folder.join("attempts") } else { args.runs_dir.clone() };
     heal::before_a_run()?;
@@ -85,6 +87,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.describe()));
     if let Some(rated) = rated {
         print_rate(&rated);
+        terminal::complain(bug_report::note_smallest(&run, &smallest, &rated.description));
     } else {
         print_report(&smallest, &attempts, &args.runs_dir)?;
         terminal::result(if virtual_time {

@@ -7,8 +7,10 @@ use super::regions::Route;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The time for which a replaced route is used, unless a store rejects it before.
+/// The time for which a replaced route is used, unless its store keeps rejecting it.
 const USED_FOR: Duration = Duration::from_secs(5);
+/// A store may reject one key of a route and serve another, so one rejection does not end its use.
+const REJECTIONS_MAX: u32 = 20;
 /// Of this many reads that have a former route, one takes the current route.
 const ONE_CURRENT_IN: usize = 3;
 
@@ -16,35 +18,52 @@ const ONE_CURRENT_IN: usize = 3;
 #[derive(Debug, Default)]
 pub(super) struct FormerRoutes {
     current: Vec<Route>,
-    former: Vec<(Route, Instant)>,
+    former: Vec<Former>,
     turn: usize,
+}
+
+#[derive(Debug)]
+struct Former {
+    route: Route,
+    until: Instant,
+    rejections: u32,
 }
 
 impl FormerRoutes {
     /// Notes a route that PD has reported.
     pub(super) fn note(&mut self, route: &Route, now: Instant) {
-        self.former.retain(|(old, until)| old != route && now < *until);
-        let replaced = self.current.extract_if(.., |old| old.overlaps(route));
-        self.former.extend(replaced.filter(|old| old != route).map(|old| (old, now + USED_FOR)));
+        self.former.retain(|old| old.route != *route && now < old.until);
+        let replaced: Vec<Route> = self.current.extract_if(.., |old| old.overlaps(route)).collect();
         self.current.push(route.clone());
+        for old in replaced {
+            self.add(old, now);
+        }
+    }
+
+    /// Adds a route unless it is known. A store may name an epoch that PD never reports.
+    pub(super) fn add(&mut self, route: Route, now: Instant) {
+        if !self.current.contains(&route) && !self.has(&route) {
+            self.former.push(Former { route, until: now + USED_FOR, rejections: 0 });
+        }
     }
 
     /// Returns the former route whose turn it is, among those that fit.
     pub(super) fn choose(&mut self, fits: impl Fn(&Route) -> bool) -> Option<Route> {
-        let routes: Vec<&Route> =
-            self.former.iter().map(|it| &it.0).filter(|it| fits(it)).collect();
+        let used = self.former.iter().filter(|it| it.rejections < REJECTIONS_MAX);
+        let routes: Vec<&Route> = used.map(|it| &it.route).filter(|it| fits(it)).collect();
         self.turn += 1;
         let place = (self.turn / ONE_CURRENT_IN).checked_rem(routes.len())?;
         (!self.turn.is_multiple_of(ONE_CURRENT_IN)).then(|| routes[place].clone())
     }
 
     pub(super) fn has(&self, route: &Route) -> bool {
-        self.former.iter().any(|(old, _)| old == route)
+        self.former.iter().any(|old| old.route == *route)
     }
 
-    /// Drops a route that its store has rejected.
-    pub(super) fn retire(&mut self, route: &Route) {
-        self.former.retain(|(old, _)| old != route);
+    pub(super) fn count_rejection(&mut self, route: &Route) {
+        if let Some(old) = self.former.iter_mut().find(|old| old.route == *route) {
+            old.rejections += 1;
+        }
     }
 }
 
@@ -66,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn most_reads_go_to_an_old_leader_until_it_rejects_one() {
+    fn most_reads_go_to_an_old_leader_until_it_has_rejected_many() {
         let (mut routes, now) = (FormerRoutes::default(), Instant::now());
         let old = route(1, "", "", 1);
         routes.note(&old, now);
@@ -74,7 +93,9 @@ mod tests {
         assert_eq!(chosen(&mut routes, "k"), []);
         routes.note(&route(1, "", "", 2), now);
         assert_eq!(chosen(&mut routes, "k"), [old.clone(), old.clone()]);
-        routes.retire(&old);
+        for _ in 0..REJECTIONS_MAX {
+            routes.count_rejection(&old);
+        }
         assert_eq!(chosen(&mut routes, "k"), []);
     }
 

@@ -281,7 +281,7 @@ impl DirectClient {
                 let result = self.attempt(route, log, ask, refusal).await;
                 self.replica_read_counts().served += u64::from(is_rejected || result.is_ok());
                 if is_rejected {
-                    self.former().retire(route);
+                    self.former().count_rejection(route);
                 }
                 return result;
             }
@@ -357,8 +357,14 @@ impl DirectClient {
                         .flat_map(|it| &mut it.current_regions)
                         .for_each(|region| self.decode_bounds(region));
                     let taken = Route { leader: peer, ..route.clone() };
-                    let has_cache = self.options.replica_read != ReadFrom::Former;
-                    if has_cache && let Some(store) = self.regions().learn(&taken, &error) {
+                    if self.options.replica_read == ReadFrom::Former {
+                        let mut named =
+                            error.epoch_not_match.iter().flat_map(|it| &it.current_regions);
+                        if let Some(region) = named.find(|it| it.id == route.region.id).cloned() {
+                            self.former()
+                                .add(Route { region, ..taken }, tokio::time::Instant::now());
+                        }
+                    } else if let Some(store) = self.regions().learn(&taken, &error) {
                         self.stores().remove(&store);
                     }
                     let kind = RegionErrorKind::of(&error);

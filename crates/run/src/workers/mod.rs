@@ -99,6 +99,8 @@ pub struct Workers {
     pub rate: Option<u64>,
     /// True if the busy clients all pause now and then, so that regions can hibernate.
     pub has_lulls: bool,
+    /// The number of keys that one operation of the load writes; 1 for transactions.
+    pub load_batch: usize,
 }
 
 impl Workers {
@@ -124,10 +126,14 @@ impl Workers {
         let mut generator = self.workload.generator(worker);
         let mut missing = Vec::new();
         let op_timeout = self.op_timeout.max(LOAD_OP_TIMEOUT_MIN);
-        while let Some(key) = self.workload.keys().get(next.fetch_add(1, Ordering::Relaxed)) {
+        let batches = || self.workload.keys().chunks(self.load_batch);
+        while let Some(keys) = batches().nth(next.fetch_add(1, Ordering::Relaxed)) {
             let mut tries = 0;
             loop {
-                let load = generator.load(client.id(), key.clone());
+                let load = match keys {
+                    [key] => generator.load(client.id(), key.clone()),
+                    keys => generator.load_batch(client.id(), keys),
+                };
                 let library = self.libraries.busy.as_ref();
                 let (_, outcome) =
                     request(&mut client, library, Some("INSERT"), load, op_timeout).await;
@@ -136,7 +142,7 @@ impl Workers {
                     break;
                 }
                 if tries == LOAD_TRIES_MAX || *stop.borrow() {
-                    missing.push(key.clone());
+                    missing.extend_from_slice(keys);
                     // Gives no further key to any client.
                     next.store(self.workload.keys().len(), Ordering::Relaxed);
                     break;

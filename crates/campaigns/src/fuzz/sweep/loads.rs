@@ -30,6 +30,8 @@ pub struct Load {
     pub async_commit: bool,
     /// True for all of `--txn-features`.
     pub features: bool,
+    /// The most steps of a transaction; `None` for the default.
+    pub length_max: Option<u32>,
     pub read_staleness_ms: u32,
     pub gc: bool,
     /// Failpoints that widen the races of this workload, if the build has failpoints.
@@ -51,6 +53,7 @@ pub const RAW_CONTENDED: Load = Load {
     batch: true,
     async_commit: false,
     features: false,
+    length_max: None,
     read_staleness_ms: 0,
     gc: false,
     delays: &[],
@@ -146,9 +149,11 @@ pub const LISTS: Load = Load {
 /// TiKV merges point reads into batches only while its read pool has a queue.
 pub const QUEUED_READS: Load = Load {
     workload: WorkloadName::TxnRegister,
-    keys: 60,
+    keys: 12,
     regions: 1,
-    busy_clients: 24,
+    busy_clients: 30,
+    length_max: Some(1),
+    async_commit: true,
     op_timeout_ms: 8_000,
     features: false,
     delays: &["localreader_on_find_delegate=50%sleep(10)"],

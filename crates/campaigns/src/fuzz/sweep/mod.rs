@@ -68,7 +68,7 @@ struct Results {
 pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, CampaignError> {
     let started = Instant::now();
     let regressions = Regressions::open(&fuzzing.runs_dir)?;
-    let earlier = regressions.seeds(&fuzzing.space);
+    let earlier = regressions.failed_in(&fuzzing.space);
     super::print_beginning(fuzzing, &regressions);
     heal::before_a_run()?;
     let sweep = Sweep {
@@ -84,9 +84,9 @@ pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, Ca
         started,
     };
     let mut held = HeldCluster::failing_fast();
-    for (place, seed) in (0..fuzzing.runs_max).zip(&earlier) {
+    for (place, (seed, space)) in (0..fuzzing.runs_max).zip(&earlier) {
         if fuzzing.shard.has_place(place) && sweep.time_left().is_some() {
-            sweep.run(&mut held, "regression", &generate::plan(*seed, &fuzzing.space, None)?)?;
+            sweep.run(&mut held, "regression", &generate::plan(*seed, space, None)?)?;
         }
     }
     drop(held);
@@ -114,6 +114,35 @@ pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, Ca
         results.into_inner().unwrap_or_else(PoisonError::into_inner);
     summary.print(&space, started.elapsed() * options.jobs);
     super::conclude_search(fuzzing, tally, attempts.are_interrupted(), started.elapsed())
+}
+
+/// A probe with its plan, or with the reason why it cannot run.
+pub(crate) struct Planned {
+    pub(crate) round: u64,
+    pub(crate) is_random: bool,
+    pub(crate) name: String,
+    pub(crate) plan: Result<Plan, String>,
+}
+
+/// Returns the first pass of a sweep and so many random rounds, for a caller that runs them itself.
+pub(crate) fn planned(
+    seed: u64,
+    space: &Space,
+    random_rounds: u64,
+) -> Result<Vec<Planned>, CampaignError> {
+    let (space, fixed) = (inspected(space), probes::FIRST_PASS.len() as u64);
+    let steps = plans::steps(seed, &space).take_while(|step| step.round < fixed + random_rounds);
+    let planned = |(number, step): (usize, Step)| {
+        let (name, is_random) = (step.probe.name, step.round >= fixed);
+        let name = if is_random { format!("{name}-{number}") } else { name.to_owned() };
+        Ok(Planned {
+            round: step.round,
+            is_random,
+            name,
+            plan: step.possible_plan(&space, u64::MAX)?,
+        })
+    };
+    steps.enumerate().map(planned).collect()
 }
 
 /// Adds the version of TiKV to a space, and whether it has failpoints.
@@ -199,7 +228,7 @@ impl Sweep<'_> {
             return Ok(());
         }
         attempt.keep(&fuzzing.runs_dir);
-        terminal::complain(bug_report::write(&attempt));
+        terminal::complain(bug_report::write(&attempt.run));
         if known.is_none() {
             print_report(plan, &attempt)?;
         }

@@ -9,7 +9,7 @@ use super::{
 use crate::{CampaignError, fuzz::Space};
 use nemesis::{Action, Capability, Failpoint, FaultKind, PlannedFault, Shape, Whom};
 use plan::{
-    Plan, PlanError,
+    Plan, PlanError, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
         OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig, Transport,
@@ -117,7 +117,11 @@ impl Step {
     /// Returns the configuration, which lasts `time_ms_max` at most.
     pub fn config(&self, space: &Space, time_ms_max: u64) -> Result<Config, CampaignError> {
         let Probe { load, faults, seconds, .. } = &self.probe;
-        let faults = faults.split(',').filter(|name| !name.is_empty());
+        let mut faults: Vec<&str> = faults.split(',').filter(|name| !name.is_empty()).collect();
+        // If the target has none of them, the plan is refused with the reason.
+        if faults.iter().any(|name| can_suffer(&space.target, name).is_ok()) {
+            faults.retain(|name| can_suffer(&space.target, name).is_ok());
+        }
         let mut config = Config {
             name: "fuzz".into(),
             seed: self.seed,
@@ -125,7 +129,7 @@ impl Step {
             cluster: shape(self.setup, load, space),
             workload: workload(load, space),
             nemesis: NemesisConfig {
-                faults: faults.map(str::to_owned).collect(),
+                faults: faults.into_iter().map(str::to_owned).collect(),
                 interval_ms: INTERVAL_MS,
                 pause_ms_min: PAUSE_MS.0,
                 pause_ms_max: PAUSE_MS.1,
@@ -144,6 +148,9 @@ impl Step {
                     binaries.failpoints.push(delay);
                 }
             }
+        }
+        if config.target.stress().is_none() {
+            return Ok(config);
         }
         let groups = self.stress_groups(&config)?;
         if let TargetConfig::Binaries(binaries) = &mut config.target {
@@ -224,6 +231,8 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
         // Whatever the faults are, so that probes can share a cluster.
         network: NetworkMode::Proxy,
         disk_faults: setup.disks,
+        defects: space.defects.clone(),
+        read: space.read.unwrap_or_default(),
         ..ClusterShape::default()
     }
 }
@@ -236,6 +245,7 @@ fn workload(load: &Load, space: &Space) -> WorkloadConfig {
         gc: load.gc,
         ..TransactionConfig::default()
     };
+    transactions.length_max = load.length_max.unwrap_or(transactions.length_max);
     if load.features {
         transactions.features = transactions.possible_features(&space.target);
     }

@@ -94,9 +94,13 @@ const BOTH_KINDS_OF_GC: Setup = Setup {
     ..SMALL
 };
 
+/// With a short Raft log a restarted store would get a snapshot, which hides what it has lost.
+const LONG_LOG: Setup =
+    Setup { stress: &["snapshot-ingestion", "snapshot-cleanup", "merge-retries"], ..SMALL };
+
 const FAULTY_DISKS: Setup = Setup {
     disks: DiskMode::Fuse,
-    stress: &["log-compaction", "memtables", "raft-engine-rewrite", "encryption"],
+    stress: &["memtables", "raft-engine-rewrite", "encryption"],
     ..SMALL
 };
 
@@ -110,7 +114,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
             probe("async-commit", 12, loads::ASYNC_RACES, ""),
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
-            probe("batched-reads", 8, loads::QUEUED_READS, ""),
+            probe("batched-reads", 12, loads::QUEUED_READS, ""),
         ],
     },
     Round {
@@ -118,7 +122,7 @@ pub const FIRST_PASS: &[Round] = &[
         probes: &[
             probe("raw-leases", 15, loads::RAW_OLD_ROUTES, "partition-leader,pause-leader"),
             at_points("slow-transfers", 12, loads::RAW_OLD_ROUTES, &["begin_raft_poller=300"]),
-            probe("raw-snapshots", 8, loads::RAW_DURABLE, "pause-one"),
+            probe("raw-snapshots", 11, loads::RAW_DURABLE, "pause-one"),
             at_points(
                 "slow-merges",
                 15,
@@ -144,7 +148,7 @@ pub const FIRST_PASS: &[Round] = &[
         probes: &[probe("power-failures", 30, loads::RAW_DURABLE, "power-failure")],
     },
     Round {
-        setup: Setup { ttl: true, ..SMALL },
+        setup: Setup { ttl: true, ..LONG_LOG },
         probes: &[
             at_points(
                 "raw-crash-points",
@@ -162,7 +166,7 @@ pub const FIRST_PASS: &[Round] = &[
         ],
     },
     Round {
-        setup: Setup { api_version: ApiVersion::V2, ..SMALL },
+        setup: Setup { api_version: ApiVersion::V2, ..LONG_LOG },
         probes: &[
             probe("causal-timestamps", 20, loads::RAW_DELETES, "transfer-leader,merge,split"),
             isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),

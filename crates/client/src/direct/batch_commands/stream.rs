@@ -33,6 +33,10 @@ const MESSAGE_BYTES_FULL: usize = 4 << 20;
 const RESPONSES_BYTES_MAX: usize = 8 * ANSWER_BYTES_MAX;
 /// The wait for more commands, as client-go has under load. TiKV merges reads only within a message.
 const BATCH_WAIT: Duration = Duration::from_millis(1);
+/// The wait while this many commands are in flight. TiKV merges reads only if a message has five
+/// commands and its read pool a queue, and a slow store's callers do not come that close together.
+const BUSY_WAIT: Duration = Duration::from_millis(25);
+const BUSY_FROM: usize = 12;
 
 type Caller = oneshot::Sender<Result<Bytes, Status>>;
 
@@ -132,7 +136,8 @@ impl Stream {
                 self.changed.notified().await;
                 continue;
             }
-            tokio::time::sleep(BATCH_WAIT).await;
+            let is_busy = self.state().written.len() >= BUSY_FROM;
+            tokio::time::sleep(if is_busy { BUSY_WAIT } else { BATCH_WAIT }).await;
             let batch = self.state().take_batch();
             if !batch.ids.is_empty() {
                 self.counts.requests.fetch_add(batch.ids.len() as u64, Ordering::Relaxed);

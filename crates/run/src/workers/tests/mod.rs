@@ -155,6 +155,7 @@ fn bench(
     )
     .expect("a history");
     let workers = Workers {
+        load_batch: 1,
         has_lulls: false,
         workload: Workload::new(&config, ApiVersion::V1, 7),
         recording: Recording::new(Clock::start(), recorder.handle()),

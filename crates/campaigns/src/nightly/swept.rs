@@ -1,0 +1,77 @@
+//! The cells of a night that sweeps: the probes of `fuzz`, on each target of the settings.
+
+use super::{
+    matrix::{Cell, Matrix, ReadFlags, label, words},
+    settings::NightSettings,
+};
+use crate::{
+    CampaignError,
+    fuzz::{FuzzProfile, Space, planned},
+};
+
+/// The random rounds after the first pass. They last about five hours on one target.
+const RANDOM_ROUNDS: u64 = 120;
+
+/// Returns the cells in the order of their rounds, so that a round's probes share a cluster.
+pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, CampaignError> {
+    let (mut matrix, mut cells) = (Matrix::in_fixed_order(), Vec::new());
+    for (number, target) in (0..).zip(&settings.targets) {
+        let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
+        flags.extend(words(target)?);
+        let config = read(&flags).map_err(|reason| {
+            CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
+        })?;
+        let mut arguments = vec!["replay".to_owned(), "plan.json".to_owned()];
+        arguments.extend(config.target.named_words());
+        let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
+        let space = Space {
+            api_version: api_version.then_some(config.cluster.api_version),
+            target: config.target,
+            prefix: config.workload.prefix,
+            defects: config.cluster.defects,
+            read: Some(config.cluster.read),
+            profile: FuzzProfile::default(),
+        };
+        for probe in planned(seed.wrapping_add(number), &space, RANDOM_ROUNDS)? {
+            let label = label(&[("probe", &probe.name), ("target", target)]);
+            match probe.plan {
+                Ok(plan) => {
+                    let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
+                    let (arguments, place) = (arguments.clone(), Vec::new());
+                    cells
+                        .push((probe.round, Cell { label, arguments, seed, plan, time_ms, place }));
+                }
+                Err(reason) if !probe.is_random => matrix.impossible.push((label, reason)),
+                Err(_) => {}
+            }
+        }
+    }
+    cells.sort_by_key(|(round, _)| *round);
+    matrix.cells = cells.into_iter().map(|(_, cell)| cell).collect();
+    Ok(matrix)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::nightly::matrix::Tried;
+    use plan::config::{Config, WorkloadName};
+
+    #[test]
+    fn every_night_begins_with_every_workload_on_the_embedded_cluster() {
+        let settings = NightSettings { targets: vec!["embedded".into()], ..Default::default() };
+        let mut matrix = of(&settings, 1, |_| Ok(Config::default())).expect("a sweep");
+        let first = matrix.cells[0].label.clone();
+        matrix.least_tried_first(1, &Tried::from([(first.clone(), 5)]));
+        assert_eq!(matrix.cells[0].label, first);
+        let fixed: Vec<_> =
+            matrix.cells.iter().take_while(|it| !it.label.starts_with("random")).collect();
+        for workload in WorkloadName::all() {
+            assert!(
+                fixed.iter().any(|it| it.plan.config.workload.name == *workload),
+                "{workload:?}"
+            );
+        }
+        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms / 4);
+    }
+}
