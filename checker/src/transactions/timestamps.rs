@@ -9,6 +9,7 @@
 //!   (first committer wins), unless it is pessimistic.
 //! - No lock on a key was committed between the start and the commit of an optimistic transaction
 //!   that wrote or locked it. TiKV treats the record of a lock as a conflicting write.
+//! - Transactions with one start timestamp see the same value of a key.
 //! - Two commits of a key have different timestamps, and a commit is later than its start.
 //! - Whoever began after a transaction was acknowledged did not start before its commit; a stale
 //!   read not longer before it than it may.
@@ -98,6 +99,9 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         Judged::Absent | Judged::Right(_) => {}
     }
     violations.extend(ignored_locks(recorded, versions));
+    if violations.is_empty() && !matches!(judged, Judged::Right(_)) {
+        violations = differing_snapshots(recorded, versions);
+    }
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
 }
 
@@ -213,6 +217,25 @@ fn ignored_locks(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
             .then(|| Anomaly::of_clock(Clock::IgnoredLock, Some(key), [number, next.2]))
     });
     violations.collect()
+}
+
+/// Reads of one key at one start timestamp that saw different values. The search for an order would
+/// explain them by a commit of unknown outcome in between, for which there is no timestamp.
+fn differing_snapshots(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
+    let at_start = versions.accesses.reads.iter().filter(|read| !read.at_commit);
+    let timed = at_start.filter_map(|read| {
+        let txn = &recorded.all[read.txn as usize];
+        let start = txn.start_ts.filter(|_| txn.fate == Fate::Committed)?;
+        let Saw::Value(value) = read.saw else { return None };
+        Some((read.key, start, value, read.txn))
+    });
+    let mut reads: Vec<_> = timed.collect();
+    reads.sort_unstable();
+    let differ = |[a, b]: [&(u32, u64, _, u32); 2]| (a.0, a.1) == (b.0, b.1) && a.2 != b.2;
+    let pairs = reads.windows(2).filter(|two| differ([&two[0], &two[1]]));
+    pairs
+        .map(|two| Anomaly::of_clock(Clock::Changed, Some(two[0].0), [two[1].3, two[0].3]))
+        .collect()
 }
 
 /// Judges the timestamps if none is missing.

@@ -31,7 +31,8 @@ type Moment = (Vec<Phase>, Vec<State>, Vec<[bool; KEYS]>);
 /// Returns true if some order explains everything that was seen.
 pub fn has_an_order(history: &History, demands: Demands) -> bool {
     let all = &history.all;
-    if demands.timestamps && (has_a_commit_twice(all) || ignores_a_lock(all))
+    if demands.timestamps
+        && (has_a_commit_twice(all) || ignores_a_lock(all) || has_differing_snapshots(history))
         || demands.timestamps && demands.real_time && sees_too_old_a_state(all)
     {
         return false;
@@ -66,6 +67,25 @@ fn has_a_commit_twice(all: &[Made]) -> bool {
         commits.sort_unstable();
         commits.windows(2).any(|two| two[0] == two[1])
     })
+}
+
+/// Returns true if two reads of one key at one start timestamp saw different single values.
+fn has_differing_snapshots(history: &History) -> bool {
+    let mut reads = Vec::new();
+    for made in history.all.iter().filter(|made| made.fate == Fate::Committed && !made.is_latest) {
+        let mut has_written = [false; KEYS];
+        for (key, act, saw) in &made.steps {
+            let is_at_start =
+                matches!(act, Act::Read) || matches!(act, Act::Lock) && !made.is_pessimistic;
+            reads.extend(
+                made.start_ts
+                    .filter(|_| is_at_start && !has_written[*key])
+                    .map(|ts| ((*key, ts), saw)),
+            );
+            has_written[*key] |= act.writes();
+        }
+    }
+    !history.lists && reads.iter().any(|a| reads.iter().any(|b| a.0 == b.0 && a.1 != b.1))
 }
 
 /// Returns true if an optimistic transaction holds a key across the commit of a lock on it.

@@ -41,6 +41,9 @@ impl<'a> Inspection<'a> {
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
     pub async fn compare_replicas(&self, recording: &Recording) {
+        if self.stage.plan.config.cluster.stores == 1 {
+            return;
+        }
         let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
         let workload = &self.stage.plan.config.workload;

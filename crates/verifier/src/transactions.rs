@@ -89,6 +89,7 @@ impl Transactions {
     /// Walks along an order of all.
     pub fn walk(&self, order: &[u64], real_time: bool) -> Result<(), String> {
         self.respect_locks()?;
+        self.share_snapshots()?;
         let (mut now, mut state) = (0, State::new());
         // The transactions that have begun, and for each key the place of its last commit and the
         // last time of one.
@@ -214,6 +215,9 @@ impl Transactions {
     pub fn has_no_order(&self) -> Result<(), String> {
         const TRANSACTIONS_MAX: usize = 32;
         const STATES_MAX: usize = 1_000_000;
+        if self.share_snapshots().is_err() {
+            return Ok(());
+        }
         let all: Vec<&Txn> = self.0.values().collect();
         if all.len() > TRANSACTIONS_MAX {
             return Err(format!("{} transactions are too many to try every order", all.len()));

@@ -209,7 +209,12 @@ impl DirectClient {
         if route.reaches_up_to(Some(end)) {
             return Ok(route);
         }
-        Ok(self.remember(self.pd.region_before(&key).await?))
+        // After a merge between the two requests, this is a region further down.
+        let before = self.remember(self.pd.region_before(&key).await?);
+        let reaches = before.reaches_up_to(Some(end));
+        reaches
+            .then_some(before)
+            .ok_or_else(|| pd::no_route("the regions changed during the lookup"))
     }
 
     async fn last_route(&self) -> Result<Route, ClientError> {

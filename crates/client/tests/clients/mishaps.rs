@@ -202,3 +202,18 @@ async fn the_crates_own_retries_apply_a_write_twice_and_call_it_a_success() {
     assert_eq!(ok(&client, put("a", "1")).await, Answer::Done);
     assert_eq!(cluster.state().writes_applied, 2);
 }
+
+#[tokio::test]
+async fn a_reverse_scan_skips_no_region_that_is_merged_during_its_lookup() {
+    let cluster = FakeCluster::start().await;
+    let unmerged = cluster.state().regions.clone();
+    cluster.set_regions(&[(1, "", "g", 1), (3, "g", "", 2)]);
+    let merged = std::mem::replace(&mut cluster.state().regions, unmerged);
+    cluster.state().regions_soon = Some(merged);
+    cluster.state().data.extend(["a", "h"].map(|key| (key.into(), "1".into())));
+    let client = direct(&cluster, false);
+    let (start, end) = ("a".into(), Some("p".into()));
+    let scan = Operation::Scan { start, end, limit: 9, reverse: true, key_only: true };
+    assert_eq!(ok(&client, scan).await, Answer::ScannedKeys(bytes(&["h", "a"])));
+    assert!(cluster.state().regions_soon.is_none());
+}

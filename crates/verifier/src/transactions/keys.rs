@@ -35,6 +35,21 @@ impl Transactions {
         Ok(())
     }
 
+    /// Checks that transactions with one start timestamp saw the same value of each key.
+    pub(super) fn share_snapshots(&self) -> Result<(), String> {
+        let mut seen = HashMap::new();
+        for (event, txn) in &self.0 {
+            for (moment, key, value) in txn.timed_reads().filter(|(moment, ..)| moment.1 == 2) {
+                if *seen.entry((moment, key)).or_insert(value) != value {
+                    return Err(format!(
+                        "the transaction of event {event} saw another value than one with its timestamp"
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Checks that along an order, which was walked before, the accesses to each key that was read
     /// at the maximum timestamp meet its versions in the order of real time.
     pub(super) fn are_linearizable_by_key(&self, order: &[u64]) -> Result<(), String> {
@@ -93,16 +108,10 @@ impl Transactions {
         let too_late = later.filter_map(|txn| txn.returned).min().unwrap_or(u64::MAX);
         // The last moments at which the key was given this value, and at which it had another one.
         let (mut given, mut other) = (value.is_none().then_some((0, 0)), None);
-        // A commit of unknown outcome has no timestamp, so an order may have it between two
-        // transactions that read at one timestamp. Those then do not contradict each other.
-        let mut unknown = self.0.values().filter(|txn| txn.returned.is_none());
-        let is_uncertain = unknown.any(|txn| txn.writes().any(|it| it == key));
         for txn in self.0.values() {
-            let is_reader = || txn.timed_reads().any(|read| read == (moment, key, value));
-            let is_earlier = |at| at < moment || at == moment && (!is_uncertain || is_reader());
             let reads = txn
                 .timed_reads()
-                .filter(|(at, of, it)| *of == key && is_earlier(*at) && *it != value);
+                .filter(|(at, of, it)| *of == key && *at <= moment && *it != value);
             other = other.max(reads.map(|(at, ..)| at).max());
             let mut writes =
                 txn.steps.iter().map(|it| &it.0).filter(|it| it.is_write() && it.key() == key);

@@ -48,6 +48,8 @@ pub struct State {
     pub leaders: HashMap<u64, u64>,
     /// PD's outdated leaders, by region.
     pub pd_leaders: HashMap<u64, u64>,
+    /// The regions that replace the current ones when PD is next asked for a previous region.
+    pub regions_soon: Option<Vec<metapb::Region>>,
     pub addresses: HashMap<u64, SocketAddr>,
     pub script: VecDeque<Step>,
     /// Requests that were applied and that could change something.

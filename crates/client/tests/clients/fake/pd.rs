@@ -80,6 +80,12 @@ impl Pd for FakePd {
         request: Request<GetRegionRequest>,
     ) -> Result<Response<GetRegionResponse>, Status> {
         self.thaw().await;
+        {
+            let mut state = self.state.lock().expect("no test panics under the lock");
+            if let Some(regions) = state.regions_soon.take() {
+                state.regions = regions;
+            }
+        }
         let position = self.position(&request.into_inner().region_key);
         let before = position.and_then(|position| position.checked_sub(1));
         Ok(Response::new(self.answer(self.region(before))))
