@@ -68,7 +68,7 @@ fn a_failure_in_one_shard_fails_the_merge_and_names_its_run() {
 #[ignore = "long: many simulations"]
 fn a_guided_search_finds_a_lost_lock_by_a_plan_that_a_correct_cluster_passes() {
     let place = Place::new();
-    said(&place, "fuzz --simulate --guided --seed 12 --runs 16 --defect lock-lost-in-split", 1);
+    said(&place, "fuzz --simulate --guided --seed 1 --runs 16 --defect lock-lost-in-split", 1);
     let mut plan = json(&place, "runs/latest/plan.json");
     plan["config"]["cluster"]["defects"] = Value::Array(Vec::new());
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");

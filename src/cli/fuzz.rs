@@ -42,7 +42,7 @@ pub struct FuzzArgs {
     #[arg(long, value_name = "SEEDS", hide = true, requires = "defect")]
     pub compare_guided: Option<u64>,
     /// Run only these probes of the sweep, separated by commas (--target binaries)
-    #[arg(long, value_delimiter = ',', value_name = "NAME", hide_possible_values = true)]
+    #[arg(long, value_delimiter = ',', value_name = "NAME", hide_short_help = true)]
     #[arg(value_parser = clap::builder::PossibleValuesParser::new(probe_names()))]
     pub probe: Vec<String>,
     /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: 1]

@@ -27,6 +27,7 @@ use std::{
 const TIKV_KEYS: &[&str] = &[
     "memory-usage-limit",
     "server.graceful-shutdown-timeout",
+    "server.simplify-metrics",
     "storage.api-version",
     "storage.enable-ttl",
     "storage.reserve-space",

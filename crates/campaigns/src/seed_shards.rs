@@ -11,7 +11,7 @@
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
-use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap, nightly::merged};
+use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap, merged_shards};
 use checker::Validity;
 use histories::Shard;
 use judge::RunVerdict;
@@ -196,7 +196,9 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
         terminal::result(format_args!("summary: {}", out.join("seeds.json").display()));
         let mut new = CoverageMap::default();
         for record in &shards {
-            if merged::note(out, &format!("{} {}", record.campaign, record.shard), None)? {
+            if merged_shards::note(out, &format!("{} {}", record.campaign, record.shard), None)?
+                .is_empty()
+            {
                 new.add(&record.coverage);
             }
         }

@@ -11,7 +11,6 @@ use super::{
     failing_plans::FailingPlans,
     journal::NightJournal,
     matrix::{self, Matrix, ReadFlags},
-    merged,
     night::publish,
     nights::{JOURNAL, Nights},
     outcome::{NightRow, RunOutcome, StepReason},
@@ -21,6 +20,7 @@ use super::{
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     coverage::CoverageMap,
+    merged_shards,
     seed_shards::{self, SeedRecord},
 };
 use histories::Shard;
@@ -90,10 +90,11 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
     for shard in &mut shards {
         let of = &shard.journal.header;
         let identity = format!("{} {} {}", of.began, of.seed, of.shard);
-        let is_new = merged::note(nights.path(), &identity, Some(&night))?;
+        let earlier = merged_shards::note(nights.path(), &identity, Some(&night))?;
+        nights.set_aside(&earlier)?;
         if let Some(Some(mut coverage)) = complain(CoverageMap::read(&shard.folder)) {
             complain(coverage.clone().save(&night));
-            if is_new {
+            if earlier.is_empty() {
                 complain(coverage.save(nights.path()));
             }
         }

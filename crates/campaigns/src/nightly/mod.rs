@@ -17,7 +17,6 @@ pub(crate) mod known;
 mod markdown;
 pub mod matrix;
 mod merge;
-pub(crate) mod merged;
 mod night;
 mod nights;
 mod outcome;

@@ -64,6 +64,20 @@ impl Nights {
         nights
     }
 
+    /// Takes the nights of these names out of trends and counts, because a merge has replaced them.
+    pub fn set_aside(&self, names: &[String]) -> Result<(), CampaignError> {
+        for night in self
+            .all()
+            .iter()
+            .filter(|night| names.iter().any(|it| night.file_name() == Some(it.as_ref())))
+        {
+            std::fs::rename(night.join(JOURNAL), night.join("journal-replaced.jsonl")).map_err(
+                |error| CampaignError::File("rename the journal in", night.clone(), error),
+            )?;
+        }
+        Ok(())
+    }
+
     /// Counts how often each cell ran in the nights before this one.
     pub fn tried_before(&self, night: &Path) -> Tried {
         let mut tried = Tried::new();
@@ -146,5 +160,7 @@ mod tests {
         let tried = nights.tried_before(&directory.path().join(names[2]));
         assert_eq!(tried, Tried::from([("a".to_owned(), 2)]));
         assert!(nights.tried_before(&directory.path().join(names[0])).is_empty());
+        nights.set_aside(&[names[0].to_owned()]).expect("renamed");
+        assert_eq!(nights.tried_before(&directory.path().join(names[2]))["a"], 1);
     }
 }

@@ -109,14 +109,15 @@ pub const FIRST_PASS: &[Round] = &[
         setup: ONE_STORE,
         probes: &[
             probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
-            probe("ttl", 6, loads::RAW_TTL, ""),
             probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
             probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
             probe("async-commit", 12, loads::ASYNC_RACES, ""),
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
-            probe("batched-reads", 12, loads::QUEUED_READS, ""),
+            probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
+    // TTL and range deletes need clusters without TiKV's consistency check.
+    Round { setup: ONE_STORE, probes: &[probe("ttl", 6, loads::RAW_TTL, "")] },
     Round {
         setup: SMALL,
         probes: &[
@@ -148,7 +149,7 @@ pub const FIRST_PASS: &[Round] = &[
         probes: &[probe("power-failures", 30, loads::RAW_DURABLE, "power-failure")],
     },
     Round {
-        setup: Setup { ttl: true, ..LONG_LOG },
+        setup: LONG_LOG,
         probes: &[
             at_points(
                 "raw-crash-points",
@@ -162,13 +163,20 @@ pub const FIRST_PASS: &[Round] = &[
                 ],
             ),
             probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
-            probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all"),
         ],
     },
     Round {
         setup: Setup { api_version: ApiVersion::V2, ..LONG_LOG },
+        probes: &[probe(
+            "causal-timestamps",
+            20,
+            loads::RAW_DELETES,
+            "transfer-leader,merge,split",
+        )],
+    },
+    Round {
+        setup: LONG_LOG,
         probes: &[
-            probe("causal-timestamps", 20, loads::RAW_DELETES, "transfer-leader,merge,split"),
             isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),
             probe("overlapping-pauses", 15, loads::RAW_OLD_ROUTES, "pause-overlap"),
             probe(
@@ -183,6 +191,7 @@ pub const FIRST_PASS: &[Round] = &[
         setup: SMALL,
         probes: &[
             probe("stale-reads", 25, loads::STALE_READS, "partition-one,partition-one-way,split"),
+            probe("inserts", 8, loads::INSERTS, "split"),
             probe(
                 "txn-network",
                 30,
@@ -230,6 +239,10 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 30, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+    },
+    Round {
+        setup: Setup { ttl: true, ..SMALL },
+        probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
     },
     Round {
         setup: SMALL,

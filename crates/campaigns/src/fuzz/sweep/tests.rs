@@ -120,5 +120,5 @@ fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     assert!(
         matches!(quoting[..], [line] if line.starts_with("    ") && line.ends_with("<img src=x>"))
     );
-    assert!(text.lines().any(|line| line == "    server.snap-min-ingest-size=0KB"), "{text}");
+    assert!(text.lines().any(|line| line == "    readpool.unified.max-thread-count=1"), "{text}");
 }
