@@ -95,6 +95,9 @@ pub const RAW_DURABLE: Load = Load {
     ..RAW_CONTENDED
 };
 
+/// PD merges only regions whose replicas have caught up.
+pub const RAW_SLOW: Load = Load { keys: 100, regions: 4, rate: Some(40), ..RAW_DURABLE };
+
 pub const RAW_FOLLOWERS: Load = Load { replica_read: ReplicaRead::Any, ..RAW_CONTENDED };
 
 /// Writes are rare enough for values to expire.

@@ -179,12 +179,8 @@ pub const FIRST_PASS: &[Round] = &[
         probes: &[
             isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),
             probe("overlapping-pauses", 15, loads::RAW_OLD_ROUTES, "pause-overlap"),
-            probe(
-                "raw-restarts",
-                30,
-                loads::RAW_DURABLE,
-                "kill-leader-last,kill-followers,merge-lagging",
-            ),
+            probe("raw-restarts", 25, loads::RAW_DURABLE, "kill-leader-last,kill-followers"),
+            probe("lagging-merges", 15, loads::RAW_SLOW, "merge-lagging"),
         ],
     },
     Round {
@@ -194,7 +190,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("inserts", 8, loads::INSERTS, "split"),
             probe(
                 "txn-network",
-                30,
+                25,
                 loads::ASYNC_LATE,
                 "lose-messages,partition-leader,partition-bridge,slow-network",
             ),
@@ -238,7 +234,7 @@ pub const FIRST_PASS: &[Round] = &[
     },
     Round {
         setup: Setup { stores: 5, ..SMALL },
-        probes: &[probe("five-replicas", 30, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     Round {
         setup: Setup { ttl: true, ..SMALL },
