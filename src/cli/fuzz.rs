@@ -114,6 +114,7 @@ impl FuzzArgs {
             return Ok(Some(SweepOptions {
                 jobs: self.jobs.unwrap_or(1),
                 probes: self.probe.clone(),
+                known: campaigns::nightly::known_crashes,
             }));
         }
         if self.jobs.is_some() || !self.probe.is_empty() {

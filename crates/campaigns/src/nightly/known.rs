@@ -211,6 +211,12 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
     settings.issues().into_iter().filter_map(of_issue).collect()
 }
 
+/// Returns the names of the crashes of the track record, if they are all that is wrong in a run.
+pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
+    let names = explained(&track_record(), "", plan, judgement);
+    Some(Vec::from_iter(names.filter(|_| judgement.is_only_crashed())?).join(", "))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -13,7 +13,7 @@ mod classify;
 mod failing_plans;
 mod journal;
 mod junit;
-pub(crate) mod known;
+mod known;
 mod markdown;
 pub mod matrix;
 mod merge;
@@ -26,6 +26,7 @@ mod summary;
 mod swept;
 mod table;
 
+pub use known::known_crashes;
 pub use merge::{Merging, merge};
 pub use settings::{NightSettings, Span};
 

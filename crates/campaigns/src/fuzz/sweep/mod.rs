@@ -17,10 +17,9 @@ use crate::{
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
     bug_report,
     coverage::RunsCounted,
-    nightly::known,
 };
 use checker::Validity;
-use judge::RunVerdict;
+use judge::{Judgement, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use plans::Step;
 pub use probes::probe_names;
@@ -45,11 +44,14 @@ pub struct SweepOptions {
     pub jobs: u32,
     /// The probes to run, once each; empty = all, and then random combinations.
     pub probes: Vec<String>,
+    /// Names the known bugs that explain all that is wrong in a run.
+    pub known: fn(&Plan, &Judgement) -> Option<String>,
 }
 
 /// A sweep in progress, which its jobs share.
 struct Sweep<'a> {
     fuzzing: &'a Fuzzing,
+    options: &'a SweepOptions,
     space: Space,
     attempts: Attempts,
     results: Mutex<Results>,
@@ -73,6 +75,7 @@ pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, Ca
     heal::before_a_run()?;
     let sweep = Sweep {
         fuzzing,
+        options,
         space: inspected(&fuzzing.space),
         attempts: Attempts::new()?,
         results: Mutex::new(Results {
@@ -207,7 +210,7 @@ impl Sweep<'_> {
             return Ok(());
         }
         summary.count(name, plan, &attempt, begun.elapsed());
-        let known = known_issue(plan, &attempt);
+        let known = attempt.judged.as_ref().ok().and_then(|it| (self.options.known)(plan, it));
         if known.is_some() {
             tally.seeds.unknown += 1;
         } else {
@@ -235,11 +238,4 @@ impl Sweep<'_> {
         summary.found(&attempt, known, self.started.elapsed());
         Ok(())
     }
-}
-
-/// Returns the names of the known bugs of TiKV and PD that explain all that is wrong in a run.
-fn known_issue(plan: &Plan, attempt: &PlanAttempt) -> Option<String> {
-    let judgement = attempt.judged.as_ref().ok().filter(|it| it.is_only_crashed())?;
-    let names = known::explained(&known::track_record(), "", plan, judgement)?;
-    Some(Vec::from_iter(names).join(", "))
 }
