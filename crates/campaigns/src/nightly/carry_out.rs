@@ -224,8 +224,9 @@ impl Steps {
         let (history, proof) = (run.path().display().to_string(), folder.join("proof.jsonl"));
         let written = proof.display().to_string();
         let mut check = vec!["check".to_owned(), history.clone()];
-        // A proof is about one history.
-        let has_proof = judgement.parts.is_none();
+        // A proof is about one history, and has no values that expire.
+        let expires = Plan::read(&run.plan()).is_ok_and(|plan| plan.config.workload.has_ttl());
+        let has_proof = judgement.parts.is_none() && !expires;
         if has_proof {
             check.extend(["--proof".to_owned(), written.clone()]);
         }

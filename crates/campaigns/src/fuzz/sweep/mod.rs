@@ -14,7 +14,7 @@ mod tests;
 use super::{Fuzzing, Space, Tally, generate, print_report, regressions::Regressions};
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt, held::HeldCluster},
+    attempts::{Attempts, held::HeldCluster},
     bug_report,
     coverage::RunsCounted,
 };

@@ -238,9 +238,10 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
 }
 
 fn workload(load: &Load, space: &Space) -> WorkloadConfig {
+    let async_commit = load.async_commit && space.allows_async_commit_with(load.replica_read);
     let mut transactions = TransactionConfig {
-        async_commit: load.async_commit,
-        one_pc: load.async_commit,
+        async_commit,
+        one_pc: async_commit,
         read_staleness_ms: load.read_staleness_ms,
         gc: load.gc,
         ..TransactionConfig::default()
