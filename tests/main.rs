@@ -26,6 +26,7 @@ mod fuzz_targets;
 mod hardening;
 mod home;
 mod hostile;
+mod import_reports;
 mod imports;
 mod left_behind;
 mod lies;

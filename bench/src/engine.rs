@@ -31,7 +31,7 @@ pub fn in_memory(file: &Path, engine: Engine, repetitions: u32) -> Result<Measur
     // The whole history is kept in memory. The histories of the growth table are judged by `check`,
     // which settles operations while it reads.
     let mut collector = Collector::new();
-    histories::source::open(file, histories::ReadOptions::default())?.visit(|event| {
+    histories::source::stream(file, histories::ReadOptions::default())?.visit(|event| {
         collector
             .observe(event)
             .map_err(|reason| ReadError::Malformed { line: event.index + 2, reason })

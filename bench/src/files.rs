@@ -83,13 +83,13 @@ pub fn growth(
     Ok(())
 }
 
-fn check(program: &Path, file: &Path, counterexamples: &Path) -> Result<Whole, AnyError> {
+pub fn check(program: &Path, file: &Path, counterexamples: &Path) -> Result<Whole, AnyError> {
     let mut command = Command::new(program);
     command.arg("check").arg(file).arg("--counterexamples").arg(counterexamples);
     whole(&mut command)
 }
 
-fn medians(checks: &[Whole]) -> (f64, f64, u64) {
+pub fn medians(checks: &[Whole]) -> (f64, f64, u64) {
     let of = |what: fn(&Whole) -> f64| median(checks.iter().map(what).collect()).unwrap_or(0.0);
     let peak = checks.iter().map(|check| check.peak_bytes).max().unwrap_or(0);
     (of(|check| check.seconds), of(|check| check.processor_seconds), peak)

@@ -8,6 +8,7 @@ mod child;
 mod engine;
 mod files;
 mod generate;
+mod imports;
 mod simulated;
 mod table;
 mod transactions;
@@ -82,6 +83,21 @@ enum Command {
         #[command(flatten)]
         shape: generate::Shape,
     },
+    /// `jepsen-tikv check` on Jepsen's EDN, against the same number of operations in our format
+    Imports {
+        /// The program [default: jepsen-tikv beside this one]
+        #[arg(long)]
+        program: Option<PathBuf>,
+        /// Operations or transactions in each history
+        #[arg(long, default_value_t = 1_000_000)]
+        operations: u64,
+        /// Number of repetitions
+        #[arg(long, default_value_t = 3)]
+        repetitions: u32,
+        /// Write a history of this kind instead, to standard output
+        #[arg(long, value_enum, value_name = "KIND")]
+        write: Option<imports::Kind>,
+    },
     /// Small registers whose values repeat and many of whose answers are lost, beside Porcupine
     Simulated {
         /// The shapes of the histories
@@ -126,6 +142,12 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Growth { program, sizes, directory, repetitions, shape } => {
             files::growth(&program_or_sibling(program)?, &directory, &shape, &sizes, repetitions)
+        }
+        Command::Imports { program, operations, repetitions, write: None } => {
+            imports::print(&program_or_sibling(program)?, operations, repetitions)
+        }
+        Command::Imports { operations, write: Some(kind), .. } => {
+            Ok(imports::write(kind, operations, &mut BufWriter::new(std::io::stdout().lock()))?)
         }
         Command::Simulated { shapes } => simulated::print(&shapes),
         Command::Transactions { shape, repetitions, write: None } => {

@@ -34,7 +34,11 @@ pub fn check(history: &History, options: &Options) -> Verdict {
             verdict.reason = Some(found.sentence.clone());
             verdict.counterexample = Some(found);
         }
-        findings::findings(history, key)
+        let named = findings::findings(history, key);
+        match &verdict.counterexample {
+            Some(found) if named.is_empty() => findings::stale_reads_in(history, key, found),
+            _ => named,
+        }
     });
     let findings = explained.collect();
     let counted = history.counted.iter().cloned().chain(key_counts(history));

@@ -104,7 +104,16 @@ impl Collector {
 
     /// An empty history in which every key has this value at first.
     pub fn with_initial(value: Value) -> Self {
-        Self { initial: Some(value), ..Self::default() }
+        let mut collector = Self::default();
+        collector.history.transactions.start_at(&value);
+        Self { initial: Some(value), ..collector }
+    }
+
+    /// This history, with times that are only the order of its events if `lacks_times` is true.
+    #[must_use]
+    pub fn lacking_times(mut self, lacks_times: bool) -> Self {
+        self.history.lacks_times = lacks_times;
+        self
     }
 
     /// An empty history whose beginning is judged and forgotten on the way, whenever `held_min`
@@ -195,6 +204,9 @@ impl Collector {
                 if open.in_use {
                     return Err(MalformedReason::TwoOpenOperations(client));
                 }
+                if let OperationRef::Other(Operation::Transaction(request)) = operation {
+                    self.history.transactions.check_initial(request)?;
+                }
                 open.event = u32::try_from(event.index)
                     .map_err(|_| MalformedReason::Shape("more than 2^32 events".to_owned()))?;
                 open.in_use = true;
@@ -256,7 +268,8 @@ impl Collector {
         }
         if are_calls_due {
             let calls_min = CALLS_MIN.min(settling.held_min);
-            let quiet = quiet.saturating_sub(RECORDED_LATE_NS);
+            let late = if self.history.lacks_times { 1 } else { RECORDED_LATE_NS };
+            let quiet = quiet.saturating_sub(late);
             settling.held = self.history.settle(quiet, calls_min);
             settling.held_next = settling.held_min.max(2 * settling.held);
         }

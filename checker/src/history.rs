@@ -40,6 +40,8 @@ pub struct History {
     /// True if an event came later than settling allows for, so that the held calls are not the
     /// whole.
     pub(crate) is_late: bool,
+    /// True if times are only the order of the events, and so are not shown.
+    pub(crate) lacks_times: bool,
     /// The transactions, which are judged apart from all other operations.
     pub(crate) transactions: Recorded,
 }
@@ -53,6 +55,12 @@ impl History {
     /// A client's number in its file, by that in this history.
     pub fn client(&self, number: u32) -> i64 {
         number_in_file(self.clients[number as usize])
+    }
+
+    /// A duration followed by a space, or nothing if the history has no times.
+    pub(crate) fn lasting(&self, ns: u64) -> String {
+        let digits = if ns < 1_000_000 { 3 } else { 0 };
+        if self.lacks_times { String::new() } else { format!("{:.digits$} ms ", ns as f64 / 1e6) }
     }
 
     /// The values of a key, by their ids; the first, of id 0, is absence and empty here.

@@ -22,7 +22,7 @@ fn expected() -> BTreeMap<String, String> {
 }
 
 fn judged(path: &Path, engine: Engine) -> Result<Validity, ReadError> {
-    let source = source::open(path, ReadOptions::default())?;
+    let source = source::stream(path, ReadOptions::default())?;
     let mut collector = Collector::new();
     source.visit(|event| {
         let line = event.index;

@@ -4,7 +4,7 @@
 
 use histories::{
     Event, ReadError,
-    import::{read_edn, read_etcd, read_text_log, read_tipocket},
+    import::{read_edn, read_etcd, read_json, read_text_log, read_tipocket},
     order::EventOrder,
 };
 use libfuzzer_sys::fuzz_target;
@@ -23,4 +23,5 @@ fuzz_target!(|text: &str| {
     }
     is_well_formed(read_tipocket(text).events);
     is_well_formed(read_etcd(text).events);
+    is_well_formed(read_json(text, None).events);
 });

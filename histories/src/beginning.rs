@@ -4,18 +4,21 @@
 //! or the reason that it is no history. It reads on until the format is clear, however few bytes
 //! arrive at once, and however many lines a log has before its first event.
 
+use std::borrow::Cow;
 use std::io::{self, BufRead};
 
 use crate::compressed;
-use crate::error::ReadError;
-use crate::import::{Edn, EdnError, EdnReader, is_event_line};
+use crate::edn::{Dialect, EdnError, Parser};
+use crate::error::{ReadError, excerpt};
+use crate::import::text_log::is_event_line;
+use crate::limits::{EVENT_BYTES_MAX, Limit};
 use crate::peeked::Peeked;
 use crate::source::Format;
 
 /// The number of bytes read first.
 const FIRST_BYTES: usize = 64 << 10;
-/// A log without a sign of a history in this many bytes is none.
-const BYTES_MAX: usize = 256 << 20;
+/// The number of fields of a JSON object that are looked at.
+const FIELDS_MAX: usize = 1_000;
 
 /// The format of a history, and its layout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +47,8 @@ pub(crate) fn look(
     }
     loop {
         let is_all = hold(source, bytes)?;
-        let text = String::from_utf8_lossy(source.held());
+        let text = std::str::from_utf8(source.held());
+        let text = text.map_or_else(|_| String::from_utf8_lossy(source.held()), Cow::Borrowed);
         let text = text.trim_start();
         let recognised = match named {
             _ if text.is_empty() => Recognised::More,
@@ -62,9 +66,8 @@ pub(crate) fn look(
         match recognised {
             Recognised::Is(format, is_lines) => return Ok(Beginning { format, is_lines }),
             Recognised::Foreign(reason) => return Err(ReadError::Foreign { reason }),
-            _ if is_all || bytes >= BYTES_MAX => {
-                return Err(ReadError::Foreign { reason: nothing_found(text, named) });
-            }
+            _ if is_all => return Err(ReadError::Foreign { reason: nothing_found(text, named) }),
+            _ if bytes >= EVENT_BYTES_MAX => return Err(Limit::EventSize.at(1)),
             _ => bytes *= 2,
         }
     }
@@ -170,6 +173,11 @@ fn json(text: &str, is_all: bool) -> Recognised {
         _ => None,
     });
     let has = |names: &[&str]| names.iter().all(|name| first.fields.contains(name));
+    // Our own events without their header are not ordered by their lines, as Jepsen's are.
+    let is_ours = has(&["format"]) || has(&["index", "time", "key"]);
+    if first.end.is_some() && !is_ours && (has(&["type", "process"]) || has(&["type", "value"])) {
+        return Recognised::Is(Format::Json, true);
+    }
     let recognised = |format: Format, is_lines: bool| {
         let is_event = match (format, first.end) {
             (_, None) => true,
@@ -204,8 +212,8 @@ fn json(text: &str, is_all: bool) -> Recognised {
             "it holds etcd's watches: its operations.json is the history".to_owned(),
         ),
         (None, Some(_)) => Recognised::Foreign(format!(
-            "its JSON has the fields {}: neither history.jsonl nor operations of etcd or tipocket",
-            first.fields.join(", ")
+            "its JSON has the fields {}: neither history.jsonl nor events of Jepsen, etcd or tipocket",
+            excerpt(first.fields.join(", ").as_bytes())
         )),
         (None, None) => more,
     }
@@ -238,7 +246,9 @@ impl<'a> Object<'a> {
             }
             match byte {
                 b'"' => string_from = Some(at + 1),
-                b':' if depth == 1 => object.fields.push(last_string),
+                b':' if depth == 1 && object.fields.len() < FIELDS_MAX => {
+                    object.fields.push(last_string);
+                }
                 b'{' | b'[' => depth += 1,
                 b'}' | b']' => {
                     depth = depth.saturating_sub(1);
@@ -260,35 +270,36 @@ fn edn(text: &str, is_all: bool) -> Recognised {
     if !text.starts_with(['[', '(', '{', '#', ';']) {
         return Recognised::No;
     }
-    let mut reader = EdnReader::new(text);
-    let mut is_map = text.starts_with("{:");
-    let first = reader.peek().and_then(|next| match next {
-        Some('[' | '(') => {
-            reader.bracket();
-            match reader.peek()? {
-                None => Err(EdnError::Torn),
-                // An empty history.
-                Some(']' | ')') => Ok(None),
-                Some(next) => {
-                    is_map |= next == '{';
-                    reader.next().map(Some)
-                }
+    let mut parser = Parser::new(text.as_bytes(), Dialect::Edn);
+    let mut is_map = false;
+    // True for an event, false for an empty history or another map; `None` for any other value.
+    let mut first = || {
+        if matches!(parser.peek()?, Some(b'[' | b'(')) {
+            parser.bracket();
+            if matches!(parser.peek()?, Some(b']' | b')')) {
+                return Ok(Some(false));
             }
         }
-        Some(_) => reader.next().map(Some),
-        // Comments only.
-        None => Err(EdnError::Torn),
-    });
-    match first {
-        Err(EdnError::Torn) if !is_all => Recognised::More,
-        Ok(Some(map @ Edn::Map(_))) if map.get("process").is_some() => {
-            Recognised::Is(Format::Edn, true)
+        let is_enclosed = text[..parser.offset()].contains(['[', '(']);
+        if !parser.enter_map()? {
+            return parser.skip().map(|_| None);
         }
+        is_map = is_enclosed || parser.rest().starts_with(b":");
+        let mut is_event = false;
+        while let Some(name) = parser.field()? {
+            let is_type = matches!(parser.skip()?, b":invoke" | b":ok" | b":fail" | b":info");
+            is_event |= name == b"process" || name == b"type" && is_type;
+        }
+        Ok(Some(is_event))
+    };
+    match first() {
+        Err(EdnError::Torn) if !is_all => Recognised::More,
+        Ok(Some(true)) => Recognised::Is(Format::Edn, true),
         // The reader of EDN reports these errors with their line.
-        Ok(None | Some(Edn::Map(_))) | Err(EdnError::TooDeep | EdnError::Torn) => {
+        Ok(Some(false)) | Err(EdnError::Exceeds(_) | EdnError::Torn) => {
             Recognised::Perhaps(Format::Edn, true)
         }
         Err(EdnError::Unexpected(_)) if is_map => Recognised::Perhaps(Format::Edn, true),
-        Ok(Some(_)) | Err(EdnError::Unexpected(_)) => Recognised::No,
+        Ok(None) | Err(EdnError::Unexpected(_)) => Recognised::No,
     }
 }

@@ -180,7 +180,25 @@ impl Answer {
     }
 }
 
-impl OperationRef<'_> {
+impl<'a> OperationRef<'a> {
+    /// The key of an operation on one key.
+    pub(crate) fn key(&self) -> Option<&'a [u8]> {
+        match *self {
+            Self::Get { key }
+            | Self::Put { key, .. }
+            | Self::Delete { key }
+            | Self::Cas { key, .. } => Some(key),
+            Self::Other(Operation::Put { key, .. }) => Some(key),
+            Self::Other(_) => None,
+        }
+    }
+
+    /// The operation's name and key, for an error message.
+    pub(crate) fn described(&self) -> String {
+        let key = self.key().map(|key| format!(" of \"{}\"", crate::error::excerpt(key)));
+        format!("{}{}", self.name(), key.unwrap_or_default())
+    }
+
     /// Returns true if the operation cannot change anything.
     pub fn is_read(&self) -> bool {
         match self {

@@ -14,13 +14,16 @@ use crate::error::ReadError;
 use crate::peeked::Peeked;
 
 const BUFFER_BYTES: usize = 1 << 20;
+/// The uncompressed bytes after an error that are searched for damage.
+const SEARCHED_BYTES_MAX: u64 = 1 << 30;
 /// The number of bytes that identify every kind but tar.
-const MAGIC_BYTES: usize = 6;
+const MAGIC_BYTES: usize = 7;
 /// The offset of the bytes that identify tar.
 const TAR_MAGIC_AT: usize = 257;
 
 /// Kinds that are refused: their first bytes, and advice to the user.
-const FOREIGN: [(&[u8], &str); 6] = [
+const FOREIGN: [(&[u8], &str); 7] = [
+    (b"JEPSEN\0", "Jepsen's binary test.jepsen: check history.edn in the same directory instead"),
     (b"PK\x03\x04", "a zip archive: unpack it and name what is in it"),
     (b"BZh", "compressed with bzip2: uncompress it with bunzip2"),
     (b"\xfd7zXZ\0", "compressed with xz: uncompress it with unxz"),
@@ -76,7 +79,7 @@ pub(crate) fn archive(bytes: &[u8]) -> Option<&'static str> {
 /// Returns the cause of an error in uncompressed bytes: damage of the compressed file if there is
 /// any behind them, the error itself otherwise. A checksum comes after the bytes that it is about.
 pub(crate) fn cause(error: ReadError, rest: &mut impl Read) -> ReadError {
-    match io::copy(rest, &mut io::sink()) {
+    match io::copy(&mut rest.take(SEARCHED_BYTES_MAX), &mut io::sink()) {
         Err(damage) if damage.kind() == io::ErrorKind::InvalidData => damage.into(),
         _ => error,
     }

@@ -53,21 +53,50 @@ pub enum ReadError {
     },
 }
 
+/// The characters of the input that an error quotes at once.
+const EXCERPT_MAX: usize = 80;
+/// The characters of a whole message. Those of `serde_json` quote their input in full.
+const MESSAGE_MAX: usize = 360;
+
+/// The beginning of a part of the input, on one line.
+pub(crate) fn excerpt(text: &[u8]) -> String {
+    let start = String::from_utf8_lossy(&text[..text.len().min(4 * EXCERPT_MAX + 1)]);
+    let mut characters = start.chars().map(|it| if it.is_ascii_whitespace() { ' ' } else { it });
+    let excerpt: String = characters.by_ref().take(EXCERPT_MAX).collect();
+    if characters.next().is_some() { excerpt + "…" } else { excerpt }
+}
+
+/// A message without its middle, if it is long.
+fn shortened(error: &ReadError) -> String {
+    let message = error.to_string();
+    let starts = || message.char_indices().map(|(at, _)| at);
+    match (starts().nth(MESSAGE_MAX / 2), starts().nth_back(MESSAGE_MAX / 2)) {
+        (Some(head), Some(tail)) if head < tail => {
+            format!("{}…{}", &message[..head], &message[tail..])
+        }
+        _ => message,
+    }
+}
+
 impl ReadError {
+    pub(crate) fn shape(line: u64, reason: String) -> Self {
+        Self::Malformed { line, reason: MalformedReason::Shape(reason) }
+    }
+
     /// The error with the file that it is about. Of a history in several segments this is the
     /// segment, and the line is counted there.
     pub fn in_history(&self, history: &Path) -> String {
         let (Self::TornTail { line } | Self::Malformed { line, .. }) = self else {
-            return format!("{}: {self}", history.display());
+            return format!("{}: {}", history.display(), shortened(self));
         };
         let Some((segment, line)) = segments::place_of_line(history, *line) else {
-            return format!("{}: {self}", history.display());
+            return format!("{}: {}", history.display(), shortened(self));
         };
         let there = match self {
             Self::Malformed { reason, .. } => Self::Malformed { line, reason: reason.clone() },
             _ => Self::TornTail { line },
         };
-        format!("{}: {there}", segment.display())
+        format!("{}: {}", segment.display(), shortened(&there))
     }
 }
 

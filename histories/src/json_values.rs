@@ -1,98 +1,52 @@
 //! A sequence of JSON values, on a line each or over several, or as one array.
 //!
-//! In: text. Out: each value's text and the line that it begins on. The meaning of the values is
-//! left to the caller.
+//! In: a source. Out: each value's text and the line that it begins on. The meaning of the values
+//! is left to the caller.
 
 use serde::Deserialize;
-use serde_json::value::RawValue;
 
-use crate::error::{MalformedReason, ReadError};
+use crate::edn::{Dialect, Forms};
+use crate::error::ReadError;
 use crate::json_numbers::quoted_as_written;
+use crate::limits::{Limit, has_too_many_elements};
+use crate::window::Window;
 
 /// A value as it is written, and the line that it begins on.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct JsonValue<'a> {
-    pub(crate) text: &'a str,
+    pub(crate) text: &'a [u8],
     pub(crate) line: u64,
 }
 
 impl<'a> JsonValue<'a> {
-    /// Parses the value; `what` names it in the refusal.
+    /// Parses the value; `what` names it in the error.
     pub(crate) fn parse<T: Deserialize<'a>>(self, what: &str) -> Result<T, ReadError> {
-        serde_json::from_str(self.text).map_err(|error| match refusal(self.line, what, &error) {
-            ReadError::Malformed { line, reason: MalformedReason::Shape(reason) } => {
-                let reason = quoted_as_written(&reason, self.text.as_bytes());
-                ReadError::Malformed { line, reason: MalformedReason::Shape(reason) }
-            }
-            refused => refused,
+        if has_too_many_elements(self.text) {
+            return Err(Limit::Elements.at(self.line));
+        }
+        serde_json::from_slice(self.text).map_err(|error| {
+            let line = self.line + (error.line() as u64).saturating_sub(1);
+            let reason = quoted_as_written(&error.to_string(), self.text);
+            let reason = reason.split(" at line ").next().unwrap_or_default();
+            ReadError::shape(line, format!("{what}: {reason}"))
         })
     }
 }
 
-/// The values of a text, and the error that ends them, if any.
-pub(crate) fn json_values(text: &str) -> (Vec<JsonValue<'_>>, Option<ReadError>) {
-    let mut lines = Lines { text, at: 0, line: 1 };
-    let mut values = Vec::new();
-    let mut push = |raw: &RawValue, lines: &mut Lines<'_>| {
-        let begin = raw.get().as_ptr() as usize - text.as_ptr() as usize;
-        let text = &text[begin..begin + raw.get().len()];
-        values.push(JsonValue { text, line: lines.of(begin) });
-    };
-    if text.trim_start().starts_with('[') {
-        return match serde_json::from_str::<Vec<&RawValue>>(text) {
-            Ok(array) => {
-                for raw in array {
-                    push(raw, &mut lines);
-                }
-                (values, None)
-            }
-            Err(error) => (values, Some(refusal(1, "no array of JSON objects", &error))),
-        };
-    }
-    let mut stream = serde_json::Deserializer::from_str(text).into_iter::<&RawValue>();
-    loop {
-        let before = stream.byte_offset();
-        match stream.next() {
-            Some(Ok(raw)) => push(raw, &mut lines),
-            Some(Err(error)) => {
-                let begin = text.len() - text[before..].trim_start().len();
-                let line = lines.of(begin);
-                let refused = if error.is_eof() {
-                    ReadError::TornTail { line }
-                } else {
-                    refusal(1, "no JSON", &error)
-                };
-                return (values, Some(refused));
-            }
-            None => return (values, None),
-        }
-    }
-}
+/// Streams the values of a source.
+pub(crate) struct JsonValues<'a>(pub(crate) Forms<'a>);
 
-/// The refusal of a text that begins on this line.
-fn refusal(line: u64, what: &str, error: &serde_json::Error) -> ReadError {
-    let line = line + (error.line() as u64).saturating_sub(1);
-    if error.is_eof() {
-        return ReadError::TornTail { line };
+impl<'a> JsonValues<'a> {
+    pub(crate) fn new(window: Window<'a>) -> Self {
+        Self(Forms::new(window, Dialect::Json))
     }
-    let reason = error.to_string();
-    let reason = reason.split(" at line ").next().unwrap_or_default();
-    ReadError::Malformed { line, reason: MalformedReason::Shape(format!("{what}: {reason}")) }
-}
 
-/// Counts lines up to offsets that grow.
-struct Lines<'a> {
-    text: &'a str,
-    at: usize,
-    line: u64,
-}
-
-impl Lines<'_> {
-    fn of(&mut self, offset: usize) -> u64 {
-        let between = &self.text.as_bytes()[self.at..offset];
-        self.line += memchr::memchr_iter(b'\n', between).count() as u64;
-        self.at = offset;
-        self.line
+    /// Passes the next value to a function; `None` at the end.
+    pub(crate) fn next<T>(
+        &mut self,
+        mut take: impl FnMut(JsonValue<'_>) -> Result<T, ReadError>,
+    ) -> Result<Option<T>, ReadError> {
+        self.0.next(|parser, line| Ok(take(JsonValue { text: parser.skip()?, line })))?.transpose()
     }
 }
 
@@ -100,10 +54,25 @@ impl Lines<'_> {
 mod tests {
     use super::*;
 
+    fn json_values(text: &str) -> (Vec<(u64, &str)>, Option<ReadError>) {
+        let mut source = JsonValues::new(Window::new(text.as_bytes()));
+        let mut values = Vec::new();
+        loop {
+            let next = source.next(|value| {
+                let start = memchr::memmem::find(text.as_bytes(), value.text).expect("its text");
+                Ok((value.line, &text[start..start + value.text.len()]))
+            });
+            match next {
+                Ok(Some(value)) => values.push(value),
+                end => return (values, end.err()),
+            }
+        }
+    }
+
     fn lines(text: &str) -> Vec<(u64, &str)> {
         let (values, first_error) = json_values(text);
         assert!(first_error.is_none(), "{first_error:?}");
-        values.into_iter().map(|value| (value.line, value.text)).collect()
+        values
     }
 
     #[test]

@@ -17,6 +17,7 @@ pub mod borrowed;
 pub mod cluster_sample;
 mod compressed;
 mod deprecated;
+mod edn;
 pub mod error;
 pub mod event;
 pub mod export;
@@ -26,6 +27,7 @@ pub mod import;
 pub mod json_numbers;
 mod json_values;
 pub mod jsonl;
+mod limits;
 pub mod log_fields;
 pub mod open_operation;
 pub mod operation;
@@ -37,6 +39,7 @@ mod shard;
 pub mod source;
 mod torn_end;
 pub mod transaction;
+mod window;
 
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]

@@ -115,8 +115,8 @@ impl EventOrder {
                 }
                 Err(MalformedReason::OtherOperation {
                     client: *client,
-                    returned: operation.name().to_owned(),
-                    open: open.name().to_owned(),
+                    returned: operation.borrowed().described(),
+                    open: open.described(),
                 })
             }
             (Process::Nemesis, What::FaultInvoke(_) | What::FaultComplete(_)) => {

@@ -1,5 +1,5 @@
-//! Opens a history in any format that we read: our own, streamed; those of Jepsen, tipocket and
-//! etcd, read whole.
+//! Opens a history in any format that we read: our own, and those of Jepsen, tipocket and etcd.
+//! All but etcd's can be streamed.
 //!
 //! In: a path, and the user's options. Out: a [`Source`]: the header, then every event, once.
 
@@ -10,16 +10,19 @@ use std::path::{Path, PathBuf};
 use crate::beginning::{self, Beginning};
 use crate::borrowed::EventRef;
 use crate::compressed;
+use crate::edn::Dialect;
 use crate::error::ReadError;
 use crate::event::{Event, Header};
 use crate::folder::{self, Holds};
 use crate::import::{
-    self, FilePosition, Imported, read_edn, read_etcd, read_etcd_files, read_text_log,
-    read_tipocket,
+    self, FilePosition, FilePositions, Imported, Importer, edn_history, read_etcd, read_etcd_files,
+    text_log, tipocket,
 };
-use crate::jsonl::{self, Position, Reader};
+use crate::jsonl::{self, Position, Reader, ValueReader};
+use crate::limits::{ETCD_BYTES_MAX, Limit, MemoryGuard};
 use crate::operation::Value;
 use crate::peeked::Peeked;
+use crate::window::Window;
 
 /// The formats that are read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,6 +37,8 @@ pub enum Format {
     Tipocket,
     /// Operations of etcd's robustness tests, `operations.json`.
     Etcd,
+    /// Jepsen's events in JSON, as elle-cli reads them.
+    Json,
 }
 
 impl Format {
@@ -41,7 +46,7 @@ impl Format {
     /// absence.
     pub fn value(self, text: &str) -> Option<Value> {
         match self {
-            Self::Edn | Self::Log => import::value_of(text),
+            Self::Edn | Self::Log | Self::Json => import::value_of(text),
             Self::Jsonl | Self::Tipocket | Self::Etcd => Some(text.as_bytes().to_vec()),
         }
     }
@@ -56,9 +61,6 @@ pub struct ReadOptions {
     pub independent: Option<bool>,
 }
 
-/// Imported histories are held in memory; the history of a day's run is a hundredth of this.
-const IMPORTED_BYTES_MAX: u64 = 1 << 30;
-
 /// An opened history.
 pub struct Source {
     /// The header's free fields. The header of an imported history lists the parts left out as
@@ -68,13 +70,16 @@ pub struct Source {
     pub format: Format,
     /// The position up to which the file is read.
     pub position: Position,
-    /// The place in the file of the event of each index; of an imported history only.
+    /// The place in the file of the event of each index; of an imported history that is read whole.
+    /// [`Self::visit_with_positions`] finds those of a streamed one.
     pub places: Vec<FilePosition>,
     events: Events,
 }
 
 enum Events {
     Streamed(Reader<Box<dyn BufRead + Send>>),
+    Values(ValueReader),
+    Imported(Box<Importer<'static>>),
     Read(Vec<Result<Event, ReadError>>),
 }
 
@@ -88,9 +93,47 @@ impl Source {
     ) -> Result<(), E> {
         match self.events {
             Events::Streamed(reader) => reader.visit(listener),
+            Events::Values(reader) => reader.visit(listener),
+            Events::Imported(importer) => importer.visit(None, listener),
             Events::Read(events) => {
                 events.into_iter().try_for_each(|event| listener(event?.borrowed()))
             }
+        }
+    }
+
+    /// Like [`Self::visit`], and returns the positions of an imported history's invocations.
+    pub fn visit_with_positions<E: From<ReadError> + Send>(
+        mut self,
+        listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
+    ) -> Result<FilePositions, E> {
+        let mut positions = FilePositions::listed(std::mem::take(&mut self.places));
+        match self.events {
+            Events::Imported(importer) => importer.visit(Some(&mut positions), listener)?,
+            _ => self.visit(listener)?,
+        }
+        Ok(positions)
+    }
+
+    /// Returns true if this is a streamed import whose times are only the order of its lines.
+    pub fn lacks_times(&self) -> bool {
+        matches!(&self.events, Events::Imported(importer) if !importer.has_times())
+    }
+
+    /// Returns the value that the user's text for the initial state stands for; `None` for absence.
+    pub fn initial(&mut self, text: &str) -> Option<Value> {
+        match &mut self.events {
+            Events::Imported(importer) if self.format != Format::Tipocket => importer.initial(text),
+            _ => self.format.value(text),
+        }
+    }
+
+    /// Reads an import into memory, which fills [`Self::places`].
+    fn read_imports(self) -> Self {
+        match self.events {
+            Events::Imported(importer) => {
+                Self::imported(self.format, self.position, importer.collect())
+            }
+            _ => self,
         }
     }
 
@@ -112,7 +155,7 @@ pub fn is_history_folder(folder: &Path) -> bool {
 /// Opens a history that the user names. This is a file of any kind, plain or compressed with zstd
 /// or gzip, a folder of Jepsen or etcd, or `-` for standard input. The format is detected from the
 /// file's beginning unless it is given.
-pub fn open(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
+pub fn stream(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
     if path.is_dir() {
         return open_folder(path, options);
     }
@@ -121,11 +164,21 @@ pub fn open(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
 
 /// Opens a history in a run directory, which may be somebody else's: a plain file, see
 /// [`crate::plain_file`].
-pub fn open_found(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
+pub fn stream_found(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
     if path.is_dir() {
         return open_folder(path, options);
     }
     opened(path, jsonl::open_found(path)?, options)
+}
+
+/// Like [`stream`], but reads the history of another project into memory.
+pub fn open(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
+    stream(path, options).map(Source::read_imports)
+}
+
+/// Like [`stream_found`], but reads the history of another project into memory.
+pub fn open_found(path: &Path, options: ReadOptions) -> Result<Source, ReadError> {
+    stream_found(path, options).map(Source::read_imports)
 }
 
 fn opened(
@@ -133,34 +186,36 @@ fn opened(
     (bytes, position): (Box<dyn BufRead + Send>, Position),
     options: ReadOptions,
 ) -> Result<Source, ReadError> {
-    let mut bytes = Peeked::new(bytes);
+    let mut bytes = Peeked::new(Box::new(MemoryGuard::new(bytes)) as Box<dyn BufRead + Send>);
     let detected = beginning::look(&mut bytes, options.format).map_err(|error| {
         if position.is_compressed() { compressed::cause(error, &mut bytes) } else { error }
     });
     let Beginning { format, is_lines } = detected?;
-    if format == Format::Jsonl {
-        return open_jsonl(bytes, is_lines, position);
-    }
-    let text = text(bytes)?;
-    // Imported files are small, so the events are made at once and the text is freed.
-    let imported = match format {
-        Format::Edn => read_edn(&text, options.independent),
-        Format::Tipocket => read_tipocket(&text),
-        Format::Etcd => match folder::report_around(path) {
-            Some(report) => {
-                return Err(ReadError::Foreign {
-                    reason: format!(
-                        "it is what one of several clients saw, and without the others it cannot be judged: name the \
-                         folder {}",
-                        report.display()
-                    ),
-                });
-            }
-            None => read_etcd(&text),
-        },
-        Format::Log | Format::Jsonl => read_text_log(&text, options.independent),
+    let mut importer = match format {
+        Format::Jsonl => return open_jsonl(bytes, is_lines, position),
+        Format::Etcd => return open_etcd(path, bytes, position),
+        Format::Edn => edn_history::importer(Window::new(bytes), Dialect::Edn, options.independent),
+        Format::Json => {
+            edn_history::importer(Window::new(bytes), Dialect::Json, options.independent)
+        }
+        Format::Log => text_log::importer(Window::new(bytes), options.independent),
+        Format::Tipocket => tipocket::importer(Window::new(bytes)),
     };
-    Ok(Source::imported(format, position, imported))
+    importer.is_compressed = position.is_compressed();
+    let events = Events::Imported(Box::new(importer));
+    Ok(Source { header: Header::default(), format, position, places: Vec::new(), events })
+}
+
+fn open_etcd(path: &Path, bytes: impl Read, position: Position) -> Result<Source, ReadError> {
+    if let Some(report) = folder::report_around(path) {
+        return Err(ReadError::Foreign {
+            reason: format!(
+                "it has the operations of one client, which cannot be checked without the others: name the folder {}",
+                report.display()
+            ),
+        });
+    }
+    Ok(Source::imported(Format::Etcd, position, read_etcd(&text(bytes, ETCD_BYTES_MAX)?)))
 }
 
 fn open_jsonl(
@@ -170,8 +225,8 @@ fn open_jsonl(
 ) -> Result<Source, ReadError> {
     let format = Format::Jsonl;
     if !is_lines {
-        let (header, events) = jsonl::read_values(&text(bytes)?)?;
-        let events = Events::Read(events);
+        let (header, reader) = ValueReader::new(Window::new(bytes), position.is_compressed())?;
+        let events = Events::Values(reader);
         return Ok(Source { header, format, position, places: Vec::new(), events });
     }
     let held = bytes.held();
@@ -185,16 +240,12 @@ fn open_jsonl(
     Ok(Source { header, format, position, places: Vec::new(), events })
 }
 
-fn text(bytes: impl Read) -> Result<String, ReadError> {
+/// Reads a file of etcd, which may have this many bytes.
+fn text(bytes: impl Read, room: u64) -> Result<String, ReadError> {
     let mut text = Vec::new();
-    let mut bytes = bytes.take(IMPORTED_BYTES_MAX + 1);
-    bytes.read_to_end(&mut text)?;
-    if text.len() as u64 > IMPORTED_BYTES_MAX {
-        return Err(ReadError::Foreign {
-            reason: format!(
-                "it holds more than {IMPORTED_BYTES_MAX} bytes; histories of other projects are read whole"
-            ),
-        });
+    MemoryGuard::new(bytes).take(room + 1).read_to_end(&mut text)?;
+    if text.len() as u64 > room {
+        return Err(Limit::Etcd.at(memchr::memchr_iter(b'\n', &text).count() as u64 + 1));
     }
     String::from_utf8(text).map_err(|error| {
         let read = error.utf8_error().valid_up_to();
@@ -206,7 +257,7 @@ fn text(bytes: impl Read) -> Result<String, ReadError> {
 /// Opens the history in a folder of Jepsen or etcd.
 fn open_folder(folder: &Path, options: ReadOptions) -> Result<Source, ReadError> {
     match folder::history_in(folder)? {
-        Holds::One(file) => open_found(&file, options),
+        Holds::One(file) => stream_found(&file, options),
         Holds::Clients(files) => open_clients(folder, &files),
         Holds::Nothing => Err(ReadError::Foreign {
             reason: "the folder holds neither history.jsonl, nor history.edn, history.txt or jepsen.log of Jepsen, \
@@ -219,7 +270,7 @@ fn open_folder(folder: &Path, options: ReadOptions) -> Result<Source, ReadError>
 /// Opens the files of several clients as one history.
 fn open_clients(folder: &Path, files: &[PathBuf]) -> Result<Source, ReadError> {
     let mut texts = Vec::new();
-    let mut position = Position::default();
+    let (mut position, mut room) = (Position::default(), ETCD_BYTES_MAX);
     for file in files {
         let (bytes, read) = jsonl::open_found(file)?;
         let name = file.strip_prefix(folder).unwrap_or(file).display().to_string();
@@ -232,7 +283,9 @@ fn open_clients(folder: &Path, files: &[PathBuf]) -> Result<Source, ReadError> {
         }
         let named = |error| ReadError::Foreign { reason: format!("{name}: {error}") };
         beginning::look(&mut bytes, Some(Format::Etcd)).map_err(named)?;
-        texts.push((Some(name), text(bytes)?));
+        let text = text(bytes, room)?;
+        room -= text.len() as u64;
+        texts.push((Some(name), text));
         position = read;
     }
     let texts: Vec<_> = texts.iter().map(|(name, text)| (name.clone(), text.as_str())).collect();

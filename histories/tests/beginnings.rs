@@ -17,7 +17,7 @@ fn imported() -> Vec<PathBuf> {
 /// The events, or why there are none, in words.
 fn read(path: &Path) -> Result<Vec<Event>, ReadError> {
     let mut events = Vec::new();
-    source::open(path, ReadOptions::default())?.visit(|event| {
+    source::stream(path, ReadOptions::default())?.visit(|event| {
         events.push(Event {
             index: event.index,
             time_ns: event.time_ns,
@@ -123,7 +123,7 @@ fn a_refusal_names_the_cause() {
         ([b"\xfe\xff".to_vec(), big_endian.clone()].concat(), "UTF-16"),
         (big_endian, "UTF-16"),
         (b"{:process 0 \0".to_vec(), "binary data"),
-        (b"{:process \xff\xff}".to_vec(), "line 1 is not UTF-8"),
+        (b"{\"Input\":1,\"Call\":\"\xff\"}".to_vec(), "line 1 is not UTF-8"),
         (b"PK\x03\x04........".to_vec(), "zip archive"),
         (b"BZh9........".to_vec(), "bzip2"),
         (tar(history.as_bytes()), "tar archive"),

@@ -82,7 +82,6 @@ fn what_has_two_meanings_is_refused() {
     for (text, named) in [
         (txn(0, "[[:append 1 1] [:w 2 1]]"), "both lists (append) and single values (w)"),
         (txn(0, "[[:r 1 [1]] [:w 2 1]]"), "both lists (append) and single values (w)"),
-        (txn(0, "[[:w 1 1]]") + &txn(1, "[[:w 1 \"1\"]]"), "make them of one kind"),
         (
             txn(0, "[[:w 1 1]]") + &invoked(1, "read", "nil"),
             "a read beside the transaction on line 1",

@@ -5,7 +5,7 @@
 
 use histories::{
     Event, ReadError, ReadOptions,
-    import::{read_edn, read_etcd, read_text_log, read_tipocket},
+    import::{read_edn, read_etcd, read_json, read_text_log, read_tipocket},
     order::EventOrder,
     source,
 };
@@ -87,13 +87,14 @@ proptest! {
         }
         for independent in [None, Some(true), Some(false)] {
             is_well_formed(read_edn(&text, independent).events);
+            is_well_formed(read_json(&text, independent).events);
             is_well_formed(read_text_log(&text, independent).events);
         }
         is_well_formed(read_tipocket(&text).events);
         is_well_formed(read_etcd(&text).events);
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), &text).expect("written");
-        let Ok(source) = source::open(file.path(), ReadOptions::default()) else { return Ok(()) };
+        let Ok(source) = source::stream(file.path(), ReadOptions::default()) else { return Ok(()) };
         let _ = source.visit(|_| Ok::<(), ReadError>(()));
     }
 }

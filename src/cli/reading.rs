@@ -34,6 +34,8 @@ pub enum FormatName {
     Tipocket,
     /// Operations of etcd's robustness tests (operations.json)
     Etcd,
+    /// Jepsen's events in JSON, as elle-cli reads them
+    Json,
 }
 
 impl ReadArgs {
@@ -45,6 +47,7 @@ impl ReadArgs {
             FormatName::Log => Format::Log,
             FormatName::Tipocket => Format::Tipocket,
             FormatName::Etcd => Format::Etcd,
+            FormatName::Json => Format::Json,
         });
         ReadOptions { format, independent: self.independent }
     }

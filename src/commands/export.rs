@@ -62,8 +62,11 @@ fn is_parquet(extension: &OsStr) -> bool {
 
 #[cfg(feature = "parquet")]
 fn parquet(args: &ExportArgs, history: &Path, file: &Path) -> Result<Exit, Failure> {
-    let open =
-        if args.history.is_dir() { histories::source::open_found } else { histories::source::open };
+    let open = if args.history.is_dir() {
+        histories::source::stream_found
+    } else {
+        histories::source::stream
+    };
     let source = open(history, args.reading.options());
     let rows = super::parquet_file::write(
         source.map_err(|error| judge::unreadable(history, &error))?,
@@ -109,7 +112,7 @@ fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
 fn read(path: &Path, options: ReadOptions, named: bool) -> Result<(Keys, Option<String>), Failure> {
     let refused = |error: ReadError| judge::unreadable(path, &error);
     let (mut splitter, mut transactions) = (Splitter::default(), elle::ElleText::default());
-    let open = if named { histories::source::open } else { histories::source::open_found };
+    let open = if named { histories::source::stream } else { histories::source::stream_found };
     let source = open(path, options).map_err(refused)?;
     let visited = source.visit(|event| {
         splitter.observe(event);

@@ -22,7 +22,7 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
         Failure::new(Exit::NoInput, format!("cannot read {}: {error}", path.display()))
     };
     let mut calls = Calls::default();
-    source::open(&history, ReadOptions::default())
+    source::stream(&history, ReadOptions::default())
         .and_then(|source| {
             source.visit(|event| {
                 calls.push(event);

@@ -30,7 +30,6 @@ use crate::key_history::KeyHistory;
 use crate::options::{Budget, Engine};
 use crate::padding::unpadded;
 use crate::verdict::{Counterexample, DecidedBy, Explained};
-pub(crate) use sentence::lasting;
 
 /// Finds a counterexample in a key that is not linearizable, which took `explored` configurations
 /// to find out. A part that a search cannot decide within a few times that work counts as
@@ -123,6 +122,10 @@ impl<'a> Names<'a> {
                 let value = unpadded(&text);
                 let cut: String = value.chars().take(SHOWN_CHARACTERS_MAX).collect();
                 let more = if cut.len() < value.len() { "…" } else { "" };
+                // Imports quote a string that would otherwise look like a number.
+                if value.len() > 1 && value.starts_with('"') && value.ends_with('"') {
+                    return format!("the string {cut}{more}");
+                }
                 format!("\"{cut}{more}\"")
             }
         }

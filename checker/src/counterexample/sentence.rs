@@ -127,24 +127,24 @@ fn stale(
         && value(old_first) == value(read)
         && value(new_first) == value(new_last);
     let (replaced, invoked) = (calls[new_first].finish, calls[read].invoke);
-    let ago = lasting(invoked.saturating_sub(replaced));
+    let ago = names.history.lasting(invoked.saturating_sub(replaced));
     let (read_text, writer) = (long(&calls[read], names), long(&calls[new_last], names));
     let (seen, new) = (value(read), value(new_first));
     is_write_and_read.then(|| match (seen, new) {
         // A call that could have removed the value would be among the operations.
         (ABSENT, _) => format!(
-            "{read_text} found nothing, though {} was there {ago} before that was invoked, and nothing can have \
+            "{read_text} found nothing, though {} was there {ago}before that was invoked, and nothing can have \
              removed it since: {writer}",
             names.value(new)
         ),
         (_, ABSENT) => format!(
-            "{read_text} observed {}, though that had been removed {ago} before that was invoked: {writer} \
+            "{read_text} observed {}, though that had been removed {ago}before that was invoked: {writer} \
              began after {} had returned",
             names.value(seen),
             long(&calls[old_first], names)
         ),
         _ => format!(
-            "{read_text} observed {}, though {} had replaced it {ago} before that was invoked: {writer} began \
+            "{read_text} observed {}, though {} had replaced it {ago}before that was invoked: {writer} began \
              after {} had returned",
             names.value(seen),
             names.value(new),
@@ -170,14 +170,12 @@ fn core_value(calls: &[Call], first: usize, last: usize, names: &Names<'_>) -> S
     }
 }
 
-/// A length of time in milliseconds, and finer if it is shorter than one.
-pub(crate) fn lasting(ns: u64) -> String {
-    let digits = if ns < 1_000_000 { 3 } else { 0 };
-    format!("{:.digits$} ms", ns as f64 / 1e6)
-}
-
 /// A call with its client and times. The times are in milliseconds, unless both would look alike.
 pub(super) fn long(call: &Call, names: &Names<'_>) -> String {
+    if names.history.lacks_times {
+        let outcome = if call.is_unknown() { ", never answered" } else { "" };
+        return format!("{} ({}{outcome})", label(call, names), names.caller(call));
+    }
     let seconds = |time: u64| time.saturating_sub(1) as f64 / 1e9;
     let is_short = !call.is_unknown() && call.finish.saturating_sub(call.invoke) < 1_000_000;
     let digits = if is_short { 6 } else { 3 };

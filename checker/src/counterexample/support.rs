@@ -14,10 +14,10 @@
 //! had returned, or if some write of known outcome in the part lies between the two: invoked after
 //! it, and ended before the observer.
 
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-use crate::call::{ABSENT, ANYTHING, Call, PRESENT, UNLIKE, ValueId};
+use crate::call::{ABSENT, ANYTHING, Call, NEVER, PRESENT, UNLIKE, ValueId};
 use crate::presence::Latest;
 
 /// Returns the calls of the part that have the writes they need. Both lists are in the order of
@@ -31,9 +31,12 @@ pub(super) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
                 .map(|call| (call.finish, call.invoke)),
         );
         let length = part.len();
-        let written = written(&part);
+        let first_written = first_written(&part);
         part.retain(|call| {
-            let is_orphan = lacking.has_writer(call) && !written.contains(&call.expects);
+            // With only a later write of its value, a stale read would look like one of the future.
+            let by = if lacking.last(call).is_some() { call.finish } else { NEVER };
+            let is_written = first_written.get(&call.expects).is_some_and(|invoke| *invoke <= by);
+            let is_orphan = lacking.has_writer(call) && !is_written;
             let last_between = between.among(|finish| finish < call.invoke).unwrap_or(0);
             !is_orphan && lacking.last(call).is_none_or(|finish| finish < last_between)
         });
@@ -43,8 +46,13 @@ pub(super) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
     }
 }
 
-fn written(part: &[Call]) -> HashSet<ValueId, FxBuildHasher> {
-    part.iter().filter(|call| !call.is_read()).map(|call| call.writes).collect()
+/// The invocation of the first write of each value.
+fn first_written(part: &[Call]) -> HashMap<ValueId, u64, FxBuildHasher> {
+    part.iter()
+        .rev()
+        .filter(|call| !call.is_read())
+        .map(|call| (call.writes, call.invoke))
+        .collect()
 }
 
 /// The writes that a part lacks: their returns by their invocations.

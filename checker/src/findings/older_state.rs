@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use super::changes::{Change, is_only_writer};
 use super::search::{Search, observes};
 use crate::call::{ABSENT, Call, PRESENT, ValueId};
-use crate::counterexample::lasting;
 use crate::verdict::{Finding, FindingKind, FindingRole, OlderState};
 
 /// The newer values by which a read of older state is named.
@@ -90,9 +89,9 @@ impl<'a> Search<'a> {
         let change = if kind == FindingKind::LostWrite { newer.last } else { newer.first };
         let stale_by_ns = read.invoke - change.there;
         let sentence = format!(
-            "{}: it had been replaced {} before by {}, {}",
+            "{}: it had been replaced {}before by {}, {}",
             self.names.long(read),
-            lasting(stale_by_ns),
+            self.history.lasting(stale_by_ns),
             self.names.long(change.writer),
             fate(seen)
         );
@@ -108,7 +107,8 @@ impl<'a> Search<'a> {
         for (role, call) in others {
             finding.participants.extend(call.map(|call| self.participant(role, call)));
         }
-        Some(Finding { stale_by_ns: Some(stale_by_ns), older_state: Some(seen), ..finding })
+        let stale_by_ns = Some(stale_by_ns).filter(|_| !self.history.lacks_times);
+        Some(Finding { stale_by_ns, older_state: Some(seen), ..finding })
     }
 
     /// Returns true if a call saw newer state than a read found.
@@ -169,7 +169,7 @@ impl<'a> Search<'a> {
     }
 }
 
-fn fate(seen: OlderState) -> &'static str {
+pub(super) fn fate(seen: OlderState) -> &'static str {
     match seen {
         OlderState { newer_seen_afterwards: true, .. } => "and newer state was seen again later",
         OlderState { newer_seen_before: true, stayed: true, .. } => {

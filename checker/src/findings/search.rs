@@ -8,12 +8,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use histories::jsonl::Text;
 
 use super::changes::{Changes, is_only_writer, there_by};
+use super::older_state::fate;
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
 use crate::counterexample::Names;
 use crate::history::History;
 use crate::key_history::KeyHistory;
 use crate::presence::Presence;
-use crate::verdict::{CallKind, Content, Finding, FindingKind, FindingRole, Participant};
+use crate::verdict::{
+    CallKind, Content, Counterexample, Finding, FindingKind, FindingRole, Participant,
+};
 
 /// The most findings that are named for a key.
 const FINDINGS_MAX: usize = 10;
@@ -49,6 +52,30 @@ pub(crate) fn findings(history: &History, key: &KeyHistory) -> Vec<Finding> {
     }
     found.sort_by_key(|finding| finding.invoke_ns);
     found
+}
+
+/// Names the stale read of a counterexample. Where values repeat, only that part of a key's calls
+/// tells which write a read saw.
+pub(crate) fn stale_reads_in(
+    history: &History,
+    key: &KeyHistory,
+    found: &Counterexample,
+) -> Vec<Finding> {
+    let events: BTreeSet<u64> = found.operations.iter().copied().collect();
+    let calls = key.calls.iter().filter(|it| it.finish == 0 || events.contains(&it.event.into()));
+    let (number, values) = (key.number, key.values);
+    let part = KeyHistory { key: key.key.clone(), number, values, ..KeyHistory::default() };
+    let part = KeyHistory { calls: calls.copied().collect(), ..part };
+    let is_it = |finding: &Finding| {
+        finding.kind == FindingKind::StaleRead && finding.operations.last() == found.about.as_ref()
+    };
+    // The part says nothing about who else saw the newer value.
+    let stale = findings(history, &part).into_iter().filter(is_it).map(|mut finding| {
+        let others = finding.older_state.take().map_or(0, |seen| ", ".len() + fate(seen).len());
+        finding.sentence.truncate(finding.sentence.len() - others);
+        finding
+    });
+    stale.collect()
 }
 
 /// Returns true if a call saw a value or absence.

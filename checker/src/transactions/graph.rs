@@ -54,7 +54,7 @@ impl Graph {
         self.starts[moment as usize] as usize..self.starts[moment as usize + 1] as usize
     }
 
-    fn from(&self, moment: u32) -> &[u32] {
+    pub(super) fn from(&self, moment: u32) -> &[u32] {
         &self.targets[self.range(moment)]
     }
 
@@ -92,14 +92,14 @@ impl Graph {
         Err(places.into_iter().map(|place| place == u32::MAX).collect())
     }
 
-    /// Returns true if no edges lead in a circle; otherwise the moments that have no place.
-    pub(super) fn is_ordered(&self) -> Result<(), Vec<bool>> {
+    /// The moments in some order that obeys all edges; or those that have no place.
+    pub(super) fn sorted(&self) -> Result<Vec<u32>, Vec<bool>> {
         let mut waits = self.waits();
         let mut free: Vec<u32> =
             (0..self.moments() as u32).filter(|it| waits[*it as usize] == 0).collect();
-        let mut placed = 0;
+        let mut sorted = Vec::with_capacity(self.moments());
         while let Some(moment) = free.pop() {
-            placed += 1;
+            sorted.push(moment);
             for to in self.from(moment) {
                 let waits = &mut waits[*to as usize];
                 *waits -= 1;
@@ -108,8 +108,8 @@ impl Graph {
                 }
             }
         }
-        if placed == self.moments() {
-            return Ok(());
+        if sorted.len() == self.moments() {
+            return Ok(sorted);
         }
         Err(waits.into_iter().map(|waits| waits > 0).collect())
     }

@@ -17,6 +17,8 @@
 
 mod absence;
 mod accesses;
+mod blind_writes;
+mod chains;
 mod circle;
 mod description;
 mod explain;
@@ -37,13 +39,15 @@ mod versions;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
+use histories::jsonl::Text;
+
 pub use prove::TransactionsProof;
 pub(crate) use prove::prove;
 pub(crate) use recorded::{Recorded, When};
 
 use crate::options::Options;
 use crate::verdict::{
-    Anomalous, AnomalyKind, FOLLOWED_MAX, Timestamps, TransactionsVerdict, Validity,
+    Anomalous, AnomalyKind, FOLLOWED_MAX, Timestamps, TransactionsVerdict, Undecided, Validity,
 };
 use absence::Deletes;
 use graph::Circle;
@@ -125,15 +129,19 @@ impl Effort {
     /// The edges that count as one configuration of the budget.
     const EDGES: u64 = 8;
 
+    /// The transactions that one budget is for. A longer history gets more in proportion.
+    const TRANSACTIONS: usize = 100_000;
+
     /// For a whole history.
-    fn whole(options: &Options) -> Self {
-        let each = options.budget.configurations.saturating_mul(Self::EDGES);
+    fn whole(recorded: &Recorded, options: &Options) -> Self {
+        let budgets = (recorded.all.len() / Self::TRANSACTIONS).max(1) as u64;
+        let each = options.budget.configurations.saturating_mul(Self::EDGES * budgets);
         Self { each, left: Cell::new(u64::MAX) }
     }
 
     /// For the parts of a history that explain one anomaly: there are many, and they are small.
     fn parts(options: &Options) -> Self {
-        let all = Self::whole(options).each / 10;
+        let all = options.budget.configurations.saturating_mul(Self::EDGES) / 10;
         Self { each: all / 10, left: Cell::new(all) }
     }
 
@@ -160,6 +168,7 @@ struct Found {
     /// The answers that the timestamps do not explain, if the answers have no order anyway.
     against_timestamps: Vec<Anomaly>,
     undecided: Option<String>,
+    limit: Option<Undecided>,
     /// For each version the next one, as far as it is certain.
     next: Vec<versions::Version>,
 }
@@ -175,7 +184,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     if recorded.is_empty() {
         return None;
     }
-    let found = find(recorded, options, &Effort::whole(options));
+    let found = find(recorded, options, &Effort::whole(recorded, options));
     let deletes = std::cell::OnceCell::new();
     let deletes = || {
         deletes.get_or_init(|| Deletes::of(recorded, &found.versions.accesses, options.real_time))
@@ -217,7 +226,15 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
         let skews = skews(part, &found);
         (found, skews)
     };
-    let allowed = explain(&skews(recorded, &found), 1, &skewed);
+    let mut allowed = explain(&skews(recorded, &found), 1, &skewed);
+    if let Some(initial) = &recorded.initial {
+        let note = format!("; \"nothing\" is the initial value {}", Text(initial.clone()));
+        for shown in anomalies.iter_mut().chain(&mut allowed).map(|it| &mut it.counterexample) {
+            if shown.drawing.iter().any(|line| line.contains("nothing")) {
+                shown.sentence += &note;
+            }
+        }
+    }
     let validity = match (&found.anomalies[..], &found.undecided) {
         ([], None) => Validity::Valid,
         ([], Some(_)) => Validity::Unknown,
@@ -240,13 +257,18 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
         anomalies,
         allowed,
         undecided: found.undecided.filter(|_| validity == Validity::Unknown),
+        limit: found.limit.filter(|_| validity == Validity::Unknown),
     })
 }
 
 /// The write skews of a history in which nothing is wrong.
 fn skews(recorded: &Recorded, found: &Found) -> Vec<Anomaly> {
     let is_right = found.anomalies.is_empty();
-    if is_right { skew::find(recorded, &found.versions, &found.next) } else { Vec::new() }
+    if !is_right {
+        return Vec::new();
+    }
+    let is_partial = found.timestamps == Timestamps::Absent;
+    skew::find(recorded, &found.versions, &found.next, is_partial)
 }
 
 /// The first anomaly of each kind, then the others.
@@ -267,6 +289,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         timestamps: Timestamps::Unused,
         against_timestamps: Vec::new(),
         undecided: None,
+        limit: None,
         next: Vec::new(),
         versions,
     };
@@ -299,7 +322,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
     let is_absent = matches!(judged, Judged::Absent);
     let order = |real_time: bool, timestamps: bool| {
         let demands = Demands { real_time: real_time && options.real_time, timestamps };
-        effort.lend(|budget| order::find(recorded, &found.versions, demands, budget))
+        search(recorded, &found.versions, demands, options, effort)
     };
     let by_timestamps = match judged {
         // The graph lacks reads of this history, and its search among many blind writes is slow.
@@ -339,10 +362,13 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         (None, Some(_)) => Timestamps::Violated,
         (None, None) => Timestamps::Right,
     };
-    if matches!(any, Order::Unknown) {
-        found.undecided = Some(
-            "the possible orders of writes that nobody read were searched up to the budget, without an answer".into(),
-        );
+    found.limit = match any {
+        Order::OutOfSteps => Some(Undecided::Steps(options.budget.configurations)),
+        Order::OutOfMemory => Some(Undecided::Bytes(options.budget.bytes)),
+        _ => None,
+    };
+    if let Some(limit) = found.limit {
+        found.undecided = Some(out_of_budget(limit));
     } else if let Some(unjudged) = unjudged(&found.versions) {
         found.undecided = Some(unjudged);
     } else if found.versions.unsure > 0 {
@@ -362,9 +388,44 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         }
     }
     if found.anomalies.is_empty() {
-        found.next = order::certain(&found.versions, &BTreeSet::new());
+        found.next = match any {
+            Order::Found(next) if is_absent => {
+                order::certain_of(recorded, &found.versions, next, options.real_time)
+            }
+            _ => order::certain(&found.versions, &BTreeSet::new()),
+        };
     }
     found
+}
+
+/// Searches for an order. Real time confines the search, so an order that respects it is looked for
+/// first even if the user does not demand that.
+fn search(
+    recorded: &Recorded,
+    versions: &Versions,
+    demands: Demands,
+    options: &Options,
+    effort: &Effort,
+) -> Order {
+    let bytes_max = options.budget.bytes;
+    let find =
+        |demands| effort.lend(|it| order::find(recorded, versions, demands, (it, bytes_max)));
+    if !options.real_time
+        && recorded.all.len() > explain::WHOLE_MAX
+        && let found @ Order::Found(_) = find(Demands { real_time: true, ..demands })
+    {
+        return found;
+    }
+    find(demands)
+}
+
+/// What is known of a history whose search exhausted a part of its budget.
+fn out_of_budget(limit: Undecided) -> String {
+    let part = if matches!(limit, Undecided::Bytes(_)) { "memory" } else { "step" };
+    format!(
+        "the search for an order of the blind writes exceeded its {part} budget; ruled out: internal, phantom, aborted \
+         (G1a) and intermediate (G1b) reads, lost updates, and cycles that do not depend on that order"
+    )
 }
 
 /// The reason why some reads are not judged, timestamps or not.
@@ -380,7 +441,7 @@ fn unjudged(versions: &Versions) -> Option<String> {
 /// The anomalies of a history that has no order.
 fn anomalies_of(recorded: &Recorded, versions: &Versions, order: &Order) -> Option<Vec<Anomaly>> {
     match order {
-        Order::Found(_) | Order::Unknown => None,
+        Order::Found(_) | Order::OutOfSteps | Order::OutOfMemory => None,
         Order::None(txns, only) => {
             let links = only.as_ref().map_or_else(Vec::new, |it| circle::links(recorded, it));
             let kind = only.as_ref().map_or(AnomalyKind::NoOrder, |it| circle::kind(versions, it));

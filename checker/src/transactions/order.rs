@@ -21,15 +21,14 @@
 //!
 //! The last edges but one need the order of a key's versions. [Links](super::versions) make chains;
 //! the chain of the first version comes first. If more chains are left, which are writes that
-//! nobody read before writing, their order is looked for. First it is that of the other edges. If
-//! that leads in a circle, one pair of chains on the circle must be the other way round: each is
-//! tried. The search is complete, and bounded by a budget in edges.
+//! nobody read before writing, [their order](super::chains) is searched for.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::call::NEVER;
 
+use super::chains::{self, Ordered};
 use super::circle::involved;
 use super::graph::{Circle, Edge, Graph};
 use super::lowering::Via;
@@ -55,6 +54,10 @@ pub(super) enum Why {
 /// The most circles that are returned.
 const CIRCLES_MAX: usize = 16;
 
+/// The most transactions among which a refutation is named by a circle. In a longer history the
+/// first guess has circles that have nothing to do with it.
+const NAMED_MAX: usize = 300;
+
 /// The length of an edge of what was missed where few of them are looked for.
 const MISSED: u32 = 16;
 
@@ -70,15 +73,17 @@ pub(super) struct Demands {
 /// The answer to the search.
 #[derive(Debug)]
 pub(super) enum Order {
-    /// Any order of the moments that obeys these edges.
-    Found(Graph),
+    /// There is one in which each version is followed by this one.
+    Found(Vec<Version>),
     /// There is none, for these circles.
     Forbidden(Vec<Circle<Why>>),
     /// There is none: whichever way the unread writes of a key are ordered, some of these
     /// transactions are in the way. If only one way is left after a look at each, its circle.
     None(BTreeSet<u32>, Option<Circle<Why>>),
-    /// The budget was used up.
-    Unknown,
+    /// The budget's steps were used up.
+    OutOfSteps,
+    /// The budget's memory was used up.
+    OutOfMemory,
 }
 
 /// The moment of a transaction's start.
@@ -92,43 +97,40 @@ pub(super) fn commit(txn: u32) -> u32 {
 }
 
 /// Looks for an order. `budget` is the number of edges that may be followed; what is left of it
-/// stays there.
+/// stays there. The search may remember its choices in `bytes_max`.
 pub(super) fn find(
     recorded: &Recorded,
     versions: &Versions,
     demands: Demands,
-    budget: &Cell<u64>,
+    (budget, bytes_max): (&Cell<u64>, u64),
 ) -> Order {
     let mut search = Search::new(recorded, versions, demands, budget);
-    let hint = search.hint();
-    let open = search.open_chains();
-    if open.is_empty() {
-        let graph = search.graph(&versions.next);
-        return match graph.is_ordered() {
-            Ok(()) => Order::Found(graph),
-            Err(left) => Order::Forbidden(search.circles(&graph, &left, &hint, true)),
-        };
-    }
     let graph = search.graph(&versions.next);
-    let places = match graph.order(|moment| hint.get(moment as usize).copied().unwrap_or(0)) {
-        Ok(places) => places,
-        Err(left) => return Order::Forbidden(search.circles(&graph, &left, &hint, true)),
+    let sorted = match graph.sorted() {
+        Ok(sorted) => sorted,
+        Err(left) => return Order::Forbidden(search.circles(&graph, &left, &search.hint())),
     };
-    search.chains = open;
-    for chains in search.chains.values_mut() {
-        chains.sort_by_key(|head| {
-            versions.writer(*head).map_or(0, |txn| places[commit(txn) as usize])
-        });
+    if chains::heads(versions).next().is_none() {
+        return Order::Found(versions.next.clone());
     }
-    match search.try_order(&mut Vec::new()) {
-        Tried::Found(graph) => Order::Found(graph),
-        Tried::None => {
-            let only = search.first.filter(|_| !search.has_choice);
-            Order::None(search.in_the_way, only)
-        }
-        Tried::Unknown => Order::Unknown,
-        Tried::Forbidden(circles) => Order::Forbidden(circles),
+    let certain = (graph, sorted, &mut search.edges);
+    match chains::order((recorded, versions), certain, (budget, bytes_max)) {
+        Ordered::Next(next) => Order::Found(next),
+        Ordered::Refuted(txns, _) if recorded.all.len() > NAMED_MAX => Order::None(txns, None),
+        Ordered::Refuted(txns, chains) => search.named(txns, &chains),
+        Ordered::OutOfSteps => Order::OutOfSteps,
+        Ordered::OutOfMemory => Order::OutOfMemory,
     }
+}
+
+/// The place of each moment in an order of versions that was [found](find).
+pub(super) fn places(
+    recorded: &Recorded,
+    versions: &Versions,
+    demands: Demands,
+    next: &[Version],
+) -> Option<Vec<u32>> {
+    Search::new(recorded, versions, demands, &Cell::new(0)).graph(next).order(|_| 0).ok()
 }
 
 /// The circles that forbid every order, whatever the order of unread writes is. Of the keys in
@@ -143,8 +145,8 @@ pub(super) fn certain_circles(
     let next = certain(versions, lost);
     let mut search = Search::new(recorded, versions, demands, budget);
     let graph = search.graph(&next);
-    let left = graph.is_ordered().err();
-    left.map_or_else(Vec::new, |left| search.circles(&graph, &left, &search.hint(), true))
+    let left = graph.sorted().err();
+    left.map_or_else(Vec::new, |left| search.circles(&graph, &left, &search.hint()))
 }
 
 struct Search<'a> {
@@ -154,26 +156,8 @@ struct Search<'a> {
     edges: Vec<Edge<Why>>,
     fixed: usize,
     moments: usize,
-    /// For each key with chains of unknown order their first versions.
-    chains: BTreeMap<u32, Vec<Version>>,
-    in_the_way: BTreeSet<u32>,
-    /// The first circle that was met.
-    first: Option<Circle<Why>>,
-    /// True if another way than that of the first circle was open for more than one step.
-    has_choice: bool,
     budget: &'a Cell<u64>,
 }
-
-enum Tried {
-    Found(Graph),
-    None,
-    Unknown,
-    /// No chain is on the circle, so no order helps.
-    Forbidden(Vec<Circle<Why>>),
-}
-
-/// A pair of chains of one key, by their first versions, the earlier one first.
-type Pair = (Version, Version);
 
 impl<'a> Search<'a> {
     fn new(
@@ -183,18 +167,7 @@ impl<'a> Search<'a> {
         budget: &'a Cell<u64>,
     ) -> Self {
         let moments = 2 * recorded.all.len();
-        let mut search = Self {
-            recorded,
-            versions,
-            edges: Vec::new(),
-            fixed: 0,
-            moments,
-            chains: BTreeMap::new(),
-            in_the_way: BTreeSet::new(),
-            first: None,
-            has_choice: false,
-            budget,
-        };
+        let mut search = Self { recorded, versions, edges: Vec::new(), fixed: 0, moments, budget };
         for txn in search.committed() {
             search.edges.push(Edge { from: start(txn), to: commit(txn), why: Why::Own });
         }
@@ -304,17 +277,6 @@ impl<'a> Search<'a> {
         times.collect()
     }
 
-    /// For each key the first versions of its chains, without the chain of the key's first version.
-    fn open_chains(&self) -> BTreeMap<u32, Vec<Version>> {
-        let mut chains: BTreeMap<u32, Vec<Version>> = BTreeMap::new();
-        for (version, write) in (0..).zip(&self.versions.accesses.writes) {
-            if self.versions.previous[version as usize] == NONE && self.versions.is_there(version) {
-                chains.entry(write.key).or_default().push(version);
-            }
-        }
-        chains
-    }
-
     /// The graph for an order of versions.
     fn graph(&mut self, next: &[Version]) -> Graph {
         let Self { recorded, versions, edges, .. } = self;
@@ -348,15 +310,9 @@ impl<'a> Search<'a> {
         self.budget.set(self.budget.get().saturating_sub(edges));
     }
 
-    /// The shortest circles; if they are to be told, also those on which fewer transactions missed
+    /// The shortest circles, and those on which fewer transactions missed
     /// something: what they show is graver, and takes more transactions.
-    fn circles(
-        &self,
-        graph: &Graph,
-        left: &[bool],
-        hint: &[u64],
-        for_report: bool,
-    ) -> Vec<Circle<Why>> {
+    fn circles(&self, graph: &Graph, left: &[bool], hint: &[u64]) -> Vec<Circle<Why>> {
         // The transaction that missed the youngest version is on a short circle.
         let mut late = vec![u64::MAX; left.len()];
         for edge in self.edges.iter().filter(|edge| matches!(edge.why, Why::Missed(_))) {
@@ -384,7 +340,7 @@ impl<'a> Search<'a> {
         let missed = |circle: &Circle<Why>| {
             circle.iter().filter(|edge| matches!(edge.why, Why::Missed(_))).count()
         };
-        let least = circles.iter().map(missed).min().filter(|least| for_report && *least > 1);
+        let least = circles.iter().map(missed).min().filter(|least| *least > 1);
         if let Some(least) = least {
             let graver = shortest(MISSED).into_iter();
             circles.extend(graver.filter(|circle| missed(circle) < least));
@@ -392,65 +348,49 @@ impl<'a> Search<'a> {
         circles
     }
 
-    /// Tries the order of chains that the hints and these pairs give, and if it leads in a circle
-    /// each way out of that.
-    fn try_order(&mut self, pairs: &mut Vec<Pair>) -> Tried {
-        if self.budget.get() == 0 {
-            return Tried::Unknown;
-        }
-        let mut next = self.versions.next.clone();
+    /// Names a refutation by the circle that the most plausible order of the chains has. `refuted`
+    /// are the first versions of the chains whose every order was refuted.
+    fn named(mut self, mut txns: BTreeSet<u32>, refuted: &[Version]) -> Order {
+        let (versions, hint) = (self.versions, self.hint());
+        let places =
+            self.graph(&versions.next).order(|it| hint.get(it as usize).map_or(0, |it| *it));
+        let Ok(places) = places else { return Order::None(txns, None) };
+        let mut heads: Vec<Version> = chains::heads(versions).collect();
+        let place = |head| versions.writer(head).map(|txn| places[commit(txn) as usize]);
+        heads.sort_by_key(|head| (versions.key(*head), place(*head)));
+        let mut next = versions.next.clone();
         // For the last version of a chain the pair that it makes with the chain behind it.
-        let mut decided: BTreeMap<Version, Pair> = BTreeMap::new();
-        for (key, chains) in &self.chains {
-            let Some(chains) = ordered(chains, pairs) else { return Tried::None };
-            let mut last = self.versions.last(self.versions.first(*key));
-            let mut before = None;
-            for head in chains {
-                next[last as usize] = head;
-                if let Some(before) = before.replace(head) {
-                    decided.insert(last, (before, head));
-                }
-                last = self.versions.last(head);
+        let mut guessed: BTreeMap<Version, [Version; 2]> = BTreeMap::new();
+        for heads in heads.chunk_by(|a, b| versions.key(*a) == versions.key(*b)) {
+            next[versions.last(versions.first(versions.key(heads[0]))) as usize] = heads[0];
+            for pair in heads.windows(2) {
+                next[versions.last(pair[0]) as usize] = pair[1];
+                guessed.insert(versions.last(pair[0]), [pair[0], pair[1]]);
             }
         }
         let graph = self.graph(&next);
-        let Err(left) = graph.is_ordered() else { return Tried::Found(graph) };
-        let mut found = self.circles(&graph, &left, &self.hint(), pairs.is_empty());
-        let decisions = |circle: &Circle<Why>| -> Vec<Pair> {
-            let pairs_of = circle.iter().filter_map(|edge| match edge.why {
-                Why::Missed(read) => decided.get(&self.versions.seen[read as usize]),
-                Why::Replaced(version) => decided.get(&version),
+        let Err(left) = graph.sorted() else { return Order::None(txns, None) };
+        let guesses = |circle: &Circle<Why>| -> BTreeSet<[Version; 2]> {
+            let pairs = circle.iter().filter_map(|edge| match edge.why {
+                Why::Missed(read) => guessed.get(&versions.seen[read as usize]),
+                Why::Replaced(version) => guessed.get(&version),
                 _ => None,
             });
-            let mut free: Vec<Pair> =
-                pairs_of.filter(|pair| !pairs.contains(pair)).copied().collect();
-            free.sort_unstable();
-            free.dedup();
-            free
+            pairs.copied().collect()
         };
-        let Some(least) = (0..found.len()).min_by_key(|at| decisions(&found[*at]).len()) else {
-            return Tried::Unknown;
+        let circles = self.circles(&graph, &left, &hint).into_iter();
+        let (certain, others): (Vec<_>, Vec<_>) = circles.partition(|it| guesses(it).is_empty());
+        if !certain.is_empty() {
+            return Order::Forbidden(certain);
+        }
+        let circle = others.into_iter().min_by_key(|circle| guesses(circle).len());
+        txns.extend(circle.iter().flat_map(|it| involved(self.recorded, versions, it)));
+        let is_all = |circle: &Circle<Why>| {
+            let mut blind = refuted.iter().filter(|head| versions.writer(**head).is_some());
+            let guesses = guesses(circle);
+            blind.all(|head| guesses.iter().any(|pair| pair.contains(head)))
         };
-        let free = decisions(&found[least]);
-        if free.is_empty() && pairs.is_empty() {
-            found.retain(|circle| decisions(circle).is_empty());
-            return Tried::Forbidden(found);
-        }
-        self.in_the_way.extend(involved(self.recorded, self.versions, &found[least]));
-        let depth = pairs.len();
-        self.has_choice |= depth > 0 && !free.is_empty();
-        self.first.get_or_insert_with(|| found.swap_remove(least));
-        for (earlier, later) in free {
-            pairs.push((later, earlier));
-            let tried = self.try_order(pairs);
-            if !matches!(tried, Tried::None) {
-                return tried;
-            }
-            pairs.pop();
-            pairs.push((earlier, later));
-        }
-        pairs.truncate(depth);
-        Tried::None
+        Order::None(txns, circle.filter(is_all))
     }
 }
 
@@ -473,20 +413,37 @@ pub(super) fn certain(versions: &Versions, lost: &BTreeSet<u32>) -> Vec<Version>
     next
 }
 
-/// The chains in their order, with these pairs obeyed; `None` if the pairs contradict each other.
-fn ordered(chains: &[Version], pairs: &[Pair]) -> Option<Vec<Version>> {
-    let concerned = |pair: &&Pair| chains.contains(&pair.0);
-    let pairs: Vec<&Pair> = pairs.iter().filter(concerned).collect();
-    if pairs.is_empty() {
-        return Some(chains.to_vec());
+/// For each version the next one in an order that was found, where every order agrees that it comes
+/// later: it follows the key's initial chain, its writer read from the other writer, or it began
+/// after that one was acknowledged.
+pub(super) fn certain_of(
+    recorded: &Recorded,
+    versions: &Versions,
+    mut next: Vec<Version>,
+    real_time: bool,
+) -> Vec<Version> {
+    let reads = &versions.accesses.reads;
+    let initial = (0..recorded.key_count).map(|key| versions.last(versions.first(key)));
+    let initial: Vec<(Version, Version)> = initial.map(|it| (it, next[it as usize])).collect();
+    for (version, after) in (0..).zip(&mut next) {
+        if *after == versions.next[version as usize] {
+            continue;
+        }
+        let is_later = |(earlier, later): (u32, u32)| {
+            let [first, second] = [earlier, later].map(|txn| &recorded.all[txn as usize]);
+            real_time && first.finish < second.invoke || {
+                let own = reads.partition_point(|read| read.txn < later);
+                let own = reads[own..].iter().zip(&versions.seen[own..]);
+                own.take_while(|(read, _)| read.txn == later)
+                    .any(|(_, seen)| versions.writer(*seen) == Some(earlier))
+            }
+        };
+        if !versions.writer(version).zip(versions.writer(*after)).is_some_and(is_later) {
+            *after = NONE;
+        }
     }
-    let mut left = chains.to_vec();
-    let mut ordered = Vec::with_capacity(left.len());
-    while !left.is_empty() {
-        let waits =
-            |head: &Version| pairs.iter().any(|pair| pair.1 == *head && left.contains(&pair.0));
-        let free = left.iter().position(|head| !waits(head))?;
-        ordered.push(left.remove(free));
+    for (last, after) in initial {
+        next[last as usize] = after;
     }
-    Some(ordered)
+    next
 }

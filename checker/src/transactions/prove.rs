@@ -84,9 +84,11 @@ fn order_of_all(
         return None;
     }
     let demands = Demands { real_time: verdict.real_time, timestamps };
-    let search = |budget: &_| order::find(recorded, &versions, demands, budget);
-    let Order::Found(graph) = Effort::whole(options).lend(search) else { return None };
-    let places = graph.order(|_| 0).ok()?;
+    let effort = Effort::whole(recorded, options);
+    let Order::Found(next) = super::search(recorded, &versions, demands, options, &effort) else {
+        return None;
+    };
+    let places = order::places(recorded, &versions, demands, &next)?;
     let moments = committed.into_iter().flat_map(|txn| {
         let Txn { fate, event, .. } = recorded.all[txn as usize];
         // Nobody knows what one of unknown outcome saw. It may have locked that, so it starts late.
@@ -118,7 +120,7 @@ fn none_of_some(
         let txns = (0..).zip(&recorded.all).filter(|(_, txn)| events.contains(&txn.event));
         let part =
             Part::of(recorded, &versions, None, &txns.map(|(txn, _)| txn).collect()).recorded();
-        let found = super::find(&part, options, &Effort::whole(options));
+        let found = super::find(&part, options, &Effort::whole(&part, options));
         if found.anomalies.iter().any(|it| it.kind != AnomalyKind::Timestamps) {
             return Some(TransactionsProof::NoOrder(events.clone()));
         }

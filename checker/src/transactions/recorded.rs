@@ -4,8 +4,9 @@
 //! values, 20 bytes a step. They are forgotten only by [settling](super::settle).
 
 use std::num::NonZeroU64;
+use std::ops::Range;
 
-use histories::{ClientId, Committed, Mode, Scan, Seen, Step, Transaction};
+use histories::{ClientId, Committed, MalformedReason, Mode, Scan, Seen, Step, Transaction, Value};
 
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::intern::Interner;
@@ -17,6 +18,8 @@ use super::timestamps::Moment;
 const KEYS: u32 = 0;
 /// The key of a scan's act.
 const NO_KEY: u32 = u32::MAX;
+/// Absence, in a history that has an initial value.
+const NIL: &[u8] = b"nil";
 
 /// The transactions of a history, in the order in which they ended.
 #[derive(Debug, Clone, Default)]
@@ -25,12 +28,16 @@ pub(crate) struct Recorded {
     pub(super) acts: Vec<Act>,
     /// The elements of all lists that were read, one list behind the other.
     pub(super) lists: Vec<ValueId>,
+    /// For each key the part of `lists` that was read last.
+    last_lists: Vec<Range<usize>>,
     pub(super) scans: Vec<Scanned>,
     keys: Interner,
     pub(super) key_count: u32,
     values: Interner,
     pub(super) value_count: u32,
     pub(super) settled: Settled,
+    /// The value that every key has at first. It is recorded as absence, and absence as [`NIL`].
+    pub(super) initial: Option<Value>,
 }
 
 /// One transaction.
@@ -129,6 +136,28 @@ pub(crate) struct When {
 }
 
 impl Recorded {
+    /// Gives every key an initial value. Lists begin empty anyway.
+    pub(crate) fn start_at(&mut self, initial: &[u8]) {
+        self.initial = (initial != b"[]").then(|| initial.to_vec());
+    }
+
+    /// Rejects the steps that have no meaning if every key has an initial value.
+    pub(crate) fn check_initial(&self, request: &Transaction) -> Result<(), MalformedReason> {
+        let needs_absence = |step: &&Step| {
+            matches!(
+                step,
+                Step::Append(..) | Step::Scan(_) | Step::Insert(..) | Step::AssertAbsent(_)
+            )
+        };
+        match self.initial.as_ref().and_then(|_| request.steps.iter().find(needs_absence)) {
+            None => Ok(()),
+            Some(step) => Err(MalformedReason::Shape(format!(
+                "--initial applies to transactions that read and write single values, not to the step {}",
+                step.name()
+            ))),
+        }
+    }
+
     /// Adds a transaction that committed.
     pub(crate) fn committed(&mut self, when: When, request: &Transaction, answer: &Committed) {
         self.add(when, request, Fate::Committed, Some(answer));
@@ -154,7 +183,7 @@ impl Recorded {
                 Step::Read(_) => What::Read { saw: self.saw(key, seen), locked: false },
                 Step::ReadLocked(_) => What::Read { saw: self.saw(key, seen), locked: true },
                 Step::Write(_, value) => What::Write(self.value(key, value)),
-                Step::Delete(_) => What::Write(ABSENT),
+                Step::Delete(_) => What::Write(self.absence(key)),
                 Step::Append(_, value) => What::Append(self.value(key, value)),
                 Step::Insert(_, value) => What::Insert(self.value(key, value)),
                 Step::WriteUnlocked(_, value) => What::WriteUnlocked(self.value(key, value)),
@@ -255,16 +284,24 @@ impl Recorded {
     fn saw(&mut self, key: u32, seen: Option<&Seen>) -> Saw {
         match seen {
             None | Some(Seen::Pairs(_)) => Saw::Unsaid,
-            Some(Seen::Value(None)) => Saw::Value(ABSENT),
+            Some(Seen::Value(None)) => Saw::Value(self.absence(key)),
             Some(Seen::Value(Some(value))) => Saw::Value(self.value(key, value)),
             Some(Seen::List(list)) if list.is_empty() => Saw::Value(ABSENT),
             Some(Seen::List(list)) => {
-                let start = self.lists.len();
-                for value in list {
-                    let value = self.value(key, value);
+                let start = u32::try_from(self.lists.len()).expect("fewer than 2^32 elements");
+                self.last_lists.resize(self.key_count as usize, 0..0);
+                // Most of a list was in the last one, which saves looking its elements up.
+                let last = self.last_lists[key as usize].clone();
+                let known = self.lists[last.clone()].iter().zip(list);
+                let known =
+                    known.take_while(|(id, value)| self.value_bytes(**id).iter().eq(*value));
+                let known = known.count();
+                self.lists.extend_from_within(last.start..last.start + known);
+                for value in &list[known..] {
+                    let value = self.intern(key, value);
                     self.lists.push(value);
                 }
-                let start = u32::try_from(start).expect("fewer than 2^32 elements");
+                self.last_lists[key as usize] = start as usize..self.lists.len();
                 Saw::List { start, length: list.len() as u32 }
             }
         }
@@ -277,7 +314,15 @@ impl Recorded {
         number
     }
 
+    fn absence(&mut self, key: u32) -> ValueId {
+        if self.initial.is_some() { self.intern(key, NIL) } else { ABSENT }
+    }
+
     fn value(&mut self, key: u32, value: &[u8]) -> ValueId {
+        if self.initial.as_deref() == Some(value) { ABSENT } else { self.intern(key, value) }
+    }
+
+    fn intern(&mut self, key: u32, value: &[u8]) -> ValueId {
         let next = self.value_count + 1;
         let number = self.values.intern(key, value, || next);
         self.value_count += u32::from(number == next);

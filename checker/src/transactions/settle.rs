@@ -201,7 +201,7 @@ impl Recorded {
     /// A write skew among transactions that are held whole.
     fn skew(&self, versions: &Versions, right: &Right) -> Option<Anomalous> {
         let is_whole = |txn: &u32| self.all[*txn as usize].fate != Fate::Settled;
-        let skews = skew::find(self, versions, &right.next);
+        let skews = skew::find(self, versions, &right.next, false);
         skews.iter().filter(|it| it.txns.iter().all(is_whole)).find_map(|it| {
             let part = Part::of(self, versions, None, &it.txns.iter().copied().collect());
             let skew = super::judge(&part.recorded(), &Options::default())?.allowed.pop();

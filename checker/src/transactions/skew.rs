@@ -6,6 +6,10 @@
 
 use std::collections::BTreeSet;
 
+use hashbrown::HashMap;
+use rustc_hash::FxBuildHasher;
+
+use super::chains;
 use super::graph::{Edge, Graph};
 use super::order::Why;
 use super::recorded::Recorded;
@@ -16,8 +20,17 @@ use crate::verdict::AnomalyKind;
 /// The most circles that are returned.
 const CIRCLES_MAX: usize = 16;
 
-/// Finds circles of transactions in which each depends on the one before.
-pub(super) fn find(recorded: &Recorded, versions: &Versions, next: &[Version]) -> Vec<Anomaly> {
+/// The number of a key's first blind writes that a reader of its initial chain is linked to.
+const BLIND_WRITES_MAX: usize = 8;
+
+/// Finds circles of transactions in which each depends on the one before. `is_partial` is true if
+/// `next` lacks the order of some blind writes.
+pub(super) fn find(
+    recorded: &Recorded,
+    versions: &Versions,
+    next: &[Version],
+    is_partial: bool,
+) -> Vec<Anomaly> {
     let mut edges = Vec::new();
     let mut add = |from: Option<u32>, to: Option<u32>, why| {
         if let (Some(from), Some(to)) = (from, to)
@@ -28,10 +41,23 @@ pub(super) fn find(recorded: &Recorded, versions: &Versions, next: &[Version]) -
         }
     };
     let after = |version: Version| next.get(version as usize).filter(|next| **next != NONE);
+    // In every order, all blind writes of a key follow the last version of its initial chain.
+    let mut blind: HashMap<Version, Vec<Version>, FxBuildHasher> = HashMap::default();
+    if is_partial {
+        let lasts: Vec<Version> =
+            (0..recorded.key_count).map(|key| versions.last(versions.first(key))).collect();
+        for head in chains::heads(versions) {
+            let last = lasts[versions.key(head) as usize];
+            let heads = blind.entry(last).or_default();
+            if heads.len() < BLIND_WRITES_MAX && after(last) != Some(&head) {
+                heads.push(head);
+            }
+        }
+    }
     let reads = versions.accesses.reads.iter().zip(&versions.seen);
     for (number, (read, seen)) in (0..).zip(reads).filter(|(_, (_, seen))| **seen != NONE) {
         add(versions.writer(*seen), Some(read.txn), Why::Saw(number));
-        if let Some(after) = after(*seen) {
+        for after in after(*seen).into_iter().chain(blind.get(seen).into_iter().flatten()) {
             add(Some(read.txn), versions.writer(*after), Why::Missed(number));
         }
     }
@@ -39,7 +65,7 @@ pub(super) fn find(recorded: &Recorded, versions: &Versions, next: &[Version]) -
         add(versions.writer(version), versions.writer(*next), Why::Replaced(version));
     }
     let graph = Graph::new(versions.is_committed.len(), &edges);
-    let Err(left) = graph.is_ordered() else { return Vec::new() };
+    let Err(left) = graph.sorted() else { return Vec::new() };
     let (circles, _) = graph.circles(&edges, &left, CIRCLES_MAX, |_| 0, |_| 1);
     let anomaly = |circle: Vec<Edge<Why>>| {
         let mut txns: BTreeSet<u32> = circle.iter().map(|edge| edge.from).collect();

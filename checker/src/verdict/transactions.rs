@@ -4,6 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Undecided;
 use super::anomaly::AnomalyKind;
 use super::counterexample::Counterexample;
 use super::dependency::Dependency;
@@ -38,6 +39,9 @@ pub struct TransactionsVerdict {
     /// The reason why it could not be decided, if it could not.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub undecided: Option<String>,
+    /// The part of the budget that the search for an order exhausted, if it did.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub limit: Option<Undecided>,
 }
 
 impl TransactionsVerdict {

@@ -124,6 +124,8 @@ pub(crate) fn conclude(
         server_activity: None,
         modes,
         operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.to_owned(), n)).collect(),
+        unchecked_reads: Some(traffic.unchecked_reads()).filter(|reads| *reads > 0),
+        lacks_times: false,
         parts: None,
         planned: header.fields.get("planned").map(planned).unwrap_or_default(),
         faults,

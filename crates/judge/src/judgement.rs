@@ -76,6 +76,12 @@ pub struct Judgement {
     pub modes: Vec<ModeEffect>,
     /// Operations by kind and outcome.
     pub operations: BTreeMap<String, OutcomeCounts>,
+    /// Successful reads that assert nothing: those of `nil` in Jepsen's EDN or JSON.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub unchecked_reads: Option<u64>,
+    /// True if the history was imported without times, so that they are only the order of its lines.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub lacks_times: bool,
     /// The number of parts judged, if the run had parts, whose verdicts are merged here.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub parts: Option<PartsJudged>,
@@ -240,6 +246,8 @@ impl Judgement {
             server_activity: None,
             modes: Vec::new(),
             operations: BTreeMap::new(),
+            unchecked_reads: None,
+            lacks_times: false,
             parts: None,
             planned: BTreeMap::new(),
             faults: Vec::new(),

@@ -22,12 +22,11 @@ use crate::{
     traffic::Traffic,
     transaction_evidence::{self, Evidence},
     transactions::PromiseFinder,
-    vacuity::TRANSACTION,
 };
 use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
     FaultStep, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
-    fault::field, import::FilePosition, jsonl::Position,
+    fault::field, import::FilePositions, jsonl::Position,
 };
 use plan::key_range::CountedRange;
 use std::{
@@ -76,10 +75,6 @@ enum Refusal {
     Event(MalformedReason),
     #[error("event {event}: the model has no {operation}")]
     Model { event: u64, operation: &'static str },
-    #[error(
-        "event {0} is a transaction: --initial is for single operations; write nil for that value in the file"
-    )]
-    Initial(u64),
 }
 
 /// Judges the history in a file. It is read once, on rayon's current pool.
@@ -96,9 +91,9 @@ pub fn judge_watched(
     let mut source = opened(path, judging)?;
     watch.get_or_init(|| source.position.clone());
     let header = with_target(source.header.clone(), path);
-    let all_places = std::mem::take(&mut source.places);
-    let initial = judging.initial.as_ref().and_then(|initial| source.format.value(initial));
-    let mut collector = collector(path, judging, initial);
+    let initial = judging.initial.as_ref().and_then(|initial| source.initial(initial));
+    let lacks_times = source.lacks_times();
+    let mut collector = collector(path, judging, initial).lacking_times(lacks_times);
     let mut faults = FaultFinder::default();
     let mut leaders = LeadersUnderFaults::default();
     let mut recovery = RecoveryFinder::default();
@@ -119,14 +114,11 @@ pub fn judge_watched(
         .and_then(|range| serde_json::from_value::<CountedRange>(range).ok())
         .map(CountFinder::new);
     let mut idle_clients = BTreeSet::new();
-    let visited = source.visit(|event| {
-        if let WhatRef::Invoke(operation) = event.what {
-            if !judging.model.admits(operation) {
-                return Err(Refusal::Model { event: event.index, operation: operation.name() });
-            }
-            if judging.initial.is_some() && operation.name() == TRANSACTION {
-                return Err(Refusal::Initial(event.index));
-            }
+    let visited = source.visit_with_positions(|event| {
+        if let WhatRef::Invoke(operation) = event.what
+            && !judging.model.admits(operation)
+        {
+            return Err(Refusal::Model { event: event.index, operation: operation.name() });
         }
         ended_ns = ended_ns.max(Some(event.time_ns));
         coverage.observe(event, traffic.observe(event));
@@ -155,7 +147,7 @@ pub fn judge_watched(
         }
         collector.observe(event).map_err(Refusal::Event)
     });
-    visited.map_err(|refusal| refused(path, &refusal))?;
+    let positions = visited.map_err(|refusal| refused(path, &refusal))?;
     let traffic = traffic.finish();
     let checked = checked(path, judging, collector)?;
     let faults: Vec<FaultJudged> =
@@ -188,7 +180,8 @@ pub fn judge_watched(
     internals.finish(&mut judgement);
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
-    judgement.places = places_of(&judgement.checked, &all_places);
+    judgement.places = places_of(&judgement.checked, &positions);
+    judgement.lacks_times = lacks_times;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
     Ok(judgement)
 }
@@ -236,13 +229,15 @@ fn file_name(path: &Path) -> String {
 }
 
 /// The places of the counterexamples' operations.
-fn places_of(checked: &Verdict, all: &[FilePosition]) -> Places {
+fn places_of(checked: &Verdict, all: &FilePositions) -> Places {
     let found = checked.keys.iter().filter_map(|key| key.counterexample.as_ref());
     let transactions = checked.transactions.iter().flat_map(|it| &it.anomalies);
     let found = found.chain(transactions.map(|it| &it.counterexample));
-    let operations = found.flat_map(|found| &found.operations);
-    let place = |event: &u64| Some((*event, all.get(usize::try_from(*event).ok()?)?.clone()));
-    operations.filter_map(place).collect()
+    let operations: BTreeSet<&u64> = found.flat_map(|found| &found.operations).collect();
+    if operations.is_empty() {
+        return Places::new();
+    }
+    all.find(|event| operations.contains(&event)).into_iter().collect()
 }
 
 fn refused(path: &Path, refusal: &Refusal) -> JudgeError {
@@ -261,7 +256,8 @@ pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
 }
 
 fn opened(path: &Path, judging: &Judging) -> Result<Source, JudgeError> {
-    let open = if judging.named { histories::source::open } else { histories::source::open_found };
+    let open =
+        if judging.named { histories::source::stream } else { histories::source::stream_found };
     let source = open(path, judging.reading);
     source.map_err(|error| refused(path, &Refusal::Read(error)))
 }
@@ -286,8 +282,10 @@ fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdi
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
     drop(history);
-    let collect = |mut collector: Collector| {
-        let visited = opened(path, judging)?
+    let collect = |collector: Collector| {
+        let source = opened(path, judging)?;
+        let mut collector = collector.lacking_times(source.lacks_times());
+        let visited = source
             .visit(|event| collector.observe(event).map_err(Refusal::Event))
             .map_err(|refusal| refused(path, &refusal));
         visited.map(|()| checker::check(&collector.finish(), &judging.options))

@@ -52,7 +52,8 @@ impl Clock {
         let operations = judgement.checked.operations;
         let lines = 2 * (operations.ok + operations.fail + operations.info + 1);
         Self {
-            is_real: judgement.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX),
+            is_real: !judgement.lacks_times
+                && judgement.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX),
             is_fine: judgement.ended_ns.is_some_and(|ns| ns < 1_000_000_000),
         }
     }

@@ -134,6 +134,11 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         let text = format!("allowed anomalies, shown by --details: {}", allowed.join(", "));
         rows.push(EndingRow::prose("note", text));
     }
+    if let Some(reads) = judgement.unchecked_reads {
+        let reads = counted(reads, "read");
+        let text = format!("not checked: {reads} of nil, which asserts nothing in Jepsen's format");
+        rows.push(EndingRow::prose("note", text));
+    }
     rows.extend(labelled("note", little(judgement).into_iter().collect()));
     rows.extend(labelled("trouble", around.troubles.clone()));
     match (&around.report, &around.run) {
@@ -179,6 +184,7 @@ fn mode(mode: &ModeEffect) -> String {
 fn valid(judgement: &Judgement) -> String {
     let operations = judgement.checked.operations;
     let number = operations.ok + operations.fail + operations.info;
+    let number = number.saturating_sub(judgement.unchecked_reads.unwrap_or(0));
     let (total, are) = (counted(number, "operation"), if number == 1 { "is" } else { "are" });
     if let Some(parts) = judgement.parts {
         return format!("{}, each judged by itself; {total}", counted(parts.total(), "part"));
@@ -254,7 +260,8 @@ fn is_near_linear(judgement: &Judgement) -> bool {
 fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
     let run = around.run.as_deref();
     let logs = run.map_or_else(|| "the logs".to_owned(), |run| format!("{run}/logs"));
-    if judgement.keys_judged().unknown > 0 {
+    let transactions = judgement.checked.transactions.as_ref();
+    if judgement.keys_judged().unknown > 0 || transactions.is_some_and(|it| it.limit.is_some()) {
         if let Some(command) = &around.check_again {
             return Some(command.clone());
         }

@@ -16,7 +16,8 @@ const MORE_BYTES: u64 = 4;
 /// default.
 pub fn larger_budget(judgement: &Judgement, used: &Budget) -> Option<String> {
     let keys = judgement.checked.keys.iter().filter(|key| key.validity == Validity::Unknown);
-    let spent: Vec<Undecided> = keys.filter_map(|key| key.undecided).collect();
+    let transactions = judgement.checked.transactions.as_ref().and_then(|it| it.limit);
+    let spent: Vec<Undecided> = keys.filter_map(|key| key.undecided).chain(transactions).collect();
     let is_memory = spent.iter().any(|it| matches!(it, Undecided::Bytes(_)));
     // Verdicts of earlier versions do not say what was spent.
     if !is_memory && !spent.is_empty() && !spent.iter().any(|it| matches!(it, Undecided::Steps(_)))

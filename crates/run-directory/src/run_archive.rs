@@ -104,7 +104,7 @@ fn date(at: SystemTime) -> Option<DateTime> {
 /// The tested target, as the history names it.
 fn target(run: &RunDirectory) -> Option<String> {
     let options = histories::ReadOptions::default();
-    let source = histories::source::open_found(&run.history(), options).ok()?;
+    let source = histories::source::stream_found(&run.history(), options).ok()?;
     source.header.fields.get("target")?.as_str().map(str::to_owned)
 }
 

@@ -1,156 +1,140 @@
-//! Jepsen histories in EDN: one vector (or list) of maps, or one map after another.
+//! Jepsen's events in EDN, or in JSON as elle-cli reads them: one vector (or list) of maps, or one
+//! map after another.
 //!
-//! In: text, and the user's word on the kind of values. Out: events. A map has `:process`, `:type`,
-//! `:f`, `:value` and perhaps `:key`, `:error`, `:index` and `:time`; other fields are ignored.
+//! A map has `:process`, `:type`, `:f`, `:value` and perhaps `:key`, `:error`, `:index` and `:time`.
+//! Other fields are skipped without being stored.
 
-use super::edn::{Edn, EdnError, EdnReader};
-use super::raw::{self, RawEvent, Reading};
-use super::{Imported, elle, independent};
-use crate::error::{MalformedReason, ReadError};
+use super::Imported;
+use super::importer::{Importer, Syntax};
+use super::raw::{self, EventType, RawEvent, RawProcess, Reading};
+use crate::edn::{Dialect, EdnError, Forms, Kind, NodeId, Parser};
+use crate::error::{MalformedReason, ReadError, excerpt};
+use crate::window::Window;
+
+const RESULTS: &str = "this is the result of a Jepsen test (results.edn): check history.edn in the same directory instead";
 
 /// Reads a history in EDN. `independent` is true if values are `[key value]`, false if they are
 /// not; `None` lets the file decide.
 pub fn read_edn(text: &str, independent: Option<bool>) -> Imported {
-    let reading = Reading { nil_is_absence: false, failed_cas_observes: false };
-    let mut source = Source { reader: EdnReader::new(text), closing: None, begun: false };
-    let mut raws = Vec::new();
-    let first_error = loop {
-        match source.next() {
-            Ok(Some(raw)) => raws.push(raw),
-            Ok(None) => break None,
-            Err(error) => break Some(error),
-        }
-    };
-    if let Err(error) = settle(&mut raws, independent) {
-        return Imported::refused(error);
+    importer(Window::new(text.as_bytes()), Dialect::Edn, independent).collect()
+}
+
+/// Reads the same events in JSON.
+pub fn read_json(text: &str, independent: Option<bool>) -> Imported {
+    importer(Window::new(text.as_bytes()), Dialect::Json, independent).collect()
+}
+
+pub(crate) fn importer(
+    window: Window<'_>,
+    dialect: Dialect,
+    independent: Option<bool>,
+) -> Importer<'_> {
+    let reading =
+        Reading { nil_is_absence: false, failed_cas_observes: false, may_lack_invocations: true };
+    Importer::new(Box::new(Forms::new(window, dialect)), reading, independent)
+}
+
+impl Syntax for Forms<'_> {
+    fn read(&mut self, raw: &mut RawEvent) -> Result<bool, ReadError> {
+        let event = self.next(|parser, line| {
+            raw.reset(line);
+            let text = parser.rest();
+            let fields = Fields::parse(parser, raw)?;
+            let text = &text[..text.len() - parser.rest().len()];
+            Ok(fields.interpret(raw, text).map_err(|reason| raw.malformed(reason)))
+        })?;
+        Ok(event.transpose()?.is_some())
     }
-    raw::imported(raws, reading, first_error)
+
+    fn source(&mut self) -> &mut dyn std::io::Read {
+        &mut self.window.source
+    }
 }
 
-/// Decides on the kind of the values from all events of a file.
-pub(super) fn settle(raws: &mut [RawEvent], independent: Option<bool>) -> Result<(), ReadError> {
-    if elle::settle(raws)? { Ok(()) } else { independent::settle(raws, independent) }
+/// The fields of a map that need a closer look.
+#[derive(Default)]
+struct Fields {
+    process: Option<NodeId>,
+    kind: NodeId,
+    f: NodeId,
+    time: NodeId,
+    /// True if the map has `:valid?`.
+    is_result: bool,
 }
 
-struct Source<'a> {
-    reader: EdnReader<'a>,
-    /// The bracket that ends the history, if one began it.
-    closing: Option<char>,
-    begun: bool,
-}
-
-impl Source<'_> {
-    fn next(&mut self) -> Result<Option<RawEvent>, ReadError> {
-        let next = self.peek()?;
-        let next = if self.begun {
-            next
-        } else {
-            self.begun = true;
-            self.closing = match next {
-                Some('[') => Some(']'),
-                Some('(') => Some(')'),
-                _ => None,
+impl Fields {
+    fn parse(parser: &mut Parser<'_>, raw: &mut RawEvent) -> Result<Self, EdnError> {
+        if !parser.enter_map()? {
+            let text = excerpt(parser.skip()?);
+            return Err(EdnError::Unexpected(format!("an event must be a map: {text}")));
+        }
+        let mut fields = Self::default();
+        while let Some(name) = parser.field()? {
+            let slot = match name {
+                b"process" => fields.process.get_or_insert_default(),
+                b"type" => &mut fields.kind,
+                b"f" => &mut fields.f,
+                b"time" => &mut fields.time,
+                b"key" => &mut raw.key,
+                b"value" => &mut raw.value,
+                b"index" => &mut raw.index,
+                _ => {
+                    let is_nil = matches!(parser.skip()?, b"nil" | b"null");
+                    raw.has_error |= name == b"error" && !is_nil;
+                    fields.is_result |= name == b"valid?";
+                    continue;
+                }
             };
-            if self.closing.is_some() {
-                self.reader.bracket();
-                self.peek()?
-            } else {
-                next
+            if *slot != NodeId::default() {
+                parser.skip()?;
+                continue;
             }
+            *slot = parser.value(&mut raw.tape)?;
+        }
+        Ok(fields)
+    }
+
+    /// Completes the event, whose text is for error messages.
+    fn interpret(self, raw: &mut RawEvent, text: &[u8]) -> Result<(), MalformedReason> {
+        let shape = |reason: String| Err(MalformedReason::Shape(reason));
+        let Some(kind) = raw.tape.get(self.kind).word() else {
+            if self.is_result {
+                return shape(RESULTS.to_owned());
+            }
+            return shape(format!("an event needs a keyword as its :type: {}", excerpt(text)));
         };
-        let line = self.reader.line();
-        match next {
-            None if self.closing.is_some() => Err(ReadError::TornTail { line }),
-            None => Ok(None),
-            Some(bracket) if Some(bracket) == self.closing => {
-                self.reader.bracket();
-                self.closing = None;
-                match self.peek()? {
-                    None => Ok(None),
-                    Some(_) => Err(malformed(line, "something follows the end of the history")),
+        raw.kind = EventType::named(kind)?;
+        raw.process = match self.process.map(|process| raw.tape.get(process)) {
+            None => RawProcess::Missing,
+            Some(number) if number.kind() == Kind::Number => {
+                let negative = || std::str::from_utf8(number.atom()).ok()?.parse().ok();
+                match raw::unsigned(number.atom()).map(i128::from).or_else(negative) {
+                    Some(process) => RawProcess::Number(process),
+                    None => return shape(format!("{number} is not a client ID")),
                 }
             }
-            Some(_) => {
-                let value = self.reader.next().map_err(|error| at(line, error))?;
-                raw_event(line, &value).map(Some)
+            Some(_) => RawProcess::Named,
+        };
+        match raw.tape.get(self.time) {
+            time if time.is_nil() => {}
+            time if time.kind() == Kind::Number => raw.set_time(self.time)?,
+            time => return shape(format!("the :time {time} is no integer: it counts nanoseconds")),
+        }
+        if raw.tape.get(raw.index).kind() != Kind::Number {
+            raw.index = NodeId::default();
+        }
+        raw.set_f(self.f);
+        if raw.process != RawProcess::Named {
+            // Only operations must have a name.
+            if raw.f.is_empty() && raw.kind != EventType::Info {
+                return shape(format!("an event needs a keyword as its :f: {}", excerpt(text)));
             }
+        } else if let Some(name) = self.process.map(|process| raw.tape.get(process))
+            && raw.is_known()
+            && name.word() != Some(b"nemesis")
+        {
+            return shape(format!("the :process of a {} is {name}: {}", raw.f, raw::NO_CLIENT));
         }
-    }
-
-    fn peek(&mut self) -> Result<Option<char>, ReadError> {
-        let line = self.reader.line();
-        self.reader.peek().map_err(|error| at(line, error))
-    }
-}
-
-fn raw_event(line: u64, value: &Edn) -> Result<RawEvent, ReadError> {
-    let word = |name: &str| value.get(name).and_then(Edn::word).map(str::to_owned);
-    let number = |name: &str| match value.get(name) {
-        Some(Edn::Symbol(number)) => Some(number.clone()),
-        _ => None,
-    };
-    let time = match value.get("time") {
-        None | Some(Edn::Nil) => None,
-        Some(Edn::Symbol(time)) if is_integer(time) => Some(time.clone()),
-        Some(other) => {
-            let reason = format!("the :time {other} is no integer: it counts nanoseconds");
-            return Err(malformed(line, &reason));
-        }
-    };
-    let process = match value.get("process") {
-        Some(Edn::Symbol(number)) => {
-            let client = number.parse();
-            Some(client.map_err(|_| malformed(line, &format!("{number} is no client's id")))?)
-        }
-        Some(_) => None,
-        None => return Err(malformed(line, &format!("an event wants a :process: {value}"))),
-    };
-    let kind = word("type").ok_or_else(|| {
-        malformed(line, &format!("an event wants a keyword as its :type: {value}"))
-    })?;
-    let f = match word("f") {
-        Some(f) => f,
-        // Only operations must have a name.
-        None if value.get("value").is_some_and(elle::is_transaction) => elle::TXN.to_owned(),
-        None if process.is_none() || kind == "info" => String::new(),
-        None => {
-            return Err(malformed(line, &format!("an event wants a keyword as its :f: {value}")));
-        }
-    };
-    if let Some(other) = value.get("process").filter(|_| process.is_none() && raw::is_known(&f))
-        && other.word() != Some("nemesis")
-    {
-        return Err(malformed(
-            line,
-            &format!("the :process of a {f} is {other}: {}", raw::NO_CLIENT),
-        ));
-    }
-    Ok(RawEvent {
-        line,
-        process,
-        kind,
-        f,
-        key: value.get("key").filter(|key| **key != Edn::Nil).cloned(),
-        value: value.get("value").cloned().unwrap_or_default(),
-        has_error: value.get("error").is_some_and(|error| *error != Edn::Nil),
-        index: number("index"),
-        time,
-    })
-}
-
-fn is_integer(number: &str) -> bool {
-    let digits = number.strip_prefix('-').unwrap_or(number);
-    !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-fn malformed(line: u64, reason: &str) -> ReadError {
-    ReadError::Malformed { line, reason: MalformedReason::Shape(reason.to_owned()) }
-}
-
-fn at(line: u64, error: EdnError) -> ReadError {
-    match error {
-        EdnError::Torn => ReadError::TornTail { line },
-        EdnError::TooDeep => malformed(line, "it is nested deeper than any event of a history"),
-        EdnError::Unexpected(reason) => malformed(line, &reason),
+        Ok(())
     }
 }

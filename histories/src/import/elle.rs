@@ -1,125 +1,196 @@
-//! Transactions as Elle has them: `:f :txn`, and a list of micro-operations as the value.
-//!
-//! In: all events of a file. Out: the same events, checked for being one of Elle's two kinds of
-//! histories, and the transaction of each.
+//! Transactions as Elle has them: a list of micro-operations as the value.
 //!
 //! - *list-append*: `[:append k v]` and `[:r k [v …]]`. A read of `nil` saw an empty list.
 //! - *rw-register*: `[:w k v]` and `[:r k v]`. A read of `nil` saw absence, a write of `nil` is a
 //!   delete.
 //!
-//! An event without `:f` is a transaction if its value is such a list. A file is refused if it has
-//! both kinds, or single operations beside transactions, or lists in registers: its reads would
+//! A request may read with `[:r k]`. Under `jepsen.independent` the value is `[key steps]`, and each
+//! such key has registers of its own. A file with both kinds is rejected, because its reads would
 //! have two meanings.
 
-use std::collections::BTreeMap;
-
-use super::edn::Edn;
-use super::raw::RawEvent;
-use crate::error::{MalformedReason, ReadError};
-use crate::operation::Value;
+use super::spelling::Spelling;
+use crate::edn::{Edn, Kind};
+use crate::error::MalformedReason;
 use crate::transaction::{Committed, Seen, Step, Transaction};
 
 /// The name of a transaction.
 pub(super) const TXN: &str = "txn";
 
 /// Returns true if a value is a list of micro-operations, and not empty.
-pub(super) fn is_transaction(value: &Edn) -> bool {
-    let Edn::Sequence(steps) = value else { return false };
-    let is_step = |step: &Edn| matches!(parts(step), Some((name, _, _)) if matches!(name, "r" | "w" | "append"));
-    !steps.is_empty() && steps.iter().all(is_step)
+pub(super) fn is_transaction(value: Edn<'_>) -> bool {
+    let steps = unwrapped(value).1.elements();
+    steps.is_some_and(|mut steps| steps.len() > 0 && steps.all(|it| MicroOp::of(it).is_some()))
 }
 
-/// Returns true if the file's operations are transactions. Refuses a file that is neither that nor
-/// free of them.
-pub(super) fn settle(raws: &[RawEvent]) -> Result<bool, ReadError> {
-    let invoked = || raws.iter().filter(|raw| raw.is_client_s() && raw.kind == "invoke");
-    let Some(first) = invoked().find(|raw| raw.f == TXN) else { return Ok(false) };
-    if let Some(other) = invoked().find(|raw| raw.f != TXN) {
-        let (f, line) = (&other.f, first.line);
-        let reason = format!("a {f} beside the transaction on line {line}: a file has one of both");
-        return Err(other.malformed(MalformedReason::Shape(reason)));
+/// Converts transactions. It reuses the buffers of earlier ones, since lists have many elements.
+#[derive(Debug, Default)]
+pub(super) struct Transactions {
+    keys: Spelling,
+    pub(super) values: Spelling,
+    has_lists: Option<bool>,
+    spare_bytes: Vec<Vec<u8>>,
+    spare_lists: Vec<Vec<Vec<u8>>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Function {
+    Read,
+    Write,
+    Append,
+}
+
+#[derive(Clone, Copy)]
+struct MicroOp<'a> {
+    function: Function,
+    key: Edn<'a>,
+    value: Option<Edn<'a>>,
+}
+
+impl<'a> MicroOp<'a> {
+    fn of(step: Edn<'a>) -> Option<Self> {
+        let mut parts = step.elements()?;
+        let function = match (parts.len(), parts.next()?.word()?) {
+            (2 | 3, b"r") => Function::Read,
+            (3, b"w") => Function::Write,
+            (3, b"append") => Function::Append,
+            _ => return None,
+        };
+        Some(Self { function, key: parts.next().filter(|key| !key.is_nil())?, value: parts.next() })
     }
-    let mut kind = None;
-    // The text and the other value that are the same bytes here, as "5" and 5, for keys and values.
-    let mut seen: [BTreeMap<Value, bool>; 2] = Default::default();
-    for raw in raws.iter().filter(|raw| raw.f == TXN && matches!(&*raw.kind, "invoke" | "ok")) {
-        let refused = |reason: String| Err(raw.malformed(MalformedReason::Shape(reason)));
-        for (name, key, value) in elements(&raw.value).iter().filter_map(parts) {
-            let name =
-                if name == "r" && matches!(value, Edn::Sequence(_)) { "append" } else { name };
-            if name != "r" && *kind.get_or_insert_with(|| name.to_owned()) != name {
-                return refused(format!(
-                    "[{name} {key} {value}] in a file that has both lists (append) and single values (w): its reads \
-                     would have two meanings"
-                ));
-            }
-            let values = if let Edn::Sequence(values) = value {
-                values
-            } else {
-                std::slice::from_ref(value)
-            };
-            let places = std::iter::once((0, key)).chain(values.iter().map(|value| (1, value)));
-            for (place, value) in places {
-                let Some(bytes) = value.bytes() else { continue };
-                let is_text = matches!(value, Edn::Text(_));
-                if *seen[place].entry(bytes).or_insert(is_text) != is_text {
-                    return refused(format!(
-                        "{value} is there as a text and as another value, and would be read as one: make them of one \
-                         kind"
-                    ));
+}
+
+impl Transactions {
+    /// Replaces the steps of `request` with those in a value.
+    pub(super) fn request(
+        &mut self,
+        value: Edn<'_>,
+        request: &mut Transaction,
+    ) -> Result<(), MalformedReason> {
+        request.steps.drain(..).for_each(|step| self.recycle(step));
+        let (outer, steps) = unwrapped(value);
+        for text in steps.elements().ok_or_else(|| not_a_step(value))? {
+            request.steps.push(self.step(outer, text)?.0);
+        }
+        Ok(())
+    }
+
+    /// Replaces the results in `committed` with those in the value of a request's completion.
+    pub(super) fn response(
+        &mut self,
+        value: Edn<'_>,
+        request: &Transaction,
+        committed: &mut Committed,
+    ) -> Result<(), MalformedReason> {
+        for seen in committed.seen.drain(..) {
+            match seen {
+                Seen::Value(value) => self.spare_bytes.extend(value),
+                Seen::List(mut list) => {
+                    self.spare_bytes.append(&mut list);
+                    self.spare_lists.push(list);
                 }
+                Seen::Pairs(_) => {}
             }
         }
+        let other_steps = || {
+            let reason = "a transaction completes with other steps than it was invoked with";
+            MalformedReason::Shape(format!("{reason}: {value}"))
+        };
+        let (outer, steps) = unwrapped(value);
+        let steps = steps.elements().ok_or_else(|| not_a_step(value))?;
+        if steps.len() != request.steps.len() {
+            return Err(other_steps());
+        }
+        for (text, requested) in steps.zip(&request.steps) {
+            let (step, op) = self.step(outer, text)?;
+            if step != *requested {
+                return Err(other_steps());
+            }
+            self.recycle(step);
+            if op.function == Function::Read {
+                // Taking a missing result for nil would report a stale read that nobody made.
+                let result = op.value.ok_or_else(|| {
+                    MalformedReason::Shape(format!("the read {text} completes without a result"))
+                })?;
+                committed.seen.push(self.seen(result).ok_or_else(|| not_a_step(text))?);
+            }
+        }
+        Ok(())
     }
-    Ok(true)
+
+    fn step<'a>(
+        &mut self,
+        outer: Option<Edn<'_>>,
+        text: Edn<'a>,
+    ) -> Result<(Step, MicroOp<'a>), MalformedReason> {
+        let op = MicroOp::of(text).ok_or_else(|| not_a_step(text))?;
+        let is_list = match op.function {
+            Function::Read => op.value.filter(|it| it.kind() == Kind::Sequence).map(|_| true),
+            function => Some(function == Function::Append),
+        };
+        if is_list.is_some_and(|is_list| *self.has_lists.get_or_insert(is_list) != is_list) {
+            return Err(MalformedReason::Shape(format!(
+                "{text} in a file that has both lists (append) and single values (w): its reads would have two \
+                 meanings"
+            )));
+        }
+        let mut key = self.spare_bytes.pop().unwrap_or_default();
+        self.keys.write(op.key, &mut key);
+        if let Some(outer) = outer {
+            key = [b"[".as_slice(), &outer.text(), b" ", &op.key.text(), b"]"].concat();
+        }
+        let written = op.value.filter(|_| op.function != Function::Read);
+        let step = match (op.function, written.and_then(|value| self.value(value))) {
+            (Function::Read, _) => Step::Read(key),
+            (Function::Write, None) => Step::Delete(key),
+            (Function::Write, Some(value)) => Step::Write(key, value),
+            (Function::Append, Some(value)) => Step::Append(key, value),
+            (Function::Append, None) => return Err(not_a_step(text)),
+        };
+        Ok((step, op))
+    }
+
+    /// The result of a read; `None` for a list that contains nil.
+    fn seen(&mut self, result: Edn<'_>) -> Option<Seen> {
+        let Some(elements) = result.elements() else {
+            return Some(Seen::Value(self.value(result)));
+        };
+        let mut list = self.spare_lists.pop().unwrap_or_default();
+        for element in elements {
+            list.push(self.value(element)?);
+        }
+        Some(Seen::List(list))
+    }
+
+    #[inline]
+    fn value(&mut self, value: Edn<'_>) -> Option<Vec<u8>> {
+        (!value.is_nil()).then(|| {
+            let mut bytes = self.spare_bytes.pop().unwrap_or_default();
+            self.values.write(value, &mut bytes);
+            bytes
+        })
+    }
+
+    fn recycle(&mut self, step: Step) {
+        match step {
+            Step::Write(key, value) | Step::Append(key, value) => {
+                self.spare_bytes.extend([key, value]);
+            }
+            Step::Read(key) | Step::Delete(key) => self.spare_bytes.push(key),
+            _ => {}
+        }
+    }
 }
 
-/// The transaction in a value, and what its reads saw.
-pub(super) fn transaction(value: &Edn) -> Result<(Transaction, Committed), MalformedReason> {
-    let shape = |step: &Edn| {
-        MalformedReason::Shape(format!(
-            "a transaction is a list of [:r key value], [:w key value] and [:append key value], and {step} is none of \
-             them"
-        ))
-    };
-    if !matches!(value, Edn::Sequence(_)) {
-        return Err(shape(value));
+/// The key of `jepsen.independent`, if a value has one, and the steps.
+fn unwrapped(value: Edn<'_>) -> (Option<Edn<'_>>, Edn<'_>) {
+    match value.tuple() {
+        Some([key, steps]) if !key.is_collection() && steps.is_collection() => (Some(key), steps),
+        _ => (None, value),
     }
-    let mut seen = Vec::new();
-    let mut steps = Vec::new();
-    for step in elements(value) {
-        let (name, key, value) = parts(step).ok_or_else(|| shape(step))?;
-        let key = key.bytes().ok_or_else(|| shape(step))?;
-        steps.push(match (name, value) {
-            ("r", Edn::Sequence(list)) => {
-                let list: Option<Vec<Value>> = list.iter().map(Edn::bytes).collect();
-                seen.push(Seen::List(list.ok_or_else(|| shape(step))?));
-                Step::Read(key)
-            }
-            ("r", value) => {
-                seen.push(Seen::Value(value.bytes()));
-                Step::Read(key)
-            }
-            ("w", Edn::Nil) => Step::Delete(key),
-            ("w", value) => Step::Write(key, value.bytes().ok_or_else(|| shape(step))?),
-            ("append", value) => Step::Append(key, value.bytes().ok_or_else(|| shape(step))?),
-            _ => return Err(shape(step)),
-        });
-    }
-    Ok((
-        Transaction { steps, ..Transaction::default() },
-        Committed { seen, ..Committed::default() },
+}
+
+fn not_a_step(step: Edn<'_>) -> MalformedReason {
+    MalformedReason::Shape(format!(
+        "a transaction is a list of [:r key value], [:w key value] and [:append key value], and {step} is none of them"
     ))
-}
-
-fn elements(value: &Edn) -> &[Edn] {
-    if let Edn::Sequence(elements) = value { elements } else { &[] }
-}
-
-/// The name, key and value of a micro-operation.
-fn parts(step: &Edn) -> Option<(&str, &Edn, &Edn)> {
-    match elements(step) {
-        [Edn::Keyword(name), key, value] => Some((name, key, value)),
-        _ => None,
-    }
 }

@@ -25,9 +25,11 @@ use super::etcd_record::{
 use super::timed::{Done, TimedOperation};
 use super::{FilePosition, Imported};
 use crate::error::{MalformedReason, ReadError};
-use crate::json_values::json_values;
+use crate::json_values::{JsonValue, JsonValues};
+use crate::limits::{ETCD_OPERATIONS_MAX, Limit};
 use crate::operation::{Answer, Key, Operation};
 use crate::order;
+use crate::window::Window;
 use std::collections::BTreeSet;
 
 /// The answer of a read of the newest state has this revision or a later one; -1 stands for "not
@@ -46,8 +48,11 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
     let mut records = Vec::new();
     let mut first_error = None;
     for (file, text) in files {
-        let (values, ended) = json_values(text);
-        let read = values.into_iter().try_for_each(|value| {
+        let mut values = JsonValues::new(Window::new(text.as_bytes()));
+        let mut take = |value: JsonValue<'_>| {
+            if records.len() == ETCD_OPERATIONS_MAX {
+                return Err(Limit::Etcd.at(value.line));
+            }
             let record: Record = value.parse("not an operation of etcd")?;
             let malformed = |reason| ReadError::Malformed { line: value.line, reason };
             checked(&record).map_err(malformed)?;
@@ -55,8 +60,9 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
                 FilePosition { file: file.clone(), line: value.line, ..FilePosition::default() };
             records.push((record, place));
             Ok(())
-        });
-        first_error = read.err().or(ended);
+        };
+        first_error =
+            std::iter::from_fn(|| values.next(&mut take).transpose()).find_map(Result::err);
         if first_error.is_some() {
             break;
         }

@@ -1,19 +1,19 @@
-//! Histories of other projects: Jepsen's EDN, the text logs of Jepsen, Knossos and Porcupine,
+//! Histories of other projects: Jepsen's EDN and JSON, the text logs of Jepsen, Knossos and Porcupine,
 //! tipocket's lines, etcd's operations.
 //!
-//! In: a file's text. Out: events in our own form, checked against the same rules, or the line and
+//! In: a file's bytes, streamed. Out: events in our own form, checked against the same rules, or the line and
 //! the reason of an error; and the place of each event in the file. `etcd` has times and keys of
 //! its own, and describes their conversion itself. Facts that the other files lack are filled in:
 //!
 //! - Time is the order of the lines, one nanosecond each: their own tools judge that order. If
-//!   every event has a time of its own, and these grow from event to event, these times are taken,
-//!   since they state the same order. A negative time is refused, but for -1: Jepsen writes that
+//!   the first events all have increasing times, the file's times are taken, and one that falls
+//!   behind later is moved after its predecessor. A negative time is refused, but for -1: Jepsen writes that
 //!   for events without one.
 //! - There is one register, the key [`REGISTER`], unless an event names a `:key` or the values are
 //!   pairs of a key and a value (`independent`).
-//! - `:txn` is a transaction, as Elle has them (`elle`).
+//! - A list of micro-operations is a transaction, as Elle has them (`elle`).
 //! - `:read`/`:get`, `:write`/`:put`, `:delete` and `:cas` with `[expected new]` are known; any
-//!   other operation of a client is refused. Values are kept as they are written; `nil` is absence.
+//!   other operation of a client is refused. Values keep their type (`spelling`); `nil` is absence.
 //! - In EDN (as Knossos reads it) a read of `nil` asserts nothing and a failed CAS is left out. In
 //!   a text log (as Porcupine reads it) a read of `nil` saw absence, and a CAS that failed without
 //!   an error saw another value than it expected. A CAS that failed with an error was not applied,
@@ -21,31 +21,37 @@
 //! - An event of a process that is no number is a fault. An `:info` of a process that has nothing
 //!   open, or about another operation than the open one, is a remark and is skipped.
 
-mod edn;
-mod edn_history;
+mod convert;
+pub(crate) mod edn_history;
 mod elle;
 mod etcd;
 mod etcd_record;
+mod importer;
 mod independent;
+mod positions;
 mod raw;
-mod text_log;
+mod registers;
+mod spelling;
+mod survey;
+pub(crate) mod text_log;
 mod timed;
-mod tipocket;
+pub(crate) mod tipocket;
+mod workloads;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use crate::deprecated::EtcdHistory;
-pub(crate) use edn::{Edn, EdnError, EdnReader};
-pub use edn_history::read_edn;
+pub use edn_history::{read_edn, read_json};
 pub use etcd::read_etcd;
 pub(crate) use etcd::read_etcd_files;
-pub(crate) use text_log::is_event_line;
+pub(crate) use importer::Importer;
+pub use positions::{FilePosition, FilePositions};
 pub use text_log::read_text_log;
 pub use tipocket::read_tipocket;
 
+use crate::edn::{Dialect, Kind, Parser, Tape};
 use crate::error::ReadError;
 use crate::event::{ClientId, Event};
 use crate::operation::Value;
-use serde::{Deserialize, Serialize};
 
 /// The key of a history that has only one register.
 pub const REGISTER: &str = "register";
@@ -61,35 +67,15 @@ pub struct Imported {
     pub left_out: Vec<String>,
 }
 
-/// The place of an event in the file that it was imported from.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FilePosition {
-    /// The file, if the history is in several.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub file: Option<String>,
-    /// The line, counted from 1.
-    pub line: u64,
-    /// The `:index` in the file.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub index: Option<String>,
-    /// The `:time` in the file.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub time: Option<String>,
-}
-
-impl Imported {
-    /// The result for a history of which nothing was read.
-    fn refused(error: ReadError) -> Self {
-        Self { events: vec![Err(error)], ..Self::default() }
-    }
-}
-
 /// The bytes of the value that a text stands for in EDN, however it is spelled there; `None` for
 /// nil. A text that is not one value stands for itself.
 pub(crate) fn value_of(text: &str) -> Option<Value> {
-    let mut reader = EdnReader::new(text);
-    match (reader.next(), reader.peek()) {
-        (Ok(value), Ok(None)) => value.bytes(),
+    let (mut parser, mut tape) = (Parser::new(text.as_bytes(), Dialect::Edn), Tape::default());
+    match (parser.value(&mut tape), parser.peek()) {
+        (Ok(id), Ok(None)) if tape.get(id).kind() != Kind::Symbol => {
+            let mut bytes = Vec::new();
+            spelling::Spelling::default().write(tape.get(id), &mut bytes).then_some(bytes)
+        }
         _ => Some(text.as_bytes().to_vec()),
     }
 }

@@ -13,11 +13,16 @@
 //! first event begins its line is a history.txt: only the continuation of an error may stand
 //! between its events.
 
+use std::borrow::Cow;
+use std::io::Read;
+
 use super::Imported;
-use super::edn::{Edn, EdnError, EdnReader};
-use super::edn_history::settle;
-use super::raw::{self, RawEvent, Reading};
-use crate::error::{MalformedReason, ReadError};
+use super::importer::{Importer, Syntax};
+use super::raw::{self, EventType, RawEvent, RawProcess, Reading};
+use crate::edn::{Dialect, Edn, EdnError, Kind, Parser};
+use crate::error::{MalformedReason, ReadError, excerpt};
+use crate::limits::{EVENT_BYTES_MAX, Limit};
+use crate::window::Window;
 
 const KINDS: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 /// Jepsen's namespaces that log operations, the newer one last.
@@ -26,27 +31,13 @@ const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 /// Reads a text log. `independent` is true if values are `[key value]`, false if they are not;
 /// `None` lets the file decide.
 pub fn read_text_log(text: &str, independent: Option<bool>) -> Imported {
-    if text.contains('\r') && !text.contains('\n') {
-        // Some editors and spreadsheets end lines with a carriage return alone.
-        return read_text_log(&text.replace('\r', "\n"), independent);
-    }
-    let reading = Reading { nil_is_absence: true, failed_cas_observes: true };
-    let (mut raws, mut first_error) = raw_events(text);
-    let last_line = text.lines().count() as u64;
-    if first_error.is_none()
-        && !text.ends_with('\n')
-        && raws.last().is_some_and(|it| it.line == last_line)
-    {
-        first_error = cut_value(&raws);
-        // The column of an error may be missing.
-        if let Some(last) = raws.last_mut() {
-            last.has_error |= last.kind == "fail";
-        }
-    }
-    if let Err(error) = settle(&mut raws, independent) {
-        return Imported::refused(error);
-    }
-    raw::imported(raws, reading, first_error)
+    importer(Window::new(text.as_bytes()), independent).collect()
+}
+
+pub(crate) fn importer(window: Window<'_>, independent: Option<bool>) -> Importer<'_> {
+    let reading =
+        Reading { nil_is_absence: true, failed_cas_observes: true, may_lack_invocations: false };
+    Importer::new(Box::new(Log { window, lines: Lines::default() }), reading, independent)
 }
 
 /// Returns true if this line of a text is an event.
@@ -54,59 +45,112 @@ pub(crate) fn is_event_line(line: &str) -> bool {
     Columns::of(line).is_some()
 }
 
-fn raw_events(text: &str) -> (Vec<RawEvent>, Option<ReadError>) {
-    let mut raws: Vec<RawEvent> = Vec::new();
-    let mut is_bare = false;
-    for (number, line) in (1..).zip(text.split_inclusive('\n')) {
-        let is_whole = line.ends_with('\n');
-        let malformed = |reason: MalformedReason| {
-            Some(if is_whole {
-                ReadError::Malformed { line: number, reason }
-            } else {
-                ReadError::TornTail { line: number }
-            })
-        };
-        match Columns::of(line) {
-            Some(columns) => {
-                is_bare |= raws.is_empty() && columns.is_bare;
-                match columns.event(number) {
-                    Ok(raw) => raws.push(raw),
-                    Err(reason) => return (raws, malformed(MalformedReason::Shape(reason))),
+struct Log<'a> {
+    window: Window<'a>,
+    lines: Lines,
+}
+
+/// What the next line's meaning depends on.
+#[derive(Default)]
+struct Lines {
+    /// True if the first event began its line; `None` before it.
+    is_bare: Option<bool>,
+    /// True if the last event had an error, whose text may continue.
+    had_error: bool,
+    /// The written numbers, keywords and symbols, each after a space.
+    written: Vec<u8>,
+}
+
+impl Syntax for Log<'_> {
+    fn read(&mut self, raw: &mut RawEvent) -> Result<bool, ReadError> {
+        let (first_line, mut skipped) = (self.window.line_at(0), 0);
+        while skipped < EVENT_BYTES_MAX {
+            let rest = self.window.rest();
+            let blank = rest.len() - rest.trim_ascii_start().len();
+            let newline = memchr::memchr(self.window.newline(), &rest[blank..]);
+            if newline.is_none() && self.window.extend()? {
+                continue;
+            }
+            let rest = self.window.rest();
+            let end = newline.map_or(rest.len(), |newline| blank + newline + 1);
+            if blank == end {
+                return Ok(false);
+            }
+            raw.reset(self.window.line_at(blank));
+            let is_event = match (self.lines.parse(&rest[blank..end], raw), newline) {
+                (Ok(is_event), _) => is_event,
+                (Err(reason), Some(_)) => return Err(raw.malformed(reason)),
+                (Err(_), None) => return Err(ReadError::TornTail { line: raw.line }),
+            };
+            self.window.consume(end);
+            if is_event && newline.is_none() {
+                if self.lines.may_be_cut(raw) {
+                    return Err(ReadError::TornTail { line: raw.line });
                 }
+                // The column of an error may be missing.
+                raw.has_error |= raw.kind == EventType::Fail;
             }
-            None if line.trim().is_empty() => {}
-            None if is_bare && raws.last().is_some_and(|raw| !raw.has_error) => {
-                let reason =
-                    format!("no event, which is process, type, f and value: {}", line.trim());
-                return (raws, malformed(MalformedReason::Shape(reason)));
+            if is_event {
+                return Ok(true);
             }
-            None => {
-                if let Some(kind) = unknown_kind(line) {
-                    return (raws, malformed(MalformedReason::UnknownType(kind.to_owned())));
+            skipped += end;
+        }
+        Err(Limit::EventSize.at(first_line))
+    }
+
+    fn source(&mut self) -> &mut dyn Read {
+        &mut self.window.source
+    }
+}
+
+impl Lines {
+    /// Parses a line into `raw`. Returns false if it is not an event.
+    fn parse(&mut self, bytes: &[u8], raw: &mut RawEvent) -> Result<bool, MalformedReason> {
+        let line = std::str::from_utf8(bytes);
+        let line = line.map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
+        let Some(columns) = Columns::of(&line) else {
+            if self.is_bare == Some(true) && !self.had_error && !line.trim().is_empty() {
+                let line = excerpt(bytes.trim_ascii());
+                let reason = format!("not an event (process, type, f and value): {line}");
+                return Err(MalformedReason::Shape(reason));
+            }
+            return unknown_kind(&line)
+                .map_or(Ok(false), |kind| Err(MalformedReason::UnknownType(kind.to_owned())));
+        };
+        self.is_bare.get_or_insert(columns.is_bare);
+        let parsed = columns.event(raw)?;
+        // Different bytes would become the same replacement character.
+        if matches!(line, Cow::Owned(_)) && parsed.contains(char::REPLACEMENT_CHARACTER) {
+            return Err(MalformedReason::Shape("the event's value is not UTF-8 text".to_owned()));
+        }
+        self.had_error = raw.has_error;
+        if raw.kind == EventType::Invoke {
+            let pair = raw.value().tuple().filter(|_| raw.f == "cas");
+            for value in pair.as_ref().map_or(&[raw.value()][..], |pair: &[_; 2]| pair) {
+                if is_unterminated(*value) {
+                    self.written.push(b' ');
+                    value.write(&mut self.written);
                 }
             }
         }
+        Ok(true)
     }
-    (raws, None)
+
+    /// Returns true if a last line without a newline may end inside its value, because a longer
+    /// value with the same beginning was written.
+    fn may_be_cut(&self, raw: &RawEvent) -> bool {
+        let seen = raw.value().text();
+        let is_longer = |written: &[u8]| written.len() > seen.len() && written.starts_with(&seen);
+        raw.kind == EventType::Ok
+            && !raw.has_error
+            && is_unterminated(raw.value())
+            && self.written.split(|byte| *byte == b' ').any(is_longer)
+    }
 }
 
-/// The error of a last line without an end, which may be cut in the middle of a value that a read
-/// returned. The line counts as whole unless a longer value with the same beginning was written.
-fn cut_value(raws: &[RawEvent]) -> Option<ReadError> {
-    let last = raws.last().filter(|raw| raw.kind == "ok" && !raw.has_error)?;
-    if matches!(last.value, Edn::Sequence(_) | Edn::Map(_) | Edn::Text(_) | Edn::Nil) {
-        return None;
-    }
-    let seen = last.value.to_string();
-    let is_longer = |value: &Edn| {
-        let value = value.to_string();
-        value.len() > seen.len() && value.starts_with(&seen)
-    };
-    let is_cut = raws.iter().filter(|raw| raw.kind == "invoke").any(|raw| match &raw.value {
-        Edn::Sequence(pair) if raw.f == "cas" => pair.iter().any(is_longer),
-        value => is_longer(value),
-    });
-    is_cut.then_some(ReadError::TornTail { line: last.line })
+/// Returns true if nothing in a value's text marks its end.
+fn is_unterminated(value: Edn<'_>) -> bool {
+    matches!(value.kind(), Kind::Number | Kind::Keyword | Kind::Symbol | Kind::Literal)
 }
 
 /// The columns of an event.
@@ -142,43 +186,46 @@ impl<'a> Columns<'a> {
         is_event.then(|| Self { process, kind: &kind[1..], rest, is_bare })
     }
 
-    /// Parses the event of the columns. A failed or unknown operation may have anything as its
-    /// value.
-    fn event(&self, line: u64) -> Result<RawEvent, String> {
-        let process = self.process.parse().ok();
-        let mut reader = EdnReader::new(self.rest.trim_end());
-        let mut field = || match reader.next() {
-            Ok(value) => Ok(value),
-            Err(EdnError::Torn) => Err("the line lacks a field".to_owned()),
-            Err(EdnError::TooDeep) => Err("a value is nested too deep".to_owned()),
-            Err(EdnError::Unexpected(reason)) => Err(reason),
+    /// Parses the event of the columns, and returns the text of its function and value. A failed or
+    /// unknown operation may have anything as its value.
+    fn event(&self, raw: &mut RawEvent) -> Result<&'a str, MalformedReason> {
+        raw.kind = EventType::named(self.kind.as_bytes())?;
+        raw.process = self.process.parse().map_or(RawProcess::Named, RawProcess::Number);
+        let mut parser = Parser::new(self.rest.trim_end().as_bytes(), Dialect::Edn);
+        let mut field = |raw: &mut RawEvent| {
+            parser.value(&mut raw.tape).map_err(|error| {
+                MalformedReason::Shape(match error {
+                    EdnError::Torn => "the line lacks a field".to_owned(),
+                    EdnError::Exceeds(limit) => limit.to_string(),
+                    EdnError::Unexpected(reason) => reason,
+                })
+            })
         };
-        let mut raw = RawEvent { line, process, kind: self.kind.to_owned(), ..RawEvent::default() };
-        if process.is_none() {
+        let f = field(raw);
+        if raw.process == RawProcess::Named {
             // The text of a fault may go on on the next lines.
-            raw.f = field().ok().and_then(|f| f.word().map(str::to_owned)).unwrap_or_default();
-            if raw::is_known(&raw.f) && self.process.trim_start_matches(':') != "nemesis" {
-                return Err(format!(
-                    "the process of a {} is {}: {}",
-                    raw.f,
-                    self.process,
-                    raw::NO_CLIENT
-                ));
-            }
+            raw.set_f(f.unwrap_or_default());
             raw.has_error = true;
-            return Ok(raw);
+            if raw.is_known() && self.process.trim_start_matches(':') != "nemesis" {
+                let (f, process) = (&raw.f, self.process);
+                let reason = format!("the process of a {f} is {process}: {}", raw::NO_CLIENT);
+                return Err(MalformedReason::Shape(reason));
+            }
+            return Ok("");
         }
-        raw.f = match field()? {
-            Edn::Keyword(f) | Edn::Symbol(f) => f,
-            other => return Err(format!("{other} where a keyword is due")),
-        };
-        match field() {
+        let f = f?;
+        if !matches!(raw.tape.get(f).kind(), Kind::Keyword | Kind::Symbol) {
+            return Err(MalformedReason::Shape(format!("expected a keyword: {}", raw.tape.get(f))));
+        }
+        let has_meaning = matches!(raw.kind, EventType::Invoke | EventType::Ok);
+        match field(raw) {
             Ok(value) => raw.value = value,
-            Err(reason) if matches!(self.kind, "invoke" | "ok") => return Err(reason),
+            Err(reason) if has_meaning => return Err(reason),
             Err(_) => raw.has_error = true,
         }
-        raw.has_error |= !reader.rest().trim().is_empty();
-        Ok(raw)
+        raw.set_f(f);
+        raw.has_error |= !parser.rest().is_empty();
+        Ok(self.rest.get(..parser.offset()).filter(|_| has_meaning).unwrap_or_default())
     }
 }
 

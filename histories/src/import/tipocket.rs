@@ -15,13 +15,16 @@
 //! state the time at which they were read, and are left out. Other actions are faults. As with
 //! other imports, time is the order of the lines.
 
-use super::raw::{self, RawEvent, Reading};
-use super::{Imported, edn::Edn};
-use crate::error::{MalformedReason, ReadError};
-use crate::json_values::{JsonValue, json_values};
+use super::Imported;
+use super::importer::{Importer, Syntax};
+use super::raw::{EventType, RawEvent, RawProcess, Reading};
+use crate::edn::Kind;
+use crate::error::ReadError;
+use crate::json_values::{JsonValue, JsonValues};
+use crate::window::Window;
 use rustc_hash::FxBuildHasher;
 use serde::Deserialize;
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 
 /// The client that puts the first values.
 const SETTER: i128 = (1 << 63) - 1;
@@ -37,16 +40,25 @@ struct Line {
 
 /// Reads a history of tipocket.
 pub fn read_tipocket(text: &str) -> Imported {
-    let reading = Reading { nil_is_absence: true, failed_cas_observes: true };
-    let mut import = Tipocket::default();
-    let (values, mut first_error) = json_values(text);
-    for value in values {
-        if let Err(error) = import.take(value) {
-            first_error = Some(error);
-            break;
-        }
+    importer(Window::new(text.as_bytes())).collect()
+}
+
+pub(crate) fn importer(window: Window<'_>) -> Importer<'_> {
+    let reading =
+        Reading { nil_is_absence: true, failed_cas_observes: true, may_lack_invocations: false };
+    Importer::new(Box::new((JsonValues::new(window), Tipocket::default())), reading, Some(false))
+}
+
+impl Syntax for (JsonValues<'_>, Tipocket) {
+    fn read(&mut self, raw: &mut RawEvent) -> Result<bool, ReadError> {
+        let (values, tipocket) = self;
+        while tipocket.raws.is_empty() && values.next(|value| tipocket.take(value))?.is_some() {}
+        Ok(tipocket.raws.pop_front().map(|next| *raw = next).is_some())
     }
-    raw::imported(import.raws, reading, first_error)
+
+    fn source(&mut self) -> &mut dyn std::io::Read {
+        &mut self.0.0.window.source
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,12 +74,32 @@ struct Request {
     model: Model,
     f: &'static str,
     key: Option<String>,
-    value: Edn,
+    /// No number for nil, one for a value, two for a CAS.
+    value: Vec<String>,
+}
+
+impl Request {
+    fn event(&self, line: u64, process: i128, kind: EventType) -> RawEvent {
+        let (process, f) = (RawProcess::Number(process), self.f.into());
+        let mut raw = RawEvent { line, process, kind, f, ..RawEvent::default() };
+        if let Some(key) = &self.key {
+            raw.key = raw.tape.atom(Kind::Number, key.as_bytes());
+        }
+        let pair = (self.value.len() == 2).then(|| raw.tape.open(Kind::Sequence));
+        for number in &self.value {
+            raw.value = raw.tape.atom(Kind::Number, number.as_bytes());
+        }
+        if let Some(pair) = pair {
+            raw.tape.close(pair, 2);
+            raw.value = pair;
+        }
+        raw
+    }
 }
 
 #[derive(Debug, Default)]
 struct Tipocket {
-    raws: Vec<RawEvent>,
+    raws: VecDeque<RawEvent>,
     model: Option<Model>,
     /// The data of a dump before the first call.
     first: Option<serde_json::Value>,
@@ -79,20 +111,13 @@ impl Tipocket {
     fn take(&mut self, value: JsonValue<'_>) -> Result<(), ReadError> {
         let number = value.line;
         let line: Line = value.parse("not a line of tipocket")?;
-        let malformed = |reason: String| ReadError::Malformed {
-            line: number,
-            reason: MalformedReason::Shape(reason),
-        };
-        let time = line.time.as_str().map(str::to_owned);
-        let event = |process: i64, kind: &str, request: Request| RawEvent {
-            line: number,
-            process: Some(process.into()),
-            kind: kind.to_owned(),
-            f: request.f.to_owned(),
-            key: request.key.map(Edn::Text),
-            value: request.value,
-            time: time.clone(),
-            ..RawEvent::default()
+        let malformed = |reason: String| ReadError::shape(number, reason);
+        let event = |kind: EventType, request: &Request| {
+            let mut raw = request.event(number, line.proc.into(), kind);
+            if let Some(time) = line.time.as_str() {
+                raw.time = raw.tape.atom(Kind::Text, time.as_bytes());
+            }
+            raw
         };
         match line.action.as_str() {
             "call" => {
@@ -112,24 +137,23 @@ impl Tipocket {
                     Some(_) => {}
                 }
                 self.open.insert(line.proc, request.clone());
-                self.raws.push(event(line.proc, "invoke", request));
+                self.raws.push_back(event(EventType::Invoke, &request));
             }
             "return" => {
                 // A return without a call: the rules of order refuse it in any case.
                 let model = self.model.unwrap_or(Model::Register);
-                let nothing = || Request { model, f: "read", key: None, value: Edn::Nil };
+                let nothing = || Request { model, f: "read", key: None, value: Vec::new() };
                 let mut request = self.open.remove(&line.proc).unwrap_or_else(nothing);
                 let kind = response(&mut request, &line.data).ok_or_else(|| {
                     malformed(format!("no response of a register: {}", line.data))
                 })?;
-                self.raws.push(event(line.proc, kind, request));
+                self.raws.push_back(event(kind, &request));
             }
             "dump" if self.model.is_none() => self.first = Some(line.data),
             "dump" => {}
-            fault => self.raws.push(RawEvent {
+            fault => self.raws.push_back(RawEvent {
                 line: number,
-                kind: "info".to_owned(),
-                f: fault.to_owned(),
+                f: fault.to_owned().into(),
                 ..RawEvent::default()
             }),
         }
@@ -156,17 +180,9 @@ impl Tipocket {
             }
         };
         for (key, value) in values {
-            for kind in ["invoke", "ok"] {
-                self.raws.push(RawEvent {
-                    line,
-                    process: Some(SETTER),
-                    kind: kind.to_owned(),
-                    f: "write".to_owned(),
-                    key: key.clone().map(Edn::Text),
-                    value: Edn::Symbol(value.clone()),
-                    ..RawEvent::default()
-                });
-            }
+            let write = Request { model, f: "write", key, value: vec![value] };
+            let kinds = [EventType::Invoke, EventType::Ok];
+            self.raws.extend(kinds.map(|kind| write.event(line, SETTER, kind)));
         }
         Ok(())
     }
@@ -177,48 +193,48 @@ fn number_of(value: &serde_json::Value) -> Option<String> {
 }
 
 /// A value of rawkv-linearizability.
-fn value_or_absence(number: String) -> Edn {
-    if number == "0" { Edn::Nil } else { Edn::Symbol(number) }
+fn value_or_absence(number: String) -> Vec<String> {
+    if number == "0" { Vec::new() } else { vec![number] }
 }
 
 fn request(data: &serde_json::Value) -> Option<Request> {
     let number = |name: &str| number_of(data.get(name)?);
-    let value = |name: &str| number(name).map(Edn::Symbol);
+    let value = |name: &str| number(name).map(|number| vec![number]);
     let op = data.get("Op")?;
     if let Some(writes) = op.as_bool() {
-        let (f, value) = if writes { ("write", value("Value")?) } else { ("read", Edn::Nil) };
+        let (f, value) = if writes { ("write", value("Value")?) } else { ("read", Vec::new()) };
         return Some(Request { model: Model::Register, f, key: None, value });
     }
     if data.get("Key").is_some() {
         let (f, value) = match op.as_i64()? {
-            0 => ("read", Edn::Nil),
+            0 => ("read", Vec::new()),
             1 => ("write", value_or_absence(number("Val")?)),
-            2 => ("delete", Edn::Nil),
+            2 => ("delete", Vec::new()),
             _ => return None,
         };
         return Some(Request { model: Model::RawKv, f, key: Some(number("Key")?), value });
     }
     let (f, value) = match op.as_i64()? {
-        0 => ("read", Edn::Nil),
+        0 => ("read", Vec::new()),
         1 => ("write", value("Arg1")?),
-        2 => ("cas", Edn::Sequence(vec![value("Arg1")?, value("Arg2")?])),
+        2 => ("cas", vec![number("Arg1")?, number("Arg2")?]),
         _ => return None,
     };
     Some(Request { model: Model::CasRegister, f, key: None, value })
 }
 
 /// The type of a response to a request; the request's value becomes the value read.
-fn response(request: &mut Request, data: &serde_json::Value) -> Option<&'static str> {
+fn response(request: &mut Request, data: &serde_json::Value) -> Option<EventType> {
     let is = |name: &str| data.get(name).and_then(serde_json::Value::as_bool);
     if is("Unknown")? {
-        return Some("info");
+        return Some(EventType::Info);
     }
     match (request.f, request.model) {
         ("read", Model::RawKv) => request.value = value_or_absence(number_of(data.get("Val")?)?),
-        ("read", Model::CasRegister) if !is("Exists")? => request.value = Edn::Nil,
-        ("read", _) => request.value = Edn::Symbol(number_of(data.get("Value")?)?),
-        ("cas", _) if !is("Ok")? => return Some("fail"),
+        ("read", Model::CasRegister) if !is("Exists")? => request.value = Vec::new(),
+        ("read", _) => request.value = vec![number_of(data.get("Value")?)?],
+        ("cas", _) if !is("Ok")? => return Some(EventType::Fail),
         _ => {}
     }
-    Some("ok")
+    Some(EventType::Ok)
 }

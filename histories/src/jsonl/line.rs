@@ -15,6 +15,7 @@ use crate::event::{Attempt, Event, Outcome, Process, What};
 use crate::fault::FaultEvent;
 use crate::json_numbers::quoted_as_written;
 use crate::jsonl::{read, shapes};
+use crate::limits::{Limit, has_too_many_elements};
 use crate::operation::Operation;
 use crate::order::{self, EventOrder};
 
@@ -104,6 +105,9 @@ impl<'de> Deserialize<'de> for ProcessField {
 
 fn to_event(line: Line<'_>, order: &mut EventOrder) -> Result<Event, MalformedReason> {
     order.index(line.index)?;
+    if line.value.is_some_and(|value| has_too_many_elements(value.get().as_bytes())) {
+        return Err(MalformedReason::Shape(Limit::Elements.to_string()));
+    }
     let what = match line.process.0 {
         Process::Client(client) => match &*line.kind {
             "invoke" => {
@@ -117,7 +121,7 @@ fn to_event(line: Line<'_>, order: &mut EventOrder) -> Result<Event, MalformedRe
                     return Err(MalformedReason::OtherOperation {
                         client,
                         returned: described(&line.f, line.key),
-                        open: operation.name().to_owned(),
+                        open: operation.borrowed().described(),
                     });
                 }
                 let outcome = match &*line.kind {

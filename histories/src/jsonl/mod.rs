@@ -87,7 +87,7 @@ pub use open::{Position, open, text};
 pub(crate) use open::{open_bytes, open_found};
 pub use read::Reader;
 pub use text::Text;
-pub(crate) use values::read_values;
+pub(crate) use values::ValueReader;
 pub use write::{Writer, event_line};
 
 /// The value of the header's `format`.

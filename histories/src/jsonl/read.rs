@@ -17,10 +17,8 @@ use crate::error::{MalformedReason, ReadError};
 use crate::event::{Event, Header};
 use crate::jsonl::line::{self, LineError};
 use crate::jsonl::{FORMAT, VERSION, segments};
+use crate::limits::{EVENT_BYTES_MAX, Limit, has_too_many_elements};
 use crate::order::EventOrder;
-
-/// A line longer than this is no line of a history.
-pub(super) const LINE_BYTES_MAX: u64 = 256 << 20;
 
 /// Reads one history.
 pub struct Reader<R> {
@@ -98,9 +96,11 @@ impl<R: BufRead> Reader<R> {
         self.line.clear();
         self.line_number += 1;
         let line = self.line_number;
-        let read = (&mut self.source).take(LINE_BYTES_MAX).read_until(b'\n', &mut self.line);
+        let read =
+            (&mut self.source).take(EVENT_BYTES_MAX as u64).read_until(b'\n', &mut self.line);
         match read {
             Ok(0) => Ok(false),
+            Ok(EVENT_BYTES_MAX) if !self.line.ends_with(b"\n") => Err(Limit::EventSize.at(line)),
             Ok(_) => Ok(true),
             // The end of a compressed file is missing.
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
@@ -111,6 +111,7 @@ impl<R: BufRead> Reader<R> {
     }
 
     fn next_event(&mut self) -> Result<Option<Event>, ReadError> {
+        let mut gap = Gap::default();
         loop {
             if !self.next_line()? {
                 return Ok(None);
@@ -118,12 +119,29 @@ impl<R: BufRead> Reader<R> {
             if !says_nothing(&self.line) {
                 break;
             }
+            gap.widen(self.line_number, self.line.len())?;
         }
         let line = self.line_number;
         let whole = self.line.last() == Some(&b'\n');
         line::event(&self.line, &mut self.order)
             .map(Some)
             .map_err(|error| refusal(line, whole, error))
+    }
+}
+
+/// The lines since the last event.
+#[derive(Default)]
+pub(super) struct Gap {
+    first_line: Option<u64>,
+    bytes: usize,
+}
+
+impl Gap {
+    /// Adds bytes that begin on a line.
+    pub(super) fn widen(&mut self, line: u64, bytes: usize) -> Result<(), ReadError> {
+        let first_line = *self.first_line.get_or_insert(line);
+        self.bytes += bytes;
+        if self.bytes > EVENT_BYTES_MAX { Err(Limit::EventSize.at(first_line)) } else { Ok(()) }
     }
 }
 
@@ -172,6 +190,9 @@ impl<R> fmt::Debug for Reader<R> {
 
 pub(super) fn parse_header(line: &[u8]) -> Result<Header, ReadError> {
     let foreign = |reason: &str| ReadError::Foreign { reason: reason.to_owned() };
+    if has_too_many_elements(line) {
+        return Err(Limit::Elements.at(1));
+    }
     let Ok(mut fields) = serde_json::from_slice::<Map<String, Json>>(line) else {
         return Err(foreign("the first line is not a JSON object"));
     };

@@ -45,7 +45,7 @@ pub(crate) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
 
 /// The number of segments before the one that begins with this line, if the line is a header.
 pub(super) fn follows(line: &[u8]) -> Option<u64> {
-    if !line.starts_with(b"{\"format\":") {
+    if !line.starts_with(b"{\"format\":") || crate::limits::has_too_many_elements(line) {
         return None;
     }
     let header: Map<String, Json> = serde_json::from_slice(line).ok()?;

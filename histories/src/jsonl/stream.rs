@@ -19,7 +19,8 @@ use crate::error::{MalformedReason, ReadError};
 use crate::event::Process;
 use crate::jsonl::line;
 use crate::jsonl::plain_line::{Kind, PlainLine};
-use crate::jsonl::read::{LINE_BYTES_MAX, Reader, refusal, says_nothing};
+use crate::jsonl::read::{Gap, Reader, refusal, says_nothing};
+use crate::limits::{EVENT_BYTES_MAX, Limit};
 use crate::order::EventOrder;
 
 /// The number of bytes read at once, unless a line is longer.
@@ -41,6 +42,7 @@ struct Batch {
 enum End {
     File,
     Error(io::Error),
+    LongLine,
 }
 
 /// The reason that the lines of a batch are not passed on.
@@ -63,6 +65,8 @@ enum Parsed {
     Plain(PlainLine),
     /// The offsets of its beginning and end, its newline included.
     Other(u32, u32),
+    /// The numbers of blank lines and of their bytes.
+    Blank(u32, u32),
 }
 
 impl<R: BufRead + Send> Reader<R> {
@@ -74,7 +78,7 @@ impl<R: BufRead + Send> Reader<R> {
     ) -> Result<(), E> {
         let is_compressed = self.is_compressed();
         let (mut source, mut order, mut line) = self.into_parts();
-        let mut left_over = Vec::new();
+        let (mut left_over, mut gap) = (Vec::new(), Gap::default());
         let [mut visited, mut parsed, mut read] = [(); 3].map(|()| Batch::default());
         visited.read(&mut source, &mut left_over);
         visited.parse();
@@ -84,7 +88,7 @@ impl<R: BufRead + Send> Reader<R> {
         loop {
             let is_last = visited.end.is_some();
             let (result, ()) = rayon::join(
-                || visited.visit(&mut order, &mut line, &mut listener),
+                || visited.visit(&mut order, &mut line, &mut gap, &mut listener),
                 || {
                     if !is_last {
                         let has_more = parsed.end.is_none();
@@ -110,6 +114,7 @@ impl<R: BufRead + Send> Reader<R> {
             match visited.end.take() {
                 None => {}
                 Some(End::File) => return Ok(()),
+                Some(End::LongLine) => return Err(Limit::EventSize.at(line + 1).into()),
                 Some(End::Error(error)) if error.kind() == io::ErrorKind::UnexpectedEof => {
                     // The end of a compressed file is missing.
                     return Err(ReadError::TornTail { line: line + 1 }.into());
@@ -126,7 +131,7 @@ impl Batch {
     /// Fills the batch with whole lines. The bytes after the last line are left over for the next
     /// batch.
     fn read(&mut self, source: &mut impl BufRead, left_over: &mut Vec<u8>) {
-        let wanted = BATCH_BYTES.max(left_over.len() * 2);
+        let wanted = BATCH_BYTES.max(left_over.len() * 2).min(EVENT_BYTES_MAX);
         if self.bytes.len() < wanted {
             self.bytes.resize(wanted, 0);
         }
@@ -151,10 +156,12 @@ impl Batch {
             let lines = match last {
                 Some(newline) => newline + 1,
                 None if is_cut_short => 0,
-                // A line longer than any line of a history is cut, and fails to parse.
-                None if self.filled as u64 >= LINE_BYTES_MAX => LINE_BYTES_MAX as usize,
+                None if self.filled >= EVENT_BYTES_MAX => {
+                    (self.filled, self.end) = (0, Some(End::LongLine));
+                    return;
+                }
                 None => {
-                    let longer = self.bytes.len() * 2;
+                    let longer = (self.bytes.len() * 2).min(EVENT_BYTES_MAX);
                     self.bytes.resize(longer, 0);
                     continue;
                 }
@@ -192,6 +199,7 @@ impl Batch {
         &self,
         order: &mut EventOrder,
         line: &mut u64,
+        gap: &mut Gap,
         listener: &mut impl FnMut(EventRef<'_>) -> Result<(), E>,
     ) -> Result<(), Stop<E>> {
         let bytes = &self.bytes[..self.filled];
@@ -203,12 +211,19 @@ impl Batch {
                         |reason| Stop::Line(ReadError::Malformed { line: *line, reason });
                     let event = plain_event(plain, bytes, order).map_err(malformed)?;
                     listener(event).map_err(Stop::Listener)?;
+                    *gap = Gap::default();
+                }
+                Parsed::Blank(lines, bytes) => {
+                    gap.widen(*line, *bytes as usize).map_err(Stop::Line)?;
+                    *line += u64::from(*lines) - 1;
                 }
                 Parsed::Other(start, end) => {
                     let text = &bytes[*start as usize..*end as usize];
                     if says_nothing(text) {
+                        gap.widen(*line, text.len()).map_err(Stop::Line)?;
                         continue;
                     }
+                    *gap = Gap::default();
                     let whole = text.last() == Some(&b'\n');
                     let event = line::event(text, order);
                     let malformed = |error| Stop::Line(refusal(*line, whole, error));
@@ -230,6 +245,10 @@ impl Piece {
             if let Some((plain, next)) = PlainLine::read(bytes, at) {
                 self.lines.push(Parsed::Plain(plain));
                 at = next;
+            } else if let Some(blank) = blank_lines(&bytes[at..]) {
+                let lines = memchr::memchr_iter(b'\n', blank).count();
+                self.lines.push(Parsed::Blank(lines as u32, blank.len() as u32));
+                at += blank.len();
             } else {
                 let newline = memchr::memchr(b'\n', &bytes[at..]);
                 let end = newline.map_or(bytes.len(), |newline| at + newline + 1);
@@ -238,6 +257,12 @@ impl Piece {
             }
         }
     }
+}
+
+/// The whole blank lines that a text begins with.
+fn blank_lines(text: &[u8]) -> Option<&[u8]> {
+    let blank = &text[..text.len() - text.trim_ascii_start().len()];
+    memchr::memrchr(b'\n', blank).map(|last| &blank[..=last])
 }
 
 /// A plain line's event, checked against the rules between events.
@@ -260,7 +285,7 @@ fn plain_event<'a>(
             return Err(MalformedReason::OtherOperation {
                 client,
                 returned: line.described(bytes),
-                open: open.name().to_owned(),
+                open: open.described(),
             });
         }
         let outcome = match kind {

@@ -1,51 +1,68 @@
 //! A history whose JSON no longer has one event a line: `jq .` has laid it out over several lines,
 //! or `jq -s .` as an array.
 //!
-//! In: the whole text. Out: the header and the events, checked against the rules for a file of
-//! lines. A refusal names the line on which an event begins.
+//! In: a source. Out: the header and the events, checked against the rules for a file of lines. A
+//! refusal names the line on which an event begins.
 
+use crate::borrowed::EventRef;
+use crate::compressed;
 use crate::error::ReadError;
-use crate::event::{Event, Header};
-use crate::json_values::json_values;
+use crate::event::Header;
+use crate::json_values::JsonValues;
 use crate::jsonl::line;
 use crate::jsonl::read::{parse_header, refusal, says_nothing};
 use crate::order::EventOrder;
+use crate::window::Window;
 
 /// Reads a history of values, each over any number of lines.
-pub(crate) fn read_values(
-    text: &str,
-) -> Result<(Header, Vec<Result<Event, ReadError>>), ReadError> {
-    let (values, first_error) = json_values(text);
-    let mut values = values.into_iter();
-    let header = match (values.next(), first_error.as_ref()) {
-        (Some(first), _) => parse_header(first.text.as_bytes())?,
-        (None, Some(_)) => Header::default(),
-        (None, None) => parse_header(b"")?,
-    };
-    let mut order = EventOrder::new();
-    let mut events = Vec::new();
-    for value in values {
-        // The header of a further segment counts as one even if it is laid out over several lines.
-        let compact = compact(value.text);
-        if says_nothing(compact.as_bytes()) {
-            continue;
-        }
-        let event = line::event(value.text.as_bytes(), &mut order);
-        let event = event.map_err(|error| refusal(value.line, true, error));
-        let is_malformed = event.is_err();
-        events.push(event);
-        if is_malformed {
-            return Ok((header, events));
-        }
-    }
-    events.extend(first_error.map(Err));
-    Ok((header, events))
+pub(crate) struct ValueReader {
+    values: JsonValues<'static>,
+    is_compressed: bool,
 }
 
-/// The value without its layout, if it may be a header.
-fn compact(value: &str) -> String {
-    let is_header =
-        value.strip_prefix('{').is_some_and(|rest| rest.trim_start().starts_with("\"format\""));
-    let parsed = is_header.then(|| serde_json::from_str::<serde_json::Value>(value).ok()).flatten();
-    parsed.map_or_else(|| "{}".to_owned(), |value| value.to_string())
+impl ValueReader {
+    /// Reads the header.
+    pub(crate) fn new(
+        window: Window<'static>,
+        is_compressed: bool,
+    ) -> Result<(Header, Self), ReadError> {
+        let mut reader = Self { values: JsonValues::new(window), is_compressed };
+        match reader.values.next(|first| parse_header(first.text)) {
+            Ok(header) => Ok((header.map_or_else(|| parse_header(b""), Ok)?, reader)),
+            Err(error) => Err(reader.cause(error)),
+        }
+    }
+
+    /// Passes every event to the listener, up to the first error.
+    pub(crate) fn visit<E: From<ReadError>>(
+        mut self,
+        mut listener: impl FnMut(EventRef<'_>) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let mut order = EventOrder::new();
+        loop {
+            let next = self.values.next(|value| {
+                if is_segment_header(value.text) {
+                    return Ok(None);
+                }
+                let event = line::event(value.text, &mut order);
+                event.map(Some).map_err(|error| refusal(value.line, true, error))
+            });
+            match next {
+                Ok(Some(event)) => event.map_or(Ok(()), |event| listener(event.borrowed()))?,
+                Ok(None) => return Ok(()),
+                Err(error) => return Err(self.cause(error).into()),
+            }
+        }
+    }
+
+    fn cause(mut self, error: ReadError) -> ReadError {
+        let source = &mut self.values.0.window.source;
+        if self.is_compressed { compressed::cause(error, source) } else { error }
+    }
+}
+
+/// Returns true for the header of a further segment, however it is laid out.
+fn is_segment_header(value: &[u8]) -> bool {
+    let fields = value.strip_prefix(b"{").map(<[u8]>::trim_ascii_start);
+    fields.is_some_and(|it| it.starts_with(b"\"format\"") && says_nothing(&[b"{", it].concat()))
 }

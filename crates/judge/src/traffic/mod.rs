@@ -159,6 +159,11 @@ impl Traffic {
         self.total().ok == self.silent
     }
 
+    /// The number of successful reads that assert nothing.
+    pub fn unchecked_reads(&self) -> u64 {
+        self.silent
+    }
+
     /// The outcomes of all operations.
     pub fn total(&self) -> OutcomeCounts {
         self.by_kind.iter().fold(OutcomeCounts::default(), |sum, (_, counts)| OutcomeCounts {

@@ -162,7 +162,7 @@ pub fn shown(bytes: &[u8]) -> String {
 impl Facts {
     /// Reads a history.
     pub fn read(path: &Path, selection: Selection) -> Result<Self, ReadError> {
-        let source = histories::source::open_found(path, histories::ReadOptions::default())?;
+        let source = histories::source::stream_found(path, histories::ReadOptions::default())?;
         let mut facts = Self { header: source.header.clone(), ..Self::default() };
         facts.keys.extend(selection.keys.into_iter().map(|key| (key, KeyLast::default())));
         let whole = selection.whole.into_iter();

@@ -1,0 +1,74 @@
+//! Infers from the first events of a file what the file does not state about itself.
+
+use super::raw::{EventType, RawEvent, RawProcess, Reading};
+use super::{elle, independent, workloads};
+use crate::error::ReadError;
+
+/// How the events of a file are to be read.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Survey {
+    pub(super) operations: Operations,
+    /// True if there are only completions, each of which stands for a whole operation.
+    pub(super) lacks_invocations: bool,
+    /// True if no client has a `:process`.
+    pub(super) lacks_processes: bool,
+    /// True if every event has a time, and these increase.
+    pub(super) has_times: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Operations {
+    /// Transactions, the first of them on this line.
+    Transactions(u64),
+    /// Single operations whose values are `[key value]`.
+    Independent,
+    /// Single operations, according to the user or to a `:key`.
+    #[default]
+    Plain,
+    /// Single operations, unless a later read names a key.
+    SeeminglyPlain,
+}
+
+impl Survey {
+    /// `independent` is the user's word on the values.
+    pub(super) fn of(
+        raws: &[RawEvent],
+        reading: Reading,
+        independent: Option<bool>,
+    ) -> Result<Self, ReadError> {
+        let clients = || raws.iter().filter(|raw| raw.is_client_s());
+        let lacks_invocations = reading.may_lack_invocations
+            && clients().next().is_some()
+            && clients().all(|raw| raw.kind != EventType::Invoke);
+        let is_request = |raw: &&RawEvent| match raw.kind {
+            EventType::Invoke => true,
+            EventType::Ok | EventType::Fail => lacks_invocations,
+            EventType::Info => lacks_invocations && raw.is_known(),
+        };
+        let requests: Vec<&RawEvent> = clients().filter(is_request).collect();
+        if let Some(other) = requests.iter().find(|raw| !raw.is_known()) {
+            let reads = clients().filter(|raw| raw.is_read() && raw.kind == EventType::Ok);
+            // The last element is the value, if this is a pair of `jepsen.independent`.
+            let is_keyed = other.value().tuple::<2>().is_some();
+            let read = reads.map(RawEvent::value).find(|value| !value.is_nil());
+            let read =
+                read.map(|it| it.tuple().filter(|_| is_keyed).map_or(it, |[_, value]| value));
+            return Err(other.malformed(workloads::of_operation(other, read)));
+        }
+        let operations = match (requests.iter().find(|raw| raw.f == elle::TXN), independent) {
+            (Some(first), _) => Operations::Transactions(first.line),
+            (None, Some(true)) => Operations::Independent,
+            (None, Some(false)) => Operations::Plain,
+            (None, None) if raws.iter().any(|raw| raw.key().is_some()) => Operations::Plain,
+            (None, None) if independent::infer(&requests)? => Operations::Independent,
+            (None, None) => Operations::SeeminglyPlain,
+        };
+        Ok(Self {
+            operations,
+            lacks_invocations,
+            lacks_processes: clients().all(|raw| raw.process == RawProcess::Missing),
+            has_times: raws.first().is_some_and(|raw| raw.time_ns.is_some())
+                && raws.is_sorted_by(|a, b| a.time_ns < b.time_ns),
+        })
+    }
+}
