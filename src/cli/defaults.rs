@@ -21,9 +21,10 @@ use crate::failure::{Exit, Failure};
 use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
 use clap::{Arg, CommandFactory};
 use run_directory::plain_file::SMALL_BYTES_MAX;
-use run_directory::plain_file::read_named_to_string;
-use std::path::Path;
+use run_directory::plain_file::read_settings;
+use std::{collections::BTreeMap, path::Path};
 use terminal::escaped;
+use toml::Spanned;
 
 /// Returns the command line with the environment's values.
 pub fn command() -> clap::Command {
@@ -56,40 +57,92 @@ fn is_settable(arg: &Arg) -> bool {
     !arg.is_hide_set() && !matches!(arg.get_id().as_str(), "help" | "version")
 }
 
-/// Takes a file's values as defaults.
-pub fn with_file(command: clap::Command, path: &Path) -> Result<clap::Command, Failure> {
-    let text = read_named_to_string(path, SMALL_BYTES_MAX).map_err(|error| {
+/// Takes a file's values as defaults, and passes the command line to `parse`.
+pub fn with_file(
+    command: impl Fn() -> clap::Command,
+    path: &Path,
+    parse: impl Fn(clap::Command) -> Result<Cli, Failure>,
+) -> Result<Cli, Failure> {
+    let text = read_settings(path, SMALL_BYTES_MAX).map_err(|error| {
         Failure::new(Exit::NoInput, format!("cannot read --config {}: {error}", path.display()))
     })?;
-    with_text(command, &text)
-        .map_err(|reason| Failure::usage(format!("{}: {reason}", path.display())))
+    let rejected = |reason: String| Failure::usage(format!("{}: {reason}", path.display()));
+    let settings = settings(&command(), &text).map_err(rejected)?;
+    // The arguments parse without the file, so an error is in the first setting that causes one.
+    parse(applied(command(), &settings)).map_err(|failure| {
+        let fails = |end: &usize| parse(applied(command(), &settings[..=*end])).is_err();
+        let line = (0..settings.len()).find(fails).map_or(1, |first| settings[first].line);
+        let sentence = format!("--config {}: line {line}: {failure}", path.display());
+        Failure { has_lines: failure.has_lines, ..Failure::usage(sentence) }
+    })
 }
 
 /// Takes the values of a file's text as defaults; the error says what is wrong with the text.
-pub fn with_text(mut command: clap::Command, text: &str) -> Result<clap::Command, String> {
-    let tables: toml::Table = toml::from_str(text).map_err(|error| error.message().to_owned())?;
-    for (name, table) in tables {
-        let known = command.find_subcommand(&name).filter(|found| !found.is_hide_set());
-        let (Some(found), toml::Value::Table(table)) = (known, table) else {
-            return Err(format!(
-                "[{name}] is no command: a table is named after a command, as in [test]"
-            ));
-        };
-        let mut changed = found.clone();
-        for (flag, value) in table {
-            let arg = changed.get_arguments().find(|arg| arg.get_long() == Some(&flag));
-            let Some(id) = arg.filter(|arg| is_settable(arg)).map(|arg| arg.get_id().clone())
-            else {
-                return Err(format!("{name} has no flag --{flag}"));
-            };
-            let values = words(value).filter(|it| it.iter().all(|it| escaped(it) == *it)).ok_or_else(|| {
-                format!("{flag} in [{name}] wants a text without control characters, a number, true, false, or a list of them")
-            })?;
-            changed = changed.mut_arg(id, |arg| arg.default_values(values));
-        }
-        command = command.mut_subcommand(&name, |_| changed);
+pub fn with_text(command: clap::Command, text: &str) -> Result<clap::Command, String> {
+    let settings = settings(&command, text)?;
+    Ok(applied(command, &settings))
+}
+
+/// A flag's default in the file.
+struct Setting {
+    line: usize,
+    command: String,
+    flag: clap::Id,
+    values: Vec<&'static str>,
+}
+
+/// The settings of a text, in the order of their lines.
+fn settings(command: &clap::Command, text: &str) -> Result<Vec<Setting>, String> {
+    let line_at = |offset: usize| text[..offset].matches('\n').count() + 1;
+    let syntax = |error: toml::de::Error| {
+        format!("line {}: {}", line_at(error.span().map_or(0, |it| it.start)), error.message())
+    };
+    let names: BTreeMap<Spanned<String>, toml::Value> = toml::from_str(text).map_err(syntax)?;
+    let find = |name: &str| command.find_subcommand(name).filter(|found| !found.is_hide_set());
+    if let Some((name, _)) =
+        names.iter().find(|it| !it.1.is_table() || find(it.0.get_ref()).is_none())
+    {
+        let line = line_at(name.span().start);
+        return Err(format!(
+            "line {line}: [{name}] is not a command: a table is named after a command, as in [test]"
+        ));
     }
-    Ok(command)
+    let tables: BTreeMap<String, BTreeMap<Spanned<String>, toml::Value>> =
+        toml::from_str(text).map_err(syntax)?;
+    let mut settings = Vec::new();
+    for (name, table) in tables {
+        for (flag, value) in table {
+            let line = line_at(flag.span().start);
+            let mut args = find(&name).into_iter().flat_map(clap::Command::get_arguments);
+            let arg = args.find(|arg| is_named(arg, flag.get_ref()) && is_settable(arg));
+            let arg = arg.ok_or_else(|| format!("line {line}: {name} has no flag --{flag}"))?;
+            let values = words(value).filter(|it| it.iter().all(|it| escaped(it) == *it)).ok_or_else(|| {
+                format!(
+                    "line {line}: {flag} in [{name}] must be text without control characters, a number, true, false, \
+                     or a list of them"
+                )
+            })?;
+            settings.push(Setting {
+                line,
+                command: name.clone(),
+                flag: arg.get_id().clone(),
+                values,
+            });
+        }
+    }
+    settings.sort_by_key(|setting| setting.line);
+    Ok(settings)
+}
+
+fn is_named(arg: &Arg, name: &str) -> bool {
+    arg.get_long() == Some(name) || arg.get_all_aliases().is_some_and(|all| all.contains(&name))
+}
+
+fn applied(command: clap::Command, settings: &[Setting]) -> clap::Command {
+    settings.iter().fold(command, |command, Setting { command: name, flag, values, .. }| {
+        command
+            .mut_subcommand(name, |it| it.mut_arg(flag, |arg| arg.default_values(values.clone())))
+    })
 }
 
 /// Returns a value as a person would type it.
@@ -120,11 +173,12 @@ mod tests {
     fn parsed(text: &str, arguments: &[&str]) -> Result<Cli, Failure> {
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), text).expect("written");
-        let command = with_file(Cli::command(), file.path())?;
-        let matches = command
-            .try_get_matches_from([&["jepsen-tikv"], arguments].concat())
-            .map_err(Failure::usage)?;
-        Cli::from_arg_matches(&matches).map_err(Failure::usage)
+        with_file(Cli::command, file.path(), |command| {
+            let matches = command
+                .try_get_matches_from([&["jepsen-tikv"], arguments].concat())
+                .map_err(Failure::usage)?;
+            Cli::from_arg_matches(&matches).map_err(Failure::usage)
+        })
     }
 
     #[test]
@@ -161,9 +215,11 @@ mod tests {
             ("[test]\nstore = 3", "--store"),
             ("[test]\nstores = \"many\"", "--stores"),
             ("[internal-pd]\nname = \"x\"", "[internal-pd]"),
-            ("[test", ""),
+            ("[test]\nkeys = 5\n\n[test", ""),
         ] {
             let refused = parsed(text, &["test"]).expect_err("refused");
+            let line = if named.starts_with('[') { 1 } else { text.lines().count() };
+            assert!(refused.sentence.contains(&format!("line {line}: ")), "{text}: {refused}");
             assert_eq!(refused.exit, Exit::Usage);
             assert!(refused.sentence.contains(named), "{text}: {refused}");
         }

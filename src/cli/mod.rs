@@ -277,14 +277,9 @@ pub fn parse() -> Result<Cli, Failure> {
     match &cli.config {
         // The file of `nightly` has settings of a night, not flags.
         Some(_) if matches!(cli.command, Command::Nightly(_)) => Ok(cli),
-        Some(path) => {
-            let with_file = defaults::with_file(defaults::command(), path)?;
-            // The arguments parsed without the file, so the error is in the file.
-            let refuse = |failure: Failure| {
-                Failure::usage(format!("--config {}: {failure}", path.display()))
-            };
-            parse_with(with_file, std::env::args_os()).map_err(refuse)
-        }
+        Some(path) => defaults::with_file(defaults::command, path, |command| {
+            parse_with(command, std::env::args_os())
+        }),
         None => Ok(cli),
     }
 }

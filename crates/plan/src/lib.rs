@@ -50,6 +50,9 @@ const VERSION: u32 = 1;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Plan {
+    /// The location of this schema, for editors. It is ignored.
+    #[serde(rename = "$schema", default, skip_serializing_if = "Option::is_none")]
+    schema: Option<String>,
     format: String,
     version: u32,
     tool_version: String,
@@ -114,6 +117,7 @@ impl Plan {
         Ok(Self {
             format: FORMAT.into(),
             version: VERSION,
+            schema: None,
             tool_version: env!("CARGO_PKG_VERSION").into(),
             config,
             schedule,

@@ -81,6 +81,7 @@ fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Plan, PlanError> {
 
 /// Parses a plan. The error says what is wrong with the text.
 pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
+    let text = histories::plain_file::without_mark(text).map_err(|error| error.to_string())?;
     let kind: Kind = serde_json::from_slice(text)
         .map_err(|error| quoted_as_written(&error.to_string(), text))?;
     if kind.format != FORMAT {
@@ -98,6 +99,7 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
         .map_err(|error| quoted_as_written(&error, text))?;
     reader.end().map_err(|error| error.to_string())?;
     no_stray_field_of_target(text)?;
+    plan.schema = None;
     if std::mem::take(&mut plan.config.workload.client_retries) {
         plan.config.workload.client = ClientName::TikvClientStock;
     }

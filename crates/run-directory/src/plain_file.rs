@@ -6,7 +6,7 @@
 //! reading side is [`histories::plain_file`].
 
 pub use histories::plain_file::{
-    open, open_with, read, read_named, read_named_to_string, read_to_string,
+    open, open_with, read, read_named, read_named_to_string, read_settings, read_to_string,
 };
 
 use crate::RunDirectoryError;

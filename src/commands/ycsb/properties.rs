@@ -11,7 +11,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use plan::config::bounds;
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_named_to_string};
+use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
 use std::{collections::BTreeMap, io::ErrorKind, path::Path, str::FromStr};
 
 /// Names and values, sorted by name.
@@ -107,7 +107,7 @@ impl Properties {
 /// Returns a file's contents. A bare name without a file stands for a workload that go-ycsb ships.
 /// A path with a folder is a file of the user's own, so its absence is an error.
 fn contents(file: &str) -> Result<String, Failure> {
-    read_named_to_string(Path::new(file), SMALL_BYTES_MAX).or_else(|error| {
+    read_settings(Path::new(file), SMALL_BYTES_MAX).or_else(|error| {
         let name = file.strip_prefix("workloads/").unwrap_or(file);
         let shipped = (error.kind() == ErrorKind::NotFound).then(|| shipped::workload(name));
         shipped.flatten().ok_or_else(|| {
@@ -227,6 +227,22 @@ mod tests {
         assert_eq!(properties.get("recordcount"), Some("5"), "the later file wins");
         assert_eq!(properties.get("threadcount"), Some("9"));
         assert_eq!(properties.get("tikv.pd"), Some("a=b"));
+    }
+
+    #[test]
+    fn files_of_other_systems_are_read() {
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let read = |bytes: &[u8]| {
+            std::fs::write(file.path(), bytes).expect("written");
+            Properties::gather(&[file.path().display().to_string()], &[])
+        };
+        let expected = read(b"a=1\nb=2\n").expect("usable");
+        for bytes in [&b"a=1\rb=2\r"[..], b"# gr\xf6\xdfer\na=1\r\nb=2", b"\xef\xbb\xbfa=1\nb=2"] {
+            assert_eq!(read(bytes).expect("usable"), expected, "{bytes:?}");
+        }
+        for (bytes, cause) in [(&b"\xff\xfea\0"[..], "UTF-16"), (b"a=1\nb=\xf6", "line 2")] {
+            assert!(read(bytes).expect_err(cause).sentence.contains(cause), "{cause}");
+        }
     }
 
     #[test]

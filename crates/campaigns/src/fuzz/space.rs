@@ -3,7 +3,7 @@
 //!
 //! In: flags and a profile, a TOML file whose fields are all optional. Out: a [`Space`], which is
 //! stored with every seed in the regressions file, because a seed defines a plan only in its space.
-//! Ranges are `[least, most]`, both included. Lists name the allowed values, and an empty one
+//! Ranges are `[least, most]`, both included, or one number. Lists name the allowed values, and an empty one
 //! allows everything.
 
 use crate::CampaignError;
@@ -12,12 +12,26 @@ use plan::{
     can_suffer,
     config::{ClientName, DefectSpec, OperationName, ReplicaRead, TargetConfig, WorkloadName},
 };
-use run_directory::plain_file::{SMALL_BYTES_MAX, read_named_to_string};
+use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
 /// A range from the least to the most, both included.
 pub type Range = (u64, u64);
+
+/// Reads `[least, most]`, or one number for both.
+fn range<'de, D: serde::Deserializer<'de>>(field: D) -> Result<Range, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "expected a whole number or [least, most]")]
+    enum Written {
+        One(u64),
+        Both(u64, u64),
+    }
+    Ok(match Written::deserialize(field)? {
+        Written::One(number) => (number, number),
+        Written::Both(least, most) => (least, most),
+    })
+}
 
 /// The common part of a fuzzing's plans, and the profile for the rest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,29 +84,40 @@ impl Space {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct FuzzProfile {
     /// The number of stores.
+    #[serde(deserialize_with = "range")]
     pub stores: Range,
     /// The number of replicas of a region: odd, mostly 3.
+    #[serde(deserialize_with = "range")]
     pub replicas: Range,
     /// The number of regions that the keys are split into at first.
+    #[serde(deserialize_with = "range")]
     pub regions: Range,
     /// The number of clients.
+    #[serde(deserialize_with = "range")]
     pub clients: Range,
     /// The allowed client libraries; empty = `tikv-client` and `direct`, for transactions only
     /// `direct`.
     pub libraries: Vec<ClientName>,
     /// The number of clients that are mostly idle.
+    #[serde(deserialize_with = "range")]
     pub idle_clients: Range,
     /// The number of keys.
+    #[serde(deserialize_with = "range")]
     pub keys: Range,
     /// The length of a value, bytes.
+    #[serde(deserialize_with = "range")]
     pub value_bytes: Range,
     /// Operations a second over all busy clients.
+    #[serde(deserialize_with = "range")]
     pub rate: Range,
     /// The duration of a run, milliseconds.
+    #[serde(deserialize_with = "range")]
     pub time_ms: Range,
     /// The approximate time from a fault's end to the next one's beginning, milliseconds.
+    #[serde(deserialize_with = "range")]
     pub interval_ms: Range,
     /// The length of a pause, milliseconds: the least and the most of a plan are drawn from it.
+    #[serde(deserialize_with = "range")]
     pub pause_ms: Range,
     /// The faults that may occur.
     pub faults: Vec<String>,
@@ -146,7 +171,7 @@ impl FuzzProfile {
 
     /// Reads a profile. A wrong field is refused with its path and the reason.
     pub fn read(path: &Path) -> Result<Self, CampaignError> {
-        let text = read_named_to_string(path, SMALL_BYTES_MAX)
+        let text = read_settings(path, SMALL_BYTES_MAX)
             .map_err(|error| CampaignError::UnreadableSettings("profile", path.into(), error))?;
         Self::parse(&text).map_err(|reason| {
             CampaignError::Malformed(format!(
@@ -159,8 +184,12 @@ impl FuzzProfile {
     /// Parses a profile; the error says what is wrong.
     pub fn parse(text: &str) -> Result<Self, String> {
         let reader = toml::Deserializer::parse(text).map_err(|error| error.to_string())?;
-        serde_path_to_error::deserialize(reader)
-            .map_err(|error| format!("{}: {}", error.path(), error.inner().message()))
+        serde_path_to_error::deserialize(reader).map_err(|error| {
+            let line =
+                error.inner().span().map(|span| text[..span.start].matches('\n').count() + 1);
+            let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
+            format!("{}: {}{line}", error.path(), error.inner().message())
+        })
     }
 
     /// Checks the profile; the error says what is wrong, with the field's path.
@@ -235,6 +264,7 @@ mod tests {
         profile.check(&TargetConfig::Embedded).expect("usable");
         assert_eq!((profile.stores, profile.faults.len()), ((3, 4), 1));
         assert_eq!(profile.clients, FuzzProfile::default().clients);
+        assert_eq!(FuzzProfile::parse("stores = 3").expect("reads").stores, (3, 3));
     }
 
     #[test]
@@ -251,7 +281,7 @@ mod tests {
     #[test]
     fn a_wrong_field_is_refused_with_its_path_and_the_reason() {
         for (text, said) in [
-            ("stores = 3", "stores: invalid type"),
+            ("stores = '3'", "stores: expected a whole number or [least, most] (line 1)"),
             ("stores = [3]", "stores"),
             ("stroes = [3, 4]", "stroes: unknown field"),
             ("stores = [5, 3]", "stores: 5 is more than 3"),

@@ -10,7 +10,7 @@ use crate::CampaignError;
 use judge::coverage::Sometimes;
 use plan::times::parse_ms;
 use run_directory::plain_file::SMALL_BYTES_MAX;
-use run_directory::plain_file::read_named_to_string;
+use run_directory::plain_file::read_settings;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -145,7 +145,7 @@ impl NightSettings {
     }
 
     fn with_text(path: &Path) -> Result<(Self, String), CampaignError> {
-        let text = read_named_to_string(path, SMALL_BYTES_MAX)
+        let text = read_settings(path, SMALL_BYTES_MAX)
             .map_err(|error| CampaignError::UnreadableSettings("settings", path.into(), error))?;
         let settings = Self::parse(&text).map_err(|reason| {
             let place = path.display();
@@ -264,6 +264,7 @@ mod tests {
         assert_eq!(settings, expected);
         let again = toml::to_string(&settings).expect("written");
         assert_eq!(read(&again).expect("readable"), settings);
+        assert_eq!(read("time = 8").expect("readable").time, Span { ms: 8_000 });
     }
 
     #[test]
