@@ -254,6 +254,17 @@ mod tests {
     }
 
     #[test]
+    fn a_schema_and_a_byte_order_mark_are_ignored_and_utf_16_is_named() {
+        let mut edited = plan();
+        edited["$schema"] = json!("plan.schema.json");
+        let expected = parse(plan().to_string().as_bytes()).expect("usable");
+        assert_eq!(parse(format!("\u{feff}{edited}").as_bytes()), Ok(expected));
+        let wide = format!("\u{feff}{edited}");
+        let wide: Vec<u8> = wide.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        assert!(parse(&wide).expect_err("refused").contains("UTF-16"));
+    }
+
+    #[test]
     fn a_wrong_field_is_refused_with_its_path_and_the_reason() {
         for (pointer, value, path) in [
             ("/config/cluster/stores", json!("six"), "config.cluster.stores: invalid type"),
