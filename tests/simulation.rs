@@ -300,6 +300,9 @@ fn what_cannot_be_simulated_is_refused_in_one_sentence() {
         (vec!["simulate", "--defect", "none-such"], 64),
         (vec!["fuzz", "--simulate", "--nemesis", "none-such"], 64),
         (vec!["fuzz", "--simulate", "--runs", "0"], 64),
+        (vec!["fuzz", "--simulate", "--jobs", "2"], 64),
+        (vec!["fuzz", "--simulate", "--probe", "gc"], 64),
+        (vec!["simulate", "--workload", "bank", "--replica-read", "former"], 64),
     ] {
         let output = jepsen_tikv(dir.path(), &arguments, &[]);
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
