@@ -131,7 +131,7 @@ impl Capability {
             Self::Pause => (cluster.pause, "pause and resume stores"),
             Self::Kill => (
                 cluster.kill,
-                "kill stores and start them again (--target attach: with --kill-command and \
+                "kill and restart stores (--target attach: with --kill-command and \
                  --start-command)",
             ),
             Self::Operators => (cluster.schedule, "move leaders and replicas, split or merge"),
@@ -160,7 +160,9 @@ impl Capability {
             Self::Binaries => {
                 (cluster.binaries, "inject a fault that needs real TiKV: use --target binaries")
             }
-            Self::Failpoints => (cluster.failpoints, "set failpoints: its TiKV was built without"),
+            Self::Failpoints => {
+                (cluster.failpoints, "set failpoints: its TiKV was built without them")
+            }
             Self::SecondBinary => (cluster.second_binary, "upgrade without --upgrade-to PATH"),
             // The clients are the tester's own.
             Self::ClientProxy | Self::DirectTransactions => return None,

@@ -20,10 +20,10 @@ pub struct Faults {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum FaultsError {
     /// No fault has this name.
-    #[error("there is no nemesis {0:?}{alike}; `jepsen-tikv nemeses` lists them all", alike = alike(.0))]
+    #[error("unknown nemesis {0:?}{alike}; `jepsen-tikv nemeses` lists them all", alike = alike(.0))]
     Unknown(String),
     /// The cluster is too small for the fault.
-    #[error("nemesis {name} needs {needs}, there are {there}; {instead}")]
+    #[error("nemesis {name} needs {needs}, but the cluster has {there}; {instead}")]
     TooSmall {
         /// The fault.
         name: &'static str,
@@ -128,7 +128,8 @@ impl Faults {
             && self.kinds.iter().any(|kind| kind.hurts_clocks())
         {
             said.push(
-                "only the wall clocks of real stores are bent: the one by which their leases count stays right"
+                "only the wall clocks of real stores are skewed: the monotonic clock that leases \
+                 use stays correct"
                     .into(),
             );
         }
@@ -140,7 +141,8 @@ impl Faults {
         let majority = replicas / 2 + 1;
         if self.overlap {
             return vec![
-                "faults of a mix overlap: regions lose their majority now and then and are unavailable on purpose"
+                "faults in a mix overlap: regions sometimes lose their majority, so \
+                 unavailability is expected"
                     .into(),
             ];
         }
@@ -148,8 +150,8 @@ impl Faults {
             let taken = kind.spec().voters_lost.of(replicas);
             (taken > 0 && replicas - taken.min(replicas) < majority).then(|| {
                 format!(
-                    "{} takes {taken} of the {replicas} replicas of a region, whose majority is {majority}: \
-                     that makes it unavailable on purpose until they run again",
+                    "{} takes down {taken} of a region's {replicas} replicas (majority: \
+                     {majority}), so unavailability is expected until they are back",
                     kind.name()
                 )
             })
@@ -278,8 +280,8 @@ mod tests {
     fn a_lost_majority_is_said_aloud() {
         let said = |list: &[&str]| Faults::parse(list).expect("known").warnings(&SIX);
         let [sentence] = said(&["pause-two"]).try_into().expect("one sentence");
-        assert!(sentence.contains("pause-two takes 2 of the 3 replicas"), "{sentence}");
-        assert!(sentence.contains("unavailable on purpose"), "{sentence}");
+        assert!(sentence.contains("pause-two takes down 2 of a region's 3 replicas"), "{sentence}");
+        assert!(sentence.contains("unavailability is expected"), "{sentence}");
         assert!(said(&["pause-two", "replicas"]).is_empty());
         assert!(said(&["pause-leader", "transfer-leader"]).is_empty());
         assert_eq!(said(&["pause-overlap"]).len(), 1);
@@ -290,7 +292,7 @@ mod tests {
     fn leases_that_no_fault_of_clocks_tests_are_said_aloud() {
         let real = Possible { clocks: BendableClocks::WallClocksOfStores, ..SIX };
         let said = |name, possible| Faults::parse(&[name]).expect("known").warnings(possible);
-        assert!(said("clock-skew", &real)[0].contains("leases count stays right"));
+        assert!(said("clock-skew", &real)[0].contains("leases use stays correct"));
         assert!(said("clock-skew", &SIX).is_empty() && said("pause-leader", &real).is_empty());
     }
 }

@@ -98,7 +98,9 @@ impl Injection {
             }
             if Instant::now() >= deadline {
                 return Err(match regions {
-                    Ok(_) => Ended::Error("no region had such stores up, and a leader".into()),
+                    Ok(_) => Ended::Error(
+                        "no region had both a leader and the required stores up".into(),
+                    ),
                     Err(error) => error.into(),
                 });
             }
@@ -243,7 +245,7 @@ impl Injection {
             Ok(after) => self.record.compare(&self.before, &after),
             Err(_) if without_pd => {}
             Err(error) => {
-                let error = format!("its effect could not be seen: {error}");
+                let error = format!("its effect could not be observed: {error}");
                 self.record.error.get_or_insert(error);
             }
         }

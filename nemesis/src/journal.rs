@@ -67,7 +67,7 @@ pub enum JournalError {
         source: io::Error,
     },
     /// The system has no `/proc` that describes processes.
-    #[error("/proc says nothing about this process: pausing stores needs Linux's /proc")]
+    #[error("/proc has no entry for this process: pausing stores needs Linux's /proc")]
     NoProc,
 }
 
@@ -175,14 +175,17 @@ fn read(path: &Path) -> Result<Said, JournalError> {
     for (position, line) in lines.enumerate() {
         let mut refuse = |reason: String| {
             let (path, line) = (path.display(), position + 1);
-            said.malformed.push(format!("{path}, line {line}, says nothing: {reason}"));
+            said.malformed.push(format!("{path}, line {line}, is malformed: {reason}"));
         };
         if position == 0 {
             match serde_json::from_slice::<JournalHeader>(line) {
                 Ok(header) if header.format == FORMAT && header.version == VERSION => {
                     said.header = Some(header);
                 }
-                Ok(header) => refuse(format!("it is {:?}, {}", header.format, header.version)),
+                Ok(header) => refuse(format!(
+                    "unsupported format {:?}, version {}",
+                    header.format, header.version
+                )),
                 Err(error) => refuse(error.to_string()),
             }
             continue;
@@ -252,7 +255,7 @@ pub fn heal(path: &Path, noted: Option<&Machine>) -> Result<HealReport, JournalE
         let noted = note_healed(path, said.whole, &report.resumed);
         // Healing again does no harm, so a full or read-only disk is no reason to fail.
         if let Err(error) = noted {
-            tracing::warn!(%error, "could not note what was resumed");
+            tracing::warn!(%error, "cannot record the resumed processes");
         }
     }
     Ok(report)

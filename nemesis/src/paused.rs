@@ -50,7 +50,7 @@ pub enum PauseError {
     #[error(transparent)]
     Journal(#[from] JournalError),
     /// Everything was resumed for good.
-    #[error("the run is on its way out, nothing is stopped any more")]
+    #[error("the run is shutting down, so no more processes are paused")]
     Closed,
     /// The system refused the signal.
     #[error("{process} cannot be signalled: {reason}")]
@@ -182,7 +182,7 @@ impl Inner {
         if !healed.is_empty()
             && let Err(error) = self.journal.resumed(&healed)
         {
-            tracing::warn!(%error, "could not note what was resumed");
+            tracing::warn!(%error, "cannot record the resumed processes");
         }
         seen
     }

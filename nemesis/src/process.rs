@@ -134,8 +134,8 @@ impl ProcessIdentity {
         let meant = self.executable.as_ref().filter(|_| self.host.is_none())?;
         match executable(self.pid) {
             Some(now) if now == *meant => None,
-            Some(now) => Some(format!("it runs {now} and not {meant}")),
-            None => Some(format!("it is not to be seen that it runs {meant}")),
+            Some(now) => Some(format!("it runs {now}, not {meant}")),
+            None => Some(format!("its executable cannot be confirmed as {meant}")),
         }
     }
 

@@ -152,12 +152,12 @@ impl RemoteHost {
                 Ok(None) | Err(_) => {
                     let _ = child.kill();
                     let _ = child.wait();
-                    return Err(failed(format!("no answer within {} s", PATIENCE.as_secs())));
+                    return Err(failed(format!("no response within {} s", PATIENCE.as_secs())));
                 }
             }
         };
         if status.success() {
-            return said.within(PATIENCE).ok_or_else(|| failed("its answer does not end".into()));
+            return said.within(PATIENCE).ok_or_else(|| failed("its output did not end".into()));
         }
         let complaint = complaint.within(POLL * 10).unwrap_or_default();
         let last = complaint.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("it failed");

@@ -37,7 +37,7 @@ const STALLED: Duration = Duration::from_secs(1);
 const SERVED_WITHIN: Duration = Duration::from_secs(30);
 
 /// The reason that a fault was not begun.
-const ENDED: &str = "the run ended before";
+const ENDED: &str = "the run ended first";
 
 /// The run that a nemesis is part of.
 pub trait Observer: Send + Sync {
@@ -167,7 +167,7 @@ impl Faults {
                 self.finish_all().await;
                 let record = self.records.get(&fault);
                 if record.is_none_or(|record| record.error.is_some()) {
-                    return format!("{} before it failed", planned.kind.name());
+                    return format!("the preceding {} failed", planned.kind.name());
                 }
             }
         }

@@ -125,7 +125,7 @@ impl SharedState {
         let mut stop = self.stop.clone();
         if stop.wait_for(|stop| *stop).await.is_err() {
             // Every sender of the switch is gone, and with it the run.
-            tracing::debug!("the nemesis's switch is gone");
+            tracing::debug!("the nemesis's stop channel is closed");
         }
     }
 
@@ -312,7 +312,7 @@ impl SharedState {
             match self.heal_step(step, || self.target.set_max_replicas(initial)).await {
                 Ok(()) => _ = self.want_replicas(initial),
                 Err(error) => unhealed
-                    .push(format!("max-replicas is {wanted} and could not be set back: {error}")),
+                    .push(format!("max-replicas is {wanted} and could not be restored: {error}")),
             }
         }
         unhealed

@@ -191,7 +191,7 @@ pub trait Target: Send + Sync {
 
     /// Lets PD forget what it wants of a region now.
     fn cancel_operator(&self, _region: RegionId) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("cancel what PD wants")) })
+        Box::pin(async { Err(TargetError::Unsupported("cancel PD operators")) })
     }
 
     /// Withdraws a transfer, move, split or merge that did not finish, if that would block later
@@ -208,7 +208,7 @@ pub trait Target: Send + Sync {
     /// Asks the leader of several PDs to let another one lead, and waits for that. Returns the
     /// change in words; `None` = there was none in time.
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
-        Box::pin(async { Err(TargetError::Unsupported("choose which of its PDs leads")) })
+        Box::pin(async { Err(TargetError::Unsupported("transfer PD's leadership")) })
     }
 
     /// Lets the disks of stores give errors, waits until that has ended the stores, and returns
@@ -219,23 +219,25 @@ pub trait Target: Send + Sync {
         _stores: Vec<StoreId>,
         _errors: DiskErrors,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async { Err(TargetError::Unsupported("let a disk fail")) })
+        Box::pin(async { Err(TargetError::Unsupported("inject disk errors")) })
     }
 
     /// Kills stores, waits until each is gone, and takes from their disks what was not synced.
     /// Returns what that was, in words; `None` = nothing.
     fn cut_power(&self, _stores: Vec<StoreId>) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async { Err(TargetError::Unsupported("cut the power")) })
+        Box::pin(async { Err(TargetError::Unsupported("simulate a power failure")) })
     }
 
     /// Disturbs network, disks, clocks or PD on behalf of a fault.
     fn disturb(&self, _fault: usize, _what: Disturbance) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("disturb network, disks, clocks or PD")) })
+        Box::pin(async {
+            Err(TargetError::Unsupported("inject network, disk, clock or PD faults"))
+        })
     }
 
     /// Checks that an operation makes sense and is safe now. The error gives the reason if not.
     fn may_operate(&self, _operation: Operation, _store: Option<StoreId>) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("perform an administrator's operations")) })
+        Box::pin(async { Err(TargetError::Unsupported("perform administrative operations")) })
     }
 
     /// Returns true once a fault's disturbance has had the effect that the fault waits for.

@@ -124,7 +124,7 @@ impl ProgramClient {
         let mut process = match timeout_at(deadline, self.pool.take()).await {
             Ok(Ok(process)) => process,
             not_started => {
-                let late = || "no process of the client was ready within the deadline".to_owned();
+                let late = || "no client process was ready within the deadline".to_owned();
                 let why = not_started.map_or_else(|_| late(), |it| it.err().unwrap_or_else(late));
                 let error = ClientError::new(Cause::DeadlineBeforeSending, why);
                 return Reply {
@@ -143,7 +143,7 @@ impl ProgramClient {
             }
             Ok(Err(why)) => fate(Cause::Other, sent).outcome(ClientError::new(Cause::Other, why)),
             Err(_) => {
-                let why = format!("no answer within {} ms", timeout.as_millis());
+                let why = format!("no response within {} ms", timeout.as_millis());
                 fate(Cause::Deadline, sent).outcome(ClientError::new(Cause::Deadline, why))
             }
         };
@@ -241,21 +241,23 @@ impl Drop for Waiting<'_> {
 
 impl Process {
     async fn start(start: &StartProgram, session: &[u8]) -> Result<Self, String> {
-        let refused = |error: io::Error| format!("the client's program cannot be started: {error}");
+        let refused = |error: io::Error| format!("cannot start the client program: {error}");
         let Program { requests, replies, process } = start().map_err(refused)?;
         let mut started = Self { requests, replies: BufReader::new(replies), _running: process };
         // A program that exits at once may not take the line. What it printed says more.
         let greet = async { (started.send(session).await, started.receive().await) };
         let said = timeout(READY_WITHIN, greet).await;
-        let late = || format!("the client's program was not ready within {READY_WITHIN:?}");
+        let late = || format!("the client program was not ready within {READY_WITHIN:?}");
         let (sent, said) = said.map_err(|_| late())?;
         let said = said?;
         match serde_json::from_slice(&said) {
             Ok(Ready::Serves { protocol: PROTOCOL }) => sent.map(|()| started),
-            Ok(Ready::Serves { protocol }) => Err(format!(
-                "the client's program speaks version {protocol} of the protocol, not {PROTOCOL}"
-            )),
-            Ok(Ready::Refuses { error }) => Err(format!("the client's program refuses: {error}")),
+            Ok(Ready::Serves { protocol }) => {
+                Err(format!("the client program uses protocol version {protocol}, not {PROTOCOL}"))
+            }
+            Ok(Ready::Refuses { error }) => {
+                Err(format!("the client program reported an error: {error}"))
+            }
             Err(_) => Err(not_understood(&said)),
         }
     }
@@ -277,7 +279,7 @@ impl Process {
     }
 
     async fn send(&mut self, line: &[u8]) -> Result<(), String> {
-        let broken = |error: io::Error| format!("the client's program does not read: {error}");
+        let broken = |error: io::Error| format!("cannot write to the client program: {error}");
         self.requests.write_all(&[line, b"\n"].concat()).await.map_err(broken)?;
         self.requests.flush().await.map_err(broken)
     }
@@ -286,15 +288,18 @@ impl Process {
         let mut reply = Vec::new();
         let mut replies = (&mut self.replies).take(REPLY_BYTES_MAX);
         let read = replies.read_until(b'\n', &mut reply).await;
-        read.map_err(|error| format!("the client's program cannot be read: {error}"))?;
+        read.map_err(|error| format!("cannot read from the client program: {error}"))?;
         match reply.pop() {
             Some(b'\n') => Ok(reply),
-            _ => Err("the client's program ended".to_owned()),
+            _ => Err("the client program exited".to_owned()),
         }
     }
 }
 
 fn not_understood(line: &[u8]) -> String {
     let line = String::from_utf8_lossy(line);
-    format!("the client's program answered {:?}", line.chars().take(80).collect::<String>())
+    format!(
+        "the client program sent an invalid response: {:?}",
+        line.chars().take(80).collect::<String>()
+    )
 }

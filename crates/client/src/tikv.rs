@@ -142,7 +142,7 @@ impl TikvClient {
         let attempt = log.begin(None, None);
         let result = timeout_at(deadline, call(&handles, request)).await;
         let result = result.unwrap_or_else(|_| {
-            let line = format!("no answer within {} ms", timeout.as_millis());
+            let line = format!("no response within {} ms", timeout.as_millis());
             Err(ClientError::new(Cause::Deadline, line))
         });
         log.end(&attempt, result.as_ref().err().map(|error| error.message.clone()));

@@ -98,7 +98,7 @@ async fn a_pd_that_is_not_there_or_does_not_answer_is_unreachable() {
     let address = listener.local_addr().expect("a bound socket has an address").to_string();
     let silent = PdHttp::new(&address, SHORT).expect("a client");
     let error = silent.stores().await.expect_err("nobody accepts");
-    assert!(error.to_string().ends_with("no answer in time"), "{error}");
+    assert!(error.to_string().ends_with("timed out"), "{error}");
     drop(listener);
     let error = silent.health().await.expect_err("nobody listens");
     assert!(error.to_string().contains("refused"), "{error}");

@@ -46,7 +46,7 @@ pub(crate) fn receive(socket: BorrowedFd<'_>) -> io::Result<OwnedFd> {
         RecvAncillaryMessage::ScmRights(mut descriptors) => descriptors.next(),
         _ => None,
     });
-    descriptor.ok_or_else(|| io::Error::other("the process ended before it had mounted its disk"))
+    descriptor.ok_or_else(|| io::Error::other("the process exited before it mounted its disk"))
 }
 
 /// Returns an error that says why no file system can be mounted here. It changes this process, so
@@ -58,7 +58,7 @@ pub fn probe(directory: &Path) -> io::Result<()> {
 fn mount_over(directory: &Path) -> io::Result<OwnedFd> {
     let said = |what: &'static str| move |error| io::Error::other(format!("{what}: {error}"));
     let (user, group) = (rustix::process::geteuid(), rustix::process::getegid());
-    let namespace = "this process may have no mounts of its own";
+    let namespace = "cannot create a mount namespace";
     let alone = nix::sched::CloneFlags::CLONE_NEWNS;
     if !user.is_root() || nix::sched::unshare(alone).is_err() {
         let both = alone | nix::sched::CloneFlags::CLONE_NEWUSER;
@@ -87,6 +87,6 @@ fn mount_over(directory: &Path) -> io::Result<OwnedFd> {
     let options = std::ffi::CString::new(options).map_err(io::Error::other)?;
     let flags = MountFlags::NOSUID | MountFlags::NODEV;
     mount("jepsen-tikv", directory, "fuse", flags, options.as_c_str())
-        .map_err(|error| said("FUSE refuses the mount")(error.into()))?;
+        .map_err(|error| said("the FUSE mount failed")(error.into()))?;
     Ok(device)
 }

@@ -9,7 +9,7 @@ pub fn refuse_other_api(error: &str) -> Result<(), UnderTestError> {
         Some(_) if error.contains("V1ttl") && !error.contains("V2") => {
             "1 of TiKV's API with TTL, which has no transactions: use --workload register"
         }
-        Some(_) => "1 of TiKV's API: leave --api-version out",
+        Some(_) => "1 of TiKV's API: omit --api-version",
         None => return Ok(()),
     };
     Err(UnderTestError::OtherApi(flag))

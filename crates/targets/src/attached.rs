@@ -124,8 +124,8 @@ impl AttachedCluster {
         &self,
         stores: &[StoreId],
     ) -> Result<Vec<(KilledStore, Vec<String>)>, UnderTestError> {
-        let no_command = "stores that somebody else started are killed and started by your commands \
-                          alone: give --kill-command and --start-command";
+        let no_command = "attached stores can only be killed and restarted with your own \
+                          commands: pass --kill-command and --start-command";
         let [kill, start] =
             self.commands.as_ref().ok_or_else(|| UnderTestError::Unsuited(no_command.into()))?;
         let of = |store: &StoreId| {
@@ -151,7 +151,7 @@ impl AttachedCluster {
         };
         let seconds = GONE_WITHIN.as_secs();
         gone.then_some(()).ok_or_else(|| {
-            format!("store-{} still runs {seconds} s after --kill-command", it.store)
+            format!("store-{} is still running {seconds} s after --kill-command", it.store)
         })
     }
 }
@@ -192,7 +192,7 @@ impl Hosts {
         let reach = |destination: &String| {
             let host = RemoteHost::reach(&config.ssh_command, destination).map_err(|reason| {
                 UnderTestError::Process(format!(
-                    "{reason}; --ssh needs a host that your own ssh reaches without a password"
+                    "{reason}; --ssh needs a host that ssh can log in to without a password"
                 ))
             })?;
             let name = RemoteHost::hostname(&config.ssh_command, destination);
@@ -217,8 +217,8 @@ impl Hosts {
             return match (found.pop(), found.is_empty()) {
                 (Some(process), true) => Ok(process),
                 (None, _) => Err(format!(
-                    "no process on {remote} was found to listen on port {port}: nobody does, or only its user or root \
-                     may see it"
+                    "no process on {remote} listens on port {port}, or it is visible only to its \
+                     owner and root"
                 )),
                 (Some(_), false) => {
                     Err(format!("several processes on {remote} listen on port {port}"))
@@ -229,7 +229,7 @@ impl Hosts {
         if at.iter().any(|address| UdpSocket::bind((*address, 0)).is_ok()) {
             return listening::process(&at, port);
         }
-        Err(format!("it is on another host: name it with --ssh USER@{host}"))
+        Err(format!("it is on another host: pass --ssh USER@{host}"))
     }
 }
 
@@ -259,7 +259,7 @@ impl ClusterProcesses for AttachedCluster {
             if !runs {
                 let (store, address) = (it.store, &it.address);
                 return Err(UnderTestError::Process(format!(
-                    "store-{store} does not serve at {address}, so it is not killed"
+                    "store-{store} is not serving at {address}, so it was not killed"
                 )));
             }
         }
@@ -295,7 +295,7 @@ impl ClusterProcesses for AttachedCluster {
             let serves = user_commands::await_serving(&it.address, true, SERVES_WITHIN);
             serves.then_some(()).ok_or_else(|| {
                 let (store, address) = (it.store, &it.address);
-                format!("store-{store} does not serve at {address} after --start-command")
+                format!("store-{store} is not serving at {address} after --start-command")
             })
         })?;
         for (it, _) in commands {
@@ -338,13 +338,13 @@ impl ClusterProcesses for AttachedCluster {
             let folder = record.directory().join("logs");
             for kept in self.logs.drain(..).map(|log| log.keep(&folder)) {
                 if let Err(error) = kept {
-                    tracing::warn!(%error, "the log of a store is not kept");
+                    tracing::warn!(%error, "cannot save a store's log");
                 }
             }
         }
         let left: Vec<StoreId> = self.killed.keys().copied().collect();
         if let Err(failure) = self.start_killed_stores(&left) {
-            terminal::note(format_args!("{failure}; `jepsen-tikv heal` tries again"));
+            terminal::note(format_args!("{failure}; run `jepsen-tikv heal` to retry"));
         }
     }
 }

@@ -29,7 +29,8 @@ pub fn starter(words: Vec<String>, log: PathBuf) -> StartProgram {
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log_file(&log)?);
         let mut process = Ended(spawner.spawn(command, None)?);
         let pipes = process.0.stdin.take().zip(process.0.stdout.take());
-        let (requests, replies) = pipes.ok_or_else(|| io::Error::other("it has no pipes"))?;
+        let (requests, replies) =
+            pipes.ok_or_else(|| io::Error::other("stdin or stdout is not piped"))?;
         Ok(Program {
             requests: Box::new(ChildStdin::from_std(requests)?),
             replies: Box::new(ChildStdout::from_std(replies)?),

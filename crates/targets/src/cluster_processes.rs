@@ -131,14 +131,12 @@ pub trait ClusterProcesses: std::any::Any + Send + std::fmt::Debug {
         _stores: &[StoreId],
         _members: &[u32],
     ) -> Result<(), UnderTestError> {
-        Err(UnderTestError::Unsuited("a PD that somebody else started is not killed".into()))
+        Err(UnderTestError::Unsuited("cannot kill a PD that jepsen-tikv did not start".into()))
     }
 
     /// Starts killed members of PD again: same address, same data.
     fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
-        Err(UnderTestError::Unsuited(
-            "a PD that somebody else started cannot be started here".into(),
-        ))
+        Err(UnderTestError::Unsuited("cannot restart a PD that jepsen-tikv did not start".into()))
     }
 
     /// The processes that ended though nobody here killed them; each is returned once.
@@ -168,7 +166,7 @@ impl fmt::Display for EndedProcess {
         let diagnosis = self.exit.as_ref().map(|exit| &exit.diagnosis);
         match diagnosis.filter(|it| it.kind.is_finding()) {
             Some(finding) => write!(f, "{} {}", self.name, finding.kind.predicate())?,
-            None => write!(f, "{} ended by itself ({})", self.name, self.status)?,
+            None => write!(f, "{} exited unexpectedly ({})", self.name, self.status)?,
         }
         if let Some(record) = diagnosis.and_then(ExitDiagnosis::quote) {
             write!(f, ": {record}")?;
@@ -190,7 +188,7 @@ impl EndedProcess {
         let lines: Vec<&str> = tail.lines().collect();
         match lines.as_slice() {
             [] => self.to_string(),
-            lines => format!("{self}; it ends with: {}", lines.join(" | ")),
+            lines => format!("{self}; last log lines: {}", lines.join(" | ")),
         }
     }
 

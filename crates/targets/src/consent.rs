@@ -41,7 +41,7 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
 }
 
 fn typed() -> Result<(), UnderTestError> {
-    if is_given("faults and splits affect every user of this cluster", "to go on")? {
+    if is_given("faults and splits affect every user of this cluster", "to continue")? {
         return Ok(());
     }
     Err(UnderTestError::NoConsent)
@@ -62,9 +62,10 @@ pub fn is_given(what: &str, for_what: &str) -> Result<bool, UnderTestError> {
 fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
     let (config, shape) = (&plan.config, &plan.config.cluster);
     let mut said = vec![format!(
-        "attached to the cluster at {}: {} stores, max-replicas {}",
+        "attached to the cluster at {}: {} {}, max-replicas {}",
         attach.pd.join(","),
         shape.stores,
+        if shape.stores == 1 { "store" } else { "stores" },
         shape.replicas
     )];
     said.push(format!(
@@ -74,14 +75,17 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
     ));
     match &plan.scenario {
         Some(scenario) => said.push(format!(
-            "will hurt it: scenario {} {}; stopped processes are resumed, max-replicas is set back",
+            "will inject faults: scenario {} {}; paused processes are resumed and max-replicas is \
+             restored",
             scenario.name.name(),
             scenario.name.hurts()
         )),
         None if plan.schedule.is_empty() => said.push("will inject no faults".into()),
         None => said.push(format!(
-            "will hurt it: {} faults of {} in {} s; stopped processes are resumed, max-replicas is set back",
+            "will inject {} {} ({}) in {} s; paused processes are resumed and max-replicas is \
+             restored",
             plan.schedule.len(),
+            if plan.schedule.len() == 1 { "fault" } else { "faults" },
             config.nemesis.faults.join(", "),
             config.time_ms / 1000
         )),
@@ -100,10 +104,12 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
     if let Some(found) = &attach.found {
         if let Some(why_not) = &found.why_not {
-            said.push(format!("cannot stop stores: {why_not}"));
+            said.push(format!("cannot pause stores: {why_not}"));
         }
         if !found.max_replicas {
-            said.push("cannot change the replicas: PD's placement rules are customised".into());
+            said.push(
+                "cannot change the replica count: PD's placement rules are customised".into(),
+            );
         }
     }
     said
@@ -111,7 +117,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
 
 fn kill_commands(attach: &AttachConfig) -> Option<String> {
     let (kill, start) = (attach.kill_command.as_ref()?, attach.start_command.as_ref()?);
-    Some(format!("will kill stores by `{kill}` and start them again by `{start}`"))
+    Some(format!("will kill stores with `{kill}` and restart them with `{start}`"))
 }
 
 /// The effects that are not undone.

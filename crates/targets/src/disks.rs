@@ -62,8 +62,10 @@ pub fn describe(lost: &Lost) -> Option<String> {
         _ => Some(format!("{number} {what}s")),
     };
     let bytes = |it| format!("{it} ({} bytes)", lost.bytes);
-    let parts =
-        [counted(lost.writes, "unsynced write").map(bytes), counted(lost.names, "unsynced name")];
+    let parts = [
+        counted(lost.writes, "unsynced write").map(bytes),
+        counted(lost.names, "unsynced directory change"),
+    ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     let torn = if lost.torn { ", one torn" } else { "" };
     (!parts.is_empty()).then(|| format!("lost {}{torn}", parts.join(" and ")))
@@ -151,7 +153,7 @@ impl Disks {
             }
             // No operation fails: the effect is in the store's log.
             Disturbance::DiskAlmostFull { .. } => (0, String::new()),
-            _ => (now.refused - it.before.refused, "found no space".to_owned()),
+            _ => (now.refused - it.before.refused, "failed with ENOSPC".to_owned()),
         };
         let operations = if count == 1 { "operation" } else { "operations" };
         let touched = (count > 0).then(|| format!("{count} {operations} {description}"));
@@ -226,7 +228,7 @@ mod tests {
     #[test]
     fn what_was_lost_is_said() {
         let lost = Lost { writes: 2, bytes: 700, names: 1, torn: true };
-        let said = "lost 2 unsynced writes (700 bytes) and 1 unsynced name, one torn";
+        let said = "lost 2 unsynced writes (700 bytes) and 1 unsynced directory change, one torn";
         assert_eq!(describe(&lost).as_deref(), Some(said));
         assert_eq!(describe(&Lost::default()), None);
     }

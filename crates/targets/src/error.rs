@@ -7,7 +7,8 @@ use std::{io, path::PathBuf};
 pub enum UnderTestError {
     /// The user did not allow faults.
     #[error(
-        "faults and splits affect every user of this cluster, so nothing was done: give --allow-faults to allow them"
+        "faults and splits affect every user of this cluster, so nothing was done: pass \
+         --allow-faults to allow them"
     )]
     NoConsent,
     /// This machine lacks the means for a fault.
@@ -17,10 +18,10 @@ pub enum UnderTestError {
     #[error("{0}")]
     Unsuited(String),
     /// The cluster uses another version of TiKV's API.
-    #[error("the cluster speaks version {0}")]
+    #[error("the cluster uses version {0}")]
     OtherApi(&'static str),
     /// A fault needs the disk of a store that is not ours.
-    #[error("a store that somebody else started has a disk of its own")]
+    #[error("cannot inject disk faults into a store that jepsen-tikv did not start")]
     ForeignDisk,
     /// The certificates cannot be read.
     #[error(transparent)]
@@ -45,7 +46,8 @@ pub enum UnderTestError {
     NotUndone(String),
     /// The environment names no state directory.
     #[error(
-        "there is no place to note what must be undone if the tester is killed: set HOME, or XDG_STATE_HOME, to the absolute path of a directory of yours"
+        "no state directory to record what must be undone if the tester is killed: set HOME or \
+         XDG_STATE_HOME to the absolute path of a directory that you own"
     )]
     NoStateDirectory,
     /// The state directory cannot be made or trusted.
@@ -56,7 +58,8 @@ pub enum UnderTestError {
     State(&'static str, PathBuf, #[source] io::Error),
     /// A record cannot be written to the state directory.
     #[error(
-        "cannot note in {0} what must be undone: {1}; make room, or set XDG_STATE_HOME to another directory"
+        "cannot write the undo record in {0}: {1}; free some space, or set XDG_STATE_HOME to \
+         another directory"
     )]
     NotNoted(PathBuf, #[source] io::Error),
     /// An assumption of the tester does not hold.

@@ -29,13 +29,13 @@ use std::{
 /// The flags of `internal-pd`.
 #[derive(Debug, Clone, Args)]
 pub struct PdArgs {
-    /// The process that must live for this one to live.
+    /// The parent process; this one exits when it does.
     #[arg(long)]
     pub parent_pid: u32,
     /// PD's name.
     #[arg(long)]
     pub name: String,
-    /// The folder of PD's data.
+    /// The directory of PD's data.
     #[arg(long)]
     pub data_dir: PathBuf,
     /// The address on which PD serves; port 0 = pick one.
@@ -47,13 +47,13 @@ pub struct PdArgs {
     /// The initial number of replicas of a region.
     #[arg(long)]
     pub max_replicas: u32,
-    /// The address on which PD listens for other members; absent = it is alone.
+    /// The address on which PD listens for other members; absent = single member.
     #[arg(long, requires = "member")]
     pub peer_addr: Option<SocketAddr>,
-    /// All members, this one among them: `pd1=http://127.0.0.1:2380`.
+    /// All members, including this one: `pd1=http://127.0.0.1:2380`.
     #[arg(long)]
     pub member: Vec<MemberPlace>,
-    /// The defects that the cluster has on purpose.
+    /// The defects injected into the cluster.
     #[arg(long, value_parser = plan::config::defect_named)]
     pub defect: Vec<Defect>,
 }
@@ -61,7 +61,7 @@ pub struct PdArgs {
 /// The flags of `internal-store`.
 #[derive(Debug, Clone, Args)]
 pub struct StoreArgs {
-    /// The process that must live for this one to live.
+    /// The parent process; this one exits when it does.
     #[arg(long)]
     pub parent_pid: u32,
     /// The store's id, if its directory is new.
@@ -79,7 +79,7 @@ pub struct StoreArgs {
     /// The address of the store's status; port 0 = pick one.
     #[arg(long)]
     pub status_addr: SocketAddr,
-    /// The folder of the store's data.
+    /// The directory of the store's data.
     #[arg(long)]
     pub data_dir: PathBuf,
     /// Timing: fast or TiKV's defaults.
@@ -91,16 +91,16 @@ pub struct StoreArgs {
     /// Allows values with a time to live.
     #[arg(long)]
     pub enable_ttl: bool,
-    /// The version of TiKV's API that clients must speak.
+    /// The version of TiKV's API that clients must use.
     #[arg(long, value_enum, default_value = "1")]
     pub api_version: ApiVersion,
-    /// The confirmation of leadership before a leader answers a read.
+    /// The confirmation of leadership before a leader serves a read.
     #[arg(long, value_enum)]
     pub read: ReadMode,
     /// True if the disk under its data can lose power.
     #[arg(long)]
     pub loses_power: bool,
-    /// The defects that the store has on purpose.
+    /// The defects injected into the store.
     #[arg(long, value_parser = plan::config::defect_named)]
     pub defect: Vec<Defect>,
 }
@@ -108,7 +108,7 @@ pub struct StoreArgs {
 /// The flags of `internal-exec`.
 #[derive(Debug, Clone, Args)]
 pub struct ExecArgs {
-    /// The process that must live for this one to live.
+    /// The parent process; this one exits when it does.
     #[arg(long)]
     pub parent_pid: u32,
     /// The program's first argument: the name by which it is called.
@@ -128,7 +128,8 @@ impl ExecArgs {
     /// exec.
     pub fn run(self) -> Result<(), UnderTestError> {
         if let Some(directory) = &self.disk {
-            let no_disk = |error| UnderTestError::Equipment(format!("no disk is mounted: {error}"));
+            let no_disk =
+                |error| UnderTestError::Equipment(format!("cannot mount the disk: {error}"));
             disk::enter(directory, std::io::stdin().as_fd()).map_err(no_disk)?;
             // A process of our own gets its orders over the same socket.
             if self.called.is_none() {
@@ -142,7 +143,7 @@ impl ExecArgs {
         let (program, arguments) = self
             .command
             .split_first()
-            .ok_or_else(|| UnderTestError::Unsuited("no program was named".into()))?;
+            .ok_or_else(|| UnderTestError::Unsuited("no program was given".into()))?;
         let mut command = std::process::Command::new(program);
         command.arg0(self.called.as_ref().unwrap_or(program));
         let error = command.args(arguments).exec();
@@ -276,7 +277,7 @@ fn begin(parent_pid: u32, program: &CStr) -> Result<(), UnderTestError> {
 /// The failure of an embedded process that ended with an error. The process logs it, the tester
 /// reports it.
 fn ended(who: &str, error: impl std::fmt::Display) -> UnderTestError {
-    let error = UnderTestError::Process(format!("{who} cannot go on: {error}"));
+    let error = UnderTestError::Process(format!("{who} cannot continue: {error}"));
     server_log::fatal(&error);
     error
 }

@@ -25,7 +25,7 @@ struct Socket {
 pub fn process(addresses: &[IpAddr], port: u16) -> Result<ProcessIdentity, String> {
     let sockets = reached(listening_sockets(port), addresses);
     if sockets.is_empty() {
-        return Err(format!("nobody listens on port {port} of this machine"));
+        return Err(format!("no process listens on port {port} of this machine"));
     }
     let inodes: BTreeSet<u64> = sockets.iter().map(|socket| socket.inode).collect();
     let holds = |pid: &u32| socket_inodes(*pid).any(|inode| inodes.contains(&inode));
@@ -40,12 +40,12 @@ pub fn process(addresses: &[IpAddr], port: u16) -> Result<ProcessIdentity, Strin
         owners = holders();
     }
     match owners.as_slice() {
-        [pid] => ProcessIdentity::of(*pid).ok_or_else(|| format!("process {pid} has just ended")),
+        [pid] => ProcessIdentity::of(*pid).ok_or_else(|| format!("process {pid} has just exited")),
         [] => {
             let user = sockets[0].user;
             Err(format!(
-                "the process that listens on port {port} belongs to user {user}, and only that user or root may look \
-                 for it: run the tester as one of them"
+                "the process that listens on port {port} belongs to user {user}, and only that \
+                 user or root can inspect it: run the tester as one of them"
             ))
         }
         several => Err(format!("several processes listen on port {port}: {several:?}")),
@@ -113,7 +113,7 @@ mod tests {
             assert_eq!(process(&[ip], port).map(|it| it.pid), Ok(std::process::id()));
         }
         // The port is below the automatically assigned ones, so no other test has it.
-        assert!(process(&[LOOPBACK], 1).expect_err("nobody").contains("nobody listens"));
+        assert!(process(&[LOOPBACK], 1).expect_err("nobody").contains("no process listens"));
     }
 
     #[test]

@@ -11,10 +11,10 @@ use plan::config::{Config, DiskMode};
 use std::process::Command;
 
 /// The way to get FUSE.
-const FUSE_ADVICE: &str = "load it with modprobe fuse, let this user open /dev/fuse (a container: \
-                           --device /dev/fuse) and mount, for which others than root need user \
-                           namespaces (sysctl kernel.unprivileged_userns_clone=1); without it root \
-                           still has disk-full alone, or slow-disk alone";
+const FUSE_ADVICE: &str = "run modprobe fuse and give this user access to /dev/fuse (in a \
+                           container: --device /dev/fuse); non-root users also need user \
+                           namespaces (sysctl kernel.unprivileged_userns_clone=1); without FUSE, \
+                           root can still use either disk-full or slow-disk";
 /// The way to get network namespaces.
 const NAMESPACES_ADVICE: &str = "run as root, with the packages iproute2 and nftables";
 /// The way to get libfaketime.
@@ -92,7 +92,7 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
         // Control groups, for slow disks, are looked for with the others.
         return why_not_full()?.map_or(Ok(mode), |why| {
             Err(UnderTestError::NoMeans(format!(
-                "disk-full cannot be used here: {why}; only root can mount a disk in memory"
+                "disk-full cannot be used here: {why}; only root can mount a tmpfs"
             )))
         });
     }
@@ -109,8 +109,8 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
         return Ok(DiskMode::System);
     }
     Err(UnderTestError::NoMeans(format!(
-        "faults of disks cannot be used here, since they need FUSE: {reason}; use another --nemesis, or \
-         jepsen-tikv simulate (as root, disk-full alone or slow-disk alone may do without FUSE)"
+        "disk faults cannot be used here, since they need FUSE: {reason}; use another --nemesis, \
+         or jepsen-tikv simulate (as root, either disk-full or slow-disk may work without FUSE)"
     )))
 }
 

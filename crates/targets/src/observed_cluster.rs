@@ -110,7 +110,7 @@ pub trait ObservedCluster: Sync {
                 }
                 if Instant::now() >= deadline {
                     return Err(UnderTestError::NotServing(format!(
-                        "{} of {} splits were not made within {} s",
+                        "{} of {} splits did not finish within {} s",
                         open.len(),
                         keys.len(),
                         patience.as_secs()

@@ -79,16 +79,16 @@ impl Drop for Instance {
         for process in self.servers.iter().filter(|it| it.state() != ProcessState::Gone) {
             // Our tiup started it and is gone: no other process will end it.
             if process.signal(Signal::SIGKILL).is_err() {
-                tracing::error!(%process, "could not be ended");
+                tracing::error!(%process, "could not be killed");
             }
             process.await_state(|state| state == ProcessState::Gone, GONE_WITHIN);
         }
         if let Err(failure) = self.note_running() {
-            tracing::warn!(%failure, "what was ended is still noted as running");
+            tracing::warn!(%failure, "the record still lists processes that have exited");
         }
         keep_logs(&self.tag, &self.logs);
         if let Err(error) = tiup::run(&self.tiup, &["clean", &self.tag]) {
-            tracing::warn!(%error, "the playground's data is left");
+            tracing::warn!(%error, "cannot remove the playground's data");
         }
     }
 }
@@ -307,7 +307,7 @@ fn keep_logs(tag: &str, logs: &Path) {
         for log in files.filter(|it| it.path().extension().is_some_and(|end| end == "log")) {
             let name = format!("{}.log", instance.file_name().to_string_lossy());
             if let Err(error) = fs::copy(log.path(), logs.join(name)) {
-                tracing::warn!(%error, "a log was not kept");
+                tracing::warn!(%error, "cannot save a log");
             }
         }
     }

@@ -61,7 +61,7 @@ pub enum StartError {
         error: std::io::Error,
     },
     /// The process ended before it served.
-    #[error("{name} ended at its start ({status}): {log_tail}; its log is {log}")]
+    #[error("{name} exited during startup ({status}): {log_tail}; its log is {log}")]
     Ended {
         /// The process's name.
         name: String,
@@ -73,7 +73,7 @@ pub enum StartError {
         log: PathBuf,
     },
     /// The process did not serve in time.
-    #[error("{name} did not serve within {within_s} s; its log is {log}")]
+    #[error("{name} was not ready within {within_s} s; its log is {log}")]
     Late {
         /// The process's name.
         name: String,
@@ -292,7 +292,7 @@ fn explain(name: &str, mut child: Child, log: &Path) -> StartError {
     // The process's stdout may close a moment before it can be reaped.
     let status = wait_for_end(&mut child, END_WITHIN);
     if let Some(status) = status {
-        let log_tail = last_line(log).unwrap_or_else(|| "it said nothing".into());
+        let log_tail = last_line(log).unwrap_or_else(|| "no output".into());
         return StartError::Ended { name: name.into(), status, log_tail, log: log.into() };
     }
     let _ = child.kill();

@@ -84,7 +84,7 @@ impl ProcessorPressure {
         drop(end);
         let StoodStill { times, time } = thread.join().unwrap_or_default();
         let (time, of) = (time.as_secs_f64(), begun.elapsed().as_secs_f64());
-        let stood_still = || format!("it stood still {times} times, {time:.1} s of {of:.1} s");
+        let stood_still = || format!("it was throttled {times} times, {time:.1} s of {of:.1} s");
         let touched = (times > 0).then(stood_still);
         Some(EndedDisturbance { touched, ..EndedDisturbance::default() })
     }
@@ -111,7 +111,7 @@ mod tests {
         std::thread::sleep(3 * PERIOD);
         assert!(is_paused(process.state()), "nobody but the fault that paused it resumes it");
         let touched = pressure.restore(7).and_then(|it| it.touched).expect("an effect");
-        assert!(touched.starts_with("it stood still "), "{touched}");
+        assert!(touched.starts_with("it was throttled "), "{touched}");
         assert!(is_paused(process.state()));
         paused.resume(std::slice::from_ref(&process)).expect("resumed");
         assert_eq!(process.state(), ProcessState::Running);

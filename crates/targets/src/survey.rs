@@ -105,8 +105,8 @@ async fn refuse_taken_prefix(
         return Ok(());
     };
     Err(UnderTestError::Unsuited(format!(
-        "the cluster has keys under --prefix {prefix} already, {:?} among others: choose another --prefix, or delete \
-         them if an earlier run left them",
+        "the cluster already has keys under --prefix {prefix}, such as {:?}: choose another \
+         --prefix, or delete them if an earlier run left them",
         String::from_utf8_lossy(&key)
     )))
 }

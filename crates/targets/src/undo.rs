@@ -146,7 +146,7 @@ impl Undo {
     ) -> Result<Vec<String>, UnderTestError> {
         let deadline = Instant::now() + patience;
         loop {
-            let (mut ours, mut why) = (Vec::new(), String::from("no address of it is known"));
+            let (mut ours, mut why) = (Vec::new(), String::from("no PD address is known"));
             for endpoint in &self.pd_endpoints {
                 let pd = PdHttp::of_members(std::slice::from_ref(endpoint), PD_PATIENCE, security);
                 match pd?.cluster_id().await {
@@ -163,7 +163,8 @@ impl Undo {
                     .max_replicas
                     .map_or_else(String::new, |replicas| format!("max-replicas {replicas} and "));
                 return Err(UnderTestError::NotUndone(format!(
-                    "{replicas}the keys under {:?} were not put back on the cluster {} at {}: {why}",
+                    "{replicas}the keys under {:?} were not cleaned up on the cluster {} at {}: \
+                     {why}",
                     self.prefix,
                     self.cluster_id,
                     self.place()
@@ -227,11 +228,11 @@ async fn restore_max_replicas(
         };
         match restored {
             Ok(()) => {
-                return Ok(Some(format!("set max-replicas back to {wanted}")));
+                return Ok(Some(format!("restored max-replicas to {wanted}")));
             }
             Err(error) if Instant::now() >= deadline => {
                 return Err(UnderTestError::NotUndone(format!(
-                    "max-replicas could not be set back to {wanted}: {error}"
+                    "max-replicas could not be restored to {wanted}: {error}"
                 )));
             }
             Err(_) => tokio::time::sleep(TRY_AGAIN_AFTER).await,

@@ -47,7 +47,9 @@ pub fn filled(words: &[String], store: StoreId, address: &str) -> Result<Vec<Str
     let host = host.trim_start_matches('[').trim_end_matches(']');
     let plain = |c: char| c.is_ascii_alphanumeric() || ".:-_[]".contains(c);
     if host.is_empty() || address.starts_with('-') || !address.chars().all(plain) {
-        return Err(format!("store-{store} has the address {address:?}, which no command gets"));
+        return Err(format!(
+            "store-{store} has the address {address:?}, which is not safe to pass to a command"
+        ));
     }
     let id = store.to_string();
     let fill = |word: &String| {
@@ -94,7 +96,7 @@ pub fn carry_out(words: &[String]) -> Result<(), String> {
     // A process that the command started may hold the pipe open.
     let text = complaint.recv_timeout(CONNECT_WITHIN).unwrap_or_default();
     let text = String::from_utf8_lossy(&text);
-    let last = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("it said nothing");
+    let last = text.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("no output");
     Err(format!("`{shown}` failed ({status}): {last}"))
 }
 

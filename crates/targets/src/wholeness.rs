@@ -24,7 +24,7 @@ pub fn missing(
         return Some(format!("store-{} was deleted and still has replicas", store.id));
     }
     if regions.len() < regions_min {
-        return Some(format!("{} of {regions_min} regions are there", regions.len()));
+        return Some(format!("{} of {regions_min} regions exist", regions.len()));
     }
     gap(regions).or_else(|| regions.iter().find_map(|region| missing_of(region, replicas)))
 }
@@ -56,7 +56,7 @@ fn gap(regions: &[PdRegion]) -> Option<String> {
         }
         bound.clone_from(&region.end_key);
     }
-    bound.map(|_| "the last region has an end".into())
+    bound.map(|_| "the last region has an end key".into())
 }
 
 fn missing_of(region: &PdRegion, replicas: u64) -> Option<String> {
@@ -109,7 +109,7 @@ mod tests {
 
         let down = [store(1, "Up"), store(2, "Down"), store(3, "Up")];
         assert_eq!(say(&down, &whole).as_deref(), Some("2 of 3 stores are up"));
-        assert_eq!(say(&stores, &whole[..1]).as_deref(), Some("1 of 2 regions are there"));
+        assert_eq!(say(&stores, &whole[..1]).as_deref(), Some("1 of 2 regions exist"));
         let replaced = [store(1, "Up"), store(2, "Offline"), store(3, "Up"), store(4, "Up")];
         assert!(say(&replaced, &whole).is_some_and(|it| it.starts_with("store-2 ")));
         let hole = vec![region(10, b"", Some(b"k")), region(11, b"m", None)];

@@ -137,7 +137,7 @@ impl Injection {
         self.hurt(Down::Paused, &now, &others, length_ms).await?;
         self.heal(Down::Paused, &[first]).await?;
         self.record.effects.push(format!(
-            "store-{first} ran alone with old state after others had acknowledged writes"
+            "store-{first} ran alone with stale state after others had acknowledged writes"
         ));
         self.shared.note_led(first);
         self.hold(length_ms).await?;
@@ -172,7 +172,9 @@ impl Injection {
         self.hurt(Down::Killed, &region, &followers, alone_ms + wait_ms_max).await?;
         let tail = self.await_tail(alone_ms).await?;
         if tail == 0 {
-            return Ok(Try::Missed("no write came to a leader without followers in time"));
+            return Ok(Try::Missed(
+                "no write reached the leader in time while its followers were down",
+            ));
         }
         let leaders = self.take_of(Down::Paused, &[leader]);
         self.hurt(Down::Paused, &region, &leaders, wait_ms_max).await?;
@@ -183,7 +185,8 @@ impl Injection {
         }
         self.hold(length_ms).await?;
         self.record.effects.push(format!(
-            "store-{leader} had {tail} writes without its followers, and ran again when another one led"
+            "store-{leader} had {tail} unreplicated writes, and was resumed after another leader \
+             was elected"
         ));
         self.shared.note_led(leader);
         // The old leader's reaction to being deposed belongs to this fault.
@@ -205,7 +208,7 @@ impl Injection {
         // Another fault of a mix may have taken the leader by now.
         let last = self.take_of(Down::Killed, &[leader]);
         self.hurt(Down::Killed, &region, &last, length_ms).await?;
-        self.record.effects.push(format!("store-{leader} had {tail} writes without its followers"));
+        self.record.effects.push(format!("store-{leader} had {tail} unreplicated writes"));
         self.shared.note_led(leader);
         self.hold(length_ms).await
     }

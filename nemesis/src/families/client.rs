@@ -21,8 +21,8 @@ pub(super) const PARTITION_CLIENT: FaultSpec = FaultSpec {
 
 pub(super) const ABANDON_TRANSACTION: FaultSpec = FaultSpec {
     name: "abandon-transaction",
-    description: "Stops every other commit between its two phases, so that other clients meet \
-                  its locks.",
+    description: "Abandons every second transaction between prewrite and commit, so that other \
+                  clients encounter its locks.",
     family: Family::Client,
     requires: &[Capability::DirectTransactions],
     topology: Topology::ANY,

@@ -116,14 +116,14 @@ pub(super) const HUNG_PD_DISK: FaultSpec = FaultSpec {
 pub(super) const FLIP_BIT: FaultSpec = FaultSpec {
     name: "flip-bit",
     description: "Restarts one store with a bit flipped in the data that it reads, then restarts \
-                  it without.",
+                  it with intact data.",
     family: Family::Disk,
     requires: &[Capability::Fuse],
     topology: Topology::ANY,
     voters_lost: VotersLost::One,
     victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 1, guided: (Layer::Outage, 1), nightly: false },
-    confirmed_by: Confirmation::Measured("a read that returned the bit"),
+    confirmed_by: Confirmation::Measured("a read that returned the flipped bit"),
     draw: |draw| Action::FlipBit { whom: draw.leader_or_one(), length_ms: draw.length_ms },
 };
 

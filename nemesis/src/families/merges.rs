@@ -101,14 +101,14 @@ impl Injection {
                 && target.leader != Some(**store)
         };
         let Some(lagging) = source.voters.iter().find(follows).copied() else {
-            return Ok(Try::Missed("no store follows in both regions"));
+            return Ok(Try::Missed("no store is a follower in both regions"));
         };
         let taken = self.take_of(Down::Killed, &[lagging]);
         let patience_ms = WRITES_PATIENCE.as_millis() as u64;
         self.hurt(Down::Killed, &source, &taken, patience_ms).await?;
         // A few are enough, and the source must not be prepared while a peer lacks many.
         if !self.await_writes(WRITES_PATIENCE).await? {
-            return Ok(Try::Missed("no writes came while a store was down"));
+            return Ok(Try::Missed("no writes arrived while a store was down"));
         }
         let merged = is_met(self.merge_into(&source, &target).await)?;
         self.heal(Down::Killed, &taken).await?;
@@ -200,7 +200,7 @@ impl Injection {
         self.compare().await;
         let mut ended = step;
         if let Ok(true) = merged {
-            let effect = format!("region {} became part of region {}", source.id, target.id);
+            let effect = format!("region {} was merged into region {}", source.id, target.id);
             ended.set(field::CHANGED, effect.clone());
             self.record.effects.push(effect);
         }
@@ -329,7 +329,7 @@ impl Injection {
 fn is_met(step: Result<bool, Ended>) -> Result<bool, Ended> {
     match step {
         Err(Ended::Error(error)) => {
-            tracing::debug!(%error, "the merge did not come about");
+            tracing::debug!(%error, "the merge did not happen");
             Ok(false)
         }
         step => step,

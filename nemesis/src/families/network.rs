@@ -115,7 +115,7 @@ pub(super) const LOSE_MESSAGES: FaultSpec = FaultSpec {
     voters_lost: VotersLost::None,
     victims: Victims::ByRole(&[Victim::Nobody]),
     search: Search { weight: 2, guided: (Layer::Ambient, 1), nightly: true },
-    confirmed_by: Confirmation::Measured("messages lost, repeated or late"),
+    confirmed_by: Confirmation::Measured("messages dropped, duplicated or delayed"),
     draw: |draw| Action::LoseMessages {
         lost_per_mille: draw.between(10, 300) as u32,
         twice_per_mille: draw.between(0, 200) as u32,

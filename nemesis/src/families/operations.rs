@@ -112,7 +112,7 @@ pub(super) const DECOMMISSION_STORE: FaultSpec = FaultSpec {
     voters_lost: VotersLost::None,
     victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 2, guided: (Layer::Change, 1), nightly: false },
-    confirmed_by: Confirmation::Measured("the state Tombstone, reported by PD"),
+    confirmed_by: Confirmation::Measured("the Tombstone state, reported by PD"),
     draw: |_| Action::Operate { operation: Operation::Decommission, length_ms: 0 },
 };
 
@@ -139,7 +139,7 @@ pub(super) const ROLLING_UPGRADE: FaultSpec = FaultSpec {
     voters_lost: VotersLost::One,
     victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
     search: Search { weight: 2, guided: (Layer::Outage, 1), nightly: false },
-    confirmed_by: Confirmation::Measured("a new process of another executable"),
+    confirmed_by: Confirmation::Measured("a new process running the other binary"),
     draw: |draw| Action::Operate { operation: Operation::Upgrade, length_ms: draw.length_ms },
 };
 

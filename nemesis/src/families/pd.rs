@@ -64,7 +64,7 @@ pub(super) const KILL_PD_LEADER: FaultSpec = FaultSpec {
 
 pub(super) const TRANSFER_PD_LEADER: FaultSpec = FaultSpec {
     name: "transfer-pd-leader",
-    description: "Asks PD's leader to hand over to another member.",
+    description: "Asks PD's leader to transfer leadership to another member.",
     family: Family::Pd,
     requires: &[Capability::PdLeadership],
     topology: Topology::SEVERAL_PDS,

@@ -244,7 +244,7 @@ impl Injection {
         let shared = &self.shared;
         let settled = || async move {
             if shared.wanted_replicas() != Some(to) {
-                let reason = format!("another number was wanted before {to} was reached");
+                let reason = format!("the replica count was changed again before {to} was reached");
                 return Some(Err(Ended::Error(reason)));
             }
             let regions = shared.target.regions().await.ok()?;

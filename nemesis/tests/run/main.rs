@@ -155,9 +155,9 @@ async fn what_depends_on_replicas_is_not_injected_without_them() {
         run(&fake, &Arc::new(Notes::new()), &[required, pause(1, Whom::TwoFollowers, 5)]).await;
     assert_eq!(report.records[0].error.as_deref(), Some("max-replicas is broken"));
     assert_eq!(report.records[1].describe_effect(), "not injected");
-    assert_eq!(report.records[1].error.as_deref(), Some("replicas before it failed"));
+    assert_eq!(report.records[1].error.as_deref(), Some("the preceding replicas failed"));
     assert!(fake.calls().is_empty());
-    assert!(report.unhealed[0].contains("max-replicas is 9 and could not be set back"));
+    assert!(report.unhealed[0].contains("max-replicas is 9 and could not be restored"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -168,7 +168,7 @@ async fn an_overlap_leaves_the_first_leader_alone_with_old_state() {
     let record = run_one(&fake, planned(0, FaultKind::PauseOverlap, what)).await;
     assert_eq!(fake.calls(), ["pause [1]", "pause [2, 3]", "resume [1]", "resume [2, 3]"]);
     assert_eq!(record.error, None);
-    assert!(record.effects[0].contains("store-1 ran alone with old state"));
+    assert!(record.effects[0].contains("store-1 ran alone with stale state"));
     assert!(!record.majority_left);
 }
 
@@ -261,7 +261,7 @@ async fn without_such_writes_it_begins_again_and_ends_with_the_reason() {
     let tries = ["kill [2, 3]", "start [2, 3]"].repeat(3);
     assert_eq!(fake.calls(), tries);
     let error = report.records[0].error.as_deref();
-    assert_eq!(error, Some("no write came to a leader without followers in time"));
+    assert_eq!(error, Some("no write reached the leader in time while its followers were down"));
 }
 
 #[tokio::test(start_paused = true)]
@@ -411,7 +411,7 @@ async fn a_sole_region_is_split_so_that_two_can_merge() {
     assert_eq!(calls[0], "split 2");
     assert!(matches!(&calls[1..], [merge] if merge.starts_with("merge ")), "{calls:?}");
     assert!(record.confirmed(), "{record:?}");
-    assert!(record.describe_effect().contains(" became part of region "), "{record:?}");
+    assert!(record.describe_effect().contains(" was merged into region "), "{record:?}");
 
     let fake = Arc::new(Fake::of_six());
     fake.now().indivisible = true;

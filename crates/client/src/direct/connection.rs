@@ -98,7 +98,7 @@ fn endpoint(
 ) -> Result<Endpoint, String> {
     let scheme = if tls.is_some() { "https" } else { "http" };
     let mut endpoint = Endpoint::from_shared(format!("{scheme}://{}", bare(address)))
-        .map_err(|error| format!("{address} is no address: {error}"))?;
+        .map_err(|error| format!("{address} is not a valid address: {error}"))?;
     if let Some(tls) = tls {
         let with_tls = endpoint.tls_config(tls.clone());
         endpoint = with_tls.map_err(|error| format!("TLS to {address}: {error}"))?;

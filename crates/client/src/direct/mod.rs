@@ -420,7 +420,7 @@ fn after_deadline(request: &Operation, anything_sent: bool, timeout: Duration) -
         (false, false) => Sent::WriteOnce,
         (false, true) => Sent::WritePerhapsOften,
     };
-    let error = ClientError::new(cause, format!("no answer within {} ms", timeout.as_millis()));
+    let error = ClientError::new(cause, format!("no response within {} ms", timeout.as_millis()));
     fate(cause, sent).outcome(error)
 }
 

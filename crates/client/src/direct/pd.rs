@@ -77,7 +77,7 @@ impl Pd {
         let store = answer.store.filter(|store| !store.address.is_empty());
         store
             .map(|store| store.address)
-            .ok_or_else(|| no_route(format!("PD knows no address of store {store_id}")))
+            .ok_or_else(|| no_route(format!("PD has no address for store {store_id}")))
     }
 
     /// The GC safe point; 0 if nobody has set one.
@@ -106,7 +106,7 @@ impl Pd {
             let request = TsoRequest { header, count: 1, ..Default::default() };
             let mut answers = pd.tso(tokio_stream::once(request)).await?.into_inner();
             let answer = answers.message().await?.unwrap_or_default();
-            let timestamp = answer.timestamp.ok_or_else(|| no_route("PD gave no timestamp"));
+            let timestamp = answer.timestamp.ok_or_else(|| no_route("PD returned no timestamp"));
             Ok(check(answer.header.as_ref()).and(timestamp).map(|given| composed(&given)))
         })
         .await
@@ -128,7 +128,7 @@ impl Pd {
             }
         })
         .await
-        .unwrap_or_else(|_| Err(no_route("PD did not answer in time")));
+        .unwrap_or_else(|_| Err(no_route("PD did not respond in time")));
         if result.is_err() {
             // The holder of a held lock is connecting anew already.
             if let Ok(mut leader) = self.leader.try_lock() {
@@ -143,7 +143,7 @@ impl Pd {
         if let Some(leader) = &*leader {
             return Ok(leader.clone());
         }
-        let mut last = no_route("no address of PD was given");
+        let mut last = no_route("no PD address was given");
         // Each address gets its share of the time, so that a dead one does not use up all of it.
         let share = self.timeout / (self.endpoints.len() as u32 + 1);
         for endpoint in &self.endpoints {
@@ -153,7 +153,7 @@ impl Pd {
                     return Ok(found);
                 }
                 Ok(Err(error)) => last = error,
-                Err(_) => last = no_route(format!("PD at {endpoint} did not answer in time")),
+                Err(_) => last = no_route(format!("PD at {endpoint} did not respond in time")),
             }
         }
         Err(last)
@@ -202,11 +202,11 @@ fn check(header: Option<&pdpb::ResponseHeader>) -> Result<(), ClientError> {
 fn route(answer: pdpb::GetRegionResponse, key: &[u8]) -> Result<Route, ClientError> {
     let key = || String::from_utf8_lossy(key).into_owned();
     let region =
-        answer.region.ok_or_else(|| no_route(format!("PD knows no region for key {:?}", key())))?;
+        answer.region.ok_or_else(|| no_route(format!("PD has no region for key {:?}", key())))?;
     let leader = answer
         .leader
         .filter(|leader| leader.store_id != 0)
-        .ok_or_else(|| no_route(format!("PD knows no leader of region {}", region.id)))?;
+        .ok_or_else(|| no_route(format!("PD has no leader for region {}", region.id)))?;
     Ok(Route { region, leader })
 }
 

@@ -35,7 +35,7 @@ const REGIONS_MAX: u32 = 10_240;
 #[derive(Debug, thiserror::Error)]
 pub enum PdHttpError {
     /// No answer, or none in time.
-    #[error("PD does not answer at {url}: {reason}")]
+    #[error("PD is not responding at {url}: {reason}")]
     Unreachable {
         /// The requested URL.
         url: String,
@@ -43,7 +43,7 @@ pub enum PdHttpError {
         reason: String,
     },
     /// PD refused.
-    #[error("PD refused {url} with HTTP {status}: {message}")]
+    #[error("PD rejected {url} with HTTP {status}: {message}")]
     Refused {
         /// The requested URL.
         url: String,
@@ -53,7 +53,7 @@ pub enum PdHttpError {
         message: String,
     },
     /// PD's answer is not what it should be.
-    #[error("PD's answer to {url} cannot be read: {reason}")]
+    #[error("cannot read PD's response to {url}: {reason}")]
     Unreadable {
         /// The requested URL.
         url: String,
@@ -451,7 +451,7 @@ async fn text(url: &str, request: reqwest::RequestBuilder) -> Result<String, PdH
 /// The innermost reason, which is the operating system's; the outer ones only repeat the URL.
 fn reason(error: &reqwest::Error) -> String {
     if error.is_timeout() {
-        return "no answer in time".into();
+        return "timed out".into();
     }
     let mut innermost: &dyn std::error::Error = error;
     while let Some(source) = innermost.source() {

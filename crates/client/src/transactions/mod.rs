@@ -213,7 +213,7 @@ impl OpenTransaction for Open {
                 Ok(Ok(Ok(commit))) if commit.as_ref().is_none_or(|ts| ts.version() > 0) => {
                     let commit_ts = commit.as_ref().map_or(0, TimestampExt::version);
                     if !self.is_committed(commit_ts).await {
-                        let why = "the crate acknowledged a commit that a store does not have";
+                        let why = "tikv-client acknowledged a commit that a store does not have";
                         self.log.end(&attempt, Some(why.to_owned()));
                         self.shared.ended(&self.client, Some(Cause::Undetermined));
                         let error = ClientError::new(Cause::Undetermined, why);
@@ -349,7 +349,8 @@ impl Open {
                 | Step::AssertAbsent(_)
                 | Step::WriteUnlocked(..)
                 | Step::Lock(_) => {
-                    let message = format!("only the direct client has the step {}", step.name());
+                    let message =
+                        format!("only the direct client supports the step {}", step.name());
                     return Err(tikv_client::Error::InternalError { message });
                 }
                 Step::Append(_, value) => {
@@ -416,7 +417,7 @@ impl Open {
 /// Executes a transaction whose steps are all known.
 pub(crate) async fn execute(client: &dyn RawKv, request: &Operation, timeout: Duration) -> Reply {
     let Operation::Transaction(requested) = request else {
-        let why = "a client of transactions has no single operations";
+        let why = "a transactional client does not support raw operations";
         let error = ClientError::new(Cause::RefusedByClient, why);
         return not_applied(error, AttemptLog::default());
     };
@@ -453,9 +454,9 @@ fn error_of(error: &tikv_client::Error) -> ClientError {
 }
 
 pub(crate) fn no_answer() -> ClientError {
-    ClientError::new(Cause::Deadline, "no answer within the deadline")
+    ClientError::new(Cause::Deadline, "no response within the deadline")
 }
 
 fn panicked() -> ClientError {
-    ClientError::new(Cause::Other, "the crate tikv-client panicked")
+    ClientError::new(Cause::Other, "tikv-client panicked")
 }

@@ -53,7 +53,10 @@ impl Disk {
             return Ok(());
         }
         let said = "start it with as many PDs as before, or in a new directory";
-        Err(io::Error::other(format!("{} is of a cluster with {whose}: {said}", path.display())))
+        Err(io::Error::other(format!(
+            "{} belongs to a cluster with {whose}: {said}",
+            path.display()
+        )))
     }
 
     /// Loads the log of a member of a group, if this directory was used by one.
@@ -71,7 +74,7 @@ impl Disk {
         match self.read::<SavedRegions>("regions.json") {
             Ok(regions) => regions.filter(|regions| regions.format == FORMAT),
             Err(error) => {
-                tracing::warn!(%error, "the region cache is left out");
+                tracing::warn!(%error, "ignoring the region cache");
                 None
             }
         }

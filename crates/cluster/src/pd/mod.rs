@@ -220,7 +220,7 @@ async fn tick(shell: &Shell, every: Duration) {
         });
         match ticked {
             Ok(()) | Err(Refusal::NotLeader) => {}
-            Err(refusal) => tracing::error!(%refusal, "scheduling stands still"),
+            Err(refusal) => tracing::error!(%refusal, "scheduling is stalled"),
         }
     }
 }
@@ -239,8 +239,8 @@ async fn save_regions(shell: &Arc<Shell>) {
         let saving = tokio::task::spawn_blocking(move || shell.save_regions());
         match saving.await {
             Ok(Ok(())) => saved_revision = revision,
-            Ok(Err(error)) => tracing::warn!(%error, "the region cache is not saved"),
-            Err(error) => tracing::error!(%error, "the region cache is not saved"),
+            Ok(Err(error)) => tracing::warn!(%error, "cannot save the region cache"),
+            Err(error) => tracing::error!(%error, "cannot save the region cache"),
         }
     }
 }

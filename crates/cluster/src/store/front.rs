@@ -37,7 +37,7 @@ pub fn open(addr: SocketAddr) -> BoxFuture<'static, Result<Front, StoreError>> {
         let mut tasks = JoinSet::new();
         tasks.spawn(async move {
             if let Err(error) = serve_clients(service, listener).await {
-                tracing::warn!(%error, "a front of a store ended");
+                tracing::warn!(%error, "a store's client listener stopped");
             }
         });
         tasks.spawn(async move {

@@ -112,7 +112,7 @@ pub enum StoreError {
         reason: String,
     },
     /// The data on disk are inconsistent.
-    #[error("the store's data is corrupt, and it does not start on it: {0}")]
+    #[error("the store's data is corrupt, so it cannot start: {0}")]
     Corrupt(String),
     /// A write failed; the data on disk are those that were acknowledged before.
     #[error("the store cannot write to {} and stops: {reason}", path.display())]
@@ -129,10 +129,10 @@ pub enum StoreError {
     #[error("PD does not answer: {0}")]
     PdUnreachable(String),
     /// PD refused the store.
-    #[error("the store cannot go on without PD: {0}")]
+    #[error("the store cannot continue without PD: {0}")]
     Pd(String),
     /// The data directory belongs to another cluster.
-    #[error("the data directory belongs to cluster {found}, but PD is of cluster {expected}")]
+    #[error("the data directory belongs to cluster {found}, but PD belongs to cluster {expected}")]
     ForeignCluster {
         /// The directory's cluster.
         found: u64,

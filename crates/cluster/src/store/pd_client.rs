@@ -52,7 +52,7 @@ impl Pd {
             let request = pdpb::GetMembersRequest::default();
             let answer = pd.call(async |mut pd| pd.get_members(request).await).await?;
             let header = answer.header.unwrap_or_default();
-            let none = || StoreError::PdUnreachable(format!("{endpoints} names no cluster"));
+            let none = || StoreError::PdUnreachable(format!("{endpoints} returned no cluster id"));
             Some(header.cluster_id).filter(|id| *id != 0).ok_or_else(none)
         })
         .await?;
@@ -303,7 +303,7 @@ fn client(endpoint: &str) -> Result<PdClient<Channel>, StoreError> {
         None => format!("http://{endpoint}"),
     };
     let channel = Endpoint::from_shared(url)
-        .map_err(|error| StoreError::Pd(format!("{endpoint} is no address: {error}")))?
+        .map_err(|error| StoreError::Pd(format!("{endpoint} is not a valid address: {error}")))?
         .connect_timeout(CALL_TIMEOUT)
         .timeout(CALL_TIMEOUT)
         .tcp_nodelay(true)
@@ -331,7 +331,7 @@ where
             Err(StoreError::PdUnreachable(reason)) => {
                 if complained.is_none_or(|at| at.elapsed() > COMPLAINT_PAUSE) {
                     complained = Some(time::Instant::now());
-                    tracing::warn!("PD does not answer ({reason}); asking again until it does");
+                    tracing::warn!("PD does not answer ({reason}); retrying");
                 }
             }
             answer => return answer,

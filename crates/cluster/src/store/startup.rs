@@ -141,7 +141,7 @@ pub(super) async fn serve(
     let heartbeats = heartbeat(pd, identity.store_id, place, timing, metrics);
     tokio::spawn(driver::watch_disk(config.data_dir, events));
     announce(Ready::Store { id: identity.store_id, addr, status_addr })
-        .map_err(|error| StoreError::Server(format!("nobody reads our readiness: {error}")))?;
+        .map_err(|error| StoreError::Server(format!("cannot report readiness: {error}")))?;
     tokio::select! {
         result = driver.run() => result,
         result = server => Err(StoreError::Server(ended(result.err()))),
@@ -165,7 +165,7 @@ pub(super) async fn serve_clients(
 }
 
 fn ended(error: Option<impl std::error::Error>) -> String {
-    error.map_or_else(|| "it ended by itself".to_owned(), |error| error.to_string())
+    error.map_or_else(|| "it stopped unexpectedly".to_owned(), |error| error.to_string())
 }
 
 pub(super) async fn bind(addr: SocketAddr) -> Result<(TcpListener, SocketAddr), StoreError> {

@@ -55,8 +55,9 @@ pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
     }
     let name = named.unwrap_or(FaultKind::ClockJump).name();
     Err(UnderTestError::NoMeans(format!(
-        "{name} cannot be used here, since libfaketime bends the wall clocks of real programs, and is not \
-         installed (Debian and Ubuntu: apt-get install faketime); install it, or use another --nemesis"
+        "{name} cannot be used here: skewing the wall clocks of real servers needs libfaketime, \
+         which is not installed (Debian and Ubuntu: apt-get install faketime); install it, or use \
+         another --nemesis"
     )))
 }
 
@@ -83,9 +84,8 @@ pub struct WallClock {
 impl Preloaded {
     /// A program whose wall clock this file will bend. The clock is right at first.
     pub fn by(file: PathBuf) -> Result<Self, UnderTestError> {
-        let library = find_library().ok_or_else(|| {
-            UnderTestError::NoMeans("libfaketime is not installed any more".into())
-        })?;
+        let library = find_library()
+            .ok_or_else(|| UnderTestError::NoMeans("libfaketime is no longer installed".into()))?;
         let requested_us = now_us();
         write_whole(&file, Course::right(requested_us).line().as_bytes())?;
         Ok(Self { library, file, requested_us, pid: Cell::new(None) })

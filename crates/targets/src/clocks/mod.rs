@@ -62,7 +62,7 @@ impl Clocks {
         if error != ClockError::default()
             && let Err(reason) = inner.set(number, error)
         {
-            tracing::warn!(number, reason, "a clock is right that should be wrong");
+            tracing::warn!(number, reason, "cannot reapply a clock skew");
         }
     }
 
@@ -78,15 +78,17 @@ impl Clocks {
 
     /// Begins a fault's disturbance of a clock. An error says why it could not.
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> Result<(), String> {
-        let place = what.clock_of().ok_or("this is no disturbance of a clock")?;
+        let place = what.clock_of().ok_or("not a clock fault")?;
         let mut inner = lock(&self.0);
-        let number = inner.number(place).ok_or_else(|| format!("{place} has no clock here"))?;
+        let number = inner
+            .number(place)
+            .ok_or_else(|| format!("the clock of {place} cannot be controlled"))?;
         let it = InForce { what: what.clone(), place, lead_us: None, jumped_ms: 0 };
         // The fault is noted first, so that a half-applied one is undone too.
         inner.in_force.insert(fault, it);
         let error = inner.error(place);
         let seen = inner.set(number, error)?;
-        let seen = seen.ok_or_else(|| format!("{place} does not say what its clock shows"))?;
+        let seen = seen.ok_or_else(|| format!("{place} did not report its clock"))?;
         let noted = inner.in_force.get_mut(&fault).ok_or("the fault is over")?;
         noted.lead_us = Some(seen.lead_us);
         noted.jumped_ms = seen.jumped_us() / 1_000;
@@ -224,7 +226,7 @@ mod tests {
         let jump = Disturbance::WallClock { place: NetworkPlace::Store(4), offset_ms: 70 };
         for (fault, what) in [(0, &skew), (1, &jump)] {
             let silent = clocks.disturb(fault, what).expect_err("it does not answer");
-            assert!(silent.contains("store-4 does not say"), "{silent}");
+            assert!(silent.contains("store-4 did not report"), "{silent}");
         }
         clocks.close(1);
         clocks.born(1, pipe_again);
@@ -240,7 +242,12 @@ mod tests {
     fn a_clock_that_nobody_has_is_not_bent() {
         let clocks = Clocks::default();
         let jump = Disturbance::WallClock { place: NetworkPlace::Store(9), offset_ms: 1 };
-        assert!(clocks.disturb(0, &jump).expect_err("none").contains("store-9 has no clock here"));
+        assert!(
+            clocks
+                .disturb(0, &jump)
+                .expect_err("none")
+                .contains("the clock of store-9 cannot be controlled")
+        );
         assert_eq!(clocks.end(0), Ok(None));
     }
 }

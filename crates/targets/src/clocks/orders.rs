@@ -93,7 +93,7 @@ impl ProcessClocks for Orders {
                 Err(RecvTimeoutError::Timeout) => match self.process.state() {
                     ProcessState::Running if at.elapsed() < ANSWER_WITHIN => {}
                     ProcessState::Running => {
-                        return Err(format!("{} does not say what its clock shows", self.process));
+                        return Err(format!("{} did not report its clock", self.process));
                     }
                     ProcessState::Paused | ProcessState::Gone => return Ok(None),
                 },

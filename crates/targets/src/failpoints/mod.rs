@@ -92,7 +92,7 @@ impl HitWatch {
         if !self.is_hit
             && let Err(error) = self.read_on()
         {
-            tracing::debug!(%error, log = %self.log.display(), "cannot look for a failpoint's hit");
+            tracing::debug!(%error, log = %self.log.display(), "cannot check for a failpoint hit");
         }
         self.is_hit
     }

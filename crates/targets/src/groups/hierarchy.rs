@@ -33,8 +33,8 @@ pub struct Place {
 }
 
 /// The advice to a user who may make no groups.
-const ADVICE: &str = "run as root, or let systemd give you a group of your own: systemd-run \
-                      --user --scope jepsen-tikv ...";
+const ADVICE: &str = "run as root, or in a control group delegated by systemd: systemd-run --user \
+                      --scope jepsen-tikv ...";
 
 impl Control {
     /// The controller's name in version 1.
@@ -63,7 +63,8 @@ impl Control {
 
     /// Finds a place for groups with this control, and tries it. The error says why there is none.
     pub fn place(self) -> Result<Place, String> {
-        let mut why = format!("this system has no control groups with {} control", self.name());
+        let mut why =
+            format!("this system has no control groups with the {} controller", self.name());
         for place in self.places() {
             match place.try_out(self) {
                 Ok(()) => return Ok(place),
@@ -80,7 +81,9 @@ impl Place {
         if let Some(name) = control.unified_name().filter(|_| self.unified) {
             let given = fs::read_to_string(self.parent.join("cgroup.subtree_control"))?;
             if !given.split_whitespace().any(|it| it == name) {
-                return Err(io::Error::other(format!("groups in it get no {name} controller")));
+                return Err(io::Error::other(format!(
+                    "the {name} controller is not enabled for its child groups"
+                )));
             }
         }
         let group = self.parent.join(format!("jepsen-tikv-probe-{}", std::process::id()));
@@ -107,7 +110,7 @@ pub fn device_of(path: &Path) -> Result<String, String> {
     let whole = if device.join("partition").exists() { "../dev" } else { "dev" };
     fs::read_to_string(device.join(whole)).map(|it| it.trim().to_owned()).map_err(|_| {
         format!(
-            "{} lies on no disk whose speed can be limited; put --runs-dir on one",
+            "{} is not on a block device that can be throttled; put --runs-dir on one",
             path.display()
         )
     })

@@ -233,13 +233,14 @@ impl Group {
                 done => return done.map_err(said),
             }
         }
-        Err("its memory cannot be limited: it grows too fast".into())
+        Err("cannot limit its memory: usage grows too fast".into())
     }
 
     /// Lets the disk do no more than so many operations a second for the group.
     fn slow_disk(&self, per_s: u64) -> Result<(), String> {
         let Place { parent, unified } = self.place(Control::Disk)?;
-        let device = self.device.as_ref().ok_or("nobody knows on which disk its data are")?;
+        let device =
+            self.device.as_ref().ok_or("the block device that holds its data is unknown")?;
         let limits = if *unified {
             vec![("io.max", format!("{device} riops={per_s} wiops={per_s}"))]
         } else {
@@ -248,7 +249,7 @@ impl Group {
         };
         for (file, limit) in limits {
             fs::write(parent.join(file), limit)
-                .map_err(|error| format!("the disk {device} cannot be slowed: {error}"))?;
+                .map_err(|error| format!("cannot throttle the disk {device}: {error}"))?;
         }
         Ok(())
     }
@@ -328,7 +329,7 @@ pub fn release(directory: &Path) {
         if file.exists()
             && let Err(error) = fs::write(&file, word)
         {
-            tracing::warn!(%error, file = %file.display(), "a control group is not released");
+            tracing::warn!(%error, file = %file.display(), "cannot reset a control group");
         }
     }
     // Each line begins with a device that is limited.
@@ -338,7 +339,7 @@ pub fn release(directory: &Path) {
         let limits = fs::read_to_string(&file).unwrap_or_default();
         for device in limits.lines().filter_map(|line| line.split(' ').next()) {
             if let Err(error) = fs::write(&file, format!("{device} {word}")) {
-                tracing::warn!(%error, file = %file.display(), "a disk stays slow");
+                tracing::warn!(%error, file = %file.display(), "cannot remove a disk throttle");
             }
         }
     }
@@ -403,7 +404,7 @@ impl Groups {
         | Disturbance::MemoryPressure { store }
         | Disturbance::SlowDisk { place: NetworkPlace::Store(store), .. }) = *what
         else {
-            return Err("this is no disturbance of a control group".into());
+            return Err("not a control group fault".into());
         };
         let group =
             lock(&self.groups).get(&store).cloned().ok_or("the store has no control group")?;
@@ -427,9 +428,10 @@ impl Groups {
                 // A disk that did far less was not asked for more.
                 let most = it.begun.elapsed().as_millis() as u64 * per_s(times) / 1_000;
                 let was_met = met > 0 && 2 * met >= most;
-                was_met.then(|| format!("{met} writes passed at {} a second at most", per_s(times)))
+                was_met
+                    .then(|| format!("{met} writes were throttled to {} per second", per_s(times)))
             }
-            _ => (met > 0).then(|| format!("{met} requests for memory had to wait")),
+            _ => (met > 0).then(|| format!("{met} allocations hit the memory limit")),
         };
         group.release();
         // Another fault may have hurt the same store meanwhile.
@@ -471,7 +473,7 @@ mod tests {
         assert_eq!((read("memory.high"), read("cgroup.freeze")), ("70536".into(), "1".into()));
         fs::write(file("memory.events"), "low 0\nhigh 10\nmax 0\n").expect("written");
         let restore = |fault| groups.restore(fault).and_then(|restored| restored.touched);
-        assert_eq!(restore(0).as_deref(), Some("7 requests for memory had to wait"));
+        assert_eq!(restore(0).as_deref(), Some("7 allocations hit the memory limit"));
         assert_eq!((read("memory.high"), read("cgroup.freeze")), ("max".into(), "1".into()));
         assert_eq!(restore(1).as_deref(), Some("store-1 was frozen"));
         assert_eq!((read("cgroup.freeze"), restore(1)), ("0".into(), None));
@@ -482,7 +484,7 @@ mod tests {
         groups.disturb(2, &slow).expect("slowed");
         assert_eq!(read("io.max"), "8:0 riops=20 wiops=20");
         fs::write(file("io.stat"), "8:0 rbytes=1 wbytes=9 rios=1 wios=37\n").expect("written");
-        assert_eq!(restore(2).as_deref(), Some("7 writes passed at 20 a second at most"));
+        assert_eq!(restore(2).as_deref(), Some("7 writes were throttled to 20 per second"));
         assert_eq!(read("io.max"), "8:0 riops=max wiops=max");
     }
 

@@ -65,8 +65,9 @@ fn cluster_reported(path: &Path, text: &[u8]) -> Vec<String> {
         return Vec::new();
     }
     vec![format!(
-        "nothing was done because of {}, which an earlier version or somebody else wrote: it says that of the cluster at \
-         {} max-replicas was {} and keys under {} are a test's; if a test of yours left that, put it back with pd-ctl",
+        "ignored {}, written by an earlier version or another user: it records that the cluster \
+         at {} had max-replicas {} and has test keys under {}; if that test was yours, restore the \
+         cluster with pd-ctl",
         path.display(),
         said["pd-endpoints"],
         said["max-replicas"],
@@ -97,8 +98,8 @@ fn processes_reported(path: &Path, text: &[u8]) -> Vec<String> {
     let report = |process: ProcessIdentity| {
         let pid = process.pid;
         format!(
-            "nothing was done because of {}, which an earlier version or somebody else wrote: it says that {process} was \
-             paused, and it is; if a test of yours did that: kill -CONT {pid}",
+            "ignored {}, written by an earlier version or another user: it lists {process}, which \
+             is still paused; if your test paused it: kill -CONT {pid}",
             path.display()
         )
     };

@@ -130,8 +130,8 @@ impl Healed {
         let is_other_user = record.uid != nix::unistd::geteuid().as_raw();
         if whereabouts == Whereabouts::Elsewhere || is_other_user {
             self.doubtful.push(format!(
-                "left {place} alone: a tester on another machine, or of another user, wrote {}; run heal there, or remove \
-                 that folder",
+                "skipped {place}: {} was written on another machine or by another user; run heal \
+                 there, or remove that directory",
                 left.folder.display()
             ));
             return;
@@ -169,7 +169,8 @@ impl Healed {
             .partition(|(_, removed)| removed.is_ok());
         if !removed.is_empty() {
             let (count, place) = (removed.len(), left.record.directory.display());
-            self.done.push(format!("removed {count} control groups, left by the run of {place}"));
+            let noun = if count == 1 { "group" } else { "groups" };
+            self.done.push(format!("removed {count} control {noun}, left by the run of {place}"));
         }
         for (group, why) in kept.iter().filter_map(|(group, it)| Some((group, it.as_ref().err()?)))
         {
@@ -210,7 +211,7 @@ impl Healed {
         let failed = report.failed.iter();
         self.failed.extend(failed.map(|(it, why)| format!("could not resume {it}: {why}")));
         self.failed.extend(report.malformed.into_iter().map(|line| {
-            format!("{line}; what could be read was acted on, remove the file once you looked")
+            format!("{line}; the readable entries were processed; inspect the file, then remove it")
         }));
         self.doubtful.extend(report.doubtful.iter().map(|(it, why)| {
             let pid = it.pid;
@@ -229,21 +230,22 @@ impl Healed {
             (killed, left.record.directory.display());
         if whereabouts == Whereabouts::OtherContainer {
             self.doubtful.push(format!(
-                "store-{store} was not started again, since the run of {place} was in another container: {}",
+                "store-{store} was not restarted, since the run of {place} was in another \
+                 container: {}",
                 start.join(" ")
             ));
             return false;
         }
         let started = user_commands::carry_out(start).and_then(|()| {
             let serves = user_commands::await_serving(address, true, SERVES_WITHIN);
-            serves.then_some(()).ok_or_else(|| format!("nothing serves at {address} yet"))
+            serves.then_some(()).ok_or_else(|| format!("nothing is serving at {address} yet"))
         });
         let runs = started.is_ok();
         match started {
             Ok(()) => self
                 .done
-                .push(format!("started store-{store} again, left killed by the run of {place}")),
-            Err(why) => self.failed.push(format!("could not start store-{store} again: {why}")),
+                .push(format!("restarted store-{store}, left killed by the run of {place}")),
+            Err(why) => self.failed.push(format!("could not restart store-{store}: {why}")),
         }
         runs
     }
@@ -263,7 +265,7 @@ impl Healed {
             }
             Err(failure) => {
                 self.failed.push(format!(
-                    "{failure}; if that cluster is gone for good, remove {}",
+                    "{failure}; if that cluster no longer exists, remove {}",
                     left.folder.display()
                 ));
                 false
@@ -297,8 +299,8 @@ impl Healed {
                 }
                 let pid = process.pid;
                 self.doubtful.push(format!(
-                    "{name} ({process}) was not ended, since {doubt}; if it is the one that the run of {place} started: \
-                     kill -KILL {pid}"
+                    "{name} ({process}) was not killed, since {doubt}; if it is the one that the \
+                     run of {place} started: kill -KILL {pid}"
                 ));
                 any_left = true;
                 continue;
@@ -307,9 +309,9 @@ impl Healed {
             let state = process.await_state(|state| state == ProcessState::Gone, GONE_WITHIN);
             if state == ProcessState::Gone {
                 self.done
-                    .push(format!("ended {name} ({process}), left running by the run of {place}"));
+                    .push(format!("killed {name} ({process}), left running by the run of {place}"));
             } else {
-                self.failed.push(format!("could not end {name} ({process}): {sent:?}"));
+                self.failed.push(format!("could not kill {name} ({process}): {sent:?}"));
                 any_left = true;
             }
         }
@@ -322,10 +324,10 @@ fn in_use(record: &TesterRecord) -> String {
     let (directory, process) = (&record.directory, &record.tester);
     let place = directory.display();
     if !record.keeps {
-        return format!("left {place} alone: its tester, {process}, is running");
+        return format!("skipped {place}: its tester, {process}, is running");
     }
     let tag = directory.file_name().unwrap_or_default().to_string_lossy();
-    format!("left {place} alone: the supervisor of the cluster {tag}, {process}, is running")
+    format!("skipped {place}: the supervisor of the cluster {tag}, {process}, is running")
 }
 
 /// The reason to doubt that a tester of this user started the process, or None.
@@ -333,8 +335,8 @@ fn doubt(process: &ProcessIdentity, started: &Started) -> Option<String> {
     let us = nix::unistd::geteuid().as_raw();
     match process.owner() {
         Some(owner) if owner == us => {}
-        Some(owner) => return Some(format!("it belongs to user {owner}, and not to {us}")),
-        None => return Some("it is not to be seen whose it is".into()),
+        Some(owner) => return Some(format!("it belongs to user {owner}, not {us}")),
+        None => return Some("its owner cannot be determined".into()),
     }
     // Other members of a process group are known by their group.
     if process.pid == started.process.pid { started.process.doubt() } else { None }

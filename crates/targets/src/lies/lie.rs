@@ -77,12 +77,12 @@ impl Treatment {
     pub fn describe(&self) -> Option<String> {
         match self {
             Self::Pass => None,
-            Self::Answer(answer) => Some(format!("answered without the store: {answer:?}")),
-            Self::AnswerAfterwards(answer) => Some(format!("carried out, answered {answer:?}")),
-            Self::SwapAnswer => Some("carried out, the answer exchanged for another".to_owned()),
-            Self::DelayAnswer => Some("carried out, the answer held back".to_owned()),
-            Self::LoseAnswer => Some("carried out, the answer lost".to_owned()),
-            Self::After(first) => Some(format!("sent before it: {first:?}")),
+            Self::Answer(answer) => Some(format!("not forwarded, responded with {answer:?}")),
+            Self::AnswerAfterwards(answer) => Some(format!("executed, responded with {answer:?}")),
+            Self::SwapAnswer => Some("executed, response swapped".to_owned()),
+            Self::DelayAnswer => Some("executed, response delayed".to_owned()),
+            Self::LoseAnswer => Some("executed, response dropped".to_owned()),
+            Self::After(first) => Some(format!("preceded by: {first:?}")),
         }
     }
 }
@@ -190,6 +190,6 @@ impl Liar {
 
 fn busy() -> Box<proto::errorpb::Error> {
     let server_is_busy = Some(proto::errorpb::ServerIsBusy::default());
-    let message = "a proxy says so".to_owned();
+    let message = "injected by the proxy".to_owned();
     Box::new(proto::errorpb::Error { message, server_is_busy, ..Default::default() })
 }

@@ -54,7 +54,7 @@ pub(super) async fn serve(
     let server = Server::builder().add_service(PdCalls(Arc::new(proxy)));
     tasks.spawn(async move {
         if let Err(error) = server.serve_with_incoming(TcpIncoming::from(listener)).await {
-            tracing::warn!(%error, "the proxy of PD ended");
+            tracing::warn!(%error, "the PD proxy stopped");
         }
     });
     Ok(addr)

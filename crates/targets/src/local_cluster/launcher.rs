@@ -178,7 +178,7 @@ impl Slot {
                 std::fs::rename(&old, &new)?;
                 self.incarnation.log.renamed(&old, &new);
                 if let Err(error) = std::os::unix::fs::symlink(&name, &old) {
-                    tracing::warn!(%error, "{} is not linked to {name}", old.display());
+                    tracing::warn!(%error, "cannot link {} to {name}", old.display());
                 }
             }
         }

@@ -29,7 +29,7 @@ impl LocalCluster {
             && slot.small_disk.is_none()
             && let Err(error) = std::fs::remove_dir_all(&slot.data_dir)
         {
-            tracing::warn!(%error, "the data of {} is left", slot.name);
+            tracing::warn!(%error, "cannot remove the data of {}", slot.name);
         }
         self.retired.push((Some(id), slot));
         self.write_cluster_file()

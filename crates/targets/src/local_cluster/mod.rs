@@ -65,11 +65,13 @@ impl LocalCluster {
     fn unmount_small_disks(&mut self) {
         self.small_disks.retain(|disk| {
             let unmounted = small_disks::unmount(disk.directory());
-            unmounted.map_err(|error| tracing::warn!(%error, "a small disk is left")).is_err()
+            unmounted
+                .map_err(|error| tracing::warn!(%error, "cannot unmount a tmpfs disk"))
+                .is_err()
         });
         let left = self.small_disks.iter().map(|disk| disk.directory().to_owned()).collect();
         if let Err(failure) = self.record.note_mounts(left) {
-            tracing::warn!(%failure, "the record still names disks that are gone");
+            tracing::warn!(%failure, "the record still lists unmounted disks");
         }
     }
 
@@ -77,11 +79,13 @@ impl LocalCluster {
     fn remove_groups(&mut self) {
         self.groups.retain(|group| {
             let removed = group.remove();
-            removed.map_err(|error| tracing::warn!(%error, "a control group is left")).is_err()
+            removed
+                .map_err(|error| tracing::warn!(%error, "cannot remove a control group"))
+                .is_err()
         });
         let left = self.groups.iter().flat_map(|group| group.directories()).collect();
         if let Err(failure) = self.record.note_groups(left) {
-            tracing::warn!(%failure, "the record still names control groups that are gone");
+            tracing::warn!(%failure, "the record still lists removed control groups");
         }
     }
 
@@ -151,7 +155,9 @@ impl LocalCluster {
         self.notice_ended();
         if self.pds.iter().all(|pd| pd.process.is_none()) {
             let pd = &self.pds[0].name;
-            return Err(UnderTestError::Process(format!("{pd} does not run, and stores need it")));
+            return Err(UnderTestError::Process(format!(
+                "{pd} is not running, and stores need it"
+            )));
         }
         // A started store gets a disk that works.
         for slot in self.chosen(ids) {
@@ -194,7 +200,7 @@ impl LocalCluster {
         if !ended.is_empty()
             && let Err(failure) = self.write_cluster_file()
         {
-            tracing::warn!(%failure, "cluster.json still names processes that have ended");
+            tracing::warn!(%failure, "cluster.json still lists processes that have exited");
         }
         ended
     }
@@ -239,7 +245,7 @@ impl LocalCluster {
                 && !process.end(until)
                 && !is_foreign
             {
-                tracing::warn!(name = slot.name, "did not end in time and was killed");
+                tracing::warn!(name = slot.name, "did not exit in time and was killed");
             }
             if let Some(disk) = &slot.disk {
                 disk.close();
@@ -248,7 +254,7 @@ impl LocalCluster {
         self.remove_groups();
         self.unmount_small_disks();
         if let Err(failure) = self.write_cluster_file() {
-            tracing::warn!(%failure, "cluster.json still names processes that have ended");
+            tracing::warn!(%failure, "cluster.json still lists processes that have exited");
         }
     }
 

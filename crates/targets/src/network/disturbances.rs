@@ -160,7 +160,7 @@ impl Network {
                 }
                 let more = met.len().saturating_sub(WAYS_SHOWN_MAX);
                 met.truncate(WAYS_SHOWN_MAX);
-                let more = if more > 0 { format!(" and {more} more ways") } else { String::new() };
+                let more = if more > 0 { format!(" and {more} more") } else { String::new() };
                 (!met.is_empty()).then(|| {
                     let held = held_back(bytes, connections);
                     // The one client has no namespace.
@@ -182,7 +182,7 @@ impl Network {
                 let (late, resets) = (all(|counts| counts.late), all(|counts| counts.resets));
                 (lost + late + resets > 0).then(|| {
                     format!(
-                        "of {pieces} messages {lost} were lost and sent again, {late} late{}",
+                        "{lost} of {pieces} messages were lost and retransmitted, {late} late{}",
                         if resets == 0 {
                             String::new()
                         } else {
@@ -194,7 +194,7 @@ impl Network {
             Disturbance::SlowNetwork { kib_per_s } => {
                 let slowed = all(|counts| counts.slowed_bytes);
                 let how = match &self.switch {
-                    Some(_) => "were dropped and sent again".to_owned(),
+                    Some(_) => "were dropped and retransmitted".to_owned(),
                     None => format!("waited {} ms or longer", NOTICED.as_millis()),
                 };
                 (slowed > 0)

@@ -50,7 +50,7 @@ impl Gate {
             (addr, Some(held)) => Ok(Self { addr, _held: held, listening: None }),
             (addr, None) => {
                 let in_use = io::ErrorKind::AddrInUse;
-                Err(io::Error::new(in_use, format!("{addr} cannot be used: it is taken")))
+                Err(io::Error::new(in_use, format!("{addr} is already in use")))
             }
         }
     }

@@ -208,7 +208,7 @@ impl Network {
         };
         match lock(&self.gates).get_mut(&(number, role)) {
             Some(gate) => gate.open(&self.runtime, serve),
-            None => Err(io::Error::other("the process has no gate")),
+            None => Err(io::Error::other("the process has no proxy")),
         }
     }
 

@@ -89,7 +89,7 @@ impl Namespace {
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = self.spawn(&mut command).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => {
-                io::Error::other(format!("there is no program {program}; install {package}"))
+                io::Error::other(format!("{program} was not found; install {package}"))
             }
             _ => error,
         })?;
@@ -102,8 +102,8 @@ impl Namespace {
             return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
         }
         let said = String::from_utf8_lossy(&output.stderr);
-        let first = said.lines().next().unwrap_or("it said nothing");
-        Err(io::Error::other(format!("{program} refuses: {first}")))
+        let first = said.lines().next().unwrap_or("no output");
+        Err(io::Error::other(format!("{program} failed: {first}")))
     }
 }
 
@@ -137,7 +137,7 @@ impl Switch {
                 }
             }
         }
-        Err(io::Error::other("256 clusters use it already"))
+        Err(io::Error::other("all 256 subnets are in use"))
     }
 
     /// Gives a process a namespace, unless it has one. Returns its address there.

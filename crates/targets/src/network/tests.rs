@@ -210,7 +210,7 @@ fn delayed_and_lost_messages_arrive_later_and_in_order() {
     assert_eq!(receive(&mut there, SOON).as_deref(), Some("lost"));
     assert!(began.elapsed() >= Duration::from_millis(200), "{:?}", began.elapsed());
     let touched = two.end(1).expect("an effect");
-    assert!(touched.starts_with("of 1 messages 1 were lost and sent again"), "{touched}");
+    assert!(touched.starts_with("1 of 1 messages were lost and retransmitted"), "{touched}");
 }
 
 #[test]

@@ -12,7 +12,7 @@ pub fn changes(before: &Sample, after: &Sample) -> Vec<String> {
     let mut changes = Vec::new();
     match (&before.pd_error, &after.pd_error) {
         (None, Some(error)) => changes.push(error.clone()),
-        (Some(_), None) => changes.push("PD answers again".to_owned()),
+        (Some(_), None) => changes.push("PD is responding again".to_owned()),
         _ => {}
     }
     for store in &after.stores {
@@ -26,8 +26,10 @@ pub fn changes(before: &Sample, after: &Sample) -> Vec<String> {
             changes.push(process_change(store.id, then, now));
         }
         if earlier.state != store.state && after.pd_error.is_none() && before.pd_error.is_none() {
-            changes
-                .push(format!("PD: store-{} was {}, is {}", store.id, earlier.state, store.state));
+            changes.push(format!(
+                "PD: store-{} went from {} to {}",
+                store.id, earlier.state, store.state
+            ));
         }
     }
     for store in &before.stores {

@@ -169,8 +169,10 @@ impl Sampler {
 
     /// The answer of the first PD member that gives one.
     async fn ask_pd(&mut self) -> Result<(Vec<StoreSeen>, Vec<RegionSeen>), PdHttpError> {
-        let mut last_error =
-            PdHttpError::Unreachable { url: String::new(), reason: "no PD is named".to_owned() };
+        let mut last_error = PdHttpError::Unreachable {
+            url: String::new(),
+            reason: "no PD address was given".to_owned(),
+        };
         for number in 0..self.pds.len() {
             // The member that answered last is asked first next time.
             let pd = self.pds[0].clone();

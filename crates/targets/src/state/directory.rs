@@ -41,7 +41,8 @@ impl StateDirectory {
     pub(super) fn make_at(path: PathBuf) -> Result<Self, UnderTestError> {
         let cannot = |error: std::io::Error| {
             UnderTestError::StateDirectory(format!(
-                "cannot make the state directory {}: {error}; set XDG_STATE_HOME to a directory of yours",
+                "cannot create the state directory {}: {error}; set XDG_STATE_HOME to a directory \
+                 that you own",
                 path.display()
             ))
         };
@@ -125,7 +126,7 @@ pub(super) fn changing(state: &Path) -> io::Result<File> {
             Ok(()) => return Ok(directory),
             Err(TryLockError::WouldBlock) if Instant::now() < until => std::thread::sleep(POLL),
             Err(TryLockError::WouldBlock) => {
-                let why = "another jepsen-tikv tidies that directory and does not end";
+                let why = "another jepsen-tikv process still holds the lock on that directory";
                 return Err(io::Error::new(ErrorKind::WouldBlock, why));
             }
             Err(TryLockError::Error(error)) => return Err(error),
@@ -161,28 +162,28 @@ fn wanted() -> Result<PathBuf, UnderTestError> {
 fn check(path: &Path) -> Result<(), UnderTestError> {
     let refuse = |why: String| {
         Err(UnderTestError::StateDirectory(format!(
-            "the state directory {} {why}, so that nothing in it can be trusted: mend that, or set XDG_STATE_HOME to \
-             another directory",
+            "the state directory {} {why}, so its contents cannot be trusted: fix that, or set \
+             XDG_STATE_HOME to another directory",
             path.display()
         )))
     };
     let found = match fs::symlink_metadata(path) {
         Ok(found) => found,
-        Err(error) => return refuse(format!("cannot be looked at ({error})")),
+        Err(error) => return refuse(format!("cannot be accessed ({error})")),
     };
     let us = nix::unistd::geteuid().as_raw();
     if found.file_type().is_symlink() {
         return refuse("is a symbolic link".into());
     }
     if !found.is_dir() {
-        return refuse("is no directory".into());
+        return refuse("is not a directory".into());
     }
     if found.uid() != us {
-        return refuse(format!("belongs to user {}, and not to {us}", found.uid()));
+        return refuse(format!("belongs to user {}, not {us}", found.uid()));
     }
     if found.mode() & 0o077 != 0 {
         let mode = found.mode() & 0o777;
-        return refuse(format!("is open to others (mode {mode:o}; it must be 700)"));
+        return refuse(format!("is accessible to other users (mode {mode:o}; it must be 700)"));
     }
     Ok(())
 }
@@ -213,6 +214,6 @@ mod tests {
         let file = place.path().join("file");
         fs::write(&file, "").expect("written");
         let refused = StateDirectory::find_at(file).expect_err("refused");
-        assert!(refused.to_string().contains("no directory"), "{refused}");
+        assert!(refused.to_string().contains("not a directory"), "{refused}");
     }
 }

@@ -272,9 +272,6 @@ mod tests {
         let place = Place::new();
         std::fs::create_dir(place.state.path().join("x")).expect("made");
         let warnings = place.state.unreadable();
-        assert!(
-            warnings[0].contains("x is no record: there is no record.json in it"),
-            "{warnings:?}"
-        );
+        assert!(warnings[0].contains("x is not a record: it has no record.json"), "{warnings:?}");
     }
 }

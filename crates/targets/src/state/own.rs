@@ -152,7 +152,7 @@ impl Drop for OwnRecord {
             return;
         }
         if let Err(failure) = remove(&self.folder) {
-            tracing::warn!(%failure, "a record of nothing stays");
+            tracing::warn!(%failure, "cannot remove an empty record");
         }
     }
 }

@@ -82,7 +82,7 @@ pub struct LeftRecord {
 
 impl TesterRecord {
     pub(super) fn begin(directory: &Path, keeps: bool) -> Result<Self, UnderTestError> {
-        let no_proc = || UnderTestError::Unexpected("/proc says nothing about this process".into());
+        let no_proc = || UnderTestError::Unexpected("/proc has no entry for this process".into());
         Ok(Self {
             format: FORMAT.into(),
             version: VERSION,
@@ -141,27 +141,30 @@ impl LeftRecord {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let place = folder.display();
                 return Err(format!(
-                    "{place} is no record: there is no {FILE} in it; remove it once you looked"
+                    "{place} is not a record: it has no {FILE}; inspect it, then remove it"
                 ));
             }
             Err(error) => {
                 let file = file.display();
                 return Err(format!(
-                    "{file} cannot be read as a record: {error}; put it right, or remove its folder"
+                    "{file} cannot be read as a record: {error}; fix it, or remove its directory"
                 ));
             }
         };
         let place = folder.display();
         if let Err(error) = serde_json::from_slice::<serde::de::IgnoredAny>(&text) {
             return Err(format!(
-                "{place} is a damaged record ({error}), so that nobody can undo what its tester left: end what still runs of \
-                 it, then remove that folder"
+                "{place} is a damaged record ({error}), so its run cannot be cleaned up: kill any \
+                 remaining processes, then remove that directory"
             ));
         }
         let record = serde_json::from_slice::<TesterRecord>(&text).ok();
         let record = record.filter(|it| it.format == FORMAT && it.version == VERSION);
         record.map(|record| Self { folder: folder.to_owned(), record }).ok_or_else(|| {
-            format!("{place} is no record of this version: heal with the one that wrote it, or remove that folder")
+            format!(
+                "{place} is not a record of this version: run heal with the version that wrote \
+                 it, or remove that directory"
+            )
         })
     }
 

@@ -72,7 +72,7 @@ impl TiupProcess {
             let (group, deadline) = (leader.group(), Instant::now() + within);
             for process in &group {
                 if let Err(error) = process.signal(signal) {
-                    tracing::warn!(%error, %process, "a process of tiup cannot be signalled");
+                    tracing::warn!(%error, %process, "cannot signal a tiup process");
                 }
             }
             let runs = |process: &ProcessIdentity| process.state() != ProcessState::Gone;

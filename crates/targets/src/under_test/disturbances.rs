@@ -52,13 +52,13 @@ impl Disturbances {
     /// Waits until no fault has PD down, and keeps it so until the guard is dropped.
     pub(super) async fn with_pd(&self) -> Result<OwnedRwLockReadGuard<()>, TargetError> {
         let turn = timeout(TURN_PATIENCE, Arc::clone(&self.turns).read_owned()).await;
-        turn.map_err(|_| failed("PD was down all the time, and a store needs it to start"))
+        turn.map_err(|_| failed("PD stayed down, and a store cannot start without it"))
     }
 
     /// Waits until no fault has PD down, and no store is being started.
     pub(super) async fn turn(&self) -> Result<OwnedRwLockWriteGuard<()>, TargetError> {
         let turn = timeout(TURN_PATIENCE, Arc::clone(&self.turns).write_owned()).await;
-        turn.map_err(|_| failed("stores were being started all the time, and they need PD"))
+        turn.map_err(|_| failed("stores were still starting, and they need PD"))
     }
 }
 
@@ -72,7 +72,7 @@ impl UnderTest {
             Disturbance::PdPaused(place) => (place, false),
             Disturbance::PdKilled(place) => (place, true),
             of_clock if of_clock.clock_of().is_some() => {
-                let unsupported = TargetError::Unsupported("bend the clocks of its processes");
+                let unsupported = TargetError::Unsupported("skew the clocks of its processes");
                 let clocks = self.clocks.clone().ok_or(unsupported)?;
                 let bent = spawn_blocking(move || clocks.disturb(fault, &of_clock)).await;
                 return bent.map_err(failed)?.map_err(failed);
@@ -117,7 +117,7 @@ impl UnderTest {
         let member = if let NetworkPlace::Member(member) = place { member } else { 1 };
         let name = place.to_string();
         let process = lock(&self.pd_processes).get(member as usize - 1).cloned().flatten();
-        let process = process.ok_or_else(|| failed(format_args!("{name} does not run")))?;
+        let process = process.ok_or_else(|| failed(format_args!("{name} is not running")))?;
         let down = PdDown { process: process.clone(), killed, name: name.clone(), _turn: turn };
         // The fault is noted first, so that a half-applied one is undone too.
         lock(&self.disturbances.down).insert(fault, down);
@@ -150,7 +150,7 @@ impl UnderTest {
                 .await
                 .map_err(failed)?
                 .map_err(failed)?;
-        done.then_some(()).ok_or(TargetError::Unsupported("disturb network, disks or clocks"))
+        done.then_some(()).ok_or(TargetError::Unsupported("inject network, disk or clock faults"))
     }
 
     /// Starts a store anew. Returns true if it had ended before.
@@ -166,7 +166,7 @@ impl UnderTest {
     async fn revive(&self, restored: EndedDisturbance) -> Result<Option<String>, TargetError> {
         let EndedDisturbance { touched, to_revive, to_restart } = restored;
         if let Some(store) = to_restart {
-            let ended = if self.restart(store).await? { ", which ended the store" } else { "" };
+            let ended = if self.restart(store).await? { ", and the store exited" } else { "" };
             return Ok(touched.map(|touched| touched + ended));
         }
         let Some(store) = to_revive else { return Ok(touched) };
@@ -174,7 +174,7 @@ impl UnderTest {
         let _pd_runs = self.disturbances.with_pd().await?;
         let before = process();
         self.change(move |cluster| cluster.revive(store)).await?;
-        let again = if process() == before { "" } else { ", which ended the store" };
+        let again = if process() == before { "" } else { ", and the store exited" };
         Ok(touched.map(|touched| touched + again))
     }
 
@@ -233,7 +233,7 @@ impl UnderTest {
         let touched = match process.state() {
             ProcessState::Running => None,
             ProcessState::Paused => Some(format!("{name} was paused")),
-            ProcessState::Gone => Some(format!("{name} was gone")),
+            ProcessState::Gone => Some(format!("{name} was down")),
         };
         if killed {
             self.change(ClusterProcesses::start_killed_pds).await?;

@@ -69,7 +69,7 @@ impl UnderTest {
                 Ok((_, true)) => Ok(()),
                 Ok((_, false)) => Err(UnderTestError::Unsuited(
                     "this tikv-server was built without failpoints, as releases are: build one \
-                     with `make fail_release`, or leave out --failpoint and --nemesis failpoint"
+                     with `make fail_release`, or omit --failpoint and --nemesis failpoint"
                         .into(),
                 )),
                 Err(error) => Err(UnderTestError::NotServing(error.to_string())),
@@ -105,7 +105,7 @@ impl UnderTest {
         }
         join_all(all.iter().map(|set| async {
             if let Err(error) = self.remove_from(set.store, &set.process, &point.name).await {
-                tracing::warn!(%error, "failpoint {} stays set in store-{}", point.name, set.store);
+                tracing::warn!(%error, "failpoint {} remains in store-{}", point.name, set.store);
             }
         }))
         .await;
@@ -149,7 +149,8 @@ impl UnderTest {
     ) -> Result<(), TargetError> {
         let (api, _) = self.await_failpoint_api(store).await?;
         let process = self.process_of(store);
-        let process = process.ok_or_else(|| failed(format_args!("store-{store} does not run")))?;
+        let process =
+            process.ok_or_else(|| failed(format_args!("store-{store} is not running")))?;
         let marker = format!("{FAULT_MARKER} {fault}.");
         let actions = actions::of_fault(point, delay_ms, &marker);
         let watch = self.watch_for(store, marker);

@@ -34,7 +34,7 @@ impl UnderTest {
         let places = lock(&self.places);
         let process = |store: &StoreId| {
             let place = places.get(store).ok_or(TargetError::NoSuchStore(*store))?;
-            let no_process = || TargetError::Failed(format!("store-{store} does not run"));
+            let no_process = || TargetError::Failed(format!("store-{store} is not running"));
             place.process.clone().ok_or_else(no_process)
         };
         stores.iter().map(process).collect()
@@ -248,7 +248,7 @@ impl Target for UnderTest {
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
         Box::pin(async {
             let Pds { count, leader } = self.pds().await?;
-            let leader = leader.ok_or_else(|| failed("no PD leads now"))?;
+            let leader = leader.ok_or_else(|| failed("PD has no leader"))?;
             let to = format!("pd{}", leader % count + 1);
             self.pd.transfer_pd_leader(&to).await.map_err(failed)?;
             let moved = async {

@@ -128,16 +128,17 @@ impl UnderTest {
         range: (Key, Key),
     ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
-        let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
-        let offers = config.target.offers();
-        refuse_without_disks(config)?;
-        refuse_without_library(config)?;
-        refuse_without_namespaces(config)?;
-        refuse_without_groups(config, Some(run.path()))?;
-        match &config.target {
+            let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
+            let offers = config.target.offers();
+            refuse_without_disks(config)?;
+            refuse_without_library(config)?;
+            refuse_without_namespaces(config)?;
+            refuse_without_groups(config, Some(run.path()))?;
+            match &config.target {
             TargetConfig::Embedded => Self::start_embedded(&shape, run, range).await,
             TargetConfig::Simulated => Err(UnderTestError::Unsuited(
-                "this plan is of a simulated cluster, which has no processes: use jepsen-tikv simulate".into(),
+                "this plan is for a simulated cluster, which has no processes: use jepsen-tikv \
+                 simulate".into(),
             )),
             TargetConfig::Binaries(programs) => {
                 let (programs, record) = (programs.clone(), OwnRecord::of_run(&run_path)?);
@@ -155,7 +156,8 @@ impl UnderTest {
                 Self::attach(attach, config, run, range).await
             }
         }
-    }.boxed()
+        }
+        .boxed()
     }
 
     /// Finds a running cluster, and notes the changes to undo on it.
@@ -250,7 +252,7 @@ impl UnderTest {
         async move {
             if self.security.is_some() {
                 return Err(UnderTestError::Unsuited(
-                    "--lie: the proxy speaks no TLS: leave it out here".into(),
+                    "--lie: the proxy does not support TLS: omit the flag for this cluster".into(),
                 ));
             }
             let lie_log = self.record.directory().join("lies.jsonl");
@@ -479,7 +481,7 @@ impl UnderTest {
                 lock(&cluster).terminate();
             });
             if let Err(error) = terminated.await {
-                tracing::error!(%error, "not every process of the cluster was left in order");
+                tracing::error!(%error, "the cluster did not shut down cleanly");
             }
             if let Some((run, undo)) = &self.undo {
                 let carried_out = async {
@@ -491,7 +493,7 @@ impl UnderTest {
                 match carried_out.await {
                     Ok(done) => done.iter().for_each(terminal::note),
                     Err(failure) => terminal::note(format_args!(
-                        "{failure}; `jepsen-tikv heal` tries again once this has ended"
+                        "{failure}; run `jepsen-tikv heal` to retry once this process has exited"
                     )),
                 }
             }
@@ -529,7 +531,7 @@ impl ObservedCluster for UnderTest {
     }
 
     fn not_whole(&self, waited: Duration, missing: &str) -> String {
-        format!("the cluster is not whole after {} s: {missing}", waited.as_secs())
+        format!("the cluster is not healthy after {} s: {missing}", waited.as_secs())
     }
 
     async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {

@@ -152,7 +152,7 @@ impl UnderTest {
                 (cluster as &mut dyn std::any::Any).downcast_mut::<LocalCluster>().map(act)
             })
             .await;
-        let unsupported = TargetError::Unsupported("operate stores that it did not start");
+        let unsupported = TargetError::Unsupported("manage stores that it did not start");
         done.map_err(failed)?.ok_or(unsupported)?.map_err(failed)
     }
 }

@@ -149,7 +149,7 @@ impl Stream {
 
     fn deliver(&self, batch: Batch) -> Result<(), Status> {
         if batch.ids.len() != batch.commands.len() {
-            return Err(Status::internal("a message has not as many ids as responses"));
+            return Err(Status::internal("a message has different numbers of ids and responses"));
         }
         let mut state = self.state();
         for (id, response) in batch.ids.into_iter().zip(batch.commands) {

@@ -51,8 +51,8 @@ impl Abandoning {
         let before = state.in_force.remove(&fault)?;
         match state.abandoned - before {
             0 => None,
-            1 => Some("1 transaction was left between its phases".into()),
-            number => Some(format!("{number} transactions were left between their phases")),
+            1 => Some("1 transaction was abandoned mid-commit".into()),
+            number => Some(format!("{number} transactions were abandoned mid-commit")),
         }
     }
 
@@ -91,7 +91,7 @@ mod tests {
         abandoning.begin(4);
         assert!(abandoning.has(3) && !abandoning.has(2));
         let effect = abandoning.end(3).expect("it had one");
-        assert_eq!(effect, "5 transactions were left between their phases");
+        assert_eq!(effect, "5 transactions were abandoned mid-commit");
         assert_eq!(abandoning.end(4), None, "nobody committed meanwhile");
         assert_eq!(abandoned(), 0);
     }

@@ -354,9 +354,9 @@ fn refused(error: &KeyError) -> ClientError {
     let why = if let Some(conflict) = &error.conflict {
         format!("{} was written since the transaction began", key(&conflict.key))
     } else if let Some(exists) = &error.already_exist {
-        format!("{} exists already", key(&exists.key))
+        format!("{} already exists", key(&exists.key))
     } else if let Some(deadlock) = &error.deadlock {
-        format!("transactions wait for each other: {}", key(&deadlock.lock_key))
+        format!("deadlock on {}", key(&deadlock.lock_key))
     } else if error.retryable.is_empty() && error.abort.is_empty() {
         format!("{error:?}")
     } else {

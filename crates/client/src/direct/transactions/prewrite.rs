@@ -48,7 +48,7 @@ impl Open {
             let responses = self.client.ask_once(&pending, &self.log, request).await;
             common.try_one_pc &= responses.len() == 1;
             if may_be_done && !common.try_one_pc {
-                let why = "the region was split while it committed in one phase";
+                let why = "the region was split during a one-phase commit";
                 return Err(ClientError::new(Cause::Undetermined, why));
             }
             let (mut locks, mut is_free) = (Vec::new(), true);

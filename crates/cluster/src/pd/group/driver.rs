@@ -71,7 +71,8 @@ pub(super) fn start(
     let disk = Disk::open(place.dir)?;
     let saved = disk.load_log()?;
     if saved.as_ref().is_some_and(|saved| saved.format != FORMAT || saved.voters != voters) {
-        let said = "its data are of a PD with other members: start it with those, or without data";
+        let said =
+            "its data belongs to a PD with different members: start it with those, or without data";
         return Err(io::Error::other(said));
     }
     let now_ms = now_ms(clock);
@@ -95,7 +96,7 @@ pub(super) fn start(
     let serve = async move {
         let listener = match TcpListener::from_std(listener) {
             Ok(listener) => listener,
-            Err(error) => return tracing::error!(%error, "other PDs are not heard"),
+            Err(error) => return tracing::error!(%error, "cannot listen for other PDs"),
         };
         let service = PeerServer::new(Ears { orders, seen: Arc::clone(&seen) });
         let server = Server::builder()
@@ -105,9 +106,9 @@ pub(super) fn start(
         let driver = Driver { member, disk, clock, seen, queues, waiting: BTreeMap::new() };
         tokio::select! {
             _ = ended => {}
-            broken = server => tracing::error!(?broken, "other PDs are no longer heard"),
+            broken = server => tracing::error!(?broken, "the PD peer server stopped"),
             error = driver.run(queue) => {
-                tracing::error!(%error, "cannot save what was promised, and ends");
+                tracing::error!(%error, "cannot persist the Raft state; exiting");
                 std::process::exit(1);
             }
         }
@@ -220,7 +221,7 @@ fn spawn_sender(other: &MemberPlace, hello: &Batch) -> mpsc::Sender<Batch> {
             let regions = regions.unwrap_or_default();
             let batch = Batch { raft, regions, ..hello.clone() };
             if let Err(error) = client.tell(batch).await {
-                tracing::debug!(%error, "another PD does not hear this one");
+                tracing::debug!(%error, "cannot reach another PD");
             }
         }
     });

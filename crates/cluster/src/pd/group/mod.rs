@@ -61,7 +61,7 @@ impl FromStr for MemberPlace {
             let peer = url.trim_start_matches("http://").parse().ok()?;
             Some(Self { name: name.to_owned(), peer })
         };
-        place().ok_or_else(|| format!("{text} is no NAME=http://HOST:PORT"))
+        place().ok_or_else(|| format!("{text} is not of the form NAME=http://HOST:PORT"))
     }
 }
 

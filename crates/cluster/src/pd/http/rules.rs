@@ -157,7 +157,7 @@ async fn set_labels(State(context): State<Context>, Path(id): Path<u64>, body: B
     let mut labels = Vec::new();
     for (key, value) in request {
         let Value::String(value) = value else {
-            return text(StatusCode::BAD_REQUEST, "the value of a label is a text");
+            return text(StatusCode::BAD_REQUEST, "a label value must be a string");
         };
         labels.push(StoreLabel { key, value });
     }
