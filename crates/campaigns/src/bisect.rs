@@ -106,7 +106,7 @@ pub fn command_for(
         Found::FirstBad { place, failed, runs } => {
             let first = if place == 0 { ", the oldest" } else { "" };
             terminal::result(format_args!(
-                "first bad: {}{first}; the plan failed in {failed} of {runs} runs on it; {:.0} % sure",
+                "first bad: {}{first}; the plan failed in {failed} of {runs} runs on it; {:.0} % confidence",
                 versions[place].name,
                 (1.0 - ERROR_PROBABILITY_MAX) * 100.0
             ));
@@ -114,7 +114,7 @@ pub fn command_for(
         }
         Found::Unclear { place, runs } => {
             terminal::result(format_args!(
-                "cannot tell after {runs} runs on {}: give more with --runs, or a plan that fails more often",
+                "inconclusive after {runs} runs on {}: raise --runs, or use a plan that fails more often",
                 versions[place].name
             ));
             Ok(RunVerdict::Unknown)
@@ -135,10 +135,7 @@ fn of_version(plan: &Plan, version: &Version) -> Result<Plan, CampaignError> {
     }
     plan.config.cluster.defects.clone_from(&version.defects);
     plan.check().map_err(|reason| {
-        CampaignError::Unsuited(format!(
-            "the plan cannot be carried out on {}: {reason}",
-            version.name
-        ))
+        CampaignError::Unsuited(format!("the plan cannot run on {}: {reason}", version.name))
     })?;
     Ok(plan)
 }

@@ -71,7 +71,7 @@ fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
     block.extend(rate.iter().cloned());
     block.push(format!("jepsen-tikv replay {file} --times 10 --tikv-server PATH --pd-server PATH"));
     let advice = if rate.is_empty() {
-        " It failed in its only run. `replay --times` and `shrink` on the run directory add its rate and a smaller plan here."
+        " It failed in its only run. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
     } else {
         ""
     };
@@ -100,7 +100,7 @@ pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String 
         section("Versions", "", &versions),
         section(
             "Settings",
-            "The tester's defaults (small caches, 100 ms Raft ticks), and these. `N:` is the N-th store.",
+            "The tester's defaults (small caches, 100 ms Raft ticks), plus the following. `N:` is the N-th store.",
             &settings.chain(failpoints).collect::<Vec<_>>(),
         ),
         steps("plan.json", plan, &[]),

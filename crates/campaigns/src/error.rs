@@ -19,7 +19,7 @@ pub enum CampaignError {
     #[error("{0}")]
     OtherCampaign(String),
     /// There is nothing to merge.
-    #[error("none of these folders holds a night or a shard")]
+    #[error("none of these directories contains a nightly run or a shard")]
     NoShards,
     /// The plan to shrink does not fail.
     #[error("{0}")]
@@ -43,10 +43,10 @@ pub enum CampaignError {
     #[error("cannot {0} {1}: {2}")]
     File(&'static str, PathBuf, #[source] io::Error),
     /// The folder of nights cannot be made.
-    #[error("cannot make {0}: {1}; name a writable place with --out")]
+    #[error("cannot create {0}: {1}; pass a writable directory with --out")]
     NightsFolder(PathBuf, #[source] io::Error),
     /// A night's journal cannot be written.
-    #[error("cannot write {0}: {1}; make room or choose another --out")]
+    #[error("cannot write {0}: {1}; free disk space or choose another --out")]
     NightJournal(PathBuf, #[source] io::Error),
     /// A run's folder or output cannot be made or removed.
     #[error(transparent)]

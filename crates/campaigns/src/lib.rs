@@ -15,6 +15,7 @@ pub mod fuzz;
 mod merged_shards;
 pub mod nightly;
 pub mod parts;
+mod plural;
 pub mod replay;
 pub mod seed_shards;
 pub mod self_test;

@@ -35,10 +35,11 @@ pub fn many(
     heal::before_a_run()?;
     let virtual_time = plan.config.target == TargetConfig::Simulated;
     terminal::result(format_args!(
-        "{times} times; target: {}; {}",
+        "{}; target: {}; {}",
+        runs(times),
         plan.config.target.described(),
         if virtual_time {
-            "in virtual time the plan decides everything"
+            "a run in virtual time is deterministic"
         } else {
             "real processes repeat the schedule, not the interleaving"
         }
@@ -219,14 +220,14 @@ impl Rate {
                     && (original.are_only_crashes() || failed.share_a_key_kind(original))
             };
             let alike = self.failed.iter().filter(is_alike).count();
-            let _ = write!(said, "; {alike} of {} as the run itself", self.failed.len());
+            let _ = write!(said, "; {alike} of {} like the original run", self.failed.len());
         }
         let mut lines = vec![said];
         if self.histories.len() == 1 && all > 1 {
-            lines.push("every history is the same, byte for byte".into());
+            lines.push("all histories are byte-identical".into());
         } else if self.histories.len() > 1 {
             lines.push(format!(
-                "{} different histories of one plan: this is a bug of the simulation",
+                "{} different histories from one plan: this is a bug in the simulator",
                 self.histories.len()
             ));
         }
@@ -281,11 +282,11 @@ mod tests {
         let said = rate.describe(Some(&stale)).join("\n");
         assert!(said.starts_with("failed in 2 of 8 runs, "), "{said}");
         assert!(said.contains("same anomaly class (old value): lost write, stale read"), "{said}");
-        assert!(said.ends_with("; 2 of 2 as the run itself"), "{said}");
+        assert!(said.ends_with("; 2 of 2 like the original run"), "{said}");
         rate.failed.push(missing);
         let said = rate.describe(Some(&stale)).join("\n");
         assert!(said.contains("not the same anomaly class"), "{said}");
-        assert!(said.ends_with("2 of 3 as the run itself"), "{said}");
+        assert!(said.ends_with("2 of 3 like the original run"), "{said}");
         assert_eq!(rate.verdict(), RunVerdict::Invalid);
         assert_eq!(Rate { unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);
         assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Valid);

@@ -11,7 +11,9 @@
 //! | `failed` | `seed`, `what`, `wrong` (false = it only did not recover), `run` (its directory: relative to the runs directory, and in a merge below the shard's folder as it was named) |
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
-use crate::{CampaignError, attempts::PlanAttempt, coverage::CoverageMap, merged_shards};
+use crate::{
+    CampaignError, attempts::PlanAttempt, coverage::CoverageMap, merged_shards, plural::counted,
+};
 use checker::Validity;
 use histories::Shard;
 use judge::RunVerdict;
@@ -115,7 +117,11 @@ impl SeedRecord {
     /// Returns the numbers of runs by outcome, in words.
     pub fn describe(&self) -> String {
         let Self { valid, unknown, failed, .. } = self;
-        format!("{} runs: {valid} valid, {unknown} unknown, {} failed", self.runs(), failed.len())
+        format!(
+            "{}: {valid} valid, {unknown} unknown, {} failed",
+            counted(self.runs(), "run"),
+            failed.len()
+        )
     }
 
     /// Returns the verdict. Runs that could not be judged tested nothing.
@@ -137,7 +143,7 @@ impl SeedRecord {
 
     fn write(&self, folder: &Path, name: &str) -> Result<(), CampaignError> {
         std::fs::create_dir_all(folder)
-            .map_err(|error| CampaignError::File("make", folder.into(), error))?;
+            .map_err(|error| CampaignError::File("create", folder.into(), error))?;
         let text = serde_json::to_string_pretty(self)? + "\n";
         Ok(write_whole(&folder.join(name), text.as_bytes())?)
     }
@@ -151,10 +157,10 @@ impl SeedRecord {
                 Ok(record) if (&*record.format, record.version) == (FORMAT, VERSION) => {
                     return Some(Self { runs_dir: folder.to_owned(), ..record });
                 }
-                Ok(_) => "it is of another version".to_owned(),
+                Ok(_) => "written by another version".to_owned(),
                 Err(error) => error.to_string(),
             };
-            terminal::note(format_args!("left out: {}: {why}", path.display()));
+            terminal::note(format_args!("skipped: {}: {why}", path.display()));
             None
         };
         entries.map(|entry| entry.path()).filter_map(read).collect()
@@ -177,7 +183,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
             whole.over = false;
             continue;
         };
-        let ending = if record.over { "" } else { " did not end" };
+        let ending = if record.over { "" } else { " did not finish" };
         terminal::result(format_args!("shard {shard}{ending}: {}", record.describe()));
         for failed in &record.failed {
             let run = record.runs_dir.join(&failed.run);
@@ -211,9 +217,9 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
 fn refuse_other_campaigns(shards: &[SeedRecord]) -> Result<(), CampaignError> {
     for (a, b) in shards.iter().zip(shards.iter().skip(1)) {
         let why = if (&a.campaign, a.shard.of) != (&b.campaign, b.shard.of) {
-            "are not of one command: all flags but I of --shard I/N must be the same"
+            "come from different commands: all flags except I of --shard I/N must match"
         } else if a.shard == b.shard {
-            "are the same: name one of them"
+            "are the same shard: pass only one of them"
         } else {
             continue;
         };

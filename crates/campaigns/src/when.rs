@@ -53,7 +53,7 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     let failed = judge::read_verdict(&run).filter(|it| it.validity == Validity::Invalid);
     let (Some(judgement), Some(original)) = (failed, replay::shown_by(run.path())) else {
         return Err(CampaignError::Unsuited(format!(
-            "{} is not the directory of a run that failed: name one, such as runs/latest",
+            "{} is not the directory of a failed run: pass one, such as runs/latest",
             search.run.display()
         )));
     };
@@ -193,7 +193,7 @@ fn at_s(at_ns: u64) -> String {
 /// Says where the chance jumps, and what was in force there.
 fn conclusion(chances: &Chances, judgement: &Judgement) -> String {
     let Some([from, to]) = chances.jump() else {
-        return "the chance of failing is the same all the time: no moment decides".into();
+        return "the failure probability is constant over the run: no moment is decisive".into();
     };
     let faults = judgement.faults.iter().map(|it| &it.seen);
     let in_force = faults.filter(|it| it.begin_ns <= to.at_ns && it.end_ns >= from.at_ns);
@@ -201,7 +201,7 @@ fn conclusion(chances: &Chances, judgement: &Judgement) -> String {
         in_force.map(|it| format!("{} since {} s", it.name, at_s(it.begin_ns))).collect();
     let in_force = if in_force.is_empty() { "no fault".into() } else { in_force.join(", ") };
     format!(
-        "the chance of failing rises from {:.0} to {:.0} % between {} and {} s; in force: {in_force}",
+        "the failure probability rises from {:.0} to {:.0} % between {} and {} s; active: {in_force}",
         from.chance() * 100.0,
         to.chance() * 100.0,
         at_s(from.at_ns),

@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 pub enum ApiVersion {
-    /// Keys are stored as clients name them
+    /// Keys are stored as given by clients
     #[default]
     #[serde(rename = "1")]
     #[value(name = "1")]
     V1,
-    /// Keys have a prefix, so that raw and transactional ones share a cluster; values may end
+    /// Keys are prefixed, so raw and transactional data can share a cluster; supports TTL
     #[serde(rename = "2")]
     #[value(name = "2")]
     V2,

@@ -155,26 +155,26 @@ impl Defect {
     pub fn breaks(self) -> &'static str {
         match self {
             Self::StaleRead => {
-                "a leader answers reads without confirming that it still leads, so a deposed one answers from old state"
+                "a leader serves reads without confirming its leadership, so a deposed leader returns stale data"
             }
             Self::LongLease => {
-                "with --read lease: a leader's lease outlives the others' election timeout, so that a deposed one answers"
+                "with --read lease: a leader's lease outlasts the election timeout, so a deposed leader serves reads"
             }
-            Self::FollowerRead => "any peer answers reads from its own copy, however old that is",
+            Self::FollowerRead => "any peer serves reads from its local copy, however stale",
             Self::AckBeforeCommit => {
                 "a put is acknowledged when the leader has proposed it, before any other store has it"
             }
             Self::AckBeforeFsync => {
-                "log and votes count as written up to a second before they are, so a kill forgets what others rely on"
+                "log entries and votes are reported as durable up to a second before fsync, so a kill loses them"
             }
             Self::ApplyTwice => {
-                "a restarted store applies the older half of its log again, over what came later"
+                "a restarted store reapplies the older half of its log, overwriting later writes"
             }
             Self::LostOnLeaderChange => {
                 "a leader that steps down acknowledges puts that no majority has, and its successor overwrites them"
             }
             Self::TornMembership => {
-                "a leader that removes a peer also drops two others from its quorum, which elect a leader of their own"
+                "a leader that removes a peer also drops two others from its quorum, which elect their own leader"
             }
             Self::VoteTwice => {
                 "a restarted store forgets its last vote and that vote's term, so that one term may have two leaders"
@@ -184,61 +184,59 @@ impl Defect {
             }
             Self::KeyLostInSplit => "a split loses the last key left of each split point",
             Self::MergeBeforeCatchUp => {
-                "a region takes its neighbour in without the log entries that the neighbour's peer still lacks"
+                "a region merges its neighbour without the log entries that the neighbour's peer still lacks"
             }
-            Self::ForgetfulRollback => {
-                "a region whose merge is rolled back has lost every third key"
-            }
+            Self::ForgetfulRollback => "a region whose merge is rolled back loses every third key",
             Self::DeleteResurrects => {
-                "a delete is applied in memory only, so the key comes back with a restart"
+                "a delete is applied in memory only, so the key reappears after a restart"
             }
             Self::ScanSkipsBoundary => {
-                "a scan that reaches the end of a region drops the last key of it"
+                "a scan that reaches the end of a region omits the region's last key"
             }
             Self::FailedCasWrites => {
-                "a compare-and-swap that reports failure writes its value all the same"
+                "a compare-and-swap that reports failure still writes its value"
             }
             Self::CasRace => {
-                "a compare-and-swap compares when it is proposed, so that two of them can win over one value"
+                "a compare-and-swap compares when it is proposed, so two of them can succeed on the same value"
             }
             Self::PutReportsFailureButApplies => {
-                "a put at every twentieth place of the log is answered with \"not leader\" after it was proposed, and takes effect"
+                "a put at every twentieth log index returns \"not leader\" after it was proposed, and takes effect"
             }
             Self::TimestampsGoBack => {
-                "a PD that starts again, or begins to lead, counts timestamps from ten seconds before, so that some are given again"
+                "a PD that restarts or becomes leader allocates timestamps from ten seconds earlier, so some are issued twice"
             }
             Self::ReadSkipsLock => {
-                "a transactional read does not look at locks, so it misses what is committed a moment later in its past"
+                "a transactional read ignores locks, so it misses writes that later commit before its timestamp"
             }
             Self::SecondaryCommitsEarly => {
-                "a key that is not the primary one is committed by its prewrite, so half a transaction is seen, or stays alone"
+                "a secondary key is committed by its prewrite, so a partial transaction becomes visible or persists"
             }
             Self::CommittedRolledBack => {
-                "whoever meets a lock of a committed transaction and asks for its status has it rolled back"
+                "a status check on a lock of a committed transaction rolls the lock back"
             }
             Self::CommitInThePast => {
-                "an asynchronous or one-phase commit takes the first timestamp after its start, though its keys were read later"
+                "an asynchronous or one-phase commit uses the first timestamp after its start, although its keys were read later"
             }
             Self::ReadsForgotten => {
-                "a new leader chooses commit timestamps without asking PD, so they lie before reads that the old leader served"
+                "a new leader chooses commit timestamps without asking PD, so they precede reads that the old leader served"
             }
             Self::LockLostInSplit => {
-                "a split loses the locks left of each split point, so their transactions are half committed"
+                "a split loses the locks left of each split point, so their transactions commit partially"
             }
             Self::LockLostInSnapshot => {
-                "a replica that catches up by snapshot has no locks, so a leader of its kind commits half a transaction"
+                "a replica that catches up by snapshot has no locks, so as leader it commits transactions partially"
             }
             Self::GarbageTooEarly => {
                 "garbage collection keeps only the newest version, so a transaction that began before it reads nothing"
             }
             Self::ConflictUnchecked => {
-                "a prewrite does not look for versions newer than its transaction, so one of two updates is lost"
+                "a prewrite does not check for versions newer than its transaction, so one of two updates is lost"
             }
             Self::RollbackCommits => {
                 "a lock that is resolved because its transaction was rolled back is committed instead"
             }
             Self::SafeTsIgnored => {
-                "a replica answers stale reads at any timestamp, though its data do not reach that far"
+                "a replica serves stale reads at any timestamp, even beyond its safe timestamp"
             }
         }
     }

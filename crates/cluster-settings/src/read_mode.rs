@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A way to ensure leadership for reads.
+/// How a leader confirms its leadership for reads.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
@@ -12,7 +12,7 @@ pub enum ReadMode {
     /// A majority confirms the leader for every round of reads (`ReadIndex`).
     #[default]
     ReadIndex,
-    /// A majority confirms the leader once, and for the length of a lease no other can be elected.
+    /// A majority grants the leader a lease, during which no other leader can be elected.
     Lease,
 }
 

@@ -9,7 +9,7 @@ pub enum PlanError {
     #[error("{0}")]
     Config(String),
     /// A setting needs processes that this target does not have.
-    #[error("{0} needs processes that the run starts; --target {1} has none: leave it out")]
+    #[error("{0} needs processes that the run starts; --target {1} has none: omit it")]
     NoProcesses(String, &'static str),
     /// The faults are unknown, or impossible on the target.
     #[error(transparent)]
@@ -21,7 +21,7 @@ pub enum PlanError {
     #[error("cannot read the plan {0}: {1}")]
     Unreadable(PathBuf, #[source] io::Error),
     /// A file holds no plan that makes sense.
-    #[error("{0} is not a plan that can be carried out: {1}")]
+    #[error("{0} is not a valid plan: {1}")]
     Malformed(PathBuf, String),
     /// A value of our own does not convert to or from JSON.
     #[error(transparent)]

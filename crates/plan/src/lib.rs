@@ -46,7 +46,7 @@ const FORMAT: &str = "jepsen-tikv plan";
 /// The format's version.
 const VERSION: u32 = 1;
 
-/// A run, planned in full.
+/// The complete plan of a run.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Plan {
@@ -58,18 +58,18 @@ pub struct Plan {
     tool_version: String,
     /// The flags.
     pub config: Config,
-    /// The faults, in the order of their starts.
+    /// The faults, ordered by start time.
     pub schedule: Vec<PlannedFault>,
     /// The scenario that replaces a schedule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scenario: Option<ScenarioConfig>,
-    /// The moment from which on a simulated run goes on with another seed.
+    /// The point at which a simulated run continues with another seed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<Branch>,
 }
 
-/// A moment from which on a simulated run goes on with another seed: delays, losses and the times
-/// of disks differ from there on. The workload and the faults stay.
+/// A point at which a simulated run continues with another seed: delays, losses and disk latencies
+/// differ from then on. The workload and the faults stay the same.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Branch {
@@ -111,7 +111,7 @@ impl Plan {
         });
         if schedule.len() > FAULTS_MAX {
             return Err(PlanError::Config(format!(
-                "these flags draw more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
+                "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
             )));
         }
         Ok(Self {
@@ -230,8 +230,7 @@ impl Plan {
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
         let mut warnings = faults(&self.config)?.warnings(&possible(&self.config));
         if matches!(&self.config.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
-            warnings
-                .push("this tikv-server has no failpoints, so mix leaves that fault out".into());
+            warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }
         Ok(warnings)
     }
@@ -453,12 +452,12 @@ fn faults(config: &Config) -> Result<Faults, PlanError> {
     };
     if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
         let instead = if kind.hurts_clocks() {
-            "values would end early by a wrong clock: leave put-ttl out of --operations"
+            "a skewed clock would expire values early: remove put-ttl from --operations"
         } else {
             "it stops clients between the phases of a commit: use --workload bank --client direct"
         };
         return Err(PlanError::Config(format!(
-            "--nemesis {} does not go with these clients, since {instead}",
+            "--nemesis {} is incompatible with these clients, since {instead}",
             kind.name()
         )));
     }
@@ -512,7 +511,7 @@ pub fn fits_cluster<S: AsRef<str>>(
 fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), PlanError> {
     if config.workload.name.is_transactional() {
         return Err(PlanError::Scenario(format!(
-            "scenario {} counts keys of single operations: use --workload ycsb-a",
+            "scenario {} needs a raw workload to count keys: use --workload ycsb-a",
             scenario.name.name()
         )));
     }

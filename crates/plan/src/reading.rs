@@ -89,7 +89,7 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
     }
     if kind.version != VERSION {
         return Err(format!(
-            "version is {}, this program knows {VERSION}: use the program that wrote it",
+            "version is {}, but this program supports {VERSION}: use the program that wrote it",
             kind.version
         ));
     }
@@ -143,7 +143,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
         if fault.begin_ms < begin_ms_before {
             return refuse(
                 "begin-ms",
-                format!("{} is before the fault above it begins", fault.begin_ms),
+                format!("{} is before the start of the previous fault", fault.begin_ms),
             );
         }
         begin_ms_before = fault.begin_ms;
@@ -160,7 +160,10 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
         if let Action::MaxReplicas { to } = fault.what
             && !(1..=stores).contains(&to)
         {
-            return refuse("what.to", format!("{to} replicas cannot be had of {stores} stores"));
+            return refuse(
+                "what.to",
+                format!("{to} replicas are not possible with a store count of {stores}"),
+            );
         }
         // `mix` leaves out faults that do not fit; a schedule must not contain them.
         let fit =
@@ -177,7 +180,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
 /// Refuses too many faults, and numbers in them that are beyond any time or rate.
 fn numbers_are_bounded(plan: &Plan) -> Result<(), String> {
     if plan.schedule.len() > FAULTS_MAX {
-        return Err(format!("schedule: it has more than {FAULTS_MAX} faults"));
+        return Err(format!("schedule: more than {FAULTS_MAX} faults"));
     }
     let is_beyond = |value: &Value| value.as_f64().is_some_and(|it| it.abs() > WEEK_MS as f64);
     let beyond = |fields: serde_json::Result<Value>| -> Result<Option<(String, Value)>, String> {
@@ -187,7 +190,7 @@ fn numbers_are_bounded(plan: &Plan) -> Result<(), String> {
         Ok(found.map(|(name, value)| (name.clone(), value.clone())))
     };
     let refuse = |path: String, value: &Value| {
-        Err(format!("{path}: {value} is beyond {WEEK_MS}, the milliseconds of a week"))
+        Err(format!("{path}: {value} exceeds {WEEK_MS}, a week in milliseconds"))
     };
     if let Some((name, value)) = beyond(serde_json::to_value(&plan.scenario))? {
         return refuse(format!("scenario.{name}"), &value);
@@ -199,7 +202,7 @@ fn numbers_are_bounded(plan: &Plan) -> Result<(), String> {
         match fault.what {
             Action::ClockSkew { drift_ppm, .. } if drift_ppm.unsigned_abs() > DRIFT_PPM_MAX => {
                 return Err(format!(
-                    "schedule[{place}].what.drift-ppm: {drift_ppm} is beyond {DRIFT_PPM_MAX}: no clock is so wrong"
+                    "schedule[{place}].what.drift-ppm: {drift_ppm} exceeds the maximum drift of {DRIFT_PPM_MAX}"
                 ));
             }
             Action::LoseMessages { lost_per_mille, twice_per_mille, late_per_mille, .. }
@@ -207,9 +210,7 @@ fn numbers_are_bounded(plan: &Plan) -> Result<(), String> {
                     .iter()
                     .any(|it| *it > 1_000) =>
             {
-                return Err(format!(
-                    "schedule[{place}].what: more than 1000 of a thousand messages"
-                ));
+                return Err(format!("schedule[{place}].what: a per-mille rate exceeds 1000"));
             }
             _ => {}
         }
@@ -280,7 +281,7 @@ mod tests {
             ("/schedule/0/lenght", json!(1), "schedule[0].lenght: unknown field"),
             ("/schedule/0/what", json!({"action": "pause", "whom": "leader"}), "schedule[0].what"),
             ("/shedule", json!([]), "shedule: unknown field"),
-            ("/version", json!(2), "version is 2, this program knows 1"),
+            ("/version", json!(2), "version is 2, but this program supports 1"),
             ("/format", json!("jepsen-tikv history"), "format is \"jepsen-tikv history\""),
         ] {
             let reason = refused(pointer, value);

@@ -12,11 +12,11 @@ use serde::{Deserialize, Serialize};
 pub enum ScenarioName {
     /// Experiment 1: the store of the leader is paused, another one takes over
     OneStore,
-    /// Experiment 2: with five replicas two stores are paused in one instant, and nobody notices
+    /// Experiment 2: two stores of five replicas are paused at once, and clients are unaffected
     TwoStores,
 }
 
-/// The settings of a scenario, and the limits by which it is judged.
+/// The settings of a scenario, and the limits that it is checked against.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct ScenarioConfig {
@@ -28,9 +28,9 @@ pub struct ScenarioConfig {
     pub wait: bool,
     /// The longest gap in service that experiment 2 allows, milliseconds.
     pub gap_max_ms: u64,
-    /// The operations a second that must come back in experiment 1, percent of those before.
+    /// The throughput that must recover in experiment 1, percent of the baseline.
     pub ops_back_percent: u64,
-    /// The time limit of the cluster for each step, milliseconds.
+    /// The timeout of each step, milliseconds.
     pub patience_ms: u64,
 }
 
@@ -46,8 +46,8 @@ impl ScenarioName {
     /// The effect of the scenario on a cluster, in words.
     pub fn hurts(self) -> &'static str {
         match self {
-            Self::OneStore => "stops the store that leads these keys",
-            Self::TwoStores => "raises max-replicas to 5 and stops two stores in one instant",
+            Self::OneStore => "pauses the store that leads these keys",
+            Self::TwoStores => "raises max-replicas to 5 and pauses two stores simultaneously",
         }
     }
 }

@@ -12,14 +12,14 @@ pub fn parse_ms(text: &str) -> Result<u64, String> {
         "" | "s" => 1.0,
         "m" => 60.0,
         "h" => 3_600.0,
-        _ => return Err("give seconds, or a number with ms, s, m or h".into()),
+        _ => return Err("expected seconds, or a number with ms, s, m or h".into()),
     };
-    let number: f64 = number.parse().map_err(|_| "give a number of seconds".to_owned())?;
+    let number: f64 = number.parse().map_err(|_| "expected a number of seconds".to_owned())?;
     Duration::try_from_secs_f64(number * unit_seconds)
         .ok()
         .and_then(|time| u64::try_from(time.as_millis()).ok())
         .filter(|&time_ms| time_ms <= WEEK_MS)
-        .ok_or_else(|| "a run lasts a week at most".to_owned())
+        .ok_or_else(|| "a run lasts at most a week".to_owned())
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ pub fn watch(
     let (Ok(mut file), Ok(mut sampler)) =
         (opened, Sampler::new(pd_endpoints, security, Some(processes)))
     else {
-        tracing::warn!(path = %path.display(), "the cluster is not looked at: the report will lack leaders and regions");
+        tracing::warn!(path = %path.display(), "cannot sample the cluster: the report will lack leaders and regions");
         return Watch(None);
     };
     Watch(Some(tokio::spawn(async move {
@@ -75,7 +75,7 @@ pub fn watch_simulated(files: RunDirectory, simulation: Simulation, clock: Clock
     Watch(Some(tokio::spawn(async move {
         while is_kept(&mut file, &simulated(&simulation, clock.now_ns())) {
             if let Err(error) = append_logs(&files, &simulation, clock.now_ns()) {
-                tracing::debug!(%error, "lines of the logs are lost");
+                tracing::debug!(%error, "log lines were lost");
             }
             tokio::time::sleep(SIMULATED_EVERY).await;
         }
@@ -103,7 +103,7 @@ fn is_kept(file: &mut File, sample: &Sample) -> bool {
     line.push(b'\n');
     let written = file.write_all(&line);
     if let Err(error) = &written {
-        tracing::warn!(%error, "the cluster is no longer looked at");
+        tracing::warn!(%error, "stopped sampling the cluster");
     }
     written.is_ok()
 }

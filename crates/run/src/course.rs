@@ -252,17 +252,17 @@ impl Course<'_> {
             // A scenario says its steps without times.
             if self.stage.plan.scenario.is_none() {
                 self.progress
-                    .line(&format!("{at_s:.1} s  loaded the keys ({keys}), clients begin"));
+                    .line(&format!("{at_s:.1} s  loaded the keys ({keys}), starting clients"));
             }
             return Ok(false);
         };
-        let failure = format!("the keys could not be loaded, {} among others", Text(key.clone()));
+        let failure = format!("cannot load the keys, including {}", Text(key.clone()));
         if !self.stage.cluster.paused().await.is_empty() {
             self.note_not_whole(&workers.recording, failure).await;
             return Ok(true);
         }
         Err(RunError::Loading(format!(
-            "{failure}; look whether the disk is full, and at the logs in {}",
+            "{failure}; check whether the disk is full, and see the logs in {}",
             self.run.path().display()
         )))
     }
@@ -421,7 +421,7 @@ impl Course<'_> {
         }
         for (error, times) in missed {
             let faults = if times == 1 { "planned fault" } else { "planned faults" };
-            self.progress.line(&format!("{times} {faults} did not happen: {error}"));
+            self.progress.line(&format!("{times} {faults} could not be injected: {error}"));
         }
         report.unhealed.clone()
     }

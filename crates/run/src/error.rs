@@ -7,7 +7,7 @@ use std::io;
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {
     /// The run was interrupted twice, or once before the cluster and the keys were ready.
-    #[error("interrupted; faults are healed, nothing was judged")]
+    #[error("interrupted; faults are healed, nothing was checked")]
     Interrupted,
     /// The clients cannot be prepared.
     #[error("{0}")]
@@ -23,11 +23,11 @@ pub enum RunError {
     NoRecorder(RecordError),
     /// The history cannot be continued.
     #[error(
-        "{0}; make room or choose another --runs-dir; what was recorded until then is whole: jepsen-tikv check judges it"
+        "{0}; free disk space or choose another --runs-dir; the history so far is intact: run jepsen-tikv check on it"
     )]
     Recording(#[source] RecordError),
     /// The simulation ended before the run.
-    #[error("the simulation's time has ended")]
+    #[error("the simulation ended before the run")]
     SimulationOver,
     /// The operating system refuses the tester a thread, a signal handler or the like.
     #[error(transparent)]

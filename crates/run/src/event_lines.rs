@@ -96,7 +96,7 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::Kill => format!("killed {}", hurt(invoked)),
         FaultStep::DiskError => {
             let errors = seen.get(field::CHANGED).map_or_else(String::new, |it| format!(": {it}"));
-            format!("let the disk of {} fail{errors}", hurt(invoked))
+            format!("injected disk errors on {}{errors}", hurt(invoked))
         }
         FaultStep::PowerFailure => {
             let lost = seen.get(field::CHANGED);
@@ -104,13 +104,13 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
             format!("cut the power of {}: {lost}", hurt(invoked))
         }
         FaultStep::Resume => format!("resumed {}", names(invoked)),
-        FaultStep::Start => format!("started {} again", names(invoked)),
+        FaultStep::Start => format!("restarted {}", names(invoked)),
         FaultStep::PausePd => format!("paused {}", of(invoked)),
         FaultStep::ResumePd => "resumed PD".to_owned(),
         FaultStep::KillPd => format!("killed {}", of(invoked)),
-        FaultStep::StartPd => "started PD again".to_owned(),
+        FaultStep::StartPd => "restarted PD".to_owned(),
         FaultStep::StartPartition => cuts(invoked),
-        FaultStep::StopPartition => ended("mended the network", seen) + &new_leaders(seen),
+        FaultStep::StopPartition => ended("healed the network", seen) + &new_leaders(seen),
         FaultStep::StartDelay => {
             let ms_max = invoked.get(field::DELAY_MS_MAX)?;
             format!("delayed messages between stores by up to {ms_max} ms")
@@ -118,32 +118,37 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::StopDelay => ended("messages are no longer delayed", seen),
         FaultStep::StartLoss => {
             let percent = invoked.get(field::LOST_PER_MILLE)? as f64 / 10.0;
-            format!("losing {percent:.1} % of the messages between stores")
+            format!("dropping {percent:.1} % of the messages between stores")
         }
-        FaultStep::StopLoss => ended("messages are no longer lost", seen),
+        FaultStep::StopLoss => ended("messages are no longer dropped", seen),
         FaultStep::StartSlowNetwork => {
-            format!("let only {} KiB/s pass between two stores", invoked.get(field::KIB_PER_S)?)
+            format!(
+                "limited the bandwidth between stores to {} KiB/s",
+                invoked.get(field::KIB_PER_S)?
+            )
         }
         FaultStep::StopSlowNetwork => ended("the network is fast again", seen),
         FaultStep::StartSlowDisk => {
             let times = invoked.get(field::TIMES)?;
-            format!("slowed the disk of {} down {times} times", of(invoked))
+            format!("slowed the disk of {} by a factor of {times}", of(invoked))
         }
         FaultStep::StopSlowDisk => ended(&format!("the disk of {affected} is fast again"), seen),
         FaultStep::StartHungDisk => format!("the disk of {} hangs", of(invoked)),
-        FaultStep::StopHungDisk => ended(&format!("the disk of {affected} answers again"), seen),
+        FaultStep::StopHungDisk => ended(&format!("the disk of {affected} responds again"), seen),
         FaultStep::StartDiskFull => full_disk(invoked),
         FaultStep::StopDiskFull => ended(&format!("the disk of {affected} has space again"), seen),
-        FaultStep::StartFlipBit => format!("flipped a bit in what {} reads", hurt(invoked)),
-        FaultStep::StopFlipBit => ended(&format!("{affected} reads what was written"), seen),
+        FaultStep::StartFlipBit => format!("flipped a bit in the disk reads of {}", hurt(invoked)),
+        FaultStep::StopFlipBit => {
+            ended(&format!("the disk reads of {affected} are correct again"), seen)
+        }
         FaultStep::StartFreeze => format!("froze {}", hurt(invoked)),
-        FaultStep::StopFreeze => ended("the store is thawed", seen),
+        FaultStep::StopFreeze => ended("thawed the store", seen),
         FaultStep::StartCpuPressure => {
             let percent = invoked.get(field::PERCENT)?;
-            format!("left {percent} % of the processor's time to {}", hurt(invoked))
+            format!("set a CPU limit of {percent} % on {}", hurt(invoked))
         }
-        FaultStep::StopCpuPressure => ended("the store gets the processor again", seen),
-        FaultStep::StartMemoryPressure => format!("no more memory for {}", hurt(invoked)),
+        FaultStep::StopCpuPressure => ended("removed the CPU limit", seen),
+        FaultStep::StartMemoryPressure => format!("limited the memory of {}", hurt(invoked)),
         FaultStep::StartFailpoint => failpoint(invoked)?,
         FaultStep::StopFailpoint => ended("removed the failpoint", seen),
         FaultStep::StartOperation => operation(invoked)?,
@@ -152,24 +157,24 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         }
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
-        FaultStep::StopMemoryPressure => ended("the store gets memory again", seen),
+        FaultStep::StopMemoryPressure => ended("removed the memory limit", seen),
         FaultStep::StartClockSkew => {
             let (hurt, off_ms) = (hurt(invoked), invoked.get(field::WALL_OFFSET_MS)?);
             if let Some(drift_ppm) = invoked.get(field::WALL_DRIFT_PPM) {
                 let pace = clock_pace(drift_ppm);
                 let off = if off_ms == 0 { String::new() } else { clock_off(off_ms) + " and " };
-                format!("the wall clock of {hurt} is {off}{pace}, its monotonic clocks are right")
+                format!("the wall clock of {hurt} is {off}{pace}, its monotonic clocks are correct")
             } else {
                 let pace = clock_pace(invoked.get(field::DRIFT_PPM)?);
                 format!("the clock of {hurt} runs {pace}, wall clock {}", clock_off(off_ms))
             }
         }
-        FaultStep::StopClockSkew => ended("the clock is right again", seen),
+        FaultStep::StopClockSkew => ended("restored the clock", seen),
         FaultStep::StartClockJump => {
             let offset_ms = invoked.get(field::WALL_OFFSET_MS)?;
             format!("set the wall clock of {} {}", of(invoked), clock_off(offset_ms))
         }
-        FaultStep::StopClockJump => ended("the wall clock is right again", seen),
+        FaultStep::StopClockJump => ended("restored the wall clock", seen),
         FaultStep::LeaderMoved => {
             let regions = seen.regions();
             format!("store-{} leads region {}", regions.first()?.leader_after?, region?)
@@ -211,27 +216,27 @@ fn change_by_pd(invoked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
             match (destination, change.and_then(|it| it.leader_after)) {
                 ((Some(to), Some(region)), Some(after)) if after != to => {
                     format!(
-                        "asked for store-{to} to lead region {region}: store-{after} still does"
+                        "leader transfer of region {region} to store-{to} had no effect: store-{after} still leads"
                     )
                 }
                 ((Some(to), Some(region)), _) => {
-                    format!("store-{to} leads region {region}, as asked")
+                    format!("store-{to} leads region {region}, as requested")
                 }
                 _ => return None,
             }
         }
         FaultStep::TransferPdLeader => match seen.get(field::CHANGED) {
             Some(changed) => changed,
-            None => "asked another PD to lead: none took over".to_owned(),
+            None => "PD leader transfer had no effect".to_owned(),
         },
         FaultStep::MoveReplica => match seen.get(field::CHANGED) {
             Some(changed) => changed,
-            None => format!("asked to move a replica of region {}: it stayed", region?),
+            None => format!("replica move in region {} had no effect", region?),
         },
         FaultStep::Merge => match seen.get(field::CHANGED) {
             Some(changed) => changed,
             None => format!(
-                "asked to merge region {} into region {}: it was not",
+                "merge of region {} into region {} had no effect",
                 region?,
                 invoked.get(field::INTO)?
             ),
@@ -242,12 +247,12 @@ fn change_by_pd(invoked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
             if after > before {
                 format!("split region {}: {after} regions now", region?)
             } else {
-                format!("asked to split region {}: it was not", region?)
+                format!("split of region {} had no effect", region?)
             }
         }
         FaultStep::MaxReplicas => {
             let (from, to) = (invoked.get(field::FROM)?, invoked.get(field::TO)?);
-            format!("replicas of each region: {to} instead of {from}")
+            format!("changed replicas per region from {from} to {to}")
         }
         _ => return None,
     };
@@ -338,7 +343,7 @@ fn cuts(invoked: &FaultEvent) -> String {
         enumerated(&client.into_iter().chain(stores).chain(pds).collect::<Vec<_>>())
     };
     match sides.iter().collect::<Vec<_>>().as_slice() {
-        [(to, from)] => format!("nothing gets from {} to {}", named(from), named(to)),
+        [(to, from)] => format!("blocked traffic from {} to {}", named(from), named(to)),
         [(to, from), (back, _)] if *from == *back => {
             let (few, many) = if from.len() <= to.len() { (from, to) } else { (to, from) };
             let is_cut = |store: &StoreSaid| few.iter().eq(store.id.iter());
@@ -415,7 +420,7 @@ mod tests {
                 "disk-error",
                 &json!({ "stores": [{ "id": 2 }] }),
                 &json!({ "changed": "3 reads failed" }),
-                "16.1 s  let the disk of store-2 fail: 3 reads failed",
+                "16.1 s  injected disk errors on store-2: 3 reads failed",
             ),
             (
                 "start-partition",
@@ -450,13 +455,13 @@ mod tests {
                 &json!({}),
                 &json!({ "touched": "held back 7 bytes", "regions": [{ "region": 13,
                     "leader_before": 4, "leader_after": 7 }] }),
-                "16.2 s  mended the network: held back 7 bytes; store-7 leads region 13",
+                "16.2 s  healed the network: held back 7 bytes; store-7 leads region 13",
             ),
             (
                 "start-partition",
                 &json!({ "cuts": [[2, 1], [2, 3], [2, "pd"]] }),
                 &json!({}),
-                "16.1 s  nothing gets from store-2 to store-1, store-3 and PD",
+                "16.1 s  blocked traffic from store-2 to store-1, store-3 and PD",
             ),
             (
                 "kill",
@@ -474,13 +479,13 @@ mod tests {
                 "stop-partition",
                 &json!({}),
                 &json!({ "touched": "held back 7 bytes" }),
-                "16.2 s  mended the network: held back 7 bytes",
+                "16.2 s  healed the network: held back 7 bytes",
             ),
             (
                 "stop-partition",
                 &json!({}),
                 &json!({}),
-                "16.2 s  mended the network; it had no effect",
+                "16.2 s  healed the network; it had no effect",
             ),
             ("leader-moved", &leader, &moved, "16.2 s  store-7 leads region 13"),
             (

@@ -91,7 +91,7 @@ fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String
         }
         if std::mem::take(&mut fresh) {
             let given_up = if collector.is_late() {
-                "an operation was recorded long after others that came later"
+                "an operation was recorded too far out of order"
             } else if collector.held() > HELD_CALLS_MAX {
                 "too many operations on the same keys overlap"
             } else if let Some(said) = pool.install(|| violation(&collector)) {
@@ -103,7 +103,7 @@ fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String
             };
             if !given_up.is_empty() {
                 terminal::note(format_args!(
-                    "--fail-fast gives up, the verdict comes at the end: {given_up}"
+                    "--fail-fast is disabled, the verdict comes at the end: {given_up}"
                 ));
                 return;
             }

@@ -33,8 +33,8 @@ fn warning_text(idle_clients: u64, stores: u64, most: u64) -> Option<String> {
     let needs = idle_clients * (stores + 1) + BASE_OPEN_FILES;
     (needs > most).then(|| {
         format!(
-            "{idle_clients} idle clients may hold {needs} connections, and a process here may have {most} open files: \
-             operations may fail for that; raise the hard limit (ulimit -Hn), or lower --idle-clients"
+            "{idle_clients} idle clients may need {needs} connections, but the open file limit is {most}, \
+             so operations may fail: raise the hard limit (ulimit -Hn), or lower --idle-clients"
         )
     })
 }
@@ -48,7 +48,7 @@ mod tests {
         assert_eq!(warning_text(4, 6, 1024), None);
         assert_eq!(warning_text(2_500, 3, 20_000), None);
         let said = warning_text(2_500, 3, 1_024).expect("too few");
-        assert!(said.contains("10200 connections") && said.contains("1024 open files"), "{said}");
+        assert!(said.contains("10200 connections") && said.contains("limit is 1024"), "{said}");
     }
 
     #[test]

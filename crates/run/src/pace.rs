@@ -59,7 +59,7 @@ pub async fn paced(
     if is_known || !is_free || plan.schedule.is_empty() || plan.scenario.is_some() {
         return Ok(None);
     }
-    progress.phase("measuring how long the cluster takes", None);
+    progress.phase("measuring the cluster's recovery times", None);
     target.await_whole(WHOLE_WITHIN).await?;
     let kills =
         |action: &Action| matches!(action, Action::Kill { .. } | Action::KillLeaderLast { .. });
@@ -147,15 +147,14 @@ fn describe(pace: Pace, nemesis: &NemesisConfig) -> String {
         time.map(|time| format!("{:.1} s {what}", time.as_secs_f64()))
     };
     let took = [
-        took(pace.restart, "to start a store again"),
-        took(pace.election, "to find another leader"),
-        took(pace.transfer, "to move a leader"),
+        took(pace.restart, "to restart a store"),
+        took(pace.election, "to elect a leader"),
+        took(pace.transfer, "to transfer a leader"),
     ];
     let took: Vec<String> = took.into_iter().flatten().collect();
-    let took =
-        if took.is_empty() { "a time that could not be measured".into() } else { took.join(", ") };
+    let took = if took.is_empty() { "an unknown time to recover".into() } else { took.join(", ") };
     format!(
-        "the cluster takes {took}: about {:.1} s from one fault to the next, pauses up to {:.1} s",
+        "the cluster takes {took}: about {:.1} s between faults, pauses up to {:.1} s",
         nemesis.interval_ms as f64 / 1e3,
         nemesis.pause_ms_max as f64 / 1e3
     )

@@ -37,7 +37,7 @@ pub async fn measure(workers: &Workers) -> Vec<String> {
         .map(|(on, off)| format!("recorded {on:.0} ops/s, not recorded {off:.0} ops/s"))
         .collect();
     lines.push(format!(
-        "throughput with recording / without: median {:.3}, least {:.3}, most {:.3}",
+        "throughput with recording / without: median {:.3}, min {:.3}, max {:.3}",
         ratios[PAIRS / 2],
         ratios[0],
         ratios[PAIRS - 1]

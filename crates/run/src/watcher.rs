@@ -22,7 +22,7 @@ use tokio::time::Instant;
 
 /// The answer to the first interrupt.
 pub const INTERRUPTED: &str =
-    "interrupted: undoing faults, then checking what was recorded; Ctrl-C again quits at once";
+    "interrupted: healing faults, then checking the history; press Ctrl-C again to quit at once";
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// The number of looks over which the pace is averaged.

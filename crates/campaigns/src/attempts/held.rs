@@ -139,10 +139,9 @@ impl HeldCluster {
             let arguments = ["internal-runs".into(), clusters.path().display().to_string()];
             let log = clusters.path().join("output.txt");
             let mut child = children.start(&arguments, &log, Stdio::piped()).map_err(cannot)?;
-            let orders = child
-                .stdin
-                .take()
-                .ok_or_else(|| CampaignError::Unexpected("it has no input".into()))?;
+            let orders = child.stdin.take().ok_or_else(|| {
+                CampaignError::Unexpected("the child process has no stdin".into())
+            })?;
             self.runner = Some(Runner { child, orders, _clusters: clusters });
         }
         let Some(runner) = &mut self.runner else { return Ok(None) };

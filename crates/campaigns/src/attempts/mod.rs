@@ -164,7 +164,7 @@ impl PlanAttempt {
     /// Returns a few words: the anomalies, or the reason why it is not valid.
     pub fn describe(&self) -> String {
         match &self.judged {
-            Err(reason) => format!("could not be carried out: {reason}"),
+            Err(reason) => format!("failed to run: {reason}"),
             Ok(judgement) => match judgement.validity {
                 Validity::Valid => "valid".into(),
                 Validity::Invalid => format!("failed: {}", self.anomalies()),
@@ -179,14 +179,14 @@ impl PlanAttempt {
     /// Points `latest` at the run. A failure to do so is harmless and only logged.
     pub fn keep(&self, runs_dir: &Path) {
         if let Err(error) = self.run.become_latest(runs_dir) {
-            tracing::warn!(%error, "latest does not point at {}", self.run.path().display());
+            tracing::warn!(%error, "cannot point latest at {}", self.run.path().display());
         }
     }
 
     /// Removes the run directory. A failure to remove it is harmless and only logged.
     pub fn discard(self) {
         if let Err(error) = std::fs::remove_dir_all(self.run.path()) {
-            tracing::warn!(%error, "a run that nobody needs stays at {}", self.run.path().display());
+            tracing::warn!(%error, "cannot remove the unneeded run {}", self.run.path().display());
         }
     }
 }

@@ -119,7 +119,7 @@ impl CoverageMap {
         let path = runs_dir.join(FILE);
         let refused = |why: String| {
             CampaignError::Malformed(format!(
-                "{}: {why}; move it away to begin anew",
+                "{}: {why}; move it away to start over",
                 path.display()
             ))
         };
@@ -129,7 +129,7 @@ impl CoverageMap {
             Err(error) => return Err(refused(error.to_string())),
         };
         if (&*map.format, map.version) != (FORMAT, VERSION) {
-            return Err(refused("it is not coverage of this version".into()));
+            return Err(refused("not a coverage file of this version".into()));
         }
         Ok(Some(map))
     }

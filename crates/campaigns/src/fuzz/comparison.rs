@@ -28,7 +28,7 @@ struct Cost {
 pub fn compare(fuzzing: &Fuzzing, seeds: u64) -> Result<RunVerdict, CampaignError> {
     let attempts = Attempts::new()?;
     terminal::result(
-        "| `--defect` | by chance | guided | ratio | guided first | ratio of operations |",
+        "| `--defect` | random | guided | ratio | guided first | ratio of operations |",
     );
     terminal::result("|---|---|---|---|---|---|");
     let defects = &fuzzing.space.defects;

@@ -89,7 +89,7 @@ impl Edges {
             [is_lease, _] => is_lease,
         };
         let (edge, name) =
-            if is_lease { (self.lease, "a lease's end") } else { (self.election, "an election") };
+            if is_lease { (self.lease, "a lease expiry") } else { (self.election, "an election") };
         let mut is_moved = false;
         for fault in &mut plan.schedule {
             match (&mut fault.what, is_lease) {
@@ -106,7 +106,10 @@ impl Edges {
             is_moved = true;
         }
         is_moved.then(|| {
-            format!("its faults were timed for the edge of {name}, seen after {}", edge.describe())
+            format!(
+                "its faults were timed to coincide with {name}, observed after {}",
+                edge.describe()
+            )
         })
     }
 }
@@ -180,7 +183,7 @@ mod tests {
             alone_ms = length_ms(&plan);
         }
         assert_eq!(alone_ms, 899);
-        assert!(sentence.ends_with("a lease's end, seen after 0.90 to 0.90 s"), "{sentence}");
+        assert!(sentence.ends_with("a lease expiry, observed after 0.90 to 0.90 s"), "{sentence}");
     }
 
     #[test]

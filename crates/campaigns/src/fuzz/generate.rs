@@ -42,7 +42,7 @@ pub fn plan(
     let mut runner = TestRunner::new_with_rng(RunnerConfig::default(), random);
     let tree = configurations(seed, space, chosen)
         .new_tree(&mut runner)
-        .map_err(|reason| CampaignError::Unexpected(format!("no plan can be made: {reason}")))?;
+        .map_err(|reason| CampaignError::Unexpected(format!("cannot generate a plan: {reason}")))?;
     let config = tree.current();
     config.check()?;
     Ok(Plan::draw(config)?)

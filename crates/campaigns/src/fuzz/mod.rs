@@ -28,6 +28,7 @@ use crate::{
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
     bug_report,
     coverage::RunsCounted,
+    plural::counted,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
@@ -142,9 +143,9 @@ fn print_beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
     let part =
         if fuzzing.shard.is_whole() { String::new() } else { format!(", shard {}", fuzzing.shard) };
     terminal::result(format_args!(
-        "seed {}{part}, {} regressions first; target: {}",
+        "seed {}{part}, {} first; target: {}",
         fuzzing.seed,
-        regressions.failed_in(&fuzzing.space).len(),
+        counted(regressions.failed_in(&fuzzing.space).len(), "regression"),
         fuzzing.space.target.described()
     ));
     if let Some(sentence) = regressions.note(&fuzzing.space) {
@@ -226,7 +227,7 @@ impl Tally {
                 self.not_carried_out_in_a_row += 1;
                 if self.not_carried_out_in_a_row >= NOT_CARRIED_OUT_MAX {
                     return Err(CampaignError::NotCarriedOut(format!(
-                        "{NOT_CARRIED_OUT_MAX} runs in a row could not be carried out; the last one, {}: {reason}",
+                        "{NOT_CARRIED_OUT_MAX} consecutive plans failed to run; the last one, {}: {reason}",
                         shown(&attempt.run)
                     )));
                 }
@@ -262,9 +263,9 @@ fn line(seed: u64, plan: &Plan, attempt: &PlanAttempt) -> String {
     let operations = attempt.operations();
     let faults = attempt.judged.as_ref().map_or_else(|_| "no fault".to_owned(), confirmed_faults);
     format!(
-        "seed {seed:<10} {:>2} s {operations:>6} operations, {} stores, {faults}: {}",
+        "seed {seed:<10} {:>2} s {operations:>6} operations, {}, {faults}: {}",
         plan.config.time_ms / 1_000,
-        plan.config.cluster.stores,
+        counted(plan.config.cluster.stores, "store"),
         attempt.describe()
     )
 }
@@ -285,7 +286,7 @@ fn confirmed_faults(judgement: &Judgement) -> String {
 
 fn print_result(tally: &Tally, elapsed: Duration) {
     terminal::result(format_args!(
-        "{}; {:.0} s of the clusters' time in {:.1} s",
+        "{}; {:.0} s of cluster time in {:.1} s",
         tally.seeds.describe(),
         tally.worked.as_secs_f64(),
         elapsed.as_secs_f64()

@@ -8,7 +8,7 @@
 //! plans, so they are kept but not tried, and a note says so.
 
 use super::{generate::GENERATOR, space::Space};
-use crate::CampaignError;
+use crate::{CampaignError, plural::counted};
 use plan::config::TargetConfig;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -52,14 +52,14 @@ impl Regressions {
         };
         let malformed = |reason: &str| {
             CampaignError::Malformed(format!(
-                "{}: {reason}; move it away to begin anew",
+                "{}: {reason}; move it away to start over",
                 path.display()
             ))
         };
         let is_new = text.is_empty();
         let mut lines = text.lines();
         if lines.next().is_some_and(|header| header != HEADER) {
-            return Err(malformed("these are not regressions of this version"));
+            return Err(malformed("not a regressions file of this version"));
         }
         let read = |(number, line): (usize, &str)| {
             let reason = |error| malformed(&format!("line {}: {error}", number + 2));
@@ -89,9 +89,9 @@ impl Regressions {
         let generators: BTreeSet<String> = others.iter().map(ToString::to_string).collect();
         (!others.is_empty()).then(|| {
             format!(
-                "{} regressions are of the generator of another version ({}, this is {GENERATOR}) and would be other plans: \
-                 not tried; they stay in {}",
-                others.len(),
+                "skipped {} from another generator version ({}, this is {GENERATOR}), whose seeds \
+                 would give different plans; kept in {}",
+                counted(others.len(), "regression"),
                 Vec::from_iter(generators).join(", "),
                 self.path.display()
             )
@@ -183,7 +183,9 @@ mod tests {
         std::fs::write(&path, text.replacen(&current, "\"generator\":0", 1)).expect("written");
         let mixed = Regressions::open(directory.path()).expect("readable");
         assert_eq!(mixed.seeds(&space(&["stale-read"])), [5]);
-        assert!(mixed.note(&space(&["stale-read"])).expect("said").starts_with("1 regressions"));
+        assert!(
+            mixed.note(&space(&["stale-read"])).expect("said").starts_with("skipped 1 regression ")
+        );
 
         for text in ["{\"version\":3}\n", &format!("{HEADER}\n{{\"seed\":1}}\n")] {
             std::fs::write(&path, text).expect("written");

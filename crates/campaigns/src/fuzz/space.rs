@@ -22,7 +22,7 @@ pub type Range = (u64, u64);
 /// Reads `[least, most]`, or one number for both.
 fn range<'de, D: serde::Deserializer<'de>>(field: D) -> Result<Range, D::Error> {
     #[derive(Deserialize)]
-    #[serde(untagged, expecting = "expected a whole number or [least, most]")]
+    #[serde(untagged, expecting = "expected an integer or [min, max]")]
     enum Written {
         One(u64),
         Both(u64, u64),
@@ -175,7 +175,7 @@ impl FuzzProfile {
             .map_err(|error| CampaignError::UnreadableSettings("profile", path.into(), error))?;
         Self::parse(&text).map_err(|reason| {
             CampaignError::Malformed(format!(
-                "{} is not a profile of fuzz: {reason}",
+                "{} is not a valid fuzz profile: {reason}",
                 path.display()
             ))
         })
@@ -209,7 +209,7 @@ impl FuzzProfile {
         ];
         for (name, (least, most), (low, high)) in ranges {
             if least > most {
-                return Err(format!("{name}: {least} is more than {most}; write [least, most]"));
+                return Err(format!("{name}: {least} is greater than {most}; use [min, max]"));
             }
             if least < low || most > high {
                 return Err(format!("{name}: [{least}, {most}] is not within [{low}, {high}]"));
@@ -217,7 +217,7 @@ impl FuzzProfile {
         }
         if self.replicas.0 > self.stores.1 {
             return Err(format!(
-                "replicas: {} need as many stores, and there are {} at most",
+                "replicas: {} replicas need as many stores, but the maximum is {}",
                 self.replicas.0, self.stores.1
             ));
         }
@@ -281,10 +281,10 @@ mod tests {
     #[test]
     fn a_wrong_field_is_refused_with_its_path_and_the_reason() {
         for (text, said) in [
-            ("stores = '3'", "stores: expected a whole number or [least, most] (line 1)"),
+            ("stores = '3'", "stores: expected an integer or [min, max] (line 1)"),
             ("stores = [3]", "stores"),
             ("stroes = [3, 4]", "stroes: unknown field"),
-            ("stores = [5, 3]", "stores: 5 is more than 3"),
+            ("stores = [5, 3]", "stores: 5 is greater than 3"),
             ("stores = [0, 3]", "stores: [0, 3] is not within [1, 100]"),
             ("replicas = [4, 4]", "replicas: there is no odd number"),
             ("faults = [\"quake\"]", "faults: there is no nemesis \"quake\""),

@@ -144,7 +144,7 @@ impl Steps {
         let _ = std::fs::remove_dir_all(&folder);
         std::fs::create_dir_all(&folder)
             .map(|()| folder.clone())
-            .map_err(|error| CampaignError::File("make", folder.clone(), error))
+            .map_err(|error| CampaignError::File("create", folder.clone(), error))
     }
 
     fn step(&mut self, step: &Step<'_>) -> Result<Option<NightRow>, CampaignError> {
@@ -237,7 +237,7 @@ impl Steps {
         };
         if !says(checked, judgement.verdict()) {
             let said = last_output_line(&said);
-            let refuted = format!("check does not say the same as the run: {said}");
+            let refuted = format!("check disagrees with the run's verdict: {said}");
             return Ok(Some((checked, Some(refuted))));
         }
         if !has_proof {
@@ -251,7 +251,7 @@ impl Steps {
         // Some keys may be without a proof.
         let holds = says(verified, RunVerdict::Valid) || says(verified, RunVerdict::Unknown);
         let refuted = (!holds)
-            .then(|| format!("verify refuses the verdict's proof: {}", last_output_line(&said)));
+            .then(|| format!("verify rejects the verdict's proof: {}", last_output_line(&said)));
         Ok(Some((checked, refuted)))
     }
 

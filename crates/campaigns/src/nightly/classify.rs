@@ -62,7 +62,7 @@ pub fn run_outcome(
     }
     if ended.took_too_long {
         outcome = outcome.max(RunOutcome::Unknown);
-        reasons.push(format!("it did not end by itself within {:.0} s", ended.took.as_secs_f64()));
+        reasons.push(format!("the run timed out after {:.0} s", ended.took.as_secs_f64()));
     }
     (outcome, reasons)
 }

@@ -84,7 +84,7 @@ impl FailingPlans {
             std::fs::create_dir_all(&self.path)?;
             plain_file::write(&kept, &plain_file::read(plan, PLAN_BYTES_MAX)?)
         };
-        copy().map_err(|error| CampaignError::File("keep a plan as", kept.clone(), error))
+        copy().map_err(|error| CampaignError::File("save a plan as", kept.clone(), error))
     }
 }
 

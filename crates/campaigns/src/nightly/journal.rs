@@ -111,23 +111,23 @@ impl NightJournal {
         let malformed = |line: usize, reason: &str| {
             let place = path.display();
             CampaignError::Malformed(format!(
-                "{place} line {line}: {reason}; --fresh begins another night"
+                "{place} line {line}: {reason}; pass --fresh to start a new nightly run"
             ))
         };
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
         let mut lines = (1..).zip(text[..whole].lines());
-        let (_, first) = lines.next().ok_or_else(|| malformed(1, "there is no header"))?;
+        let (_, first) = lines.next().ok_or_else(|| malformed(1, "the header is missing"))?;
         let header: NightHeader =
             serde_json::from_str(first).map_err(|error| malformed(1, &error.to_string()))?;
         if header.format != FORMAT || header.version != VERSION {
-            return Err(malformed(1, "this is no night of this version"));
+            return Err(malformed(1, "not a nightly journal of this version"));
         }
         let mut options = OpenOptions::new();
         let mut file = plain_file::open_with(path, options.read(true).write(is_continued))
             .map_err(|error| cannot_write(path, error))?;
         if whole < text.len() {
             terminal::note(format_args!(
-                "{}: the last line was torn by a crash; it is left out",
+                "{}: ignoring the last line, which a crash truncated",
                 path.display()
             ));
             if is_continued {

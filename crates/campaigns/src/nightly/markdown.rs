@@ -7,6 +7,7 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     summary::{Summary, Trend, distrust},
 };
+use crate::plural::counted;
 use std::fmt::Write as _;
 use terminal::escaped;
 
@@ -15,7 +16,8 @@ const LISTED_MAX: usize = 20;
 
 /// Returns the file's contents.
 pub fn text(summary: &Summary) -> String {
-    let mut text = format!("# Night of {}: {}\n\n", inline(&summary.began), headline(summary));
+    let mut text =
+        format!("# Nightly run of {}: {}\n\n", inline(&summary.began), headline(summary));
     let shard =
         if summary.shard.is_whole() { String::new() } else { format!(", shard {}", summary.shard) };
     let _ = writeln!(text, "Seed {}{shard}. {}\n", summary.seed, tally(summary));
@@ -38,7 +40,7 @@ fn headline(summary: &Summary) -> String {
             format!("{}{ran}", summary.outcome)
         }
         None => {
-            format!("{} so far (interrupted; the same command goes on with it)", summary.outcome)
+            format!("{} so far (interrupted; rerun the same command to resume)", summary.outcome)
         }
     }
 }
@@ -59,8 +61,8 @@ pub fn tally(summary: &Summary) -> String {
         faults => format!(" Confirmed faults: {faults}."),
     };
     format!(
-        "{} runs: {}{left}.{}{faults}",
-        summary.rows.len(),
+        "{}: {}{left}.{}{faults}",
+        counted(summary.rows.len(), "run"),
         parts.join(", "),
         under_test(summary)
     )
@@ -89,11 +91,11 @@ fn failures(summary: &Summary, text: &mut String) {
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
         }
-        let _ = writeln!(text, "\nIt is repeated by\n\n    {}\n", escaped(&row.command));
+        let _ = writeln!(text, "\nTo reproduce:\n\n    {}\n", escaped(&row.command));
         if let Some(archive) = &row.archive {
             let _ = writeln!(
                 text,
-                "and looked into with {}: unpacked, `jepsen-tikv check`, `report` and `replay` take its folder.\n",
+                "To investigate, unpack {} and pass its directory to `jepsen-tikv check`, `report` or `replay`.\n",
                 code(archive)
             );
         }
@@ -104,7 +106,9 @@ fn known_issues(issues: &[TimesShown], text: &mut String) {
     if issues.is_empty() {
         return;
     }
-    text.push_str("## Known issues, over all nights\n\n| issue | shown | last | command |\n");
+    text.push_str(
+        "## Known issues, across all nightly runs\n\n| issue | reproduced | last | command |\n",
+    );
     text.push_str("|---|---|---|---|\n");
     for TimesShown { name, command, runs, shown, last } in issues {
         let (name, last) = (inline(name), inline(last.as_deref().unwrap_or("never")));
@@ -143,22 +147,30 @@ fn gaps(summary: &Summary, text: &mut String) {
     };
     let Summary { not_run, impossible, never_reached, interrupted, .. } = summary;
     let labels = |all: &[String]| all.iter().map(|it| inline(it)).collect();
-    list(format!("{} runs {}", not_run.len(), summary.why_not_run()), labels(not_run), ", ");
+    list(
+        format!("{} {}", counted(not_run.len(), "run"), summary.why_not_run()),
+        labels(not_run),
+        ", ",
+    );
     let why = impossible.iter().map(|it| inline(&format!("{}: {}", it.label, it.reason)));
-    list(format!("{} combinations cannot be run", impossible.len()), why.collect(), "; ");
+    list(
+        format!("{} cannot be run", counted(impossible.len(), "combination")),
+        why.collect(),
+        "; ",
+    );
     let missed = never_reached.iter().map(|it| it.description().to_owned()).collect();
-    list(format!("In no run of it {} situations came up", never_reached.len()), missed, "; ");
-    list("Cut short by an interruption".into(), labels(interrupted), ", ");
+    list(format!("{} never reached", counted(never_reached.len(), "situation")), missed, "; ");
+    list("Interrupted".into(), labels(interrupted), ", ");
     let tries = summary.rows.iter().filter(|row| row.kind == StepReason::SelfTest).count();
     if tries > 1 {
         gaps.push(format!(
-            "The self-test was run {tries} times; on each machine the last one counts."
+            "The self-test ran {tries} times; only the last result on each machine counts."
         ));
     }
     if gaps.is_empty() {
         return;
     }
-    text.push_str("## What this night does not say\n\n");
+    text.push_str("## Not covered by this nightly run\n\n");
     for gap in gaps {
         let _ = writeln!(text, "- {gap}");
     }
@@ -179,13 +191,13 @@ fn trend(nights: &[Trend], text: &mut String) {
     if nights.len() < 2 {
         return;
     }
-    text.push_str("## The last nights\n\n| night | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) |\n");
+    text.push_str("## Recent nightly runs\n\n| started | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) |\n");
     text.push_str("|---|---|---:|---:|---:|---:|\n");
     for Trend { began, outcome, runs, ok_per_second, longest_gap_ms, check_ms } in nights {
         let measured = figures([*ok_per_second, *longest_gap_ms, *check_ms]);
         let _ = writeln!(text, "| {} | {outcome} | {runs} | {measured} |", inline(began));
     }
-    text.push_str("\nMedians, and of the gaps the longest, over other runs each night: a trend, not a benchmark.\n");
+    text.push_str("\nEach nightly run tests different plans, so these figures show a trend and are not a benchmark.\n");
 }
 
 /// Formats a path as code, without characters that would end the code.
@@ -239,11 +251,13 @@ mod tests {
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
         assert!(text.contains(": invalid: 2 of 3 cells ran\n"), "{text}");
-        assert!(text.contains("3 runs: 2 valid, 0 unknown, 1 invalid, 0 crash; 1 had no room"));
+        assert!(text.contains("3 runs: 2 valid, 0 unknown, 1 invalid, 0 crash; 1 did not fit"));
         assert!(text.contains(" Under test for 30 of 38 s (80 %)."), "{text}");
         assert!(text.contains("\n    jepsen-tikv test --name bad\n"), "{text}");
         assert!(text.contains("`failing/bad.zip`") && text.contains("later"), "{text}");
-        assert!(!text.contains("nothing is called valid") && !text.contains("The last nights"));
+        assert!(
+            !text.contains("no run is reported as valid") && !text.contains("Recent nightly runs")
+        );
         let cells = |line: &str| line.replace("\\|", "").matches('|').count();
         let rows: Vec<&str> = text.lines().filter(|line| line.starts_with('|')).collect();
         assert!(rows.iter().all(|line| cells(line) == cells(rows[0])), "{text}");
@@ -257,7 +271,7 @@ mod tests {
         night.not_run.push("the-last".into());
         let text = text(&night);
         let folded =
-            "- <details><summary>21 runs had no room in the budget</summary>\n\n  cell-0., ";
+            "- <details><summary>21 runs did not fit in the budget</summary>\n\n  cell-0., ";
         assert!(text.contains(folded), "{text}");
         assert!(text.contains(", the-last\n\n  </details>\n"), "{text}");
     }

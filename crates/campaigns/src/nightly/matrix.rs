@@ -261,7 +261,7 @@ fn finished(
 /// Splits a value as a shell does.
 pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
     shlex::split(value)
-        .ok_or_else(|| CampaignError::Settings(format!("a quote is open in {value:?}")))
+        .ok_or_else(|| CampaignError::Settings(format!("unclosed quote in {value:?}")))
 }
 
 /// Returns the flags for what a plan may not choose: a target's programs and hosts, which come from
@@ -314,7 +314,7 @@ fn refuse_lonely_values(settings: &NightSettings, matrix: &Matrix) -> Result<(),
         let about = |label: &str| label.split('.').nth(axis) == Some(&part);
         let reason = matrix.impossible.iter().find(|(label, _)| about(label));
         return Err(CampaignError::Settings(format!(
-            "the {flag} {:?} of the settings cannot be run: {}",
+            "the {flag} {:?} in the settings cannot be run: {}",
             values[lonely],
             reason.map_or("no combination is left", |(_, sentence)| sentence.as_str())
         )));

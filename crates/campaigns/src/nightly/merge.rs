@@ -21,6 +21,7 @@ use crate::{
     CampaignError, CommandEnd, ExitCodes,
     coverage::CoverageMap,
     merged_shards,
+    plural::counted,
     seed_shards::{self, SeedRecord},
 };
 use histories::Shard;
@@ -66,7 +67,7 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
         match NightJournal::read(&folder.join(JOURNAL)) {
             Ok(journal) => shards.push(ShardNight { folder, journal }),
             Err(_) if has_seeds => {}
-            Err(failure) => terminal::note(format_args!("left out: {failure}")),
+            Err(failure) => terminal::note(format_args!("skipped: {failure}")),
         }
     }
     shards.sort_by_key(|shard| shard.journal.header.shard);
@@ -75,7 +76,7 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
     };
     if !of_seeds.is_empty() {
         return Err(CampaignError::OtherCampaign(
-            "these folders hold shards of a night and of fuzz or simulate: merge each kind by itself".into(),
+            "these directories mix shards of nightly with shards of fuzz or simulate: merge each kind separately".into(),
         ));
     }
     refuse_other_nights(&shards)?;
@@ -131,12 +132,12 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), CampaignError> {
         });
         if shared[0] != shared[1] {
             return Err(CampaignError::OtherCampaign(format!(
-                "{one} and {other} are no shards of one night: version, seed, settings and N of --shard I/N must be the same"
+                "{one} and {other} are not shards of the same nightly run: version, seed, settings and N of --shard I/N must match"
             )));
         }
         if a.shard == b.shard {
             return Err(CampaignError::OtherCampaign(format!(
-                "{one} and {other} are both shard {} of the night: name one of them",
+                "{one} and {other} are both shard {} of the nightly run: pass only one of them",
                 a.shard
             )));
         }
@@ -169,7 +170,7 @@ fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: &FailingPlans) 
     };
     match copy() {
         Ok(()) => row.archive = Some(format!("failing/{}", name.to_string_lossy())),
-        Err(error) => terminal::note(format_args!("{} is not copied: {error}", archive.display())),
+        Err(error) => terminal::note(format_args!("cannot copy {}: {error}", archive.display())),
     }
 }
 
@@ -210,10 +211,10 @@ fn lacking(shards: &[&NightJournal]) -> Vec<NightRow> {
     let Some(header) = shards.first().map(|journal| &journal.header) else { return Vec::new() };
     let row = |shard: Shard| {
         let reason = match shards.iter().find(|journal| journal.header.shard == shard) {
-            None => format!("shard {shard} is missing, so nobody knows what its runs would say"),
+            None => format!("shard {shard} is missing, so its results are unknown"),
             Some(journal) if journal.over.is_none() => format!(
-                "shard {shard} did not end: {} of its steps count, and nobody knows of the others",
-                journal.rows.len()
+                "shard {shard} did not finish: {} completed, the other results are unknown",
+                counted(journal.rows.len(), "step")
             ),
             Some(_) => return None,
         };
@@ -287,7 +288,11 @@ mod tests {
             CommandEnd::Judged(RunVerdict::Invalid),
             "what was found counts, though the shard did not end"
         );
-        assert!(last.reason().starts_with("shard 3/3 did not end: 2 of"), "{}", last.reason());
+        assert!(
+            last.reason().starts_with("shard 3/3 did not finish: 2 steps"),
+            "{}",
+            last.reason()
+        );
 
         std::fs::remove_file(folder.path().join("2-3")).expect("removed");
         let two = shard(folder.path(), "2/3", true, &[escaped]);

@@ -33,6 +33,7 @@ pub use settings::{NightSettings, Span};
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     attempts::{children::Children, held::HeldCluster},
+    plural::counted,
 };
 use carry_out::Steps;
 use failing_plans::FailingPlans;
@@ -124,7 +125,7 @@ fn begin(
         let (path, journal) = nights.begin(header)?;
         let part =
             if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
-        terminal::result(format_args!("seed {seed}{part}, night {}", shown(&path)));
+        terminal::result(format_args!("seed {seed}{part}, nightly run {}", shown(&path)));
         return Ok((path, journal));
     };
     let header = &journal.header;
@@ -141,20 +142,20 @@ fn begin(
     let other = other || args.shard != header.shard;
     if other || args.seed.is_some_and(|it| it != header.seed) {
         return Err(CampaignError::OtherCampaign(format!(
-            "the night that began at {} in {} was interrupted, and had other settings: go on with it by the same \
-             flags as then, or begin another with --fresh",
+            "the nightly run that started at {} in {} was interrupted and had different settings: \
+             resume it with its original flags, or pass --fresh to start a new one",
             header.began,
             shown(&path)
         )));
     }
-    let done = journal.rows.len();
+    let done = counted(journal.rows.len(), "run");
     terminal::result(format_args!(
-        "seed {}, night {}: it goes on after an interruption, {done} runs are done",
+        "seed {}, nightly run {}: resuming after an interruption, {done} done",
         header.seed,
         shown(&path)
     ));
     for label in &journal.interrupted {
-        terminal::note(format_args!("{label} was cut short, and is run anew"));
+        terminal::note(format_args!("{label} was interrupted and will run again"));
     }
     Ok((path, journal))
 }

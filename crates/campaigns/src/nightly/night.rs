@@ -84,7 +84,7 @@ impl Night {
                 break;
             }
             if is_again {
-                self.progress.line("the self-test is tried once more, with another seed");
+                self.progress.line("retrying the self-test with another seed");
             }
             let seed = self.journal.header.seed.wrapping_add(number as u64 - 1);
             self.begins(&label)?;
@@ -98,7 +98,7 @@ impl Night {
         for failing in self.steps.failing.all() {
             let label = again_label(&failing);
             if !self.journal.header.shard.has_name(failing.name.as_bytes()) {
-                self.progress.line(&format!("{label} is left to another shard of the night"));
+                self.progress.line(&format!("{label} belongs to another shard"));
                 continue;
             }
             // A plan that failed first in this very night is not an earlier failure.
@@ -110,7 +110,7 @@ impl Night {
             let plan = match Plan::read(&failing.path) {
                 Ok(plan) => plan,
                 Err(failure) => {
-                    self.progress.line(&format!("{label} is left out: {failure}"));
+                    self.progress.line(&format!("{label} is skipped: {failure}"));
                     self.not_run.push(label);
                     continue;
                 }
@@ -118,7 +118,7 @@ impl Night {
             let settings = &self.journal.header.settings;
             let Some(named) = matrix::named_words(settings, &plan.config, self.read_flags) else {
                 self.progress.line(&format!(
-                    "{label} is left out: its kind of target ({}) or its client's program is not in this night's settings",
+                    "{label} is skipped: its target kind ({}) or client program is not in the nightly settings",
                     plan.config.target.name()
                 ));
                 self.not_run.push(label);
@@ -258,7 +258,7 @@ impl Night {
             let said =
                 interrupt::progress_summary(summary.rows.len() as u64, None, "runs", &outcomes);
             return Err(CampaignError::Interrupted(format!(
-                "{said}; the same command goes on with this night"
+                "{said}; rerun the same command to resume"
             )));
         }
         Ok(summary.end(codes))
@@ -274,7 +274,7 @@ pub fn publish(summary: &Summary, night: &Path, annotate: bool) -> Result<(), Ca
     if annotate {
         annotations::lines(summary).iter().for_each(terminal::result);
     }
-    terminal::result(format_args!("night: {}", shown(night)));
+    terminal::result(format_args!("nightly run: {}", shown(night)));
     Ok(())
 }
 
@@ -286,8 +286,8 @@ fn under_way(label: &str, (ran, all): (usize, usize)) -> String {
 /// Returns the sentence about a budget that the steps before the matrix used up.
 fn no_cell_ran(budget_ms: u64, needed_ms: u64) -> String {
     format!(
-        "no cell of the matrix is run: a budget of {} s has no room for one after the self-test and \
-         earlier failures; --budget {}s has",
+        "no matrix cell will run: the self-test and earlier failures use up the budget of {} s; \
+         pass --budget {}s or more",
         budget_ms / 1000,
         needed_ms.div_ceil(1000)
     )
@@ -298,7 +298,7 @@ fn believed(mut row: NightRow, is_trusted: bool) -> NightRow {
     if !is_trusted && row.kind != StepReason::SelfTest && row.outcome == RunOutcome::Valid {
         row.outcome = RunOutcome::Unknown;
         row.reasons.push(
-            "it was judged valid, but the self-test did not pass tonight: the tester might have missed anything".into(),
+            "no violation was found, but the self-test did not pass, so the result cannot be trusted".into(),
         );
     }
     row
@@ -316,7 +316,7 @@ mod tests {
     #[test]
     fn a_budget_that_is_too_small_is_said_with_one_that_is_not() {
         let sentence = no_cell_ran(60_000, 95_001);
-        assert!(sentence.contains("a budget of 60 s") && sentence.contains("--budget 96s"));
+        assert!(sentence.contains("the budget of 60 s") && sentence.contains("--budget 96s"));
     }
 
     #[test]

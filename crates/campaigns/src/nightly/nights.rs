@@ -41,7 +41,7 @@ impl Nights {
         match lock.try_lock() {
             Ok(()) => Ok(Self { path, _lock: lock }),
             Err(TryLockError::WouldBlock) => Err(CampaignError::InUse(format!(
-                "another night is under way in {}: wait for its end, or choose another --out",
+                "another nightly run is in progress in {}: wait for it to finish, or choose another --out",
                 path.display()
             ))),
             Err(TryLockError::Error(error)) => Err(cannot(error)),
@@ -102,7 +102,7 @@ impl Nights {
     pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), CampaignError> {
         let name = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string();
         let night = self.path.join(&name);
-        let cannot = |error: std::io::Error| CampaignError::File("make", night.clone(), error);
+        let cannot = |error: std::io::Error| CampaignError::File("create", night.clone(), error);
         std::fs::create_dir_all(&night).map_err(cannot)?;
         // Linked under another name first, so that `latest` is a whole link at every moment.
         let fresh = self.path.join(".latest");
@@ -128,7 +128,7 @@ mod tests {
             nights.begin(NightHeader::now(7, NightSettings::default())).expect("begun");
         drop(journal);
         let refused = Nights::open(directory.path()).expect_err("held");
-        assert!(refused.to_string().contains("another night"), "{refused}");
+        assert!(refused.to_string().contains("another nightly run"), "{refused}");
         drop(nights);
 
         let nights = Nights::open(directory.path()).expect("opened");

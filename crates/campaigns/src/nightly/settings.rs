@@ -33,7 +33,7 @@ pub struct Span {
 
 /// A duration as a file has it.
 #[derive(Deserialize)]
-#[serde(untagged, expecting = "a time is a number of seconds, or text such as \"10m\"")]
+#[serde(untagged, expecting = "expected a number of seconds, or a duration such as \"10m\"")]
 enum WrittenSpan {
     Seconds(f64),
     Text(String),
@@ -167,7 +167,7 @@ impl NightSettings {
             None if can_sweep && !has_matrix => settings.sweep = Some(true),
             Some(true) if has_matrix || !can_sweep => {
                 return Err(CampaignError::Settings(format!(
-                    "{}: sweep = true takes only the targets {}, and none of {}",
+                    "{}: sweep = true supports only the targets {}, and none of the keys {}",
                     path.display(),
                     SWEPT.join(" and "),
                     MATRIX_KEYS.join(", ")
@@ -192,7 +192,7 @@ impl NightSettings {
     pub fn check(&self) -> Result<(), CampaignError> {
         if self.budget.ms == 0 || self.time.ms == 0 {
             return Err(CampaignError::Settings(
-                "budget and time of a night must be longer than nothing".into(),
+                "budget and time must be greater than zero".into(),
             ));
         }
         if self.must_reach.iter().flatten().any(|it| *it == Sometimes::Other) {
@@ -204,7 +204,7 @@ impl NightSettings {
         }
         match self.axes().iter().find(|(_, values)| values.is_empty()) {
             Some((axis, _)) => Err(CampaignError::Settings(format!(
-                "the settings leave no {axis}: name one at least, or leave the line out for the default"
+                "the settings list no {axis}: add at least one, or omit the line to use the default"
             ))),
             None => Ok(()),
         }
@@ -285,7 +285,7 @@ mod tests {
     fn a_slip_is_named_with_its_line() {
         for (text, named) in [
             ("\nbudgets = \"10m\"", "line 2: unknown field `budgets`"),
-            ("budget = \"soon\"", "line 1: give seconds"),
+            ("budget = \"soon\"", "line 1: expected seconds"),
             ("self-test = \"none\"", "line 1"),
         ] {
             let refused = read(text).expect_err("refused");

@@ -31,7 +31,10 @@ pub fn missed(journal: &NightJournal, matrix: &Matrix) -> Vec<NightRow> {
     due.retain(|situation| runs().all(|row| !row.reached.contains(situation)));
     let row = |situation: Sometimes| {
         let command = format!("jepsen-tikv nightly --seed {} …", header.seed);
-        let reason = format!("in no run {}: test more, or set must-reach", situation.description());
+        let reason = format!(
+            "no run reached this situation ({}): test more, or set must-reach",
+            situation.description()
+        );
         NightRow::new(situation.name().into(), StepReason::Situation, command, vec![reason])
     };
     due.into_iter().map(row).collect()

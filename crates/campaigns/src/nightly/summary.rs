@@ -189,7 +189,7 @@ impl Summary {
     /// Returns the reason why some runs were not begun.
     pub fn why_not_run(&self) -> &'static str {
         let lacks_shards = self.rows.iter().any(|row| row.kind == StepReason::Shard);
-        if lacks_shards { "were not begun" } else { "had no room in the budget" }
+        if lacks_shards { "did not start" } else { "did not fit in the budget" }
     }
 
     fn in_short(&self) -> Trend {
@@ -229,8 +229,8 @@ pub fn distrust(summary: &Summary) -> Option<&'static str> {
     let was_run = summary.rows.iter().any(|row| row.kind == StepReason::SelfTest);
     match (summary.trusted, was_run) {
         (true, _) => None,
-        (false, true) => Some("the self-test did not pass tonight, so nothing is called valid"),
-        (false, false) => Some("the self-test did not end tonight, so nothing is called valid"),
+        (false, true) => Some("the self-test did not pass, so no run is reported as valid"),
+        (false, false) => Some("the self-test did not finish, so no run is reported as valid"),
     }
 }
 

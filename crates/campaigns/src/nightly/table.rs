@@ -25,7 +25,7 @@ pub fn lines(summary: &Summary) -> Vec<String> {
     lines.extend(summary::distrust(summary).map(str::to_owned));
     if !summary.never_reached.is_empty() {
         let names: Vec<&str> = summary.never_reached.iter().map(|it| it.name()).collect();
-        lines.push(format!("never reached tonight: {}", names.join(", ")));
+        lines.push(format!("never reached: {}", names.join(", ")));
     }
     lines.push(markdown::tally(summary));
     let ran = summary.cells_ran().map_or_else(String::new, |ran| format!(": {ran}"));

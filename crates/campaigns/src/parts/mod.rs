@@ -60,19 +60,17 @@ const PART_MIN_MS: u64 = 5_000;
 pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
     if part_ms < PART_MIN_MS || part_ms > config.time_ms {
         return Err(CampaignError::Settings(format!(
-            "--rotate-keys takes from 5 seconds to the whole --time, e.g. 5m: this is {} ms of {} ms",
+            "--rotate-keys must be between 5 seconds and --time, e.g. 5m: got {} ms with a --time of {} ms",
             part_ms, config.time_ms
         )));
     }
     if config.cluster.regions > 1 {
         return Err(CampaignError::Settings(
-            "--rotate-keys takes new keys each time, whose regions nobody merges: leave --regions out".into(),
+            "--rotate-keys uses new keys for each part, and their regions are never merged: omit --regions".into(),
         ));
     }
     if config.target == TargetConfig::Simulated {
-        return Err(CampaignError::Settings(
-            "--rotate-keys is about real processes: leave it out".into(),
-        ));
+        return Err(CampaignError::Settings("--rotate-keys needs real processes: omit it".into()));
     }
     if config.workload.prefix.is_empty() {
         config.workload.prefix = PREFIX.into();

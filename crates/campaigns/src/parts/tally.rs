@@ -85,7 +85,7 @@ impl Part {
     pub fn describe(&self) -> String {
         let memory = self.memory_mib.map_or_else(|| "unknown".into(), |mib| format!("{mib} MiB"));
         format!(
-            "part {}: {}, {} operations in {:.0} s, longest gap {} ms, judged in {:.1} s, memory {memory} {}",
+            "part {}: {}, {} operations in {:.0} s, longest gap {} ms, checked in {:.1} s, memory {memory} {}",
             self.number,
             self.validity,
             self.operations,

@@ -156,7 +156,7 @@ impl Runner {
     pub fn run(&self, attempt: &TaskRun) -> Result<Option<Judged>, CampaignError> {
         let dir = self.dir.join(&attempt.label);
         std::fs::create_dir_all(&dir)
-            .map_err(|error| CampaignError::File("make", dir.clone(), error))?;
+            .map_err(|error| CampaignError::File("create", dir.clone(), error))?;
         // The link of an earlier self-test must not be taken for this one's.
         let _ = std::fs::remove_file(dir.join("latest"));
         let output = dir.join("output.txt");

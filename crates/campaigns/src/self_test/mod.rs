@@ -14,7 +14,7 @@ mod least;
 mod table;
 pub mod trials;
 
-use crate::{CampaignError, CommandEnd};
+use crate::{CampaignError, CommandEnd, plural::counted};
 use attempt::{Judged, JudgedTask, Runner, TaskRun};
 use checker::Validity;
 use cluster::defects::Defect;
@@ -130,7 +130,7 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     let interrupt = listener.interrupt();
     let dir = options.runs_dir.join("self-test");
     let runner = Runner::new(dir, options.target.clone(), interrupt.clone())?;
-    terminal::result(format_args!("seed {seed}, {} tasks", tasks.len()));
+    terminal::result(format_args!("seed {seed}, {}", counted(tasks.len(), "task")));
     let rows = side_by_side(&tasks, options.jobs, |task| task.carry_out(&runner, seed))?;
     table::print(&rows);
     if interrupt.urgency() != Urgency::None {

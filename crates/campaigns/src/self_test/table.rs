@@ -8,7 +8,7 @@ use super::{
     attempt::{Judged, TaskRun},
     trials::TrialPlan,
 };
-use crate::CampaignError;
+use crate::{CampaignError, plural::counted};
 use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
     write_whole,
@@ -65,7 +65,11 @@ impl TaskRow {
     /// Returns the line that is printed while other tasks still run.
     pub fn in_short(&self) -> String {
         let (what, outcome) = (&self.what, self.outcome.name());
-        format!("{what}: {outcome} after {:.0} s ({} tries)", self.seconds, self.tries)
+        format!(
+            "{what}: {outcome} after {:.0} s ({})",
+            self.seconds,
+            counted(self.tries, "attempt")
+        )
     }
 
     fn cells(&self) -> [String; 5] {

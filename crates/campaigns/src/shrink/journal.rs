@@ -103,10 +103,10 @@ impl Head {
     /// what it is about.
     fn is_of(&self, plan_hash: &str, attempts_per_step: u32) -> Result<(), String> {
         if self.plan_hash != plan_hash {
-            return Err("is about another plan".into());
+            return Err("belongs to another plan".into());
         }
         if self.attempts_per_step != attempts_per_step {
-            return Err(format!("made {} attempts a step", self.attempts_per_step));
+            return Err(format!("was written with --attempts-per-step {}", self.attempts_per_step));
         }
         Ok(())
     }
@@ -139,7 +139,7 @@ impl ShrinkJournal {
         let (head, steps) = if let Some((head, steps, whole)) = read(path)? {
             head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
                 CampaignError::OtherCampaign(format!(
-                    "the journal {} {reason}: move its folder away to begin anew",
+                    "the journal {} {reason}: move its directory away to start over",
                     path.display()
                 ))
             })?;
@@ -222,15 +222,15 @@ fn read(path: &Path) -> Result<Option<Contents>, CampaignError> {
     let Some(head) = lines.next() else { return Ok(None) };
     let malformed = |reason: String| {
         CampaignError::Malformed(format!(
-            "{}: {reason}; move its folder away to begin anew",
+            "{}: {reason}; move its directory away to start over",
             path.display()
         ))
     };
-    let no_journal = |error| malformed(format!("this is no journal of a shrinking: {error}"));
+    let no_journal = |error| malformed(format!("not a shrink journal: {error}"));
     let kind: Kind = serde_json::from_str(head).map_err(no_journal)?;
     if kind.format != FORMAT || kind.version != VERSION {
         return Err(malformed(format!(
-            "this is {:?} version {}, and this program goes on with version {VERSION} of {FORMAT:?} only",
+            "this is {:?} version {}, but this program can only resume version {VERSION} of {FORMAT:?}",
             kind.format, kind.version
         )));
     }
@@ -291,7 +291,7 @@ mod tests {
         assert!(other.to_string().contains("another plan"), "{other}");
         let other =
             ShrinkJournal::open(&path, "aa", 4, || panic!("it is there")).expect_err("refused");
-        assert!(other.to_string().contains("3 attempts a step"), "{other}");
+        assert!(other.to_string().contains("--attempts-per-step 3"), "{other}");
         for text in ["{}\n", "{\"format\":\"jepsen-tikv shrink journal\",\"version\":1}\n", "x\n"] {
             std::fs::write(&path, text).expect("written");
             assert!(matches!(open(&path).expect_err("refused"), CampaignError::Malformed(..)));

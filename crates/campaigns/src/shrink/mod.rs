@@ -13,7 +13,7 @@ mod plan_hash;
 mod trees;
 mod trial;
 
-use crate::{CampaignError, attempts::Attempts, bug_report, replay};
+use crate::{CampaignError, attempts::Attempts, bug_report, plural::counted, replay};
 use checker::Validity;
 use journal::ShrinkJournal;
 use judge::{Judging, RunVerdict, anomalies::Anomalies, counterexamples};
@@ -51,7 +51,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let plan = args.plan.clone().on(|config| surveyed(config.clone()))?;
     if plan.scenario.is_some() {
         return Err(CampaignError::Unsuited(
-            "a scenario is a script, there is nothing to take away from it".into(),
+            "a scenario is a fixed script and cannot be shrunk".into(),
         ));
     }
     consent::ask(&plan)?;
@@ -68,9 +68,9 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     })?;
     terminal::result(format_args!("shrinking {}", plan.describe()));
     terminal::result(format_args!(
-        "journal {}, {} steps so far",
+        "journal {}, {} so far",
         shown_path(&folder.join("journal.jsonl")),
-        journal.len()
+        counted(journal.len(), "step")
     ));
     let mut trial = Trial::new(&attempts, journal, runs_dir.clone(), args.time);
     let file = folder.join("smallest-plan.json");
@@ -91,9 +91,9 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     } else {
         print_report(&smallest, &attempts, &args.runs_dir)?;
         terminal::result(if virtual_time {
-            "the smallest plan failed again, as it always will: its seed decides everything"
+            "the smallest plan failed again, and always will: the run is deterministic"
         } else {
-            "the smallest plan failed once more, in 1 of 1 run"
+            "the smallest plan failed again, in 1 of 1 run"
         });
         // The folder of the attempts is no longer needed.
         let _ = std::fs::remove_dir_all(&runs_dir);
@@ -109,18 +109,19 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
 /// Prints why there are no further steps. An error means that the smallest plan is not reported in
 /// full.
 fn print_end(stop_reason: Option<Stop>, steps: u64, file: &Path) -> Result<(), CampaignError> {
+    let steps = counted(steps, "step");
     let sentence = match stop_reason {
         Some(Stop::Failure(failure)) => return Err(failure),
         Some(Stop::Interrupted) => {
             return Err(CampaignError::Interrupted(format!(
-                "interrupted after {steps} steps; the smallest plan so far is {}; the same command goes on",
+                "interrupted after {steps}; the smallest plan so far is {}; rerun the same command to resume",
                 shown_path(file)
             )));
         }
         Some(Stop::TimeIsOver) => {
-            format!("the time is over after {steps} steps; the same command goes on")
+            format!("time limit reached after {steps}; rerun the same command to resume")
         }
-        None => format!("{steps} steps, nothing more can be left out"),
+        None => format!("{steps}, nothing more can be removed"),
     };
     terminal::result(sentence);
     Ok(())
@@ -135,7 +136,7 @@ fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
     let name = format!("{}-shrink", name.unwrap_or_default().display());
     let folder = run.with_file_name(name);
     std::fs::create_dir_all(&folder)
-        .map_err(|error| CampaignError::File("make", folder.clone(), error))?;
+        .map_err(|error| CampaignError::File("create", folder.clone(), error))?;
     Ok(folder)
 }
 
@@ -155,7 +156,7 @@ fn wanted(
     let most = if virtual_time { 1 } else { times };
     for number in 0..most {
         let attempt = attempts.make_apart(plan, runs_dir)?;
-        terminal::note(format_args!("the plan itself: {}", attempt.describe()));
+        terminal::note(format_args!("the original plan: {}", attempt.describe()));
         let shown = attempt.anomalies();
         attempt.discard();
         if !shown.classes.is_empty() {
@@ -166,14 +167,14 @@ fn wanted(
             let said = interrupt::progress_summary(
                 number,
                 times,
-                "tries of the plan, none of which failed",
+                "runs of the plan, none of which failed",
                 &[],
             );
             return Err(CampaignError::Interrupted(said));
         }
     }
     Err(CampaignError::NotReproduced(
-        "the plan did not fail, so there is nothing to shrink: give a run that failed, or more --attempts-per-step".into(),
+        "the plan did not fail, so there is nothing to shrink: pass a failed run, or raise --attempts-per-step".into(),
     ))
 }
 
@@ -204,7 +205,7 @@ fn smallest_that_fails_often(
             return Ok((best, stop_reason, Some(rated)));
         }
         terminal::note(format_args!(
-            "{}: {}: it was kept by luck, back to the plan before it",
+            "{}: {}: the failure does not reproduce reliably, reverting to the previous plan",
             best.describe(),
             rated.description.join(", ")
         ));
@@ -276,8 +277,8 @@ fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(),
     )?;
     if attempt.validity() != Validity::Invalid {
         return Err(CampaignError::NotReproduced(
-            "the smallest plan failed before and now does not: another version of this program found it, or the simulation \
-             is not deterministic, which is a bug".into(),
+            "the smallest plan no longer fails: either another version of this program found it, or \
+             the simulation is not deterministic, which is a bug".into(),
         ));
     }
     Ok(())

@@ -91,7 +91,7 @@ impl<'a> Trial<'a> {
         let kept = self.kept(candidate, &step);
         let came_of_it = match (&kept, step.failed) {
             (None, 0) => format!("did not fail in {}", runs(step.attempts)),
-            (None, failed) => format!("failed in {failed} of {}, too seldom", runs(step.attempts)),
+            (None, failed) => format!("failed in {failed} of {}, too rarely", runs(step.attempts)),
             (Some(_), failed) => format!("failed in {failed} of {}, kept", runs(step.attempts)),
         };
         terminal::note(format_args!("step {}: {}: {came_of_it}", step.number, step.description));
@@ -126,7 +126,7 @@ impl<'a> Trial<'a> {
             attempt.discard();
         }
         terminal::note(format_args!(
-            "the plan itself failed in {} of {}",
+            "the original plan failed in {} of {}",
             step.failed,
             runs(step.attempts)
         ));
@@ -214,7 +214,7 @@ impl<'a> Trial<'a> {
             && let Err(reason) = &attempt.judged
         {
             return Err(Stop::Failure(CampaignError::NotCarriedOut(format!(
-                "{NOT_CARRIED_OUT_MAX} attempts in a row could not be carried out, the last one at {}: {reason}",
+                "{NOT_CARRIED_OUT_MAX} consecutive attempts failed to run, the last one at {}: {reason}",
                 attempt.run.path().display()
             ))));
         }

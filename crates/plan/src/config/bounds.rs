@@ -11,8 +11,8 @@ use clap::ArgMatches;
 /// A week in milliseconds: no run lasts longer.
 pub const WEEK_MS: u64 = 7 * 24 * 3_600_000;
 const WEEK_S: u64 = WEEK_MS / 1000;
-const LONG: &str = "a run lasts a week at most";
-const CLIENTS: &str = "each client is a task with connections of its own";
+const LONG: &str = "a run lasts at most a week";
+const CLIENTS: &str = "each client is a task with its own connections";
 const MACHINE: &str = "they all run on one machine";
 const RECORDS: &str = "a load at full speed would take weeks";
 
@@ -20,14 +20,14 @@ const RECORDS: &str = "a load at full speed would take weeks";
 pub const BOUNDS: [(&str, u64, &str); 46] = [
     ("stores", 100, MACHINE),
     ("kv", 100, MACHINE),
-    ("pd", 7, "more of them only take longer to agree"),
+    ("pd", 7, "more PDs only slow down consensus"),
     ("replicas", 100, MACHINE),
-    ("regions", 1_000, "a few stores lead them all"),
+    ("regions", 1_000, "a few stores must lead them all"),
     ("region-max-keys", 1_000_000_000, "no region holds more keys"),
-    ("max-txn-length", 1_000, "a transaction is read by people in the end"),
+    ("max-txn-length", 1_000, "longer transactions are too hard to read in a report"),
     ("read-staleness-ms", WEEK_MS, LONG),
-    ("keys", 10_000_000, "the tester holds the name and the judgement of every key"),
-    ("value-bytes", 1 << 20, "TiKV is made for small values"),
+    ("keys", 10_000_000, "the tester keeps the name and verdict of every key in memory"),
+    ("value-bytes", 1 << 20, "TiKV is designed for small values"),
     ("concurrency", 10_000, CLIENTS),
     ("idle-clients", 10_000, CLIENTS),
     ("rate", 10_000_000, "no cluster serves more"),
@@ -39,12 +39,12 @@ pub const BOUNDS: [(&str, u64, &str); 46] = [
     ("history-segment", 1 << 20, "that is a TiB"),
     ("budget", 1_000_000_000_000, "a search would take years"),
     ("budget-bytes", 1 << 40, "that is a TiB of memory"),
-    ("counterexamples-max", 1_000_000, "nobody looks at more"),
+    ("counterexamples-max", 1_000_000, "more would be too many to read"),
     ("runs", 1_000_000_000, "they would take years"),
     ("times", 10_000, "they would take weeks"),
     ("parts", 1_000_000_000, "they would take years"),
     ("branches", 10_000, "they would take weeks"),
-    ("moments", 1_000, "nobody tells them apart"),
+    ("moments", 1_000, "more would be indistinguishable"),
     ("compare-guided", 1_000, "they would take weeks"),
     ("attempts-per-step", 1_000, "they would take weeks"),
     ("ops-back", 100, "it is a percentage"),
@@ -61,9 +61,9 @@ pub const BOUNDS: [(&str, u64, &str); 46] = [
     ("insertcount", 1_000_000_000, RECORDS),
     ("insertstart", 1_000_000_000, RECORDS),
     ("operationcount", 1_000_000_000_000, RECORDS),
-    ("fieldcount", 1_000, "a row is one value, and TiKV is made for small values"),
-    ("fieldlength", 1 << 20, "a row is one value, and TiKV is made for small values"),
-    ("maxscanlength", 1_000_000, "a scan is one answer"),
+    ("fieldcount", 1_000, "a row is one value, and TiKV is designed for small values"),
+    ("fieldlength", 1 << 20, "a row is one value, and TiKV is designed for small values"),
+    ("maxscanlength", 1_000_000, "a scan must fit in one response"),
 ];
 
 /// Returns the largest value of a flag or a property, or `None` if it has no bound.

@@ -68,7 +68,7 @@ impl From<DefectSpec> for String {
 fn no_store(text: &str, number: &str, range: &str, defect: Defect) -> PlanError {
     let name = defect.name();
     PlanError::Config(format!(
-        "--defect {text}: {number:?} is no store; write their numbers, {range}, as in {name}@1+3"
+        "--defect {text}: {number:?} is not a valid store; use store numbers, {range}, as in {name}@1+3"
     ))
 }
 
@@ -81,7 +81,7 @@ impl ClusterShape {
             }
             if spec.defect == Defect::LongLease && self.read != ReadMode::Lease {
                 return Err(PlanError::Config(
-                    "--defect long-lease does nothing without leases: add --read lease".into(),
+                    "--defect long-lease has no effect without leases: add --read lease".into(),
                 ));
             }
         }
@@ -105,7 +105,7 @@ pub fn of_name(name: &str) -> Result<Defect, PlanError> {
     Defect::from_name(name).ok_or_else(|| {
         let near = did_you_mean(name, &Defect::every().map(Defect::name).collect::<Vec<_>>());
         PlanError::Config(format!(
-            "there is no defect {name:?}{near}; `jepsen-tikv defects` lists them all"
+            "unknown defect {name:?}{near}; `jepsen-tikv defects` lists them all"
         ))
     })
 }

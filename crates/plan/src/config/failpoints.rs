@@ -45,9 +45,11 @@ impl FromStr for OwnFailpoint {
     fn from_str(text: &str) -> Result<Self, String> {
         let (name, actions) = text
             .split_once('=')
-            .ok_or("write NAME=ACTION, such as 'on_handle_apply=5%sleep(100)'")?;
+            .ok_or("expected NAME=ACTION, such as 'on_handle_apply=5%sleep(100)'")?;
         if !is_word(name) {
-            return Err(format!("{name:?} is not a name: use letters, digits, '_', '-' and ':'"));
+            return Err(format!(
+                "{name:?} is not a valid name: use letters, digits, '_', '-' and ':'"
+            ));
         }
         let actions = actions.split("->").map(str::parse).collect::<Result<_, _>>()?;
         Ok(Self { name: name.to_owned(), actions })

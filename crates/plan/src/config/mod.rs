@@ -45,24 +45,24 @@ const DATA_BYTES_MAX: u64 = 1 << 40;
 /// The largest number of PDs; etcd, in which real ones keep their state, advises no more.
 const PDS_MAX: u32 = 7;
 
-/// Everything that a user can choose about a run.
+/// The configuration of a run.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Config {
-    /// The test's name: the folder under the runs directory.
+    /// The test's name: its directory under the runs directory.
     pub name: String,
-    /// The seed of everything that is drawn by chance.
+    /// The seed for all random choices.
     pub seed: u64,
     /// The cluster under test.
     #[serde(default)]
     pub target: TargetConfig,
     /// The shape of the cluster.
     pub cluster: ClusterShape,
-    /// The work of the clients.
+    /// The client workload.
     pub workload: WorkloadConfig,
     /// The faults of the nemesis.
     pub nemesis: NemesisConfig,
-    /// The time for which clients and nemesis run side by side, milliseconds.
+    /// The duration for which clients and nemesis run, milliseconds.
     pub time_ms: u64,
 }
 
@@ -74,7 +74,7 @@ pub struct ClusterShape {
     pub stores: u32,
     /// The number of replicas of a region.
     pub replicas: u32,
-    /// The number of PDs, which are one: a group with a leader.
+    /// The number of PD members.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub pds: u32,
     /// The number of regions into which the workload's key range is split.
@@ -82,40 +82,38 @@ pub struct ClusterShape {
     /// The number of keys above which a region is split.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region_max_keys: Option<u64>,
-    /// Values may have a time to live; TiKV refuses it by default.
+    /// Allows values with a TTL, which TiKV rejects by default.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub enable_ttl: bool,
-    /// The version of TiKV's API that stores and clients speak.
+    /// The TiKV API version that stores and clients use.
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     pub api_version: ApiVersion,
     /// Timing: `fast` (elections 1-2 s) or `tikv` (TiKV's defaults, 10-20 s).
     pub profile: Profile,
     /// PD's port; 0 = choose a free one.
     pub pd_port: u16,
-    /// The first store's port, which the others follow; 0 = choose free ones.
+    /// The first store's port; the others use consecutive ports. 0 = choose free ones.
     pub store_port: u16,
-    /// The way in which processes reach each other.
+    /// How processes connect to each other.
     #[serde(default, skip_serializing_if = "NetworkMode::is_auto")]
     pub network: NetworkMode,
-    /// The disks of stores.
+    /// How disk faults are injected.
     #[serde(default, skip_serializing_if = "DiskMode::is_auto")]
     pub disk_faults: DiskMode,
-    /// True if the plan's faults fill disks that are in memory, set when the cluster is started.
+    /// True if the plan's faults fill in-memory disks, set when the cluster is started.
     #[serde(skip)]
     pub small_disks: bool,
     /// The control groups that the plan's faults need, set when the cluster is started.
     #[serde(skip)]
     pub groups: GroupsNeeded,
-    /// True if the plan's faults bend the wall clocks of real stores, set when the cluster is
+    /// True if the plan's faults skew the wall clocks of real stores, set when the cluster is
     /// started.
     #[serde(skip)]
     pub wall_clocks: bool,
-    /// The way in which a leader makes sure that it still leads before it answers a read:
-    /// `read-index` or `lease`.
+    /// How a leader confirms its leadership before it serves a read: `read-index` or `lease`.
     #[serde(default)]
     pub read: ReadMode,
-    /// The deliberate defects of the cluster: `NAME` or `NAME@STORE+STORE`, stores by their number
-    /// from 1.
+    /// The injected defects: `NAME` or `NAME@STORE+STORE`, with stores numbered from 1.
     #[schemars(with = "Vec<String>")]
     pub defects: Vec<DefectSpec>,
 }
@@ -135,63 +133,63 @@ fn is_one(number: &u32) -> bool {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Distribution {
-    /// Every key as likely as any other.
+    /// All keys are equally likely.
     Uniform,
     /// A few keys get most of the traffic (constant 0.99, as YCSB).
     Zipfian,
 }
 
-/// The client library that speaks to the target.
+/// The client library that connects to the target.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum ClientName {
-    /// The crate that users use, its writes sent once.
+    /// The tikv-client crate, with each write sent once.
     TikvClient,
     /// The crate as shipped, with its own retries, scans and batches.
     TikvClientStock,
-    /// Our own: one RPC an operation.
+    /// The built-in client: one RPC per operation.
     Direct,
-    /// A program of the user's, which speaks the line protocol.
+    /// An external program that implements the line protocol.
     #[value(skip)]
     Command,
 }
 
-/// The TiKV mode in which raw writes are made.
+/// The TiKV mode for raw writes.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum AtomicMode {
-    /// All writes in atomic mode, as CAS demands
+    /// All writes in atomic mode, as CAS requires
     On,
     /// No write in atomic mode; CAS is not possible
     #[default]
     Off,
-    /// CAS beside writes that are not in atomic mode: a misuse, which TiKV promises nothing for
+    /// CAS alongside non-atomic writes: a misuse for which TiKV guarantees nothing
     Mixed,
 }
 
-/// A lie of a proxy between the clients and the cluster.
+/// A misbehaviour injected by a proxy between the clients and the cluster.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Lie {
-    /// Acknowledges a put that no store gets
+    /// Acknowledges a put that no store receives
     ForgetWrite,
-    /// Reports that a write was refused, which took effect
+    /// Reports a write as rejected although it took effect
     DenyWrite,
-    /// Answers a read with the value that was replaced
+    /// Returns an overwritten value to a read
     StaleRead,
-    /// Sends a put once more after a later one
+    /// Resends a put after a later one
     RepeatWrite,
-    /// Gives two reads of different keys each other's answer
+    /// Swaps the responses of two reads of different keys
     SwapAnswers,
-    /// Loses an answer: no lie, but what a network may do; a good client survives it
+    /// Drops a response, as a network may; a correct client tolerates this
     LoseAnswer,
-    /// Holds an answer back for a second: no lie either
+    /// Delays a response by a second; a correct client tolerates this too
     DelayAnswer,
 }
 
@@ -201,13 +199,13 @@ impl Lie {
         [Self::ForgetWrite, Self::DenyWrite, Self::StaleRead, Self::RepeatWrite, Self::SwapAnswers];
 }
 
-/// The replicas of a region that answer the clients' reads.
+/// The replicas of a region that serve the clients' reads.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum ReplicaRead {
-    /// The leader alone
+    /// Only the leader
     #[default]
     Leader,
     /// The followers in turn; a follower asks the leader which index it must have applied
@@ -226,20 +224,20 @@ impl ReplicaRead {
     }
 }
 
-/// The way in which processes that the run starts reach each other.
+/// How the processes that the run starts connect to each other.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum NetworkMode {
-    /// Through a proxy if the plan has a fault of the network, otherwise directly
+    /// Through a proxy if the plan has a network fault, otherwise directly
     #[default]
     Auto,
-    /// Through a proxy of the tester's, which can cut and delay
+    /// Through the tester's proxy, which can partition and delay traffic
     Proxy,
-    /// Directly, and without faults of the network
+    /// Directly, without network faults
     Direct,
-    /// Each process in a network namespace of its own; needs root, `ip` and `nft`
+    /// Each process in its own network namespace; needs root, `ip` and `nft`
     Namespaces,
 }
 
@@ -268,14 +266,14 @@ pub struct GroupsNeeded {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum DiskMode {
-    /// A file system of the tester's (FUSE) if a fault of disks is named, otherwise none
+    /// The tester's FUSE file system if a disk fault is requested, otherwise none
     #[default]
     Auto,
-    /// A file system of the tester's, which can be slow, full or broken, and lose power
+    /// The tester's FUSE file system, which can be slow, full or faulty, and lose power
     Fuse,
-    /// The system's own, for either slow-disk (control groups) or disk-full (in memory); needs root
+    /// The host's file system, for either slow-disk (cgroups) or disk-full (in memory); needs root
     System,
-    /// The system's own, and no faults of disks
+    /// The host's file system, without disk faults
     Off,
 }
 
@@ -287,13 +285,13 @@ impl DiskMode {
     }
 }
 
-/// The work of the clients.
+/// The client workload.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct WorkloadConfig {
     /// The workload's name.
     pub name: WorkloadName,
-    /// The weight of each operation among all; absent = the workload's own weights. Only `register`
+    /// The relative weight of each operation; absent = the workload's defaults. Only `register`
     /// takes weights.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operations: Option<OperationWeights>,
@@ -305,25 +303,25 @@ pub struct WorkloadConfig {
     pub value_bytes: usize,
     /// The client library.
     pub client: ClientName,
-    /// The command of the client's program, if `client` is `command`. Run without a shell.
+    /// The client program's command line, if `client` is `command`. Run without a shell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_command: Option<String>,
-    /// The lie that a proxy tells the clients; `None` = there is no proxy.
+    /// The misbehaviour that a proxy injects; `None` = no proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lie: Option<Lie>,
     /// True in older plans for the client `tikv-client-stock`; never written.
     #[serde(default, skip_serializing)]
     pub client_retries: bool,
-    /// The mode in which writes are made.
+    /// The mode for raw writes.
     #[serde(default)]
     pub atomic: AtomicMode,
-    /// The replicas that answer reads.
+    /// The replicas that serve reads.
     #[serde(default, skip_serializing_if = "ReplicaRead::is_leader")]
     pub replica_read: ReplicaRead,
     /// The gRPC transport of the direct client.
     #[serde(default, skip_serializing_if = "Transport::is_unary")]
     pub transport: Transport,
-    /// The way in which transactions are made; only workloads of transactions take it.
+    /// Transaction settings; only for transactional workloads.
     #[serde(default, skip_serializing_if = "TransactionConfig::is_default")]
     pub transactions: TransactionConfig,
     /// The prefix of every key.
@@ -331,11 +329,11 @@ pub struct WorkloadConfig {
     pub prefix: String,
     /// The number of logical clients.
     pub concurrency: u32,
-    /// The number of clients that are mostly idle, with a connection and region cache of their own.
+    /// The number of mostly idle clients, each with its own connection and region cache.
     pub idle_clients: u32,
-    /// Operations a second over all clients; `None` = unlimited.
+    /// Operations per second across all clients; `None` = unlimited.
     pub rate: Option<u64>,
-    /// The time limit of one operation, milliseconds.
+    /// The timeout of one operation, milliseconds.
     pub op_timeout_ms: u64,
 }
 
@@ -356,7 +354,10 @@ pub struct NemesisConfig {
 impl WorkloadConfig {
     /// The lie of a proxy in words, for the end of a target's description.
     pub fn lie_shown(&self) -> String {
-        let lie = self.lie.as_ref().map(|lie| format!(", behind a proxy's {}", value_name(lie)));
+        let lie = self
+            .lie
+            .as_ref()
+            .map(|lie| format!(", behind a proxy that injects {}", value_name(lie)));
         lie.unwrap_or_default()
     }
 
@@ -380,7 +381,7 @@ impl ClusterShape {
     /// The read mode in words for a target's description; empty for the usual one.
     pub fn describe_reads(&self) -> &'static str {
         match self.read {
-            ReadMode::Lease => ", reads under a lease",
+            ReadMode::Lease => ", lease reads",
             ReadMode::ReadIndex => "",
         }
     }
@@ -389,7 +390,7 @@ impl ClusterShape {
     pub fn defects_shown(&self) -> String {
         match self.defects.as_slice() {
             [] => String::new(),
-            _ => format!(", wrong on purpose: {}", self.defects_joined(", ")),
+            _ => format!(", injected defects: {}", self.defects_joined(", ")),
         }
     }
 
@@ -404,14 +405,14 @@ impl ClusterShape {
         }
         if self.replicas > self.stores {
             return refuse(format!(
-                "--replicas {} is more than --stores {}: a store holds one replica of a region at most; \
+                "--replicas {} is more than --stores {}: a store holds at most one replica of a region; \
                  use more stores or fewer replicas",
                 self.replicas, self.stores
             ));
         }
         if self.pds == 0 || self.pds > PDS_MAX {
             return refuse(format!(
-                "--pd is {}: use 1, or 3 to 7 for PDs of which some may fail",
+                "--pd is {}: use 1, or 3 to 7 to tolerate PD failures",
                 self.pds
             ));
         }
@@ -454,14 +455,14 @@ impl Config {
         self.target.check_settings(self.cluster.stores)?;
         if !self.cluster.defects.is_empty() && !self.target.offers().defects {
             return Err(PlanError::Config(format!(
-                "--defect makes the embedded cluster wrong; --target {} cannot be made wrong: leave it out",
+                "--defect applies only to the embedded cluster, not to --target {}: omit it",
                 self.target.name()
             )));
         }
         let is_simulated = self.target == TargetConfig::Simulated;
         if self.cluster.pds > 1 && !self.target.is_started_here() && !is_simulated {
             return Err(PlanError::Config(format!(
-                "--pd {} is about processes that the run starts; --target {} has none: leave it out",
+                "--pd {} needs processes that the run starts; --target {} has none: omit it",
                 self.cluster.pds,
                 self.target.name()
             )));
@@ -497,7 +498,7 @@ impl Config {
         let is_taken = matches!(name, "latest" | "clusters");
         if name.is_empty() || name.starts_with('.') || is_taken || !name.chars().all(plain) {
             return Err(PlanError::Config(format!(
-                "--name {name:?} cannot be a folder's name: use letters, digits, '-', '_' and '.', not 'latest' or 'clusters'"
+                "--name {name:?} is not a valid directory name: use letters, digits, '-', '_' and '.', not 'latest' or 'clusters'"
             )));
         }
         Ok(())
@@ -532,7 +533,7 @@ impl Config {
         let refuse = |sentence: String| Err(PlanError::Config(sentence));
         if workload.prefix.len() > PREFIX_BYTES_MAX {
             return refuse(format!(
-                "--prefix has {} bytes: keys are for telling apart, so use up to {PREFIX_BYTES_MAX}",
+                "--prefix has {} bytes: use at most {PREFIX_BYTES_MAX}",
                 workload.prefix.len()
             ));
         }
@@ -541,7 +542,7 @@ impl Config {
         }
         if workload.keys.saturating_mul(workload.value_bytes as u64) > DATA_BYTES_MAX {
             return refuse(format!(
-                "--keys {} with --value-bytes {} are more than a TiB: use fewer keys or smaller values",
+                "--keys {} with --value-bytes {} exceeds a TiB: use fewer keys or smaller values",
                 workload.keys, workload.value_bytes
             ));
         }
@@ -550,12 +551,12 @@ impl Config {
         }
         if workload.idle_clients >= workload.concurrency {
             return refuse(format!(
-                "--idle-clients {} leaves no busy client among --concurrency {}: keep one at least",
+                "--idle-clients {} leaves no busy client among --concurrency {}: keep at least one",
                 workload.idle_clients, workload.concurrency
             ));
         }
         if workload.rate == Some(0) {
-            return refuse("--rate is 0: leave it out for an unlimited rate".into());
+            return refuse("--rate is 0: omit it for an unlimited rate".into());
         }
         if workload.op_timeout_ms == 0 {
             return refuse("--op-timeout is 0: every operation would time out".into());
@@ -567,19 +568,20 @@ impl Config {
         }
         if workload.has_ttl() && !self.cluster.has_ttl() {
             return refuse(
-                "--operations put-ttl needs --enable-ttl: TiKV refuses values with a time to live otherwise"
+                "--operations put-ttl needs --enable-ttl: TiKV rejects values with a TTL otherwise"
                     .into(),
             );
         }
         if workload.has_ttl() && matches!(self.target, TargetConfig::Attach(_)) {
             return refuse(
-                "--operations put-ttl needs one machine's clock, by which values end: --target attach may have several"
+                "--operations put-ttl needs a single clock to check expiry: --target attach may span several machines"
                     .into(),
             );
         }
         if workload.atomic == AtomicMode::Mixed && !workload.name.uses_cas() {
             return refuse(
-                "--atomic mixed is CAS beside plain writes: it needs --workload register".into(),
+                "--atomic mixed runs CAS alongside non-atomic writes: it needs --workload register"
+                    .into(),
             );
         }
         if workload.replica_read != ReplicaRead::Leader && workload.client != ClientName::Direct {
@@ -592,11 +594,13 @@ impl Config {
             return refuse("--replica-read former needs a raw workload, such as register".into());
         }
         if workload.atomic == AtomicMode::Mixed && workload.client == ClientName::Command {
-            return refuse("--atomic mixed is not part of the protocol of --client-command".into());
+            return refuse(
+                "--atomic mixed is not supported by the --client-command protocol".into(),
+            );
         }
         if (workload.client == ClientName::Command) == workload.client_words().is_empty() {
             return refuse(format!(
-                "--client-command {:?} is no command: write a program and its arguments",
+                "--client-command {:?} is not a valid command: pass a program and its arguments",
                 workload.client_command.as_deref().unwrap_or_default()
             ));
         }
@@ -612,7 +616,7 @@ impl Config {
             )));
         }
         if nemesis.pause_ms_max == 0 {
-            return Err(PlanError::Config("--pause-ms-max is 0: a pause needs some time".into()));
+            return Err(PlanError::Config("--pause-ms-max is 0: use 1 or more".into()));
         }
         Ok(())
     }

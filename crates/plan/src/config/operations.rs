@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
-/// An operation that can be drawn.
+/// An operation that the workload can generate.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
@@ -19,7 +19,7 @@ pub enum OperationName {
     Get,
     /// A write of one key.
     Put,
-    /// A write of one key that is gone a few seconds later (TTL).
+    /// A write of one key that expires a few seconds later (TTL).
     PutTtl,
     /// A compare-and-swap.
     Cas,
@@ -27,17 +27,17 @@ pub enum OperationName {
     Delete,
     /// A scan over all keys.
     Scan,
-    /// A read of some keys, each a read of its own.
+    /// A read of several keys, not atomic across keys.
     BatchGet,
-    /// A write of some keys, each a write of its own.
+    /// A write of several keys, not atomic across keys.
     BatchPut,
-    /// A delete of some keys, each a delete of its own.
+    /// A delete of several keys, not atomic across keys.
     BatchDelete,
-    /// A delete of all keys between two, each a delete of its own.
+    /// A delete of a key range, not atomic across keys.
     DeleteRange,
 }
 
-/// Weights of operations, of the sum of all.
+/// Relative weights of operations.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct OperationWeights(BTreeMap<OperationName, u32>);
@@ -169,14 +169,14 @@ impl OperationWeights {
         let drawn = self.0.iter().filter(|(_, weight)| **weight > 0).map(|(name, _)| *name);
         match drawn.into_iter().find(|name| !name.is_possible(atomic)) {
             Some(OperationName::Cas) => Err(PlanError::Config(
-                "--atomic off leaves no CAS: leave cas out of --operations, or use --atomic on".into(),
+                "--atomic off does not support CAS: remove cas from --operations, or use --atomic on".into(),
             )),
             Some(_) => Err(PlanError::Config(
-                "--operations delete-range needs --atomic off: TiKV has none in atomic mode".into(),
+                "--operations delete-range needs --atomic off: TiKV does not support it in atomic mode".into(),
             )),
             None if self.has_ttl() && self.has(OperationName::Cas) => Err(PlanError::Config(
-                "--operations put-ttl does not go with cas: TiKV compares a value, and may write after that value's \
-                 time is over; leave out one of them".into(),
+                "--operations put-ttl cannot be combined with cas: TiKV may compare a value and then \
+                 write after it has expired; remove one of them".into(),
             )),
             None => Ok(()),
         }
@@ -185,14 +185,14 @@ impl OperationWeights {
     fn check_by_itself(&self, workload: WorkloadName) -> Result<(), PlanError> {
         if !workload.spec().weighted_operations {
             return Err(PlanError::Config(
-                "--operations is about workload register: the others have operations of their own"
+                "--operations applies only to workload register: the others have fixed operations"
                     .into(),
             ));
         }
         if let Some((name, weight)) = self.0.iter().find(|(_, weight)| **weight > WEIGHT_MAX) {
             let name = name.name();
             return Err(PlanError::Config(format!(
-                "--operations {name}={weight} is too much: use weights up to {WEIGHT_MAX}"
+                "--operations {name}={weight} is too large: use weights up to {WEIGHT_MAX}"
             )));
         }
         let any = |names: &[OperationName]| names.iter().any(|name| self.has(*name));
@@ -225,9 +225,10 @@ pub fn parse_weight(text: &str) -> Result<(OperationName, u32), String> {
     let name = OperationName::ALL
         .into_iter()
         .find(|it| it.name() == name)
-        .ok_or_else(|| format!("there is no operation {name:?}; known are {}", known()))?;
-    let weight =
-        weight.parse().map_err(|_| format!("{weight:?} is no weight; write get=8,put=5"))?;
+        .ok_or_else(|| format!("unknown operation {name:?}; choose from {}", known()))?;
+    let weight = weight
+        .parse()
+        .map_err(|_| format!("{weight:?} is not a valid weight; use the form get=8,put=5"))?;
     Ok((name, weight))
 }
 
@@ -252,7 +253,7 @@ mod tests {
             assert!(refused.to_string().contains(named), "{refused}");
         }
         for (text, atomic, other, named) in [
-            ("get,cas", AtomicMode::Off, AtomicMode::Mixed, "leaves no CAS"),
+            ("get,cas", AtomicMode::Off, AtomicMode::Mixed, "does not support CAS"),
             ("get,put,delete-range", AtomicMode::Mixed, AtomicMode::Off, "needs --atomic off"),
         ] {
             let refused = check_in(text, atomic).expect_err(text);
@@ -260,10 +261,10 @@ mod tests {
             check_in(text, other).expect("usable");
         }
         let refused = check("get,put-ttl,cas").expect_err("a value may end in between");
-        assert!(refused.to_string().contains("does not go with cas"), "{refused}");
+        assert!(refused.to_string().contains("cannot be combined with cas"), "{refused}");
         check("get,put-ttl,cas=0").expect("usable");
-        assert!(given("pet=1").expect_err("unknown").contains("known are get, put"));
-        assert!(given("get=x").expect_err("no number").contains("no weight"));
+        assert!(given("pet=1").expect_err("unknown").contains("choose from get, put"));
+        assert!(given("get=x").expect_err("no number").contains("not a valid weight"));
     }
 
     #[test]

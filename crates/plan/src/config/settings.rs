@@ -80,7 +80,7 @@ pub struct ServerSetting {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SettingError {
     /// The text does not have the form of a setting.
-    #[error("write KEY=VALUE for all stores, N:KEY=VALUE for the N-th store, or pd:KEY=VALUE")]
+    #[error("expected KEY=VALUE for all stores, N:KEY=VALUE for the N-th store, or pd:KEY=VALUE")]
     Form,
     /// A flag sets this key.
     #[error("{0} is set by {1}")]

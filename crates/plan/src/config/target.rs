@@ -21,16 +21,16 @@ pub const ATTACHED_PREFIX: &str = "jepsen-tikv/";
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum TargetConfig {
-    /// The embedded cluster: processes of our own, started by the run.
+    /// The embedded cluster: built-in server processes, started by the run.
     #[default]
     Embedded,
-    /// The embedded cluster's logic in virtual time: no processes, and the seed decides everything.
+    /// The embedded cluster's logic in virtual time: no processes, and fully deterministic.
     Simulated,
     /// Real PD and TiKV, started by the run.
     Binaries(BinariesConfig),
     /// Real PD and TiKV, started by `tiup playground`, which the run starts.
     Playground(PlaygroundConfig),
-    /// A cluster that somebody else started.
+    /// An existing cluster that the run does not start.
     Attach(AttachConfig),
 }
 
@@ -51,11 +51,11 @@ pub struct BinariesConfig {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub settings: Vec<ServerSetting>,
-    /// The user's failpoints, set in every store while the clients work: `NAME=ACTIONS`.
+    /// The user's failpoints, set in every store while the clients run: `NAME=ACTIONS`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub failpoints: Vec<OwnFailpoint>,
-    /// True if `tikv-server` was found to have no failpoints, so that `mix` leaves them out.
+    /// True if `tikv-server` was found to have no failpoints, so that `mix` skips them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_failpoints: bool,
     /// True if the plan needs a second `tikv-server`, which `--upgrade-to` names.
@@ -64,7 +64,7 @@ pub struct BinariesConfig {
     /// That program. Only the command line gives it, so it is never in a file.
     #[serde(skip)]
     pub upgrade_to: Option<PathBuf>,
-    /// Extreme settings drawn from the seed. The user's settings win over them.
+    /// Extreme settings chosen from the seed. The user's settings override them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stress: Option<Stress>,
     /// True if TiKV's consistency check is sound for the workload, set when the cluster is started.
@@ -78,7 +78,7 @@ pub struct BinariesConfig {
 pub struct PlaygroundConfig {
     /// The program `tiup`.
     pub tiup: PathBuf,
-    /// The version of TiKV; `None` = the version that tiup takes for the latest.
+    /// The version of TiKV; `None` = the latest according to tiup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// The size above which TiKV splits a region (`coprocessor.region-split-size`); `None` = TiKV's
@@ -87,13 +87,13 @@ pub struct PlaygroundConfig {
     pub region_split_size: Option<String>,
 }
 
-/// A cluster that somebody else started.
+/// An existing cluster that the run does not start.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
     pub pd: Vec<String>,
-    /// The way to reach hosts for signals: `user@host`, in the form that ssh takes.
+    /// The ssh destinations for sending signals: `user@host`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
@@ -102,7 +102,7 @@ pub struct AttachConfig {
     /// its `host:port` and its host. Run without a shell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kill_command: Option<String>,
-    /// The user's command that starts a killed store again, with the same placeholders.
+    /// The user's command that restarts a killed store, with the same placeholders.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub start_command: Option<String>,
     /// True if the command line allowed faults; a file cannot allow them.
@@ -117,7 +117,7 @@ pub struct AttachConfig {
     /// The certificates of a cluster with TLS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub security: Option<SecurityConfig>,
-    /// The capabilities that were found; absent until the cluster was looked at.
+    /// The detected capabilities; absent until the cluster has been inspected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub found: Option<Found>,
 }
@@ -139,13 +139,13 @@ pub struct SecurityConfig {
     pub key: PathBuf,
 }
 
-/// The capabilities of a cluster that somebody else started.
+/// The capabilities of an attached cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Found {
-    /// True if every store's process can be stopped and resumed.
+    /// True if every store's process can be paused and resumed.
     pub pause: bool,
-    /// The reason why not, in words.
+    /// The reason why stores cannot be paused.
     pub why_not: Option<String>,
     /// True if `max-replicas` determines the number of replicas: the placement rules are PD's own.
     pub max_replicas: bool,
@@ -169,7 +169,7 @@ impl AttachConfig {
             let words = shlex::split(command).filter(|words| !words.is_empty() && named);
             words.ok_or_else(|| {
                 PlanError::Config(format!(
-                    "{flag} {command:?} names no store: write the command with {{store}}, {{addr}} or {{host}} in it"
+                    "{flag} {command:?} does not identify a store: include {{store}}, {{addr}} or {{host}} in the command"
                 ))
             })
         };
@@ -179,7 +179,7 @@ impl AttachConfig {
                 Ok(Some([words("--kill-command", kill)?, words("--start-command", start)?]))
             }
             _ => Err(PlanError::Config(
-                "--kill-command and --start-command need each other: a killed store is started again".into(),
+                "--kill-command and --start-command must be used together: a killed store must be restarted".into(),
             )),
         }
     }
@@ -324,7 +324,7 @@ impl TargetConfig {
                 };
                 if let Some(host) = it.ssh.iter().find(strange) {
                     return Err(PlanError::Config(format!(
-                        "--ssh {host:?} is no host: give it as user@host"
+                        "--ssh {host:?} is not a valid host: use the form user@host"
                     )));
                 }
                 it.commands()?;
@@ -365,7 +365,7 @@ impl TargetConfig {
         let is_absent = |setting: &&ServerSetting| matches!(setting.servers(), Servers::Store(number) if !(1..=stores).contains(&number));
         self.settings().iter().find(is_absent).map_or(Ok(()), |setting| {
             Err(PlanError::Config(format!(
-                "--set {setting} names no store: use a number from 1 to {stores}, or more --stores"
+                "--set {setting} refers to an unknown store: use a number from 1 to {stores}, or raise --stores"
             )))
         })
     }
@@ -461,7 +461,7 @@ fn check_plain(flag: &str, value: &str, example: &str) -> Result<(), PlanError> 
     if value.starts_with(|c: char| c.is_ascii_alphanumeric()) && value.chars().all(plain) {
         return Ok(());
     }
-    Err(PlanError::Config(format!("{flag} {value:?} is none: give one such as {example}")))
+    Err(PlanError::Config(format!("{flag} {value:?} is not valid: use a value such as {example}")))
 }
 
 #[cfg(test)]

@@ -12,13 +12,13 @@ use std::collections::BTreeSet;
 /// The oldest snapshot to read on an attached cluster, well inside TiDB's shortest GC life time.
 const ATTACHED_STALENESS_MS_MAX: u32 = 60_000;
 
-/// The way in which transactions are made.
+/// Transaction settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct TransactionConfig {
-    /// The way in which conflicting writes are kept apart.
+    /// How write conflicts are handled.
     pub mode: TransactionMode,
-    /// Transactions are committed as soon as all their locks are there.
+    /// Transactions are committed as soon as all their locks are written.
     #[serde(default)]
     pub async_commit: bool,
     /// Transactions on one region are committed in one phase.
@@ -26,8 +26,7 @@ pub struct TransactionConfig {
     pub one_pc: bool,
     /// The largest number of keys that a transaction of `append` or `txn-register` touches.
     pub length_max: u32,
-    /// The age of the state that transactions see which only read, milliseconds; 0 = they see the
-    /// present one.
+    /// The staleness of read-only transactions, milliseconds; 0 = they read the latest state.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub read_staleness_ms: u32,
     /// Optional behaviour of the direct client.
@@ -54,13 +53,13 @@ pub struct TransactionConfig {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum TransactionFeature {
-    /// Pessimistic locks are granted in spite of newer versions
+    /// Pessimistic locks are granted despite newer versions
     FairLocking,
     /// Transactions outlast the TTL of their locks, and extend it
     Heartbeats,
     /// Async and one-phase commits fall back to two phases
     AsyncFallback,
-    /// Clients stall until their locks expire, and then go on
+    /// Clients stall until their locks expire, and then continue
     Stalls,
     /// Write requests arrive late, or twice
     LateRequests,
@@ -77,11 +76,11 @@ fn is_zero(ms: &u32) -> bool {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum TransactionMode {
-    /// Conflicts are found at the commit
+    /// Conflicts are detected at commit
     Optimistic,
     /// Keys are locked before they are written
     Pessimistic,
-    /// Each transaction draws one of them
+    /// Each transaction chooses a mode at random
     #[default]
     Both,
 }
@@ -114,9 +113,9 @@ impl TransactionConfig {
             TransactionFeature::FairLocking if is_embedded => {
                 Some("the embedded cluster has no fair-locking: use it with real TiKV")
             }
-            TransactionFeature::FairLocking if self.mode == TransactionMode::Optimistic => {
-                Some("fair-locking needs pessimistic ones: use --txn-mode pessimistic or both")
-            }
+            TransactionFeature::FairLocking if self.mode == TransactionMode::Optimistic => Some(
+                "fair-locking needs pessimistic transactions: use --txn-mode pessimistic or both",
+            ),
             TransactionFeature::AsyncFallback if !self.async_commit && !self.one_pc => {
                 Some("async-fallback needs --async-commit or --1pc")
             }
@@ -142,7 +141,7 @@ impl WorkloadConfig {
                 let names: Vec<_> = WorkloadName::transactional().map(WorkloadName::name).collect();
                 refuse(format!(
                     "--txn-mode, --async-commit, --1pc, --max-txn-length, --read-staleness, \
-                     --txn-features and --gc are about transactions, and workload {name} has none: use one of --workload {}",
+                     --txn-features and --gc apply to transactions, and workload {name} has none: use one of --workload {}",
                     names.join(", ")
                 ))
             };
@@ -153,7 +152,7 @@ impl WorkloadConfig {
         let is_direct = self.client == ClientName::Direct;
         let instead = match target {
             TargetConfig::Attach(_) if transactions.gc => {
-                "--gc moves the safe point of the whole cluster, so it is not for attached ones"
+                "--gc moves the safe point of the whole cluster, so it is not allowed on an attached one"
             }
             TargetConfig::Embedded | TargetConfig::Simulated if transactions.gc => {
                 "the embedded cluster has no GC: use --gc with --target binaries"
@@ -163,24 +162,22 @@ impl WorkloadConfig {
             {
                 "an attached cluster's GC may remove old versions: use --read-staleness up to 60"
             }
-            _ if self.client_command.is_some() => {
-                "--client-command has no transactions: leave it out"
-            }
+            _ if self.client_command.is_some() => "--client-command does not support them: omit it",
             _ if !matches!(self.client, ClientName::TikvClient | ClientName::Direct) => {
-                "only --client tikv-client and direct have transactions: use one of them"
+                "only --client tikv-client and direct support them: use one of these clients"
             }
             _ if self.transactions.read_staleness_ms > 0 && self.client != ClientName::Direct => {
                 "tikv-client has no stale reads for --read-staleness: use --client direct"
             }
-            _ if self.lie.is_some() => "--lie is about single operations: leave it out",
+            _ if self.lie.is_some() => "--lie applies only to raw operations: omit it",
             _ if self.name.spec().needs_direct_client && !is_direct => {
-                "only --client direct has all of their steps"
+                "only --client direct supports all of their steps"
             }
             _ if !transactions.features.is_empty() && !is_direct => {
                 "--txn-features needs --client direct"
             }
             _ if self.atomic != AtomicMode::Off => {
-                "--atomic is about single operations: leave it out"
+                "--atomic applies only to raw operations: omit it"
             }
             _ if self.transactions.length_max == 0 => "--max-txn-length is 0: use 1 or more",
             _ => match obstacle {

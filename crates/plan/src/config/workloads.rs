@@ -26,9 +26,9 @@ pub enum WorkloadName {
     TxnRegister,
     /// Transactions: reads of a number, and writes of the next one.
     Counter,
-    /// Transactions: inserts of new keys, all of which must be there at the end.
+    /// Transactions: inserts of new keys, all of which must exist at the end.
     Set,
-    /// Transactions: scans, inserts, deletes, locks and index writes, as a SQL layer makes them.
+    /// Transactions: scans, inserts, deletes, locks and index writes, as a SQL layer issues them.
     Table,
 }
 

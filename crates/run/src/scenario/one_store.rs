@@ -16,21 +16,21 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
         described(&leader),
         regions.join(", ")
     ));
-    script.step(format_args!("stop its process: kill -STOP {}", pid(&leader)));
+    script.step(format_args!("pause its process: kill -STOP {}", pid(&leader)));
     let probe = script.pause(0, &led[0], std::slice::from_ref(&leader)).await?;
 
     script.step("wait for another leader");
     if script.await_new_leaders(0, leader.id, &led).await?.is_none() {
         script.print(format_args!(
-            "none after {:.0} s: the stopped store still leads as far as PD knows",
+            "none after {:.0} s: PD still reports the paused store as the leader",
             script.step_timeout().as_secs_f64()
         ));
     }
 
-    script.step("load: measured again while the store is still stopped");
+    script.step("measure throughput again while the store is paused");
     let moved = script.measure("moved").await?;
     script.print(format_args!(
-        "nothing succeeded for {:.1} s; now {moved:.0} operations succeed in a second, {:.0} % of before",
+        "nothing succeeded for {:.1} s; now {moved:.0} successful ops/s, {:.0} % of the baseline",
         probe.beat().gap.as_secs_f64(),
         moved / before.max(1.0) * 100.0
     ));
@@ -39,7 +39,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     script.resume(0, probe).await?;
     let took = script.await_whole().await?;
     script.print(format_args!(
-        "every store is up, every region has its replicas, caught up, after {:.1} s",
+        "all stores are up and all replicas have caught up after {:.1} s",
         took.as_secs_f64()
     ));
     Ok(())
@@ -56,10 +56,10 @@ async fn leader(script: &Script) -> Result<(Store, Vec<Region>), ScriptEnd> {
     }
     let most = led.into_iter().max_by_key(|(_, regions)| regions.len());
     let Some((id, regions)) = most else {
-        return Err(ScriptEnd::Failed("PD knows of no leader of the workload's regions".into()));
+        return Err(ScriptEnd::Failed("PD reports no leader for the workload's regions".into()));
     };
     let store = stores.iter().find(|store| store.id == id);
     let store =
-        store.ok_or_else(|| ScriptEnd::Failed(format!("nobody knows where store-{id} is")))?;
+        store.ok_or_else(|| ScriptEnd::Failed(format!("the address of store-{id} is unknown")))?;
     Ok((store.clone(), regions))
 }

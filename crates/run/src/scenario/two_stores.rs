@@ -14,7 +14,7 @@ const REPLICAS: u32 = 5;
 pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     let ScenarioConfig { wait, gap_max_ms, .. } = script.config;
     let initial = script.parts.target.max_replicas().await?;
-    script.step(format_args!("max-replicas {REPLICAS} instead of {initial}"));
+    script.step(format_args!("change max-replicas from {initial} to {REPLICAS}"));
     let took = script.set_replicas(0, REPLICAS, wait).await?;
     if wait {
         let took = took.as_secs_f64();
@@ -23,7 +23,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
         ));
         script.measure_before().await?;
     } else {
-        script.print("not waited for (--no-wait): the stop races with the new replicas on purpose");
+        script.print("not waiting (--no-wait): the pause deliberately races with the new replicas");
     }
 
     let (stores, regions) = script.look().await?;
@@ -31,19 +31,19 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
     let names: Vec<String> = two.iter().map(described).collect();
     let pids: Vec<String> = two.iter().map(pid).collect();
     script.step(format_args!(
-        "two stores that do not lead it, of the {} voters of region {}: {}",
+        "choose two followers among the {} voters of region {}: {}",
         region.voters.len(),
         region.id,
         names.join(" and ")
     ));
-    script.step(format_args!("stop both in one instant: kill -STOP {}", pids.join(" ")));
+    script.step(format_args!("pause both simultaneously: kill -STOP {}", pids.join(" ")));
     let probe = script.pause(1, &region, &two).await?;
     let pause_time = Instant::now();
 
-    script.step("load, and the keys, while both are stopped");
+    script.step("measure throughput and count the keys while both are paused");
     let during = script.measure("stopped").await?;
     script.print(format_args!(
-        "{during:.0} operations succeed in a second; longest time without a success {:.0} ms (bound {gap_max_ms} ms)",
+        "{during:.0} successful ops/s; longest time without a success {:.0} ms (bound {gap_max_ms} ms)",
         probe.beat().gap.as_secs_f64() * 1000.0
     ));
     let counts = script.count().await?;
@@ -52,7 +52,7 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
             script.print(format_args!("{before} keys; one put; {after} keys"));
         }
         (Some(before), None) => script.print(format_args!("{before} keys; no put succeeded")),
-        _ => script.print("the keys cannot be counted while both are stopped"),
+        _ => script.print("the keys cannot be counted while both are paused"),
     }
 
     script.step(format_args!("resume both: kill -CONT {}", pids.join(" ")));
@@ -64,14 +64,14 @@ pub async fn carry_out(script: &Script) -> Result<(), ScriptEnd> {
 
     if wait {
         script.step(format_args!(
-            "load: watched for as long as both were paused, {:.0} s, while nothing is wrong",
+            "observe the load without faults for as long as both were paused, {:.0} s",
             pause_time.as_secs_f64()
         ));
         let quiet_ms = script.watch_quiet(pause_time).await?.as_secs_f64() * 1000.0;
         script.print(format_args!("longest time without a success {quiet_ms:.0} ms"));
     }
 
-    script.step(format_args!("max-replicas {initial} again"));
+    script.step(format_args!("reset max-replicas to {initial}"));
     let took = script.set_replicas(2, initial, true).await?.as_secs_f64();
     script.print(format_args!("every region has {initial} voters after {took:.1} s"));
     Ok(())

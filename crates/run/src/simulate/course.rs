@@ -87,7 +87,7 @@ impl SimulatedCourse<'_> {
             };
             if let Some(key) = missing.first() {
                 let key = String::from_utf8_lossy(key);
-                return Err(RunError::Loading(format!("the key {key} could not be loaded")));
+                return Err(RunError::Loading(format!("cannot load the key {key}")));
             }
         }
         let observer = Arc::new(SimulationObserver(Arc::clone(&workers.recording)));

@@ -97,7 +97,7 @@ impl Disturbances {
             Disturbance::HungDisk { place } => simulation.end_disk_hang(node(*place)),
             Disturbance::FlippedBit { store } => {
                 let ended =
-                    if simulation.end_flip(*store) { ", which ended the store" } else { "" };
+                    if simulation.end_flip(*store) { ", which crashed the store" } else { "" };
                 return touched.map(|touched| touched + ended);
             }
             Disturbance::DiskFull { store } => {
@@ -259,7 +259,7 @@ impl InForce {
             Disturbance::Lose { .. } => {
                 let (now, before) = (simulation.message_counts(), self.counts_before);
                 format!(
-                    "of {} messages {} were lost, {} came twice, {} late",
+                    "of {} messages, {} were lost, {} duplicated, {} delayed",
                     now.sent - before.sent,
                     now.lost - before.lost,
                     now.twice - before.twice,
@@ -271,7 +271,9 @@ impl InForce {
                     simulation.message_counts().crowded_out - self.counts_before.crowded_out;
                 let lost = match crowded {
                     0 => String::new(),
-                    _ => format!(", {} no room", counted(crowded, "message", "found", "found")),
+                    _ => {
+                        format!(", {} a full queue", counted(crowded, "message", "found", "found"))
+                    }
                 };
                 format!("{met} bytes waited 10 ms or longer at {kib_per_s} KiB/s at most{lost}")
             }
@@ -285,9 +287,9 @@ impl InForce {
             }
             Disturbance::DiskAlmostFull { .. } | Disturbance::DiskFull { .. } => {
                 let writes = counted(met, "write", "found", "found");
-                format!("{writes} no space, which ended the store")
+                format!("{writes} no space, which crashed the store")
             }
-            Disturbance::CpuPressure { .. } => format!("{met} steps waited for the processor"),
+            Disturbance::CpuPressure { .. } => format!("{met} steps waited for the CPU"),
             Disturbance::MemoryPressure { .. } => format!("{met} steps waited for memory"),
             Disturbance::Frozen { store } => {
                 let is_frozen =

@@ -135,7 +135,7 @@ fn describe(region: &SimulatedRegion) -> String {
         Some(store) => format!("led by store-{store}"),
         None => "without a leader".to_owned(),
     };
-    format!("region {}, {leader} as far as PD knows", region.region.id)
+    format!("region {}, {leader} according to PD", region.region.id)
 }
 
 /// The range without a region, as far as PD knows, or None.
@@ -144,13 +144,13 @@ fn gap(regions: &[SimulatedRegion]) -> Option<String> {
     for SimulatedRegion { region, .. } in regions {
         if bound != Some(&region.start_key[..]) {
             return Some(format!(
-                "what lies before region {}, which PD knows no region for",
+                "the keys before region {}, for which PD has no region",
                 region.id
             ));
         }
         bound = (!region.end_key.is_empty()).then_some(&region.end_key[..]);
     }
-    bound.map(|_| "the last keys, which PD knows no region for".to_owned())
+    bound.map(|_| "the last keys, for which PD has no region".to_owned())
 }
 
 #[cfg(test)]

@@ -237,7 +237,7 @@ impl Target for SimulatedTarget {
 
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
         Box::pin(async {
-            let failed = || TargetError::Failed("no PD leads now".into());
+            let failed = || TargetError::Failed("PD has no leader".into());
             let leader = self.simulation.pd_leader().ok_or_else(failed)?;
             let to = leader % self.simulation.pds() + 1;
             self.simulation.hand_pd_over(to);
@@ -315,7 +315,7 @@ impl ObservedCluster for SimulatedTarget {
         let wanted = (NEW_CLUSTER_REGIONS + self.splits.load(Ordering::Relaxed))
             .saturating_sub(self.merges.load(Ordering::Relaxed));
         if regions.len() < wanted {
-            return Some(format!("PD knows {} regions of {wanted}", regions.len()));
+            return Some(format!("PD reports {} of {wanted} regions", regions.len()));
         }
         let missing = |known: &SimulatedRegion| {
             let (id, peers) = (known.region.id, &known.region.peers);
@@ -329,7 +329,7 @@ impl ObservedCluster for SimulatedTarget {
             if known.leader.is_none() {
                 return Some(format!("region {id} has no leader"));
             }
-            known.pending.then(|| format!("region {id} has a replica that lags"))
+            known.pending.then(|| format!("region {id} has a lagging replica"))
         };
         regions.iter().find_map(missing).or_else(|| {
             let conditions = self.simulation.store_conditions();
@@ -340,7 +340,7 @@ impl ObservedCluster for SimulatedTarget {
 
     fn not_whole(&self, waited: Duration, missing: &str) -> String {
         let seconds = waited.as_secs();
-        format!("the simulated cluster is not whole after {seconds} s of its time: {missing}")
+        format!("the simulated cluster is not healthy after {seconds} s of virtual time: {missing}")
     }
 
     async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {

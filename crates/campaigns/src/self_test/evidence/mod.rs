@@ -10,6 +10,7 @@
 //! when, and whether it was seen.
 
 use super::attempt::JudgedTask;
+use crate::plural::counted;
 use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
@@ -27,7 +28,7 @@ const DEPOSED_WITHIN_NS: u64 = 1_000_000_000;
 const UNSYNCED_NS: u64 = 2_000_000_000;
 
 /// The reason for evidence of transactions.
-const ALONE: &str = "no process fails, so only the store's transactions can be wrong; which step of them is, no client can tell";
+const ALONE: &str = "no process fails, so only the store's transaction logic can be at fault; a client cannot tell which step";
 
 /// The evidence that is accepted for a defect.
 #[derive(Debug, Clone, Copy)]
@@ -50,48 +51,48 @@ impl Accepted {
 pub fn of(defect: Defect) -> Accepted {
     let (evidence, reason, shown): (_, _, fn(&JudgedTask) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (
-            "older state, returned after a `pause-overlap` had resumed the old leader alone; the newer write was acknowledged while that leader was paused",
-            "only a leader that was deposed while it was paused lacks just these writes, and only then does it run alone",
+            "a stale read after `pause-overlap` resumed only the old leader; the newer write was acknowledged while that leader was paused",
+            "only a leader that was deposed while paused lacks exactly these writes, and only then does it run alone",
             |judgement| served_alone(judgement, |_| true),
         ),
         Defect::FollowerRead => (
-            "older state, returned by a get after a `pause-overlap` had resumed a store alone; the newer write was acknowledged while that store was paused",
-            "a store that was paused answers from its own copy when it runs alone; a client cannot tell whether it took itself for the leader",
+            "a stale get after `pause-overlap` resumed only one store; the newer write was acknowledged while that store was paused",
+            "the resumed store runs alone and serves its local copy; a client cannot tell whether it considered itself the leader",
             |judgement| served_alone(judgement, |older| older.observer.call == CallKind::Get),
         ),
         Defect::AckBeforeCommit => (
-            "older state over a put that was acknowledged during a `kill-followers` and that nobody ever saw",
-            "a leader without followers cannot commit, so what it acknowledged was in its log alone and went with its leadership",
+            "a read that misses a put that was acknowledged during `kill-followers` and never observed",
+            "a leader without followers cannot commit, so the acknowledged put was only in its log and was lost with its leadership",
             |judgement| never_committed(judgement, |_, _| true),
         ),
         Defect::LostOnLeaderChange => (
-            "older state over a put that was acknowledged during a `kill-followers`, that nobody ever saw, and that was invoked before the old leader was resumed",
-            "it waited in the log of a leader without followers, and its acknowledgement came with the leader's deposition",
+            "a read that misses a put that was acknowledged during `kill-followers`, never observed, and invoked before the old leader was resumed",
+            "the put waited in the log of a leader without followers, and was acknowledged when that leader stepped down",
             acknowledged_by_deposition,
         ),
         Defect::AckBeforeFsync => (
-            "older state after a `kill-all`, and the newer write was acknowledged within two seconds before it",
-            "no leader outlives a kill of all stores, so nobody answers from old state; what is gone was not on disk, and only the last writes were not",
+            "a read after `kill-all` that misses a write acknowledged within two seconds before the kill",
+            "no leader survives a kill of all stores, so none serves stale state; the lost writes were not on disk, which is true only of the latest ones",
             unsynced,
         ),
         Defect::ApplyTwice => (
-            "older state after a `kill-all`, and the newer write was acknowledged before it, at any time",
-            "no leader outlives a kill of all stores, so nobody answers from old state; the older value came back with the restart",
+            "a read after `kill-all` that misses a write acknowledged at any time before the kill",
+            "no leader survives a kill of all stores, so none serves stale state; the restart brought the older value back",
             value_undone,
         ),
         Defect::ForgetfulSnapshot => (
-            "a key that was certainly there is absent, to a get or in a scan, after `replicas` had begun; nothing deletes keys",
-            "only a new replica loses whole keys, and only `replicas` makes new ones in this plan",
+            "a get or scan misses a key that must exist, after `replicas` started; nothing deletes keys",
+            "only a new replica loses entire keys, and only `replicas` creates replicas in this plan",
             |judgement| absent_after(judgement, "replicas"),
         ),
         Defect::TornMembership => (
-            "older state over a write that was acknowledged after a `move-replica` had begun and that nobody saw any more, read when no store was paused or seen to stay",
-            "it was acknowledged by one of two quorums that do not meet; when all stores run nobody answers from old state, so the write is gone",
+            "a read that misses a write that was acknowledged after `move-replica` started and not observed again; no store was paused, or the older value persisted",
+            "one of two disjoint quorums acknowledged the write; no store serves stale state while all are running, so the write is lost",
             torn,
         ),
         Defect::VoteTwice => (
-            "older state after a `kill-leader-last`, over an acknowledged write that nobody saw any more",
-            "no leader outlives a kill of all its voters; the write is in the log of one of two leaders of one term, and the log of the other counts as equal",
+            "a read after `kill-leader-last` that misses an acknowledged write that was not observed again",
+            "no leader survives a kill of all its voters; the write is in the log of one of two leaders of the same term, and the other's log counts as equally up to date",
             |judgement| {
                 undone_by(judgement, "kill-leader-last", |older, _| {
                     !older.state.newer_seen_afterwards
@@ -99,48 +100,48 @@ pub fn of(defect: Defect) -> Accepted {
             },
         ),
         Defect::KeyLostInSplit => (
-            "a key that was certainly there is absent, to a get or in a scan, after a `split` had begun; nothing deletes keys",
-            "only a split takes keys out of a region, and no replica is made in this plan",
+            "a get or scan misses a key that must exist, after `split` started; nothing deletes keys",
+            "only a split moves keys out of a region, and this plan creates no replica",
             |judgement| absent_after(judgement, "split"),
         ),
         Defect::MergeBeforeCatchUp => (
-            "older state over a write that was acknowledged before a `merge-lagging` had ended and that nobody saw any more",
-            "one store alone is killed, so the others have every write; only a merge makes a leader of a store that lacks some",
+            "a read that misses a write that was acknowledged before `merge-lagging` ended and not observed again",
+            "only one store is killed, so the others have every write; only a merge can give leadership to a store that lacks some",
             lost_in_merge,
         ),
         Defect::ForgetfulRollback => (
-            "a scan lacks twenty keys or more that were certainly there, after a `merge-rollback` had begun; nothing deletes keys",
-            "no replica is made in this plan, and what a split loses lies at its bounds, so it is a few keys",
+            "a scan misses 20 or more keys that must exist, after `merge-rollback` started; nothing deletes keys",
+            "this plan creates no replica, and a split loses only a few keys at its boundaries",
             many_absent_after_rollback,
         ),
         Defect::DeleteResurrects => (
-            "a key is there after a `kill-all` although a delete had been acknowledged before it",
-            "what is back is a deleted key, not an overwritten value, and it is back with the restart",
+            "a key exists after `kill-all` although its delete was acknowledged before the kill",
+            "a deleted key reappears, not an overwritten value, and it reappears with the restart",
             delete_undone,
         ),
         Defect::ScanSkipsBoundary => (
-            "a scan lacks keys that were certainly there, each the last one before a region's bound, and no get misses one",
-            "the keys are there, only the scan does not return them, and only where it goes from region to region",
+            "a scan misses keys that must exist, each the last before a region boundary, and no get misses one",
+            "the keys exist; only scans omit them, and only when crossing a region boundary",
             skipped_at_bounds,
         ),
         Defect::FailedCasWrites => (
-            "a dirty read of a value of which the only write is a CAS that did not swap",
-            "nobody else wrote that value",
+            "a dirty read of a value written only by a CAS that did not swap",
+            "no other operation wrote that value",
             |judgement| dirty(judgement, CallKind::Cas),
         ),
         Defect::CasRace => (
-            "two CAS of two clients, open at the same time, swapped one value that was there once",
-            "each answers as a correct success would; only both together contradict each other",
+            "two concurrent CAS operations of different clients both replaced a value that was written once",
+            "each response is valid in isolation; only together are they contradictory",
             two_winners,
         ),
         Defect::PutReportsFailureButApplies => (
-            "a dirty read of a value of which the only write is a put that is said to have failed",
-            "nobody else wrote that value",
+            "a dirty read of a value written only by a put that was reported as failed",
+            "no other operation wrote that value",
             |judgement| dirty(judgement, CallKind::Put),
         ),
         Defect::TimestampsGoBack => (
-            "a timestamp of PD that is smaller than one that had come before it was asked for, or the same",
-            "PD promises that they increase, and nobody else gives any",
+            "a PD timestamp that is not greater than one received before it was requested",
+            "PD guarantees increasing timestamps and is their only source",
             |judgement| judgement.timestamps.as_ref()?.reason(),
         ),
         of_them => return of_transactions(of_them),
@@ -168,11 +169,11 @@ fn of_transactions(defect: Defect) -> Accepted {
             lost_or_skewed,
         ),
         Defect::ReadsForgotten => (
-            "a lost update or a wrong timestamp among transactions with asynchronous or one-phase commit, while leaders moved",
+            "a lost update or a wrong timestamp among transactions with asynchronous or one-phase commit, during leader transfers",
             |it| anomaly(it, &[AnomalyKind::LostUpdate, AnomalyKind::Timestamps]),
         ),
         Defect::GarbageTooEarly => (
-            "read skew: a transaction saw nothing where there had been something all the time, without a fault",
+            "read skew: a transaction found no value for a key that always had one, without a fault",
             |it| anomaly(it, &[AnomalyKind::ReadSkew]),
         ),
         Defect::ConflictUnchecked => {
@@ -181,15 +182,15 @@ fn of_transactions(defect: Defect) -> Accepted {
             })
         }
         Defect::RollbackCommits => (
-            "a lost update or read skew among transactions, some of which were abandoned in their commits",
+            "a lost update or read skew among transactions, some of which were abandoned mid-commit",
             lost_or_skewed,
         ),
         Defect::LockLostInSplit | Defect::LockLostInSnapshot => (
-            "a stale read among transactions: a write that was seen, or acknowledged, is gone without another one",
+            "a stale read among transactions: an observed or acknowledged write disappeared without being overwritten",
             |it| anomaly(it, &[AnomalyKind::StaleRead]),
         ),
         Defect::SafeTsIgnored => (
-            "a stale read that does not see the state of its timestamp, while a replica was cut off",
+            "a stale read that does not return the state at its timestamp, while a replica was partitioned",
             |it| anomaly(it, &[AnomalyKind::Timestamps, AnomalyKind::ReadSkew]),
         ),
         _ => unreachable!("it is no defect of transactions"),
@@ -205,8 +206,8 @@ fn lost_or_skewed(judgement: &JudgedTask) -> Option<String> {
 pub fn of_lie(lie: Lie) -> Accepted {
     let (evidence, reason, shown): (_, _, fn(&JudgedTask) -> Option<String>) = match lie {
         Lie::ForgetWrite => (
-            "older state over an acknowledged put that nobody ever saw",
-            "no fault is in force, so no store can have lost it: none ever got it",
+            "a read that misses an acknowledged put that was never observed",
+            "no fault is active, so no store can have lost the put: none received it",
             |judgement| {
                 let unseen =
                     |it: &Older<'_>| !it.state.newer_seen_before && !it.state.newer_seen_afterwards;
@@ -214,13 +215,13 @@ pub fn of_lie(lie: Lie) -> Accepted {
             },
         ),
         Lie::DenyWrite => (
-            "a dirty read of a value of which the only write is a put that is said to have failed",
-            "nobody else wrote that value",
+            "a dirty read of a value written only by a put that was reported as failed",
+            "no other operation wrote that value",
             |judgement| dirty(judgement, CallKind::Put),
         ),
         Lie::SwapAnswers => (
-            "a read of a value that nobody ever wrote to that key",
-            "values are unique, so it is another key's",
+            "a read of a value that was never written to that key",
+            "values are unique, so it belongs to another key",
             |judgement| {
                 let findings = &judgement.checked.findings;
                 let phantom = findings.iter().find(|it| it.kind == FindingKind::Phantom);
@@ -228,8 +229,8 @@ pub fn of_lie(lie: Lie) -> Accepted {
             },
         ),
         Lie::StaleRead | Lie::RepeatWrite | Lie::LoseAnswer | Lie::DelayAnswer => (
-            "older state than an acknowledged put that others saw",
-            "no fault is in force, so no store answers from old state by itself",
+            "a read that misses an acknowledged put that other reads observed",
+            "no fault is active, so no store serves stale state on its own",
             |judgement| {
                 let seen =
                     |it: &Older<'_>| it.state.newer_seen_before || it.state.newer_seen_afterwards;
@@ -403,7 +404,7 @@ fn many_absent_after_rollback(judgement: &JudgedTask) -> Option<String> {
 
 fn missing(keys: &[Text]) -> String {
     let first = keys.first().map(ToString::to_string).unwrap_or_default();
-    format!("a scan lacks {} keys that were certainly there, the first is {first}", keys.len())
+    format!("a scan misses {} that must exist, starting with {first}", counted(keys.len(), "key"))
 }
 
 fn skipped_at_bounds(judgement: &JudgedTask) -> Option<String> {
@@ -423,7 +424,7 @@ fn skipped_at_bounds(judgement: &JudgedTask) -> Option<String> {
         judgement.checked.key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
     let all_at_bounds = lacking.iter().flat_map(|count| &count.missing).all(last_before_a_bound);
     let first = lacking.first().filter(|_| all_at_bounds && !got_nothing)?;
-    Some(format!("{}, each before a region's bound", missing(&first.missing)))
+    Some(format!("{}, each before a region boundary", missing(&first.missing)))
 }
 
 fn dirty(judgement: &JudgedTask, call: CallKind) -> Option<String> {

@@ -37,15 +37,15 @@ const VERSIONS_PER_KEY: u64 = 10;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Stress {
-    /// The version of TiKV that the groups are drawn for; absent = the newest.
+    /// The TiKV version that the groups are chosen for; absent = the newest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tikv_version: Option<Version>,
-    /// The groups; absent until they are drawn.
+    /// The groups; absent until they are chosen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub groups: Option<Vec<DrawnGroup>>,
 }
 
-/// A group as it was drawn.
+/// A randomly chosen group of settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct DrawnGroup {
@@ -147,7 +147,7 @@ fn draw(config: &Config) -> Result<Vec<DrawnGroup>, PlanError> {
 fn parsed(servers: &str, variant: &str) -> Result<Vec<ServerSetting>, PlanError> {
     let parse = |text| {
         let setting = format!("{servers}{text}").parse();
-        setting.map_err(|why| PlanError::Config(format!("--stress drew {text}: {why}")))
+        setting.map_err(|why| PlanError::Config(format!("--stress chose {text}: {why}")))
     };
     variant.split_whitespace().map(parse).collect()
 }

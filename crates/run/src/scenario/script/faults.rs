@@ -44,7 +44,7 @@ impl Script {
             if seen.state != ProcessState::Paused {
                 let state = seen.state.name();
                 return Err(ScriptEnd::Failed(format!(
-                    "store-{} is {state}, not stopped",
+                    "store-{} is {state}, not paused",
                     seen.store
                 )));
             }
@@ -142,7 +142,7 @@ impl Script {
             (Ok(after), Ok(()), Ok(Ok(()))) => ended.set(field::REGIONS, changes(&before, &after)),
             (_, Err(error), _) => ended.set(field::ERROR, error.to_string()),
             (_, _, Ok(Err(failure))) => ended.set(field::ERROR, failure.to_string()),
-            _ => ended.set(field::ERROR, "its effect was not seen".to_owned()),
+            _ => ended.set(field::ERROR, "its effect was not observed".to_owned()),
         }
         self.complete(fault, ended);
         self.parts.observer.in_force(&[]);

@@ -27,7 +27,7 @@ impl Drop for Script {
             };
             // A script may be dropped inside a runtime, so this needs its own thread.
             if !matches!(std::thread::spawn(set_back).join(), Ok(Ok(Ok(())))) {
-                self.print(format_args!("max-replicas could not be set back to {initial}"));
+                self.print(format_args!("cannot reset max-replicas to {initial}"));
             }
         }
     }

@@ -146,9 +146,9 @@ impl Script {
     /// Measures the load before any fault, as a step of its own.
     pub async fn measure_before(&self) -> Result<f64, ScriptEnd> {
         let seconds = self.config.window_ms as f64 / 1000.0;
-        self.step(format_args!("load: measured for {seconds:.0} s while nothing is wrong"));
+        self.step(format_args!("measure baseline throughput for {seconds:.0} s without faults"));
         let before = self.measure("before").await?;
-        self.print(format_args!("{before:.0} operations succeed in a second"));
+        self.print(format_args!("{before:.0} successful ops/s"));
         Ok(before)
     }
 
@@ -228,5 +228,5 @@ pub fn described(store: &Store) -> String {
 
 /// Returns a store's PID, for the line of a step.
 pub fn pid(store: &Store) -> String {
-    store.pid.map_or_else(|| "(not known)".into(), |pid| pid.to_string())
+    store.pid.map_or_else(|| "(unknown)".into(), |pid| pid.to_string())
 }
