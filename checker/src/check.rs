@@ -191,7 +191,7 @@ impl Verdict {
 }
 
 /// The reason of an invalid key without a counterexample.
-const NOT_EXPLAINED: &str = "no order of its operations explains all their answers";
+const NOT_EXPLAINED: &str = "no order of its operations is consistent with their results";
 
 fn judge_key(key: &KeyHistory, options: &Options) -> KeyVerdict {
     let Judgement { decision, decided_by, explored, searched } =
@@ -253,7 +253,7 @@ impl KeyCount {
             }
         }
         Some(format!(
-            "scan at event {}: {} keys, of which {} must be there and {} may be: {}",
+            "scan at event {}: key count {}, expected {} to {}: {}",
             self.event,
             self.count,
             self.certainly_present,

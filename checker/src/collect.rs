@@ -346,7 +346,7 @@ impl Collector {
     }
 
     fn contradict_answer(&mut self, at: At, operation: &str) {
-        self.contradict(at, format!("the answer does not fit a {operation}"));
+        self.contradict(at, format!("the response is not valid for a {operation}"));
     }
 
     fn unknown(&mut self, at: At, operation: OperationRef<'_>) {
@@ -475,9 +475,9 @@ impl Collector {
         }
         if !fits {
             let sentence = if swapped {
-                "a CAS that swapped says that the previous value was another than expected"
+                "a CAS swapped, but reported a previous value other than the expected one"
             } else {
-                "a CAS that did not swap says that the previous value was the expected one"
+                "a CAS did not swap, but reported the expected value as the previous one"
             };
             let operation = Operation::Cas {
                 key: key.to_vec(),

@@ -98,16 +98,14 @@ fn a_count_says_when_it_was_and_names_three_keys_of_many() {
     let all = verdict(&operations);
     let count = &all.key_counts[0];
     assert_eq!((count.event, count.invoke_ns, count.finish_ns), (8, 100, 200));
-    let reason =
-        "scan at event 8: 0 keys, of which 4 must be there and 4 may be: 4 missing (a, b, c, …)";
+    let reason = "scan at event 8: key count 0, expected 4 to 4: 4 missing (a, b, c, …)";
     assert!(all.reasons.iter().any(|it| it == reason), "{:?}", all.reasons);
     // Three are named without dots.
     let three = verdict(&operations[1..]);
-    let reason =
-        "scan at event 6: 0 keys, of which 3 must be there and 3 may be: 3 missing (b, c, d)";
+    let reason = "scan at event 6: key count 0, expected 3 to 3: 3 missing (b, c, d)";
     assert!(three.reasons.iter().any(|it| it == reason), "{:?}", three.reasons);
     let surplus = verdict(&[scan(9, [100, 200], 9, r#"["z"]"#)]);
-    let reason = "scan at event 0: 1 keys, of which 0 must be there and 0 may be: 1 unexpected (z)";
+    let reason = "scan at event 0: key count 1, expected 0 to 0: 1 unexpected (z)";
     assert!(surplus.reasons.iter().any(|it| it == reason), "{:?}", surplus.reasons);
     assert_eq!(surplus.key_counts[0].unexpected.len(), 1);
 }

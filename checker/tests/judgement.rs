@@ -123,7 +123,7 @@ fn spent_budget_is_unknown_and_says_so() {
     let options = Options { engine: Engine::Porcupine, budget, ..Options::default() };
     let verdict = check(&collector.finish(), &options);
     assert_eq!(verdict.validity, Validity::Unknown);
-    assert!(verdict.reasons[0].contains("for 0 steps, the most allowed"), "{:?}", verdict.reasons);
+    assert!(verdict.reasons[0].contains("its limit of 0 steps"), "{:?}", verdict.reasons);
 }
 
 /// Ten concurrent writes of two values to key a, which reads see in turn, so that the search must
@@ -155,8 +155,8 @@ fn hard_key_and_invalid_key() -> checker::History {
 fn key_that_costs_too_much_is_unknown_and_the_others_are_judged() {
     let default = Budget::default();
     for (budget, reason) in [
-        (Budget { configurations: 12, ..default }, "for 12 steps, the most allowed"),
-        (Budget { bytes: 160, ..default }, "160 bytes of memory, the most allowed"),
+        (Budget { configurations: 12, ..default }, "its limit of 12 steps"),
+        (Budget { bytes: 160, ..default }, "its limit of 160 bytes of memory"),
     ] {
         for engine in [Engine::Auto, Engine::Search] {
             let verdict = check(

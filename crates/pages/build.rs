@@ -33,7 +33,8 @@ fn metadata() -> String {
         .expect("Cargo runs");
     assert!(
         output.status.success(),
-        "the sources of {CARRIER} cannot be had; run `cargo fetch` before an offline build:\n{}",
+        "the sources of {CARRIER} are not available; run `cargo fetch` before an offline \
+         build:\n{}",
         String::from_utf8_lossy(&output.stderr)
     );
     String::from_utf8(output.stdout).expect("JSON is UTF-8")

@@ -116,14 +116,14 @@ fn no_text(beginning: &[u8]) -> Option<&'static str> {
 
 fn nothing_found(text: &str, named: Option<Format>) -> String {
     if text.is_empty() {
-        return "there is nothing but white space in the file".to_owned();
+        return "the file contains only whitespace".to_owned();
     }
-    let no_log = "no line of it is an event (as \"0 :invoke :read nil\" in a log of Jepsen)";
+    let no_log = "no line is an event (such as \"0 :invoke :read nil\" in a Jepsen log)";
     if named == Some(Format::Log) {
         return no_log.to_owned();
     }
     format!(
-        "{no_log}, and it begins neither as history.jsonl nor as EDN, nor as operations of etcd or tipocket"
+        "{no_log}, and it does not start like history.jsonl, EDN, or an etcd or tipocket history"
     )
 }
 
@@ -209,10 +209,11 @@ fn json(text: &str, is_all: bool) -> Recognised {
         (Some(format), _) => recognised(format, true),
         (None, Some(_)) if first.fields.is_empty() => Recognised::No,
         (None, Some(_)) if first.fields.contains(&"Responses") => Recognised::Foreign(
-            "it holds etcd's watches: its operations.json is the history".to_owned(),
+            "it contains etcd's watches: check operations.json instead".to_owned(),
         ),
         (None, Some(_)) => Recognised::Foreign(format!(
-            "its JSON has the fields {}: neither history.jsonl nor events of Jepsen, etcd or tipocket",
+            "its JSON has the fields {}, which match neither history.jsonl nor Jepsen, etcd or \
+             tipocket events",
             excerpt(first.fields.join(", ").as_bytes())
         )),
         (None, None) => more,

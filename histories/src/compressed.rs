@@ -24,12 +24,12 @@ const TAR_MAGIC_AT: usize = 257;
 /// Kinds that are refused: their first bytes, and advice to the user.
 const FOREIGN: [(&[u8], &str); 7] = [
     (b"JEPSEN\0", "Jepsen's binary test.jepsen: check history.edn in the same directory instead"),
-    (b"PK\x03\x04", "a zip archive: unpack it and name what is in it"),
-    (b"BZh", "compressed with bzip2: uncompress it with bunzip2"),
-    (b"\xfd7zXZ\0", "compressed with xz: uncompress it with unxz"),
-    (b"\x04\x22\x4d\x18", "compressed with lz4: uncompress it with unlz4"),
-    (b"7z\xbc\xaf\x27\x1c", "a 7z archive: unpack it and name what is in it"),
-    (b"\x7fELF", "a program"),
+    (b"PK\x03\x04", "a zip archive: unpack it and pass the extracted history"),
+    (b"BZh", "compressed with bzip2: decompress it with bunzip2"),
+    (b"\xfd7zXZ\0", "compressed with xz: decompress it with unxz"),
+    (b"\x04\x22\x4d\x18", "compressed with lz4: decompress it with unlz4"),
+    (b"7z\xbc\xaf\x27\x1c", "a 7z archive: unpack it and pass the extracted history"),
+    (b"\x7fELF", "an executable"),
 ];
 
 /// Plain bytes of a source that may be compressed.
@@ -68,10 +68,10 @@ pub(crate) fn uncompressed(source: impl Read + Send + 'static) -> io::Result<Pla
 /// none.
 pub(crate) fn archive(bytes: &[u8]) -> Option<&'static str> {
     if bytes.get(TAR_MAGIC_AT..).is_some_and(|rest| rest.starts_with(b"ustar")) {
-        return Some("a tar archive: unpack it and name what is in it");
+        return Some("a tar archive: unpack it and pass the extracted history");
     }
     if is_zstd(bytes) || is_gzip(bytes) {
-        return Some("compressed twice: uncompress it once (with gunzip or unzstd)");
+        return Some("compressed twice: decompress it once (with gunzip or unzstd)");
     }
     FOREIGN.iter().find(|(magic, _)| bytes.starts_with(magic)).map(|(_, what)| *what)
 }

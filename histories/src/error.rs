@@ -128,7 +128,7 @@ pub enum MalformedReason {
     #[error("unknown operation \"{0}\"")]
     UnknownOperation(String),
     /// Indexes must be 0, 1, 2 … .
-    #[error("index {found} where {expected} is due")]
+    #[error("expected index {expected}, found {found}")]
     Index {
         /// The expected index.
         expected: u64,
@@ -136,10 +136,10 @@ pub enum MalformedReason {
         found: u64,
     },
     /// A completion without an open operation.
-    #[error("client {} returns from an operation that it did not invoke", number_in_file(*.0))]
+    #[error("client {} completes an operation that it did not invoke", number_in_file(*.0))]
     ReturnWithoutInvoke(ClientId),
     /// A client invokes while another operation of it is open.
-    #[error("client {} invokes an operation while another one of it is open", number_in_file(*.0))]
+    #[error("client {} invokes an operation while its previous one is still open", number_in_file(*.0))]
     TwoOpenOperations(ClientId),
     /// A client's events must not go back in time.
     #[error(
@@ -155,11 +155,11 @@ pub enum MalformedReason {
         now_ns: u64,
     },
     /// A time that is too large to calculate with.
-    #[error("the time {0} ns lies beyond what a history can hold (2^63 - 1 ns, 292 years)")]
+    #[error("the time {0} ns exceeds the maximum (2^63 - 1 ns, 292 years)")]
     TimeTooLarge(u64),
     /// A completion names another operation, key or value than its invocation.
     #[error(
-        "client {} returns from {returned}, but its open operation is {open}",
+        "client {} completes {returned}, but its open operation is {open}",
         number_in_file(*client)
     )]
     OtherOperation {

@@ -123,11 +123,11 @@ impl EventOrder {
                 time(event.time_ns)
             }
             (Process::Client(_), _) => {
-                Err(MalformedReason::Shape("a fault that a client reports".to_owned()))
+                Err(MalformedReason::Shape("a client cannot report a fault".to_owned()))
             }
-            (Process::Nemesis, _) => {
-                Err(MalformedReason::Shape("an operation by the nemesis".to_owned()))
-            }
+            (Process::Nemesis, _) => Err(MalformedReason::Shape(
+                "the nemesis cannot perform a client operation".to_owned(),
+            )),
         }
     }
 

@@ -26,7 +26,7 @@ pub fn open_with(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
     let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY;
     let file = options.custom_flags(flags.bits()).open(path).map_err(|error| {
         match error.raw_os_error().map(Errno::from_raw) {
-            Some(Errno::ELOOP) => refused("it is a link, and such links are not followed"),
+            Some(Errno::ELOOP) => refused("it is a link, which is not followed here"),
             // A FIFO that nobody reads, a socket, a device without a driver.
             Some(Errno::ENXIO | Errno::ENODEV) => not_plain(),
             _ => error,
@@ -109,11 +109,11 @@ pub fn read_to_string(path: &Path, bytes_max: u64) -> io::Result<String> {
 
 /// The error of a file that is larger than its bound.
 pub fn too_large(bytes_max: u64) -> io::Error {
-    refused(&format!("it holds more than {bytes_max} bytes, more than such a file ever has"))
+    refused(&format!("it exceeds the limit of {bytes_max} bytes for this kind of file"))
 }
 
 fn not_plain() -> io::Error {
-    refused("it is not a plain file")
+    refused("it is not a regular file")
 }
 
 fn refused(why: &str) -> io::Error {
@@ -140,9 +140,9 @@ mod tests {
         for (name, why) in [
             ("link", "a link"),
             ("endless", "a link"),
-            ("fifo", "not a plain file"),
-            ("socket", "not a plain file"),
-            ("folder", "not a plain file"),
+            ("fifo", "not a regular file"),
+            ("socket", "not a regular file"),
+            ("folder", "not a regular file"),
         ] {
             let error = read(&at(name), 4).expect_err(name).to_string();
             assert!(error.contains(why), "{name}: {error}");
@@ -151,7 +151,7 @@ mod tests {
             assert!(error.to_string().contains(why) || name == "folder", "{name}: {error}");
         }
         let error = read(Path::new("/dev/zero"), 4).expect_err("a device").to_string();
-        assert!(error.contains("not a plain file"), "{error}");
+        assert!(error.contains("not a regular file"), "{error}");
     }
 
     #[test]
@@ -160,6 +160,6 @@ mod tests {
         let sparse = folder.path().join("sparse");
         File::create(&sparse).and_then(|file| file.set_len(1 << 40)).expect("made");
         let error = read(&sparse, 1 << 20).expect_err("too large").to_string();
-        assert!(error.contains("more than 1048576 bytes"), "{error}");
+        assert!(error.contains("limit of 1048576 bytes"), "{error}");
     }
 }

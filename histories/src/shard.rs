@@ -68,7 +68,7 @@ impl FromStr for Shard {
         });
         parts
             .filter(|it| (1..=it.of).contains(&it.number) && it.of <= Self::OF_MAX)
-            .ok_or_else(|| format!("give I/N with I from 1 to N and N up to {}", Self::OF_MAX))
+            .ok_or_else(|| format!("expected I/N with I from 1 to N and N up to {}", Self::OF_MAX))
     }
 }
 

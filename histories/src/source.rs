@@ -210,7 +210,8 @@ fn open_etcd(path: &Path, bytes: impl Read, position: Position) -> Result<Source
     if let Some(report) = folder::report_around(path) {
         return Err(ReadError::Foreign {
             reason: format!(
-                "it has the operations of one client, which cannot be checked without the others: name the folder {}",
+                "it has the operations of one client, which cannot be checked without the others: \
+                 pass the directory {}",
                 report.display()
             ),
         });
@@ -260,8 +261,8 @@ fn open_folder(folder: &Path, options: ReadOptions) -> Result<Source, ReadError>
         Holds::One(file) => stream_found(&file, options),
         Holds::Clients(files) => open_clients(folder, &files),
         Holds::Nothing => Err(ReadError::Foreign {
-            reason: "the folder holds neither history.jsonl, nor history.edn, history.txt or jepsen.log of Jepsen, \
-                     nor client-*/operations.json of etcd"
+            reason: "the directory contains no history.jsonl, no history.edn, history.txt or \
+                 jepsen.log (Jepsen), and no client-*/operations.json (etcd)"
                 .to_owned(),
         }),
     }
@@ -277,7 +278,8 @@ fn open_clients(folder: &Path, files: &[PathBuf]) -> Result<Source, ReadError> {
         let mut bytes = Peeked::new(bytes);
         if bytes.hold(1)? && bytes.held().is_empty() {
             let reason = format!(
-                "{name} is empty: etcd's tests write no file for a client without operations, so what was in it is lost"
+                "{name} is empty: etcd's tests write no file for a client without operations, so \
+                 its contents were lost"
             );
             return Err(ReadError::Foreign { reason });
         }

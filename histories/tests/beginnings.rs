@@ -116,7 +116,7 @@ fn a_refusal_names_the_cause() {
     };
     for (bytes, expected) in [
         (Vec::new(), "the file is empty"),
-        (b" \n\t\n".to_vec(), "nothing but white space"),
+        (b" \n\t\n".to_vec(), "only whitespace"),
         (zstd(b""), "the file is empty"),
         (utf_16.clone(), "UTF-16"),
         ([b"\xff\xfe".to_vec(), utf_16].concat(), "UTF-16"),
@@ -136,9 +136,9 @@ fn a_refusal_names_the_cause() {
         (damaged(gzip(history.as_bytes()), 20), "gzip and damaged"),
         (damaged(zstd(history.as_bytes()), 6), "zstd and damaged"),
         (cut(gzip(history.as_bytes())), "gzip, and its end is missing"),
-        (b"<html><body>Not found</body></html>\n".to_vec(), "no line of it is an event"),
-        (b"[2018-01-01 00:00:00] nothing\n".to_vec(), "no line of it is an event"),
-        (b"[1, 2, 3]".to_vec(), "no line of it is an event"),
+        (b"<html><body>Not found</body></html>\n".to_vec(), "no line is an event"),
+        (b"[2018-01-01 00:00:00] nothing\n".to_vec(), "no line is an event"),
+        (b"[1, 2, 3]".to_vec(), "no line is an event"),
         (b"{\"type\": \"invoke\", \"f\": \"read\"}".to_vec(), "type, f"),
     ] {
         std::fs::write(&path, bytes).expect("written");

@@ -84,13 +84,13 @@ fn what_has_two_meanings_is_refused() {
         (txn(0, "[[:r 1 [1]] [:w 2 1]]"), "both lists (append) and single values (w)"),
         (
             txn(0, "[[:w 1 1]]") + &invoked(1, "read", "nil"),
-            "a read beside the transaction on line 1",
+            "a read in a file with a transaction on line 1",
         ),
         (txn(0, "[[:swap 1 1]]"), "is none of them"),
         (txn(0, "7"), "is none of them"),
         (
             txn(0, "[[:w 1 1]]") + "{:process 0, :type :ok, :f :txn, :value [[:w 1 2]]}",
-            "other steps",
+            "different steps",
         ),
     ] {
         let refusal = read(&text).expect_err("refused").to_string();

@@ -87,7 +87,7 @@ fn transactions_of_another_shape_are_refused_with_the_reason() {
     let other = txn("ok", r#"{"steps":[["r","y","1"]]}"#).replace("\"index\":0", "\"index\":1");
     let (line, reason) = refused(&format!("{request}\n{other}"));
     assert_eq!(line, 3);
-    assert!(reason.to_string().contains("other steps than it was invoked with"), "{reason}");
+    assert!(reason.to_string().contains("different steps than it was invoked with"), "{reason}");
 }
 
 #[test]

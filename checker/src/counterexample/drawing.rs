@@ -27,8 +27,8 @@ pub(super) fn draw(calls: &[Call], marked: Option<usize>, names: &Names<'_>) -> 
 pub(super) fn label(call: &Call, names: &Names<'_>) -> String {
     let value = |value| names.value(value);
     match (call.expects, call.writes) {
-        (IMPOSSIBLE, _) => "cas with an answer that contradicts itself".to_owned(),
-        (PRESENT, _) => "scan → there".to_owned(),
+        (IMPOSSIBLE, _) => "cas with a contradictory response".to_owned(),
+        (PRESENT, _) => "scan → present".to_owned(),
         (expected, UNLIKE) => format!("cas → not {}", value(expected)),
         (seen, NOTHING) => format!("get → {}", value(seen)),
         (ANYTHING, ABSENT) => "delete".to_owned(),

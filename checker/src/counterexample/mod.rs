@@ -131,10 +131,10 @@ impl<'a> Names<'a> {
         }
     }
 
-    /// Names the caller: a client, or "at first" for the value that the history began with.
+    /// Names the caller: a client, or "initially" for the value that the history began with.
     fn caller(&self, call: &Call) -> String {
         if call.finish == 0 {
-            "at first".to_owned()
+            "initially".to_owned()
         } else {
             format!("client {}", self.history.client(call.client))
         }

@@ -19,7 +19,7 @@ pub(super) fn sentence(
     if let [call] = calls
         && call.expects == IMPOSSIBLE
     {
-        return (format!("the answer to {} contradicts itself", long(call, names)), Some(0));
+        return (format!("the response to {} contradicts itself", long(call, names)), Some(0));
     }
     let clash = unique::clash(calls).flatten();
     let about = match &clash {
@@ -48,10 +48,10 @@ fn reason(clash: Option<&Clash>, calls: &[Call], key: &KeyHistory, names: &Names
             let value = calls[index].expects;
             let failed = key.failed.iter().find(|failed| failed.writes == value);
             let origin = failed.map_or_else(
-                || "which nobody wrote".to_owned(),
+                || "which no client wrote".to_owned(),
                 |failed| {
                     format!(
-                        "which only {} would have written, and that is said to have had no effect",
+                        "but the only write of that value, {}, was reported as failed",
                         long(failed, names)
                     )
                 },
@@ -60,16 +60,21 @@ fn reason(clash: Option<&Clash>, calls: &[Call], key: &KeyHistory, names: &Names
         }
         Some(&Clash::TwoSuccessors(a, b)) => {
             let value = names.value(calls[a].expects);
-            format!("{} and {} both replaced {value}, which was there only once", call(a), call(b))
+            format!(
+                "{} and {} both replaced {value}, which was written only once",
+                call(a),
+                call(b)
+            )
         }
         Some(&Clash::Circle(index)) => {
             format!(
-                "{} is part of a circle of CAS, each of which needs another one before it",
+                "{} is part of a cycle of CAS operations, each of which depends on the previous \
+                 one",
                 call(index)
             )
         }
         Some(&Clash::WithinBlock(after, before)) => format!(
-            "{} observed what comes only after {}, but had returned before that was invoked",
+            "{} observed a state that depends on {}, but completed before that operation began",
             call(before),
             call(after)
         ),
@@ -86,13 +91,13 @@ fn reason(clash: Option<&Clash>, calls: &[Call], key: &KeyHistory, names: &Names
             let holds = |first, last| core_value(calls, first, last, names);
             let reason = |first: usize, last: usize| {
                 if calls[first].finish < calls[last].invoke {
-                    format!("{} returned before {} was invoked", call(first), call(last))
+                    format!("{} completed before {} began", call(first), call(last))
                 } else {
-                    "the key is absent at first".to_owned()
+                    "the key is initially absent".to_owned()
                 }
             };
             format!(
-                "{} must come before {}, since {}, and after it, since {}",
+                "{} must come before {} because {}, but also after it because {}",
                 holds(a_first, a_last),
                 holds(b_first, b_last),
                 reason(a_first, b_last),
@@ -100,14 +105,17 @@ fn reason(clash: Option<&Clash>, calls: &[Call], key: &KeyHistory, names: &Names
             )
         }
         Some(&Clash::Absence(index)) => format!(
-            "{} finds no moment in its interval at which the key was as it says, however the {} operations are ordered",
+            "{} observed a state that the key never had during that operation, in any order of \
+             these {} operations",
             call(index),
             calls.len()
         ),
         None if calls.len() == 1 => {
-            format!("{} cannot be, for nobody wrote the key", call(0))
+            format!("{} is impossible because no client wrote the key", call(0))
         }
-        None => format!("no order of these {} operations explains all their answers", calls.len()),
+        None => {
+            format!("no order of these {} operations is consistent with their results", calls.len())
+        }
     }
 }
 
@@ -133,19 +141,19 @@ fn stale(
     is_write_and_read.then(|| match (seen, new) {
         // A call that could have removed the value would be among the operations.
         (ABSENT, _) => format!(
-            "{read_text} found nothing, though {} was there {ago}before that was invoked, and nothing can have \
-             removed it since: {writer}",
+            "{read_text} found nothing, but {} was present {ago}before the read began and nothing \
+             could have deleted it since; the write was {writer}",
             names.value(new)
         ),
         (_, ABSENT) => format!(
-            "{read_text} observed {}, though that had been removed {ago}before that was invoked: {writer} \
-             began after {} had returned",
+            "{read_text} observed {}, but it had been deleted {ago}before the read began: {writer} \
+             began after {} completed",
             names.value(seen),
             long(&calls[old_first], names)
         ),
         _ => format!(
-            "{read_text} observed {}, though {} had replaced it {ago}before that was invoked: {writer} began \
-             after {} had returned",
+            "{read_text} observed {}, but {} had overwritten it {ago}before the read began: \
+             {writer} began after {} completed",
             names.value(seen),
             names.value(new),
             long(&calls[old_first], names)
@@ -163,7 +171,7 @@ fn core_value(calls: &[Call], first: usize, last: usize, names: &Names<'_>) -> S
         names.value(value(first))
     } else {
         format!(
-            "{} and what replaced it up to {}",
+            "the sequence of values from {} to {}",
             names.value(value(first)),
             names.value(value(last))
         )
@@ -173,14 +181,14 @@ fn core_value(calls: &[Call], first: usize, last: usize, names: &Names<'_>) -> S
 /// A call with its client and times. The times are in milliseconds, unless both would look alike.
 pub(super) fn long(call: &Call, names: &Names<'_>) -> String {
     if names.history.lacks_times {
-        let outcome = if call.is_unknown() { ", never answered" } else { "" };
+        let outcome = if call.is_unknown() { ", outcome unknown" } else { "" };
         return format!("{} ({}{outcome})", label(call, names), names.caller(call));
     }
     let seconds = |time: u64| time.saturating_sub(1) as f64 / 1e9;
     let is_short = !call.is_unknown() && call.finish.saturating_sub(call.invoke) < 1_000_000;
     let digits = if is_short { 6 } else { 3 };
     let until = if call.is_unknown() {
-        "never answered".to_owned()
+        "with unknown outcome".to_owned()
     } else {
         format!("to {:.digits$} s", seconds(call.finish))
     };

@@ -222,7 +222,7 @@ fn stale_read_is_drawn_and_said() {
     // Either of the two later writes shows that the read is stale, so one of them is enough.
     assert_eq!(found.operations.len(), 3, "{found:?}");
     assert_eq!(found.drawing.len(), 3);
-    assert!(found.sentence.contains(" ms before that was invoked"), "{}", found.sentence);
+    assert!(found.sentence.contains(" ms before the read began"), "{}", found.sentence);
     let last = found.drawing.last().expect("a lane");
     assert!(last.starts_with("client 4") && last.ends_with("├ get → \"old\" ┤ ✗"), "{last}");
 }

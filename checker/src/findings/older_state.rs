@@ -65,7 +65,7 @@ impl<'a> Search<'a> {
     pub(super) fn older_state(&self, read: &Call) -> Option<Finding> {
         let Some(newer) = self.newer_than(read) else {
             return (read.expects == PRESENT).then(|| {
-                let sentence = format!("{}: nobody had written the key", self.names.long(read));
+                let sentence = format!("{}: no client had written the key", self.names.long(read));
                 self.finding(FindingKind::Phantom, read, &[], sentence)
             });
         };
@@ -89,7 +89,7 @@ impl<'a> Search<'a> {
         let change = if kind == FindingKind::LostWrite { newer.last } else { newer.first };
         let stale_by_ns = read.invoke - change.there;
         let sentence = format!(
-            "{}: it had been replaced {}before by {}, {}",
+            "{}: that state had been overwritten {}earlier by {}, {}",
             self.names.long(read),
             self.history.lasting(stale_by_ns),
             self.names.long(change.writer),
@@ -171,12 +171,14 @@ impl<'a> Search<'a> {
 
 pub(super) fn fate(seen: OlderState) -> &'static str {
     match seen {
-        OlderState { newer_seen_afterwards: true, .. } => "and newer state was seen again later",
-        OlderState { newer_seen_before: true, stayed: true, .. } => {
-            "and newer state, which had been seen before, was gone from then on"
+        OlderState { newer_seen_afterwards: true, .. } => {
+            "and the newer state was seen again later"
         }
-        OlderState { newer_seen_before: true, .. } => "and newer state had been seen before",
-        OlderState { stayed: true, .. } => "which was never seen, and the older state stayed",
-        _ => "which nobody had seen by then",
+        OlderState { newer_seen_before: true, stayed: true, .. } => {
+            "and the newer state had been seen before but then disappeared"
+        }
+        OlderState { newer_seen_before: true, .. } => "and the newer state had already been seen",
+        OlderState { stayed: true, .. } => "which was never seen, and the older state persisted",
+        _ => "which no client had seen yet",
     }
 }

@@ -133,7 +133,7 @@ impl<'a> Search<'a> {
     fn two_winners(&self) -> Vec<Finding> {
         let finding = |[first, second]: &[&Call; 2]| {
             let sentence = format!(
-                "{} and {} both replaced {}, which was there only once",
+                "{} and {} both replaced {}, which was written only once",
                 self.names.long(first),
                 self.names.long(second),
                 self.names.value(first.expects)
@@ -156,7 +156,7 @@ impl<'a> Search<'a> {
         if let Some(writer) = self.writers.get(&read.expects) {
             let writer = writer.filter(|writer| read.finish < writer.invoke)?;
             let sentence = format!(
-                "{read_text}: nobody had written that value by then, {} began only later",
+                "{read_text}: that value had not been written yet; {} began later",
                 self.names.long(writer)
             );
             let writer = [(FindingRole::NewerWrite, writer)];
@@ -165,12 +165,12 @@ impl<'a> Search<'a> {
         let failed = self.key.failed.iter().find(|failed| failed.writes == read.expects);
         Some(match failed {
             None => {
-                let sentence = format!("{read_text}: nobody wrote that value");
+                let sentence = format!("{read_text}: no client wrote that value");
                 self.finding(FindingKind::Phantom, read, &[], sentence)
             }
             Some(failed) => {
                 let sentence = format!(
-                    "{read_text}: the only one to write it, {}, is said to have had no effect",
+                    "{read_text}: the only write of that value, {}, was reported as failed",
                     self.names.long(failed)
                 );
                 self.finding(
@@ -202,7 +202,7 @@ impl<'a> Search<'a> {
         let before = newest.entry(read.client).or_insert(read);
         if written < invoked(before) && before.finish < read.invoke {
             let sentence = format!(
-                "{} comes after {} by the same client, which saw a value that was written later",
+                "{} saw an older value than the same client's earlier {}",
                 self.names.long(read),
                 self.names.long(before)
             );

@@ -173,7 +173,9 @@ pub(super) fn sentence(
             return (said, first);
         }
         return (
-            format!("these answers have an order, but not that of the timestamps: {said}"),
+            format!(
+                "the results are consistent with some order, but not with timestamp order: {said}"
+            ),
             first,
         );
     }
@@ -185,14 +187,15 @@ pub(super) fn sentence(
         let links = anomaly.circle[begin..].iter().chain(&anomaly.circle[..begin]);
         let links: Vec<String> = links.map(|link| names.link(link)).collect();
         let so = match anomaly.kind {
-            AnomalyKind::WriteSkew => "; snapshot isolation allows that",
+            AnomalyKind::WriteSkew => "; snapshot isolation allows this",
             AnomalyKind::LostUpdate if found.anomalies.is_empty() => {
-                "; a pessimistic transaction that reads without a lock allows that"
+                "; this is allowed when a pessimistic transaction reads without a lock"
             }
             AnomalyKind::ReadSkew if found.anomalies.is_empty() => {
-                "; a pessimistic transaction sees the newest state of what it locks, and allows that"
+                "; this is allowed because a pessimistic transaction sees the latest value of a \
+                 key it locks"
             }
-            AnomalyKind::Timestamps => "; so the timestamps are not the order of what was seen",
+            AnomalyKind::Timestamps => "; so the timestamps contradict the observed order",
             _ => "",
         };
         return (format!("{}{so}", links.join(", but ")), about);
@@ -286,15 +289,15 @@ impl Names<'_> {
                 let is_next = next == NONE || versions.writer(next) == Some(link.to);
                 let when = if is_next { "next" } else { "later" };
                 if is_removal {
-                    return format!("{observed} and missed that {to} removed it {when}");
+                    return format!("{observed} and missed that {to} deleted it {when}");
                 }
                 format!("{observed} and missed{missed}, which {to} wrote {when}")
             }
             Why::Replaced(version) => {
                 let key = self.key(versions.key(version));
-                format!("{to} wrote {key} after {from}, in place of {}", self.written(version))
+                format!("{to} wrote {key} after {from}, overwriting {}", self.written(version))
             }
-            Why::RealTime => format!("{from} had been acknowledged before {to} began"),
+            Why::RealTime => format!("{from} was acknowledged before {to} began"),
             Why::Timestamp => format!("{from} has an earlier timestamp than {to}"),
             Why::Own | Why::Clock => format!("{from} comes before {to}"),
         }
@@ -330,7 +333,8 @@ impl Names<'_> {
                 "{name} started at {start} and committed {key} at {own_commit}, although {other} committed a lock on it at {commit}"
             ),
             Clock::Unplaced => format!(
-                "{}, and no placement of the transactions without timestamps explains that together with the other reads",
+                "{}, which contradicts the other reads wherever the transactions without \
+                 timestamps are placed",
                 read(first)
             ),
             Clock::Write => format!(
@@ -339,15 +343,17 @@ impl Names<'_> {
             Clock::Backwards => format!("{name} started at {start} and committed at {own_commit}"),
             Clock::Acknowledged => {
                 let may = self.recorded.all[first as usize].stale_ms;
-                let may = may.map_or_else(String::new, |ms| format!(" and may go back by {ms} ms"));
+                let may = may
+                    .map_or_else(String::new, |ms| format!(" with a staleness bound of {ms} ms"));
                 let of = self.recorded.all[second as usize].commit_ts.is_some();
                 let of = self.ts(second, of);
                 format!(
-                    "{name} started at {start}{may}, but {other}, which had been acknowledged before, is of {of}"
+                    "{name} started at {start}{may}, but {other}, which was acknowledged earlier, \
+                     has timestamp {of}"
                 )
             }
             Clock::List => {
-                format!("{key} does not have its elements in the order of their commits")
+                format!("the elements of {key} are not in commit order")
             }
         }
     }
@@ -360,7 +366,9 @@ impl Names<'_> {
         let key = self.key(key);
         match anomaly.kind {
             AnomalyKind::Internal => {
-                format!("{name} saw another state of {key} than it had seen or written before")
+                format!(
+                    "{name} saw a value of {key} that contradicts its own earlier read or write"
+                )
             }
             AnomalyKind::MalformedScan => {
                 let mut scans = self.recorded.scans.iter();
@@ -369,31 +377,36 @@ impl Names<'_> {
                 });
                 format!("{name}'s scan returned {key} {}", why.map_or("wrongly", |(_, why)| why))
             }
-            AnomalyKind::Phantom => format!("{}, which nobody wrote", read()),
+            AnomalyKind::Phantom => format!("{}, which no transaction wrote", read()),
             AnomalyKind::AbortedRead => {
-                format!("{}, but {other}, which wrote that, failed", read())
+                format!("{}, which was written by the failed transaction {other}", read())
             }
             AnomalyKind::IntermediateRead => {
-                format!("{}, but {other} wrote more to it before it committed", read())
+                format!(
+                    "{}, an intermediate value: {other} wrote the key again before it committed",
+                    read()
+                )
             }
             AnomalyKind::Duplicate => {
-                format!("{}: {other} appended an element once, and it is there twice", read())
+                format!("{}: {other} appended an element once, but it appears twice", read())
             }
             AnomalyKind::IncompatibleOrder => {
                 format!(
-                    "{}, but {}: neither is the beginning of the other",
+                    "{}, but {}: neither list is a prefix of the other",
                     read(),
                     self.read(second, anomaly.key.unwrap_or(0))
                 )
             }
             AnomalyKind::TornWrite => {
-                format!("{}: what {other} appended is not all there, or not together", read())
+                format!(
+                    "{}: the elements that {other} appended are incomplete or not adjacent",
+                    read()
+                )
             }
             AnomalyKind::LostUpdate => {
-                format!("{}, and {name} and {other} both wrote {key} in the place of that", read())
+                format!("{}, and {name} and {other} both overwrote that version of {key}", read())
             }
-            _ => "whichever way writes that nobody read are ordered, somebody saw what cannot be"
-                .to_owned(),
+            _ => "no order of the unread writes is consistent with all reads".to_owned(),
         }
     }
 }

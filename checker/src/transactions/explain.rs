@@ -86,7 +86,7 @@ pub(super) fn explained_by(
     };
     let mut sentence = description::sentence(&recorded, &found, smallest);
     if part.0.iter().any(|taken| taken.has_cut_list) {
-        sentence.0.push_str("; lists are shown without what others appended");
+        sentence.0.push_str("; lists are shown without other transactions' elements");
     }
     let counterexample = description::counterexample(&part, sentence, !is_minimal);
     let cycle = cycle::of(&recorded, &found.versions, smallest);
@@ -118,7 +118,8 @@ fn specific(part: &Part, anomaly: &Anomaly) -> AnomalyKind {
 
 /// An anomaly whose transactions are not wrong without others.
 fn unexplained(part: &Part, kind: AnomalyKind) -> Anomalous {
-    let sentence = format!("{kind}; these transactions show it together with others");
+    let sentence =
+        format!("{kind}; the anomaly involves these transactions and others that are not shown");
     let counterexample = description::counterexample(part, (sentence, None), true);
     Anomalous { kind, counterexample, cycle: Vec::new() }
 }

@@ -373,7 +373,8 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         found.undecided = Some(unjudged);
     } else if found.versions.unsure > 0 {
         found.undecided = Some(format!(
-            "what several transactions may have written was seen, a value that was written twice or a removal (by {} reads), or a key was locked without a read, and the timestamps do not decide it",
+            "some reads ({}) have more than one possible writer (a value written twice, or a \
+             delete), or a key was locked without a read, and the timestamps do not resolve this",
             found.versions.unsure
         ));
     }
@@ -433,7 +434,8 @@ fn unjudged(versions: &Versions) -> Option<String> {
     let reads = versions.unjudged;
     (reads > 0).then(|| {
         format!(
-            "keys held lists and single values, or lists have an element that was appended twice ({reads} reads of them are not judged)"
+            "some keys held both lists and single values, or an element was appended twice (reads \
+             not checked: {reads})"
         )
     })
 }

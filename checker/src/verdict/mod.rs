@@ -123,25 +123,22 @@ pub enum Undecided {
 
 impl std::fmt::Display for Undecided {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let searched = "the possible orders of its operations were searched";
+        let searched = "the search for a linearization";
         match self {
-            Self::Steps(steps) => write!(
-                f,
-                "{searched} for {steps} steps, the most allowed, without an answer: it may be right or wrong"
-            ),
+            Self::Steps(steps) => {
+                write!(f, "{searched} reached its limit of {steps} steps without a result")
+            }
             Self::Bytes(bytes) => write!(
                 f,
-                "{searched} until that took {bytes} bytes of memory, the most allowed, without an answer: it may be \
-                 right or wrong"
+                "{searched} reached its limit of {bytes} bytes of memory without a result"
             ),
             Self::Overlap(calls) => write!(
                 f,
-                "{calls} of its operations overlap, more than a search can hold ({OVERLAP_MAX}): it may be right or \
-                 wrong"
+                "{calls} of its operations overlap, more than the search supports ({OVERLAP_MAX})"
             ),
-            Self::NearLinear => {
-                f.write_str("the near-linear check needs values that time tells apart")
-            }
+            Self::NearLinear => f.write_str(
+                "the near-linear check needs values that are unique or do not overlap in time",
+            ),
         }
     }
 }

@@ -59,8 +59,7 @@ impl TransactionsVerdict {
     /// One sentence for each fact that makes the verdict worse than valid.
     pub fn reasons(&self) -> Vec<String> {
         let said = |it: &Anomalous| format!("{}: {}", it.kind, it.counterexample.sentence);
-        let more =
-            (self.more > 0).then(|| format!("and {} more anomalies of transactions", self.more));
+        let more = (self.more > 0).then(|| format!("and {} more transaction anomalies", self.more));
         self.ranked().into_iter().map(said).chain(more).chain(self.undecided.clone()).collect()
     }
 }

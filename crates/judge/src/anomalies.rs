@@ -184,7 +184,7 @@ impl KeyKind {
         match self {
             Self::Record => "a record",
             Self::Register => "a register",
-            Self::OneMore => "the one more key",
+            Self::OneMore => "the extra key",
             Self::Other => "another key",
         }
     }

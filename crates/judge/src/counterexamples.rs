@@ -46,7 +46,7 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
         for finding in judgement.checked.findings.iter().filter(is_drawn).take(FINDINGS_MAX) {
             let faults = match finding.faults.as_slice() {
                 [] => String::new(),
-                faults => format!(" (in force: {})", faults.join(", ")),
+                faults => format!(" (active faults: {})", faults.join(", ")),
             };
             lines.push(format!("  {}: {}{faults}", finding.kind, finding.sentence));
         }
@@ -140,7 +140,8 @@ pub fn write_one(of: &str, found: &Counterexample, places: &Places, path: &Path)
 /// The note that a counterexample may be larger than it has to be, if it may.
 pub fn size_note(found: &Counterexample) -> Option<&'static str> {
     found.may_be_smaller.then_some(
-        "not all of these operations may be needed: minimizing stopped when its share of the search's work was used up",
+        "this counterexample may not be minimal: minimization used up its share of the search \
+         budget",
     )
 }
 

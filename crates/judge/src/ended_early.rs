@@ -54,7 +54,7 @@ impl fmt::Display for EndedEarly {
         }
         match self.why {
             Why::Interrupted => Ok(()),
-            Why::BrokenPromise => f.write_str(", at a broken promise"),
+            Why::BrokenPromise => f.write_str(", at the first violation"),
             Why::NotLoaded => f.write_str(", before the keys were loaded"),
         }
     }
@@ -93,7 +93,7 @@ mod tests {
         let [_, What::FaultComplete(seen)] = ended.events() else { panic!("a pair") };
         assert_eq!(EndedEarly::read(&seen), Some(ended));
         let scenario = EndedEarly::now(after, None, Why::BrokenPromise);
-        assert_eq!(scenario.to_string(), "ended early, after 17 s, at a broken promise");
+        assert_eq!(scenario.to_string(), "ended early, after 17 s, at the first violation");
         let bored = json!({ "after_ms": 1, "why": "bored" });
         assert_eq!(EndedEarly::read(&FaultEvent::read(FaultStep::EndedEarly, bored)), None);
     }

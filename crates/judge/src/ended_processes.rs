@@ -64,9 +64,7 @@ impl EndedByItself {
         };
         let log = self.fatal_record().map_or(log, |record| format!(": {record}"));
         let seconds = *at_ns as f64 / 1e9;
-        format!(
-            "{process} ended by itself ({status}) after {seconds:.1} s, and no fault killed it{log}"
-        )
+        format!("{process} exited unexpectedly ({status}) after {seconds:.1} s{log}")
     }
 }
 
@@ -95,7 +93,7 @@ impl EndedFinder {
             at_ns: event.time_ns.saturating_sub(ago_ns),
             process: text(field::PROCESS).unwrap_or_else(|| "a process".into()),
             store: seen.get(field::STORE),
-            status: text(field::STATUS).unwrap_or_else(|| "nobody saw how".into()),
+            status: text(field::STATUS).unwrap_or_else(|| "exit status unknown".into()),
             log: text(field::LOG),
             log_tail: text(field::LOG_TAIL).unwrap_or_default(),
             diagnosis,
@@ -159,7 +157,7 @@ mod tests {
         assert_eq!(ended[0].store, Some(4));
         assert_eq!(
             ended[0].reason(),
-            "store-2 ended by itself (signal: 6 (SIGABRT)) after 3.2 s, and no fault killed it; its log \
+            "store-2 exited unexpectedly (signal: 6 (SIGABRT)) after 3.2 s; its log \
              logs/store-2.log ends with: one | two"
         );
     }
@@ -170,7 +168,7 @@ mod tests {
         let ended = found(json!({ "process": "pd1\nVALID", "log": "l", "last_words": tail }));
         let reason = ended[0].reason();
         assert!(reason.chars().count() < 1_000, "{reason}");
-        assert!(reason.starts_with("pd1 | VALID ended by itself"), "{reason}");
+        assert!(reason.starts_with("pd1 | VALID exited unexpectedly"), "{reason}");
         assert!(!reason.chars().any(char::is_control) && !reason.contains('\u{202e}'), "{reason}");
         assert_eq!(found(json!(7))[0].process, "a process");
     }

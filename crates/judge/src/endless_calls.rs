@@ -46,8 +46,9 @@ impl EndlessCalls {
     pub fn reason(&self) -> String {
         let Self { operation, calls, succeeded, others, deadline_ms } = self;
         format!(
-            "liveness: {calls} calls of {operation} did not end within {:.1} s, although no fault was in force \
-             and at least {others} other operations succeeded during each; {succeeded} succeeded in the whole run",
+            "liveness: {calls} calls of {operation} did not complete within {:.1} s, although no \
+             fault was active and at least {others} other operations succeeded during each; \
+             {succeeded} succeeded in the whole run",
             *deadline_ms as f64 / 1e3
         )
     }
@@ -138,7 +139,7 @@ fn kind(operation: OperationRef<'_>) -> String {
         OperationRef::Other(Operation::Scan { end: Some(end), .. }) => {
             format!("scan up to {}", Text(end.clone()))
         }
-        OperationRef::Other(Operation::Scan { end: None, .. }) => "scan without an end".to_owned(),
+        OperationRef::Other(Operation::Scan { end: None, .. }) => "unbounded scan".to_owned(),
         operation => operation.name().to_owned(),
     }
 }
@@ -188,7 +189,7 @@ mod tests {
         let stuck = judged("tikv-client-stock", 3, &[]);
         assert_eq!(stuck.verdict(), RunVerdict::Stuck, "{:?}", stuck.reasons);
         assert!(
-            stuck.reasons[0].contains("3 calls of scan without an end did not end within 1.0 s"),
+            stuck.reasons[0].contains("3 calls of unbounded scan did not complete within 1.0 s"),
             "{:?}",
             stuck.reasons
         );

@@ -12,15 +12,13 @@ pub enum JudgeError {
     #[error("{0}")]
     MalformedHistory(String),
     /// A run's history has disappeared.
-    #[error(
-        "the history is lost: {0} is not there any more, somebody removed it while the run went; nothing can be judged"
-    )]
+    #[error("the history is lost: {0} was removed during the run, so nothing can be checked")]
     HistoryLost(PathBuf),
     /// A shard's judgement cannot be read.
     #[error("cannot read {0}: {1}")]
     UnreadableShard(PathBuf, #[source] io::Error),
     /// A file holds no judgement of a shard.
-    #[error("cannot read {0}: {1}; name what `check --shard I/N --json` printed")]
+    #[error("cannot read {0}: {1}; pass the output of `check --shard I/N --json`")]
     MalformedShard(PathBuf, #[source] serde_json::Error),
     /// The shards do not make one history.
     #[error("{0}")]

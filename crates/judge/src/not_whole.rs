@@ -38,8 +38,11 @@ impl NotWhole {
         let Self { missing, paused } = self;
         let paused = match paused.as_slice() {
             [] => String::new(),
-            [one] => format!("; {one} hangs, stopped by a signal that no fault sent"),
-            many => format!("; {} hang, stopped by a signal that no fault sent", many.join(", ")),
+            [one] => format!("; {one} is paused by a signal that the nemesis did not send"),
+            many => format!(
+                "; {} are paused by a signal that the nemesis did not send",
+                many.join(", ")
+            ),
         };
         format!("{missing}{paused}")
     }
@@ -48,7 +51,7 @@ impl NotWhole {
         let missing = seen.get(field::MISSING).as_deref().map(quoted);
         let paused = seen.get(field::PAUSED).unwrap_or_default();
         Self {
-            missing: missing.unwrap_or_else(|| "the cluster was not whole".into()),
+            missing: missing.unwrap_or_else(|| "the cluster was not healthy".into()),
             paused: paused.iter().map(|name| quoted(name)).take(PAUSED_MAX).collect(),
         }
     }
@@ -89,7 +92,8 @@ mod tests {
         assert_eq!(NotWhole::read(&seen), found);
         assert_eq!(
             found.reason(),
-            "after the faults 2 of 3 stores are up; store-2, pd1 hang, stopped by a signal that no fault sent"
+            "after the faults 2 of 3 stores are up; store-2, pd1 are paused by a signal that the \
+             nemesis did not send"
         );
     }
 
@@ -99,6 +103,6 @@ mod tests {
         let read = |value| NotWhole::read(&FaultEvent::read(FaultStep::NotWhole, value));
         let reason = read(value).reason();
         assert!(!reason.chars().any(char::is_control) && !reason.contains('\u{202e}'), "{reason}");
-        assert!(read(json!(7)).reason().contains("was not whole"));
+        assert!(read(json!(7)).reason().contains("was not healthy"));
     }
 }

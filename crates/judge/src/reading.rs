@@ -73,7 +73,7 @@ enum Refusal {
     Read(#[from] ReadError),
     #[error("{0}")]
     Event(MalformedReason),
-    #[error("event {event}: the model has no {operation}")]
+    #[error("event {event}: the model does not support {operation}")]
     Model { event: u64, operation: &'static str },
 }
 

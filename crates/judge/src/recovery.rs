@@ -25,20 +25,21 @@ pub struct Recovery {
 impl Recovery {
     /// The failures of the recovery, in sentences; empty = the cluster recovered.
     pub fn reasons(&self) -> Vec<String> {
-        let after = |ms: u64| format!("{:.0} s of the cluster's time", ms as f64 / 1e3);
+        let after = |ms: u64| format!("{:.0} s of cluster time", ms as f64 / 1e3);
         let mut reasons: Vec<String> = self
             .stuck
             .iter()
             .map(|what| {
                 let after = after(self.serves_after_ms);
                 format!(
-                    "liveness: {after} after the last healing no write and read succeeded in {what}"
+                    "liveness: {after} after the faults were healed, no write and read had \
+                     succeeded in {what}"
                 )
             })
             .collect();
         if let (true, Some(missing)) = (reasons.is_empty(), &self.missing) {
             let after = after(self.whole_after_ms);
-            reasons.push(format!("liveness: {after} after the last healing {missing}"));
+            reasons.push(format!("liveness: {after} after the faults were healed, {missing}"));
         }
         reasons
     }

@@ -24,12 +24,12 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
         if one.shard == other.shard {
-            return Err(JudgeError::Shards(format!("shard {} is named twice", one.shard)));
+            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard)));
         }
         let of_history = |it: &Judgement| (it.shard.of, it.ended_ns, it.checked.operations);
         if of_history(one) != of_history(other) || one.target != other.target {
             return Err(JudgeError::Shards(format!(
-                "shards {} and {} are not of one history",
+                "shards {} and {} come from different histories",
                 one.shard, other.shard
             )));
         }
@@ -40,7 +40,7 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
     let places = shards.iter_mut().flat_map(|it| std::mem::take(&mut it.places)).collect();
     let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.checked)).collect();
     let Some(first) = shards.into_iter().next() else {
-        return Err(JudgeError::Shards("there is no judgement to put together".into()));
+        return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
     let checked = Verdict::of_shards(verdicts, options);
     let other_reasons = first.reasons.iter().skip(reasons_of_keys);
@@ -56,7 +56,7 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
     for missing in first.shard.all().filter(|shard| !given.contains(shard)) {
         whole.validity = whole.validity.merge(Validity::Unknown);
         let of = if missing.is_first() { "its keys and the transactions" } else { "its keys" };
-        whole.reasons.push(format!("shard {missing} is missing: {of} were not judged"));
+        whole.reasons.push(format!("shard {missing} is missing: {of} were not checked"));
     }
     Ok(whole)
 }
@@ -107,7 +107,7 @@ mod tests {
         assert_eq!(unknown.validity, Validity::Unknown);
         assert_eq!(
             unknown.reasons,
-            ["shard 1/2 is missing: its keys and the transactions were not judged"]
+            ["shard 1/2 is missing: its keys and the transactions were not checked"]
         );
         for invalid in [["1/2", "1/2"], ["1/2", "1/3"]] {
             assert!(matches!(merged(&invalid).expect_err("refused"), JudgeError::Shards(..)));

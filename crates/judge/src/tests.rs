@@ -29,7 +29,7 @@ fn a_run_that_did_next_to_nothing_is_vacuous_not_valid() {
     assert_eq!(judgement.verdict(), RunVerdict::Unknown);
     assert!(judgement.vacuous);
     let said = judgement.reasons.join("\n");
-    assert!(said.contains("only 1 operations"), "{said}");
+    assert!(said.contains("only 1 operation succeeded"), "{said}");
     assert!(said.contains("nothing was read"), "{said}");
     assert!(said.contains("no fault"), "{said}");
 }

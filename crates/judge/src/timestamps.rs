@@ -48,12 +48,13 @@ impl BrokenTimestamp {
         let (at, before) = (seconds(at_ns), seconds(before_ns));
         if (physical, logical) == (earlier, earlier_logical) {
             return format!(
-                "PD gave the timestamp {physical}.{logical} twice, at {before:.3} and at {at:.3} s"
+                "PD issued the timestamp {physical}.{logical} twice, at {before:.3} and at {at:.3} \
+                 s"
             );
         }
         format!(
-            "PD's timestamps went back by {} ms: {earlier}.{earlier_logical} came at {before:.3} s, \
-             and {physical}.{logical} at {at:.3} s",
+            "PD's timestamps went backwards by {} ms: {earlier}.{earlier_logical} was issued at \
+             {before:.3} s, and {physical}.{logical} at {at:.3} s",
             earlier.saturating_sub(physical),
         )
     }
@@ -145,7 +146,7 @@ mod tests {
         let back = of(&[(0, 10, 5, 1), (11, 20, 900, 2), (21, 30, 901, 0), (40, 50, 700, 1)]);
         assert_eq!(back.broken, 1);
         let said = back.reason().expect("a reason");
-        assert!(said.contains("went back by 201 ms: 901.0 came"), "{said}");
+        assert!(said.contains("went backwards by 201 ms: 901.0 was issued"), "{said}");
     }
 
     #[test]

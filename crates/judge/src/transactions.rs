@@ -173,7 +173,8 @@ impl PromiseFinder {
             let wanted = BALANCE.saturating_mul(self.accounts.cast_signed());
             if total != wanted {
                 self.broken.push(format!(
-                    "client {client} saw a total of {total} in all accounts at {:.3} s, not {wanted}",
+                    "client {client} saw a total of {total} across all accounts at {:.3} s, \
+                     expected {wanted}",
                     ended_ns as f64 / 1e9
                 ));
             }
@@ -213,8 +214,9 @@ impl PromiseFinder {
             if self.workload == Some(WorkloadName::Set) {
                 self.looks += 1;
                 if !key.is_there {
-                    self.broken
-                        .push(format!("{name} was acknowledged, and is not there at the end"));
+                    self.broken.push(format!(
+                        "{name} was acknowledged, but is missing from the final read"
+                    ));
                 }
             }
             if self.workload == Some(WorkloadName::Counter) {
@@ -225,7 +227,8 @@ impl PromiseFinder {
                 if key.number.is_none_or(|number| !(least..=most).contains(&number)) {
                     let stands = key.number.map_or("nothing".to_owned(), |it| it.to_string());
                     self.broken.push(format!(
-                        "{name} stands at {stands} after {least} acknowledged increments and {} of unknown outcome",
+                        "{name} is {stands} after {least} acknowledged increments and {} of \
+                         unknown outcome",
                         key.unknown
                     ));
                 }
@@ -237,10 +240,10 @@ impl PromiseFinder {
                 format!("{} reads of all accounts, each with the total {total}", self.looks)
             }
             Some(WorkloadName::Counter) => {
-                format!("{} counters count every acknowledged increment", self.looks)
+                format!("{} counters reflect every acknowledged increment", self.looks)
             }
             Some(WorkloadName::Set) => {
-                format!("{} acknowledged elements, all there at the end", self.looks)
+                format!("{} acknowledged elements, all present in the final read", self.looks)
             }
             _ => return self.seen,
         };
@@ -260,7 +263,7 @@ impl TransactionsSeen {
         let promise = self.promise.as_ref().filter(|promise| promise.broken > 0)?;
         let more = match promise.broken - 1 {
             0 => String::new(),
-            more => format!(", and {more} more like it"),
+            more => format!(", and {more} similar"),
         };
         Some(format!("{}: {}{more}", promise.workload, promise.said))
     }
@@ -269,18 +272,18 @@ impl TransactionsSeen {
     pub fn vacuous(&self) -> Vec<String> {
         let mut reasons = Vec::new();
         if self.writers == 0 {
-            reasons.push("vacuous: no transaction that writes was committed".to_owned());
+            reasons.push("vacuous: no write transaction committed".to_owned());
         }
         if self.readers == 0 {
-            reasons.push("vacuous: no transaction that only reads was answered".to_owned());
+            reasons.push("vacuous: no read-only transaction succeeded".to_owned());
         }
         if self.promise.as_ref().is_some_and(|promise| promise.looks == 0) {
-            reasons
-                .push("vacuous: nobody looked whether the workload's own promise is kept".into());
+            reasons.push("vacuous: the workload's invariant was never checked".into());
         }
         if self.unread > 0 {
             reasons.push(format!(
-                "{} of {} keys were not read again after their last write, so some of it may be lost unseen",
+                "{} of {} keys were not read again after their last write, so lost writes could go \
+                 undetected",
                 self.unread, self.keys
             ));
         }
@@ -349,7 +352,7 @@ mod tests {
         assert_eq!((kept.broken(), kept.vacuous()), (None, Vec::<String>::new()));
         let torn = seen("bank", 2, [right, vec![look("90 x", "100 2")]].concat());
         let said = torn.broken().expect("broken");
-        assert!(said.contains("a total of 190") && said.contains("not 200"), "{said}");
+        assert!(said.contains("a total of 190") && said.contains("expected 200"), "{said}");
         let unread = seen("bank", 2, vec![look("100 1", "100 2"), transfer]);
         assert!(unread.vacuous()[0].starts_with("2 of 2 keys"), "{:?}", unread.vacuous());
         assert_eq!(seen("bank", 2, vec![]).vacuous().len(), 3);

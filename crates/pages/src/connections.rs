@@ -39,7 +39,7 @@ const REFUSED_WITHIN: Duration = Duration::from_secs(1);
 /// The answer of a server whose connections are all being answered.
 const BUSY: &str = "HTTP/1.1 503 Service Unavailable\r\nContent-Type: text/plain; charset=utf-8\r\n\
     Content-Length: 68\r\nRetry-After: 1\r\nConnection: close\r\n\r\n\
-    too many pages are open here: close some of them, and load this anew";
+    too many pages are open here: close some of them and reload this one";
 
 /// Limits on the machine's resources that clients can take.
 #[derive(Debug, Clone, Copy)]

@@ -7,7 +7,8 @@ use std::{io, net::SocketAddr};
 pub enum PageError {
     /// Browsers refuse the port of this service.
     #[error(
-        "no browser opens port {1}, which is known for another protocol: choose another one for {0}, or 0"
+        "browsers block port {1}, which is reserved for another protocol: choose another port for \
+         {0}, or 0 for any"
     )]
     BlockedPort(String, u16),
     /// A service cannot listen at an address, for this reason.

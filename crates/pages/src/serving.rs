@@ -92,7 +92,7 @@ pub async fn addresses_only(request: Request, next: Next) -> Response {
     {
         return next.run(request).await;
     }
-    let why = "ask for this page under the machine's IP address, not under a name\n";
+    let why = "request this page by the machine's IP address, not by a host name\n";
     (StatusCode::FORBIDDEN, why).into_response()
 }
 

@@ -163,7 +163,7 @@ pub fn headline(judgement: &Judgement) -> String {
         judgement.checked.key_counts.iter().flat_map(|scan| &scan.missing).collect();
     let unexpected: BTreeSet<&Text> =
         judgement.checked.key_counts.iter().flat_map(|scan| &scan.unexpected).collect();
-    for (keys, what) in [(missing, "missing from scans"), (unexpected, "too many in scans")] {
+    for (keys, what) in [(missing, "missing from scans"), (unexpected, "unexpected in scans")] {
         if !keys.is_empty() {
             parts.push(format!("{} {what}", counted(keys.len() as u64, "key")));
         }
@@ -171,17 +171,17 @@ pub fn headline(judgement: &Judgement) -> String {
     let contradictions = judgement.checked.contradictions.len() as u64;
     if contradictions > 0 {
         let verb = if contradictions == 1 { "contradicts itself" } else { "contradict themselves" };
-        parts.push(format!("{} {verb}", counted(contradictions, "answer")));
+        parts.push(format!("{} {verb}", counted(contradictions, "response")));
     }
     parts.extend(judgement.checked.transactions.as_ref().and_then(transactions::headline));
     if judgement.experiment.iter().any(|finding| finding.weight == Weight::Invalid) {
-        parts.push("the experiment shows a broken promise".to_owned());
+        parts.push("the scenario violated a guarantee".to_owned());
     }
     if let Some(broken) = judgement.timestamps.as_ref().map(|it| it.broken).filter(|it| *it > 0) {
-        parts.push(format!("{} of PD went back or came twice", counted(broken, "timestamp")));
+        parts.push(format!("{} from PD went backwards or repeated", counted(broken, "timestamp")));
     }
     let endless = judgement.endless_calls.iter();
-    let endless = endless.map(|it| format!("calls of {} do not end", it.operation));
+    let endless = endless.map(|it| format!("{} calls hang", it.operation));
     parts.extend(endless);
     parts.extend(judgement.replicas_differ());
     parts.extend(crashes::headline(judgement));
@@ -189,13 +189,14 @@ pub fn headline(judgement: &Judgement) -> String {
         return format!("{}; no wrong response was found", parts.join("; "));
     }
     if judgement.is_only_stuck() && judgement.endless_calls.is_empty() {
-        return "stuck: the cluster does not serve again after the last healing; no answer was wrong"
+        return "stuck: the cluster did not recover after the faults were healed; no response was \
+             wrong"
             .to_owned();
     }
     if judgement.parts.is_some() {
-        parts.push("a promise was broken in the last part".to_owned());
+        parts.push("a guarantee was violated in the last part".to_owned());
     }
-    if parts.is_empty() { "a promise was broken".to_owned() } else { parts.join("; ") }
+    if parts.is_empty() { "a guarantee was violated".to_owned() } else { parts.join("; ") }
 }
 
 /// Returns the reason in fewer words, for a list: "stale reads, 44 keys".
@@ -262,8 +263,8 @@ fn of_group(judgement: &Judgement, group: &Group<'_>, room: usize) -> Vec<Ending
     let region = region(judgement).map_or_else(String::new, |region| format!(", region {region}"));
     let like = match group.findings.len() as u64 - 1 {
         0 => String::new(),
-        1 => "; and 1 more key like it".to_owned(),
-        more => format!("; and {} more keys like it", count(more)),
+        1 => "; and 1 similar key".to_owned(),
+        more => format!("; and {} similar keys", count(more)),
     };
     rows.push(EndingRow::prose("where", format!("key {}{region}{like}", example.key)));
     let key = judgement.checked.keys.iter().find(|key| key.key == example.key);
@@ -315,7 +316,7 @@ fn of_key(judgement: &Judgement, key: &KeyVerdict) -> Vec<EndingRow> {
     rows.extend(sentence.map(|sentence| EndingRow::prose("what", cut(sentence, SENTENCE_MAX))));
     let like = match judgement.keys_judged().invalid {
         0 | 1 => String::new(),
-        invalid => format!("; and {} more keys", count(invalid - 1)),
+        invalid => format!("; and {}", counted(invalid - 1, "more key")),
     };
     rows.push(EndingRow::prose("where", format!("key {}{like}", key.key)));
     rows.extend(
@@ -331,9 +332,9 @@ fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     let mut scans = judgement.checked.key_counts.iter();
     let violated = scans.find(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
     let Some(scan) = violated else { return Vec::new() };
-    let (keys, verb, not) = match scan.missing.as_slice() {
-        [] => (&scan.unexpected, "returned", " not"),
-        _ => (&scan.missing, "lacks", ""),
+    let (keys, verb, state) = match scan.missing.as_slice() {
+        [] => (&scan.unexpected, "returned", "absent"),
+        _ => (&scan.missing, "missed", "present"),
     };
     let were = if keys.len() == 1 { "was" } else { "were" };
     let named: Vec<String> = keys.iter().take(KEYS_MAX).map(ToString::to_string).collect();
@@ -341,7 +342,7 @@ fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
     vec![EndingRow::prose(
         label,
         format!(
-            "the scan{} {verb} {} that certainly {were}{not} there: {}{more}",
+            "the scan{} {verb} {} that {were} known to be {state}: {}{more}",
             Clock::of(judgement).at(scan.finish_ns),
             counted(keys.len() as u64, "key"),
             named.join(", ")
@@ -361,16 +362,16 @@ fn what(finding: &Finding, clock: Clock) -> String {
         match (newer.call, observer.found.as_ref()) {
             (CallKind::Expiry, _) => "it had expired".to_owned(),
             (CallKind::Delete, _) => format!("client {client} had deleted it"),
-            (_, Some(Content::Nothing) | None) => format!("client {client} had put {wrote}"),
-            _ => format!("client {client} had replaced it by {wrote}"),
+            (_, Some(Content::Nothing) | None) => format!("client {client} had written {wrote}"),
+            _ => format!("client {client} had overwritten it with {wrote}"),
         }
     };
     let acknowledged = |newer: &Participant| match newer.finish_ns {
-        Some(_) if !clock.is_real => " before".to_owned(),
+        Some(_) if !clock.is_real => " earlier".to_owned(),
         Some(at_ns) if at_ns <= observer.invoke_ns => {
             format!(", acknowledged {} earlier", length(observer.invoke_ns - at_ns))
         }
-        _ => ", as others had seen before".to_owned(),
+        _ => ", which other clients had already seen".to_owned(),
     };
     let newer = finding.participant(FindingRole::NewerWrite);
     match (finding.kind, newer) {
@@ -378,30 +379,34 @@ fn what(finding: &Finding, clock: Clock) -> String {
             format!("{saw}; {}{}", replaced(newer), acknowledged(newer))
         }
         (FindingKind::LostWrite, Some(newer)) => {
-            format!("{saw}; {}{}, and nobody ever saw that", replaced(newer), acknowledged(newer))
+            format!(
+                "{saw}; {}{}, but no client ever saw that write",
+                replaced(newer),
+                acknowledged(newer)
+            )
         }
         (FindingKind::Resurrected, Some(newer)) => {
-            format!("{saw}; {}{}; the old state stayed", replaced(newer), acknowledged(newer))
+            format!("{saw}; {}{}; the old state persisted", replaced(newer), acknowledged(newer))
         }
         (FindingKind::Phantom, Some(newer)) if !clock.is_real => {
-            format!("{saw}, which client {} began to write only later", newer.client)
+            format!("{saw}, before client {} began to write it", newer.client)
         }
         (FindingKind::Phantom, Some(newer)) => format!(
-            "{saw}, which nobody had written by then: client {} began to write it {} later",
+            "{saw}, but client {} only began to write that value {} later",
             newer.client,
             length(newer.invoke_ns.saturating_sub(observer.finish_ns.unwrap_or(0)))
         ),
-        (FindingKind::Phantom, None) => format!("{saw}, which nobody wrote"),
+        (FindingKind::Phantom, None) => format!("{saw}, but no client wrote that value"),
         (FindingKind::Dirty, _) => match finding.participant(FindingRole::FailedWrite) {
             Some(failed) => format!(
-                "{saw}; only client {} had tried to write that, and was told that it was not applied",
+                "{saw}; the only write of that value, by client {}, was reported as failed",
                 failed.client
             ),
             None => saw,
         },
         (FindingKind::LostUpdate, None) => match finding.participant(FindingRole::OtherCas) {
             Some(other) => format!(
-                "{saw}; client {}'s CAS from {} to {} succeeded too, and only one of them can",
+                "{saw}; client {}'s CAS from {} to {} also succeeded, but only one of them can",
                 other.client,
                 other.found.as_ref().map(value).unwrap_or_default(),
                 other.wrote.as_ref().map(value).unwrap_or_default()
@@ -411,7 +416,7 @@ fn what(finding: &Finding, clock: Clock) -> String {
         (FindingKind::NonMonotonicRead, _) => {
             match finding.participant(FindingRole::SawNewerBefore) {
                 Some(before) => format!(
-                    "{saw}, after it had read the newer {}{}",
+                    "{saw}, after it had read the newer value {}{}",
                     before.found.as_ref().map(value).unwrap_or_default(),
                     clock.at(before.invoke_ns)
                 ),
@@ -496,11 +501,11 @@ pub fn after_steps(
     let first = *steps.values().next()?;
     let did = done(&first.f);
     if steps.len() == 1 {
-        return Some(format!("answered {after} after store-{} was {did}", first.stores.first()?));
+        return Some(format!("completed {after} after store-{} was {did}", first.stores.first()?));
     }
     let alike = steps.values().all(|step| step.f == first.f);
     let times = counted(steps.len() as u64, "time");
-    alike.then(|| format!("answered {after} after a store was {did} ({times})"))
+    alike.then(|| format!("completed {after} after a store was {did} ({times})"))
 }
 
 /// Returns the last step on a store, at most a few seconds before a moment.
@@ -516,9 +521,9 @@ fn done(step: &FaultStep) -> &'static str {
         FaultStep::Pause => "paused",
         FaultStep::Resume => "resumed",
         FaultStep::Kill => "killed",
-        FaultStep::DiskError => "hit by a failing disk",
-        FaultStep::PowerFailure => "without power",
-        _ => "started again",
+        FaultStep::DiskError => "hit by disk errors",
+        FaultStep::PowerFailure => "powered off",
+        _ => "restarted",
     }
 }
 
@@ -556,20 +561,23 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
         .or_else(|| fault_near(judgement, Span::of(finding)).and_then(|fault| fault.region))?;
     let leads = |it: &Elected| {
         let (store, term) = (it.store, it.term);
-        format!("store-{store} leads region {region} since {}, in term {term}", about(it.at_ns))
+        format!("store-{store} has led region {region} since {} (term {term})", about(it.at_ns))
     };
     let led = |it: &Elected| format!("store-{} led it in term {}", it.store, it.term);
     let (now, before) = servers.leaders_at(region, at_ns);
     let sentence = match (answered, now) {
         (None, None) => return None,
-        (Some(by), None) => format!("store-{} answered for region {region}", by.store),
+        (Some(by), None) => format!("store-{} responded for region {region}", by.store),
         (Some(by), Some(now)) if by.store == now.store => {
-            format!("store-{} answered, which leads region {region} in term {}", by.store, now.term)
+            format!(
+                "store-{} responded as the leader of region {region} (term {})",
+                by.store, now.term
+            )
         }
-        (Some(by), Some(now)) => format!("store-{} answered; {}", by.store, leads(now)),
+        (Some(by), Some(now)) => format!("store-{} responded; {}", by.store, leads(now)),
         (None, Some(now)) => leads(now),
     };
-    let before = before.map_or_else(String::new, |it| format!("; before, {}", led(it)));
+    let before = before.map_or_else(String::new, |it| format!("; previously {}", led(it)));
     Some(format!("{sentence}{before}"))
 }
 
@@ -577,8 +585,8 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
 pub fn why(judgement: &Judgement, span: Span) -> String {
     let Span { invoked_ns, answered_ns } = span;
     let Some(fault) = fault_near(judgement, span) else {
-        let when = if judgement.faults.is_empty() { "" } else { ", nor shortly before" };
-        return format!("no fault was in force{when}");
+        let when = if judgement.faults.is_empty() { "" } else { " at that time or shortly before" };
+        return format!("no fault was active{when}");
     };
     preceded(fault, answered_ns).unwrap_or_else(|| {
         let stores = match fault.store_names().as_slice() {
@@ -588,13 +596,13 @@ pub fn why(judgement: &Judgement, span: Span) -> String {
         if fault.end_ns < invoked_ns {
             let before = length(invoked_ns - fault.end_ns);
             return format!(
-                "{}{stores} ended at {}, {before} before",
+                "{}{stores} ended at {}, {before} earlier",
                 fault.name,
                 about(fault.end_ns)
             );
         }
         format!(
-            "{}{stores} was in force from {} to {}",
+            "{}{stores} was active from {} to {}",
             fault.name,
             about(fault.begin_ns),
             about(fault.end_ns)

@@ -43,7 +43,7 @@ fn of_crash(judgement: &Judgement, crash: &ServerCrash) -> Vec<EndingRow> {
     rows.push(EndingRow::prose("after", preceding(judgement, crash)));
     if crash.count > 1 {
         let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
-        let text = format!("{} in all, on {processes}", counted(crash.count, "time"));
+        let text = format!("{} in total, on {processes}", counted(crash.count, "time"));
         rows.push(EndingRow::prose("again", cut(&text, MESSAGE_MAX)));
     }
     rows.extend(diagnosis.repair.as_ref().map(|repair| EndingRow::prose("repair", repair)));

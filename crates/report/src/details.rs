@@ -24,11 +24,11 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
         lines.push(format!("and {more} more faults, in verdict.json"));
     }
     if let Some(stores) = never_led(judgement) {
-        lines.push(format!("never led when a fault began, so not tested as a leader: {stores}"));
+        lines.push(format!("not tested as leader (never led when a fault began): {stores}"));
     }
     lines.extend(judgement.experiment.iter().map(experiment));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
-        lines.push(format!("keys: {before}, after one more put {after}"));
+        lines.push(format!("keys: {before}, then {after} after one more put"));
     }
     lines.push(String::new());
     lines.extend(verdict(judgement));

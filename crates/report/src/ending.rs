@@ -96,7 +96,7 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     if !judgement.shard.is_whole() {
         let shard = judgement.shard;
         let text = format!(
-            "{shard}: the keys of other shards are not judged here; check --merge puts all together"
+            "{shard}: other shards' keys were not checked; combine the shards with check --merge"
         );
         rows.push(EndingRow::prose("shard", text));
     }
@@ -123,14 +123,14 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
     rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
     rows.push(EndingRow::prose("clients", clients(judgement)));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
-        let text = format!("{}, after one more put {}", count(before), count(after));
+        let text = format!("{}, then {} after one more put", count(before), count(after));
         rows.push(EndingRow::prose("keys", text));
     }
     rows.extend(transactions::promise(judgement));
     rows.extend(internals::rows(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
-    if !allowed.is_empty() {
+    if !allowed.is_empty() && judgement.validity != Validity::Valid {
         let text = format!("allowed anomalies, shown by --details: {}", allowed.join(", "));
         rows.push(EndingRow::prose("note", text));
     }
@@ -187,7 +187,7 @@ fn valid(judgement: &Judgement) -> String {
     let number = number.saturating_sub(judgement.unchecked_reads.unwrap_or(0));
     let (total, are) = (counted(number, "operation"), if number == 1 { "is" } else { "are" });
     if let Some(parts) = judgement.parts {
-        return format!("{}, each judged by itself; {total}", counted(parts.total(), "part"));
+        return format!("{}, each checked separately; {total}", counted(parts.total(), "part"));
     }
     if let Some(transactions) = &judgement.checked.transactions {
         return transactions::valid(judgement, transactions);
@@ -197,9 +197,7 @@ fn valid(judgement: &Judgement) -> String {
     let counted_too = if are_counted { ", and every key is accounted for" } else { "" };
     let keys = counted(judgement.keys_judged().total, "key");
     if !judgement.shard.is_whole() {
-        return format!(
-            "what was done to the {keys} of this shard is linearizable; {total} in all"
-        );
+        return format!("operations on this shard's {keys} are linearizable; {total} in total");
     }
     format!("{total} on {keys} {are} linearizable{counted_too}")
 }
@@ -232,18 +230,18 @@ fn unknown(judgement: &Judgement) -> String {
     }
     match judgement.ended_by_themselves.len() {
         0 => {}
-        1 => return "a process of the cluster ended though no fault killed it".to_owned(),
+        1 => return "a cluster process exited unexpectedly".to_owned(),
         number => {
-            return format!("{number} processes of the cluster ended though no fault killed them");
+            return format!("{number} cluster processes exited unexpectedly");
         }
     }
     if judgement.not_whole.is_some() {
-        return "the cluster was not whole".to_owned();
+        return "the cluster was not healthy".to_owned();
     }
     if judgement.vacuous {
-        return "the run tested too little to say".to_owned();
+        return "the run tested too little for a verdict".to_owned();
     }
-    "it could not be decided".to_owned()
+    "the check was inconclusive".to_owned()
 }
 
 /// Returns true if only the near-linear check was asked about a key that is unknown. It has no
@@ -273,27 +271,27 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         return Some(format!("jepsen-tikv check {run} {flags}"));
     }
     if judgement.parts.is_some() {
-        return Some("jepsen-tikv check on the parts that were kept".to_owned());
+        return Some("run jepsen-tikv check on the parts that were kept".to_owned());
     }
     if !judgement.ended_by_themselves.is_empty() {
         let mut names: Vec<String> =
             judgement.ended_by_themselves.iter().map(|it| it.process.clone()).collect();
         names.sort();
         names.dedup();
-        return Some(format!("look at the log of {} in {logs}", listed(&names)));
+        return Some(format!("read the log of {} in {logs}", listed(&names)));
     }
     if let Some(NotWhole { paused, .. }) = &judgement.not_whole {
         return Some(match paused.as_slice() {
-            [] => format!("see in {logs} why it was not"),
-            paused => format!("look who stopped {}, and at the logs in {logs}", listed(paused)),
+            [] => format!("see {logs} for the cause"),
+            paused => format!("find out what paused {}, and see {logs}", listed(paused)),
         });
     }
     let unseen = |weight| judgement.experiment.iter().any(|finding| finding.weight == weight);
     if unseen(Weight::Unknown) && judgement.ended_early.is_some() {
-        return Some("let it run to its end".to_owned());
+        return Some("let the run finish".to_owned());
     }
     if unseen(Weight::Unknown) {
-        return Some("play it again on a machine that is less busy".to_owned());
+        return Some("run it again on a less busy machine".to_owned());
     }
     if !judgement.vacuous {
         return None;
@@ -306,14 +304,18 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         None => judgement.key_counts.before.is_none() || judgement.key_counts.after.is_none(),
     };
     Some(if ok == 0 || uncounted && judgement.ended_early.is_none() {
-        format!("see in {logs} why the cluster did not serve")
+        format!("see {logs} for why the cluster was unavailable")
     } else if !judgement.planned.is_empty() && confirmed().next().is_none() {
-        "run it longer (--time): no fault was seen in force".to_owned()
+        "run it longer (--time): no fault was confirmed".to_owned()
     } else if confirmed().next().is_some() && confirmed().all(|fault| fault.ok_during == 0) {
-        "leave a majority during faults: --replicas 5, or --nemesis replicas,pause-two".to_owned()
+        "keep a majority available during faults: --replicas 5, or --nemesis replicas,pause-two"
+            .to_owned()
     } else if let Some(mode) = judgement.modes.iter().find(|mode| mode.times == 0) {
         if mode.name.starts_with("--failpoint ") {
-            format!("check the name in {}: TiKV accepts any, and this one was never hit", mode.name)
+            format!(
+                "check the name in {}: TiKV accepts any name, and this failpoint was never hit",
+                mode.name
+            )
         } else {
             format!("run it longer (--time), or with operations that {} applies to", mode.name)
         }
@@ -374,7 +376,7 @@ fn ended_by_themselves(judgement: &Judgement) -> Vec<String> {
         let EndedByItself { process, status, .. } = it;
         let record = it.fatal_record().map(|record| format!(": {}", cut(&record, REASON_MAX)));
         let record = record.unwrap_or_default();
-        format!("{process} ended by itself ({status}) after {}{record}", about(it.at_ns))
+        format!("{process} exited unexpectedly ({status}) after {}{record}", about(it.at_ns))
     };
     let all: Vec<_> =
         judgement.ended_by_themselves.iter().filter(|it| it.finding().is_none()).collect();
@@ -407,7 +409,7 @@ fn experiment(judgement: &Judgement) -> Vec<String> {
             Weight::Good => "",
             Weight::Note => "(note) ",
             Weight::Unknown => "(not seen) ",
-            Weight::Invalid => "(broken) ",
+            Weight::Invalid => "(violated) ",
         };
         format!("{word}{}", finding.said)
     };
@@ -423,5 +425,5 @@ fn clients(judgement: &Judgement) -> String {
         format!("{kind}{JOINT}{}{JOINT}ok{}", count(counts.ok), others.collect::<String>())
     });
     let kinds: Vec<String> = kinds.collect();
-    if kinds.is_empty() { "no operation".to_owned() } else { kinds.join(" · ") }
+    if kinds.is_empty() { "no operations".to_owned() } else { kinds.join(" · ") }
 }

@@ -81,9 +81,10 @@ pub fn table(judgement: &Judgement, room: usize) -> Vec<String> {
     lines.extend(others(&kinds).map(|others| format!("and {others}")));
     lines.extend(not_happened(judgement));
     // Stores that never led weaken a good verdict only.
-    lines.extend(never_led(judgement).map(|stores| {
-        format!("never led when a fault began, so not tested as a leader: {stores}")
-    }));
+    lines
+        .extend(never_led(judgement).map(|stores| {
+            format!("not tested as leader (never led when a fault began): {stores}")
+        }));
     lines
 }
 
@@ -143,7 +144,7 @@ fn not_happened(judgement: &Judgement) -> Vec<String> {
     if missing > 0 && !stopped_at_violation {
         let never = match never.as_slice() {
             [] => String::new(),
-            kinds => format!("; never in force: {}", kinds.join(", ")),
+            kinds => format!("; never injected: {}", kinds.join(", ")),
         };
         lines.push(format!("{} did not happen{never}", counted(missing, "planned fault")));
     }
@@ -166,10 +167,10 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
         effects.insert(0, "not confirmed".to_owned());
     } else if effects.is_empty() {
         let none = match (seen.hit_leader, seen.leaves_majority()) {
-            _ if fault.unavailable() => "nothing succeeded for most of it",
-            (true, _) => "the leader stayed",
-            (false, Some(true)) => "none, as expected while a majority runs",
-            (false, _) => "none seen",
+            _ if fault.unavailable() => "unavailable for most of the fault",
+            (true, _) => "leader unchanged",
+            (false, Some(true)) => "none, as expected with a majority running",
+            (false, _) => "none observed",
         };
         effects.push(none.to_owned());
     }
@@ -183,7 +184,6 @@ fn effect(faults: &[&FaultJudged]) -> String {
     let of = |is: fn(&FaultJudged) -> bool| faults.iter().filter(|fault| is(fault)).count() as u64;
     let times = |number: u64| match number {
         1 if faults.len() == 1 => String::new(),
-        number if number == faults.len() as u64 => " each time".to_owned(),
         1 => " once".to_owned(),
         number => format!(" {}", counted(number, "time")),
     };
@@ -193,7 +193,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
     }
     let kept = of(|fault| fault.seen.hit_leader && fault.seen.leader_moves.is_empty());
     if kept > 0 && moved == 0 {
-        parts.push("leader stayed".to_owned());
+        parts.push("leader unchanged".to_owned());
     }
     let voters = faults.iter().flat_map(|fault| &fault.seen.voter_changes);
     let mut voters: Vec<(u64, u64)> = voters.map(|it| (it.from, it.to)).collect();

@@ -109,7 +109,7 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
     for (name, reason) in [
         ("valid", ""),
         ("invalid", "stale reads, 7 keys; lost write, 1 key"),
-        ("unknown", "the run tested too little to say"),
+        ("unknown", "the run tested too little for a verdict"),
     ] {
         let path = folder().join(format!("{name}.json"));
         let text = std::fs::read_to_string(path).expect("a verdict");

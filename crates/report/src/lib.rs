@@ -72,8 +72,9 @@ fn notes(judgement: &Judgement) -> Vec<String> {
 fn little(judgement: &Judgement) -> Option<String> {
     judgement.served.filter(|served| served.is_little()).map(|served| {
         format!(
-            "little was served: for {} % of the time in which clients waited for an answer, less than a third; longer \
-             --nemesis-interval or shorter faults let the cluster recover in between",
+            "low availability: clients were served for {} % of the time they spent waiting (under \
+             a third); use a longer --nemesis-interval or shorter faults so the cluster can \
+             recover",
             served.percent()
         )
     })
@@ -85,7 +86,7 @@ pub fn experiment(finding: &ExperimentResult) -> String {
         Weight::Good => "seen",
         Weight::Note => "note",
         Weight::Unknown => "not seen",
-        Weight::Invalid => "broken",
+        Weight::Invalid => "violated",
     };
     format!("{mark}: {}", finding.said)
 }
@@ -99,22 +100,23 @@ fn counted_parts(judgement: &Judgement) -> String {
 /// The verdict in words, and its reasons.
 pub fn verdict(judgement: &Judgement) -> Vec<String> {
     let operations = judgement.checked.operations;
-    let total = operations.ok + operations.fail + operations.info;
+    let number = operations.ok + operations.fail + operations.info;
+    let total = format!("{number} operation{}", if number == 1 { "" } else { "s" });
     let about = &judgement.target;
     let mut lines = match judgement.validity {
         Validity::Invalid if !judgement.crashes.is_empty() => {
             vec![format!("{}: {}. Target: {about}.", ending::word(judgement), headline(judgement))]
         }
         Validity::Valid if judgement.parts.is_some() => vec![format!(
-            "VALID: {}, each judged by itself, {total} operations. Target: {about}.",
+            "VALID: {}, each checked separately, {total}. Target: {about}.",
             counted_parts(judgement)
         )],
         Validity::Unknown if judgement.parts.is_some() => vec![format!(
-            "UNKNOWN: of {} some could not be decided. Target: {about}.",
+            "UNKNOWN: at least one of {} could not be decided. Target: {about}.",
             counted_parts(judgement)
         )],
         Validity::Invalid if judgement.parts.is_some() => vec![format!(
-            "INVALID: in the last of {} a promise was broken. Target: {about}.",
+            "INVALID: a guarantee was violated in the last of {}. Target: {about}.",
             counted_parts(judgement)
         )],
         Validity::Valid if judgement.checked.transactions.is_some() => {
@@ -124,20 +126,20 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
             let counts = judgement.key_counts;
             let are_counted = counts.before.is_some() && counts.after.is_some();
             let counted = if are_counted { ", and every key is accounted for" } else { "" };
-            vec![format!(
-                "VALID: {total} operations on {} keys are linearizable{counted}. Target: {about}.",
-                judgement.keys_judged().total
-            )]
+            let keys = judgement.keys_judged().total;
+            let keys = format!("{keys} key{}", if keys == 1 { "" } else { "s" });
+            let are = if number == 1 { "is" } else { "are" };
+            vec![format!("VALID: {total} on {keys} {are} linearizable{counted}. Target: {about}.")]
         }
         Validity::Unknown if judgement.vacuous => {
-            vec![format!("UNKNOWN: the run tested too little to say. Target: {about}.")]
+            vec![format!("UNKNOWN: the run tested too little for a verdict. Target: {about}.")]
         }
-        Validity::Unknown => vec![format!("UNKNOWN: it could not be decided. Target: {about}.")],
+        Validity::Unknown => vec![format!("UNKNOWN: the check was inconclusive. Target: {about}.")],
         Validity::Invalid if judgement.is_only_stuck() => vec![format!(
-            "INVALID: the cluster did not recover. No answer was wrong, but after the last healing it does not serve \
-             again. Target: {about}."
+            "INVALID: the cluster did not recover. No response was wrong, but it stayed \
+             unavailable after the faults were healed. Target: {about}."
         )],
-        Validity::Invalid => vec![format!("INVALID: a promise was broken. Target: {about}.")],
+        Validity::Invalid => vec![format!("INVALID: a guarantee was violated. Target: {about}.")],
     };
     let more_keys = judgement.checked.more_invalid_keys();
     let mut reasons = judgement.reasons.iter().filter(|reason| Some(*reason) != more_keys.as_ref());

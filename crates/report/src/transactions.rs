@@ -23,15 +23,18 @@ const NAMED_MAX: usize = 2;
 /// Returns the reason for a valid verdict.
 pub fn valid(judgement: &Judgement, transactions: &TransactionsVerdict) -> String {
     let number = transactions.committed;
-    let keep = if number == 1 { "keeps" } else { "keep" };
-    let seen = if transactions.real_time { ", and what was acknowledged is seen" } else { "" };
+    let keep = if number == 1 { "satisfies" } else { "satisfy" };
+    let seen = if transactions.real_time { " and real-time order" } else { "" };
     let keys = counted(transactions.keys, "key");
     let of =
         format!("{} on {keys} {keep} snapshot isolation{seen}", counted(number, "transaction"));
     match judgement.keys_judged().total {
         0 => of,
         others => {
-            format!("{of}; {} with single operations are linearizable", counted(others, "key"))
+            format!(
+                "{of}; non-transactional operations on {} are linearizable",
+                counted(others, "key")
+            )
         }
     }
 }

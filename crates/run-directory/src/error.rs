@@ -6,13 +6,13 @@ use std::{io, path::PathBuf};
 #[derive(Debug, thiserror::Error)]
 pub enum RunDirectoryError {
     /// No run directory can be made in this folder.
-    #[error("cannot make a run directory in {0}: {1}; name a writable place with --runs-dir")]
+    #[error("cannot create a run directory in {0}: {1}; pass a writable directory with --runs-dir")]
     Create(PathBuf, #[source] io::Error),
     /// The link `latest` in this folder cannot be set.
-    #[error("cannot point {0}/latest at the run: {1}; name a writable place with --runs-dir")]
+    #[error("cannot point {0}/latest at the run: {1}; pass a writable directory with --runs-dir")]
     Latest(PathBuf, #[source] io::Error),
     /// A file cannot be written.
-    #[error("cannot write {0}: {1}; make room, or name another place")]
+    #[error("cannot write {0}: {1}; free up space, or choose another location")]
     Write(PathBuf, #[source] io::Error),
     /// An archive cannot be written.
     #[error("cannot write {0}: {1}")]

@@ -29,8 +29,8 @@ pub fn refused(routes: Router, own: IpAddr) -> Router {
             None => next.run(request).await,
             Some(part) => {
                 let sentence = format!(
-                    "the request's {part} is foreign: ask without a page's headers, under a loopback name or address, \
-                     or under {own}\n"
+                    "the request's {part} header is not allowed: send it without cross-site \
+                     headers, to a loopback name or address, or to {own}\n"
                 );
                 (StatusCode::FORBIDDEN, sentence).into_response()
             }

@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The machine's wall clock says a time before 1970.
 #[derive(Debug, thiserror::Error)]
-#[error("this machine's clock says a time before 1970: set it, and start again")]
+#[error("the system clock is set to a time before 1970: correct it and try again")]
 pub struct Before1970;
 
 /// Refuses a clock before 1970: the storage engine and the HTTP servers abort on it.
@@ -30,6 +30,6 @@ mod tests {
             refuse(fine).expect("a time that everything knows");
         }
         let error = refuse(UNIX_EPOCH - second).expect_err("refused");
-        assert!(error.to_string().contains("before 1970: set it"), "{error}");
+        assert!(error.to_string().contains("before 1970: correct it"), "{error}");
     }
 }

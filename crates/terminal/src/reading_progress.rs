@@ -49,7 +49,7 @@ fn show(path: &Path, position: &OnceLock<Position>, ended: &mpsc::Receiver<()>) 
             }
             bar.set_position(read);
             if position.length().is_some_and(|length| read >= length) {
-                bar.set_message(format!("judging {}", escaped(path.display())));
+                bar.set_message(format!("checking {}", escaped(path.display())));
             }
         }
         if !waits(LOOK_EVERY) {

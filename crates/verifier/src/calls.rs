@@ -158,7 +158,7 @@ impl Calls {
             (Operation::Get { key }, Answer::Got(value)) => self.add(at, key, Act::Read(value)),
             (Operation::Cas { key, expected, new }, Answer::Cas { swapped, previous }) => {
                 if swapped != (previous == expected) {
-                    return self.refuse(at.0, "the answer to a CAS contradicts itself");
+                    return self.refuse(at.0, "the response to a CAS contradicts itself");
                 }
                 let act = if swapped { Act::Swap(previous, new) } else { Act::Read(previous) };
                 self.add(at, key, act);
@@ -194,7 +194,9 @@ impl Calls {
                 self.transactions.add((at.0, at.1), &request, end);
             }
             (operation, Answer::Done) => self.write(at, operation),
-            (operation, _) => self.refuse(at.0, &format!("no proof has a {}", operation.name())),
+            (operation, _) => {
+                self.refuse(at.0, &format!("proofs do not support a {}", operation.name()))
+            }
         }
     }
 
@@ -223,7 +225,7 @@ impl Calls {
     fn write(&mut self, at: At, operation: Operation) {
         match operation {
             Operation::Put { ttl_s: Some(1..), .. } => {
-                self.refuse(at.0, "no proof has values that expire");
+                self.refuse(at.0, "proofs do not support values that expire");
             }
             Operation::Put { key, value, .. } => self.add(at, key, Act::Write(Some(value))),
             Operation::Delete { key } => self.add(at, key, Act::Write(None)),

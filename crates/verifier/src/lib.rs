@@ -117,13 +117,13 @@ pub fn verify(
             }
             Line::Contradiction { contradiction: event } => {
                 return Err(Rejected(format!(
-                    "the answer to event {event} does not contradict its request"
+                    "the response to event {event} does not contradict its request"
                 )));
             }
             Line::Transactions { transactions: proof } => {
                 let all = transactions
                     .take()
-                    .ok_or_else(|| Rejected("the transactions come twice".into()))?;
+                    .ok_or_else(|| Rejected("the transactions appear twice".into()))?;
                 proved.transactions = Some(of_transactions(&all, &proof).map_err(Rejected)?);
                 continue;
             }
@@ -150,7 +150,7 @@ pub fn verify(
     }
     if let Some(event) = contradictions.first() {
         return Err(Rejected(format!(
-            "event {event}: the answer to a scan contradicts its request"
+            "event {event}: the response to a scan contradicts its request"
         )));
     }
     if transactions.is_some_and(|all| !all.is_empty()) {
@@ -186,20 +186,23 @@ fn walk(calls: &[Call], order: &[u64]) -> Result<(), String> {
     let (mut now, mut content) = (0, None);
     for event in order {
         let call = left.remove(event);
-        let call = call.ok_or_else(|| format!("event {event} is no operation, or comes twice"))?;
+        let call =
+            call.ok_or_else(|| format!("event {event} is not an operation, or appears twice"))?;
         now = now.max(call.invoked);
         if call.returned.is_some_and(|returned| returned < now) {
-            return Err(format!("event {event} had returned before its turn"));
+            return Err(format!("event {event} completed before its position in the order"));
         }
         if !call.act.fits(content.as_ref()) {
-            return Err(format!("event {event} has another answer at its turn"));
+            return Err(format!(
+                "event {event} would have a different result at its position in the order"
+            ));
         }
         if let Some(written) = call.act.written() {
             content = written.cloned();
         }
     }
     match left.values().find(|call| call.returned.is_some()) {
-        Some(call) => Err(format!("event {} is left out", call.event)),
+        Some(call) => Err(format!("event {} is missing from the order", call.event)),
         None => Ok(()),
     }
 }

@@ -21,7 +21,7 @@ pub fn has_no_order(calls: &[Call]) -> Result<(), String> {
     let mut open: Vec<(u64, Option<&Value>)> = vec![(0, None)];
     while let Some((done, content)) = open.pop() {
         if done & known == known {
-            return Err("the operations have an order".to_owned());
+            return Err("the operations have a valid order".to_owned());
         }
         if !seen.insert((done, content)) {
             continue;

@@ -37,11 +37,11 @@ fn an_order_proves_a_valid_key_and_no_other_order_does() {
     let proved = Proved { valid: 1, ..Proved::default() };
     assert_eq!(said(good(), r#"{"key":"k","order":[1,0,4,6]}"#), Ok(proved));
     for (invalid, why) in [
-        (r#"{"key":"k","order":[0,1,4,6]}"#, "another answer"),
-        (r#"{"key":"k","order":[1,0,6,4]}"#, "had returned before"),
-        (r#"{"key":"k","order":[1,0,4]}"#, "left out"),
-        (r#"{"key":"k","order":[1,0,4,4]}"#, "comes twice"),
-        (r#"{"key":"k","no-order":[0,1,4,6]}"#, "have an order"),
+        (r#"{"key":"k","order":[0,1,4,6]}"#, "a different result"),
+        (r#"{"key":"k","order":[1,0,6,4]}"#, "completed before"),
+        (r#"{"key":"k","order":[1,0,4]}"#, "missing from the order"),
+        (r#"{"key":"k","order":[1,0,4,4]}"#, "appears twice"),
+        (r#"{"key":"k","no-order":[0,1,4,6]}"#, "have a valid order"),
         (r#"{"key":"j","order":[]}"#, "nothing to prove"),
         (r#"{"key":"k"}"#, "malformed"),
     ] {

@@ -100,8 +100,9 @@ impl Transactions {
         let mut committed = HashSet::new();
         for (place, event) in order.iter().enumerate() {
             let txn = self.0.get(event).filter(|_| !committed.contains(event));
-            let txn =
-                txn.ok_or_else(|| format!("event {event} is no transaction, or comes too often"))?;
+            let txn = txn.ok_or_else(|| {
+                format!("event {event} is not a transaction, or appears too often")
+            })?;
             let rejection = |why: &str| Err(format!("the transaction of event {event} {why}"));
             let start = begun.get(event);
             let timestamp = if start.is_none() { txn.start_ts } else { txn.commit_ts };
@@ -116,23 +117,23 @@ impl Transactions {
                     now = now.max(txn.invoked);
                 }
                 if !txn.sees(&state, false) {
-                    return rejection("saw something else at its start");
+                    return rejection("read a different value than the order gives at its start");
                 }
                 continue;
             };
             if txn.mode != Mode::Latest && txn.returned.is_some_and(|returned| returned < now) {
-                return rejection("had returned before its turn");
+                return rejection("completed before its position in the order");
             }
             if txn.exclusive().any(|key| written.get(key).is_some_and(|(last, _)| last > start)) {
-                return rejection("wrote or held a key that was written since its start");
+                return rejection("wrote or locked a key that was written since its start");
             }
             let at_once =
                 |key| written.get(key).is_some_and(|(_, ts)| ts.is_some() && *ts == timestamp);
             if txn.writes().any(at_once) {
-                return rejection("wrote a key at the timestamp of another one");
+                return rejection("wrote a key at the same timestamp as another transaction");
             }
             if !txn.sees(&state, true) {
-                return rejection("saw something else at its commit");
+                return rejection("read a different value than the order gives at its commit");
             }
             txn.write(&mut state);
             for key in txn.writes() {
@@ -147,7 +148,9 @@ impl Transactions {
             .iter()
             .find(|(event, txn)| txn.returned.is_some() && !committed.contains(*event))
         {
-            Some((event, _)) => Err(format!("the transaction of event {event} is left out")),
+            Some((event, _)) => {
+                Err(format!("the transaction of event {event} is missing from the order"))
+            }
             None if real_time => self.are_linearizable_by_key(order),
             None => Ok(()),
         }
@@ -228,7 +231,7 @@ impl Transactions {
         let mut open = vec![(0_u64, 0_u64, State::new())];
         while let Some((begun, done, state)) = open.pop() {
             if done & known == known {
-                return Err("the transactions have an order".to_owned());
+                return Err("the transactions have a valid order".to_owned());
             }
             if !seen.insert((begun, done, state.clone())) {
                 continue;
@@ -295,7 +298,7 @@ impl Transactions {
         moments.sort_unstable();
         let order: Vec<u64> = moments.into_iter().map(|(_, event)| *event).collect();
         match self.walk(&order, true) {
-            Ok(()) => Err("the order of the timestamps explains the answers".to_owned()),
+            Ok(()) => Err("the results are consistent with timestamp order".to_owned()),
             Err(_) => Ok(()),
         }
     }

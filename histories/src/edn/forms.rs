@@ -50,7 +50,7 @@ impl<'a> Forms<'a> {
                     continue;
                 }
                 (Ok(Some(_)), State::Closed) => {
-                    EdnError::Unexpected("something follows the end of the history".to_owned())
+                    EdnError::Unexpected("unexpected data after the end of the history".to_owned())
                 }
                 (Ok(Some(_)), state) => match parse(&mut parser, line) {
                     Ok(value) => {

@@ -176,7 +176,9 @@ impl Converter {
 /// Rejects a request that does not fit the operations at the beginning of the file.
 fn check_request(raw: &RawEvent, operations: Operations) -> Result<(), MalformedReason> {
     let mixed = |what: String| {
-        Err(MalformedReason::Shape(format!("{what}: a file has transactions or single operations")))
+        Err(MalformedReason::Shape(format!(
+            "{what}: a file cannot mix transactions and single operations"
+        )))
     };
     let is_empty = || raw.value().elements().is_some_and(|steps| steps.len() == 0);
     match operations {
@@ -184,7 +186,7 @@ fn check_request(raw: &RawEvent, operations: Operations) -> Result<(), Malformed
         _ if !raw.is_known() => Err(workloads::of_operation(raw, None)),
         Operations::Transactions(_) if is_empty() => Ok(()),
         Operations::Transactions(line) => {
-            mixed(format!("a {} beside the transaction on line {line}", raw.f))
+            mixed(format!("a {} in a file with a transaction on line {line}", raw.f))
         }
         _ if raw.f == elle::TXN => mixed("a transaction after single operations".to_owned()),
         Operations::SeeminglyPlain if raw.is_read() => independent::check_plain_read(raw),

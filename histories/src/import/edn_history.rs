@@ -118,7 +118,9 @@ impl Fields {
         match raw.tape.get(self.time) {
             time if time.is_nil() => {}
             time if time.kind() == Kind::Number => raw.set_time(self.time)?,
-            time => return shape(format!("the :time {time} is no integer: it counts nanoseconds")),
+            time => {
+                return shape(format!("the :time {time} is not an integer number of nanoseconds"));
+            }
         }
         if raw.tape.get(raw.index).kind() != Kind::Number {
             raw.index = NodeId::default();

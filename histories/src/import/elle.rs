@@ -129,8 +129,8 @@ impl Transactions {
         };
         if is_list.is_some_and(|is_list| *self.has_lists.get_or_insert(is_list) != is_list) {
             return Err(MalformedReason::Shape(format!(
-                "{text} in a file that has both lists (append) and single values (w): its reads would have two \
-                 meanings"
+                "{text} in a file that has both lists (append) and single values (w): its reads \
+                 would be ambiguous"
             )));
         }
         let mut key = self.spare_bytes.pop().unwrap_or_default();

@@ -53,7 +53,7 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
             if records.len() == ETCD_OPERATIONS_MAX {
                 return Err(Limit::Etcd.at(value.line));
             }
-            let record: Record = value.parse("not an operation of etcd")?;
+            let record: Record = value.parse("not an etcd operation")?;
             let malformed = |reason| ReadError::Malformed { line: value.line, reason };
             checked(&record).map_err(malformed)?;
             let place =
@@ -91,9 +91,7 @@ fn checked(record: &Record) -> Result<(), MalformedReason> {
         time("Return", record.finish)?;
         if record.finish < record.call {
             let (call, finish) = (record.call, record.finish);
-            return shape(format!(
-                "the operation is answered at {finish}, before its call at {call}"
-            ));
+            return shape(format!("the operation returns at {finish}, before its call at {call}"));
         }
     }
     match record.input.kind.as_str() {

@@ -37,11 +37,11 @@ fn time<'de, D: Deserializer<'de>>(name: &str, field: D) -> Result<i64, D::Error
         let is_number = written.trim_start_matches('-').bytes().all(|it| it.is_ascii_digit());
         D::Error::custom(if is_number {
             format!(
-                "its {name} {written} lies beyond what a history can hold (2^63 - 1 ns, 292 years): times count from \
-                 the test's start, so subtract the file's first Call from all of them"
+                "its {name} {written} exceeds the maximum (2^63 - 1 ns, 292 years): times count \
+                 from the test's start, so subtract the file's first Call from all of them"
             )
         } else {
-            format!("its {name} {written} is no integer: it counts nanoseconds")
+            format!("its {name} {written} is not an integer number of nanoseconds")
         })
     })
 }

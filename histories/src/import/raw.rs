@@ -8,7 +8,8 @@ use crate::error::{MalformedReason, ReadError, excerpt};
 use crate::order;
 
 /// The reason against an operation of a process that is no number.
-pub(super) const NO_CLIENT: &str = "a client is a number, and other processes have faults";
+pub(super) const NO_CLIENT: &str =
+    "a client must be a number; other processes can only report faults";
 
 /// The points on which the formats differ.
 #[derive(Debug, Clone, Copy)]
@@ -108,7 +109,7 @@ impl RawEvent {
                         "the time {time} is negative or too large: it counts nanoseconds from the test's start"
                     )
                 } else {
-                    format!("the :time {time} is no integer: it counts nanoseconds")
+                    format!("the :time {time} is not an integer number of nanoseconds")
                 },
             )),
         }

@@ -10,8 +10,8 @@ use crate::error::{MalformedReason, excerpt};
 use crate::operation::Answer;
 
 /// A history has no operation that removes a key if it has a value.
-const CAS_TO_NIL: &str = "a CAS to nil is not read, because a CAS writes a value here: \
-                          write another value for nil in the file, and name it with --initial";
+const CAS_TO_NIL: &str = "a CAS to nil is not supported: replace nil with another value in the file, and pass that \
+     value with --initial";
 
 /// Converts single operations into buffers that the next event reuses.
 #[derive(Debug, Default)]
@@ -102,7 +102,7 @@ impl Registers {
         };
         if !is_as_requested {
             return Err(MalformedReason::Shape(format!(
-                "a {} is acknowledged with another value than it was invoked with: {value}",
+                "a {} is acknowledged with a different value than it was invoked with: {value}",
                 raw.f
             )));
         }

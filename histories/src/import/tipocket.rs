@@ -110,7 +110,7 @@ struct Tipocket {
 impl Tipocket {
     fn take(&mut self, value: JsonValue<'_>) -> Result<(), ReadError> {
         let number = value.line;
-        let line: Line = value.parse("not a line of tipocket")?;
+        let line: Line = value.parse("not a tipocket record")?;
         let malformed = |reason: String| ReadError::shape(number, reason);
         let event = |kind: EventType, request: &Request| {
             let mut raw = request.event(number, line.proc.into(), kind);
@@ -122,7 +122,7 @@ impl Tipocket {
         match line.action.as_str() {
             "call" => {
                 let request = request(&line.data)
-                    .ok_or_else(|| malformed(format!("no request of a register: {}", line.data)))?;
+                    .ok_or_else(|| malformed(format!("not a register request: {}", line.data)))?;
                 match self.model {
                     None => {
                         self.model = Some(request.model);
@@ -130,7 +130,7 @@ impl Tipocket {
                     }
                     Some(model) if model != request.model => {
                         return Err(malformed(format!(
-                            "a request of another model: {}",
+                            "a request for another model: {}",
                             line.data
                         )));
                     }
@@ -144,9 +144,8 @@ impl Tipocket {
                 let model = self.model.unwrap_or(Model::Register);
                 let nothing = || Request { model, f: "read", key: None, value: Vec::new() };
                 let mut request = self.open.remove(&line.proc).unwrap_or_else(nothing);
-                let kind = response(&mut request, &line.data).ok_or_else(|| {
-                    malformed(format!("no response of a register: {}", line.data))
-                })?;
+                let kind = response(&mut request, &line.data)
+                    .ok_or_else(|| malformed(format!("not a register response: {}", line.data)))?;
                 self.raws.push_back(event(kind, &request));
             }
             "dump" if self.model.is_none() => self.first = Some(line.data),
@@ -163,7 +162,7 @@ impl Tipocket {
     /// Adds writes of the registers' first values.
     fn set_first(&mut self, line: u64, model: Model) -> Result<(), String> {
         let first = self.first.take();
-        let shape = |first: &serde_json::Value| format!("no first state of a register: {first}");
+        let shape = |first: &serde_json::Value| format!("not an initial register state: {first}");
         let values: Vec<(Option<String>, String)> = match (first, model) {
             (None | Some(serde_json::Value::Null), Model::Register) => vec![(None, "0".into())],
             (None | Some(serde_json::Value::Null), _) => Vec::new(),

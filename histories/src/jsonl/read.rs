@@ -197,7 +197,7 @@ pub(super) fn parse_header(line: &[u8]) -> Result<Header, ReadError> {
         return Err(foreign("the first line is not a JSON object"));
     };
     if fields.shift_remove("format") != Some(Json::from(FORMAT)) {
-        return Err(foreign("the first line does not say \"format\":\"jepsen-tikv history\""));
+        return Err(foreign("the first line does not contain \"format\":\"jepsen-tikv history\""));
     }
     let Some(version) = fields.shift_remove("version") else {
         return Err(foreign("the first line has no \"version\""));
@@ -205,6 +205,6 @@ pub(super) fn parse_header(line: &[u8]) -> Result<Header, ReadError> {
     match version.as_u64() {
         Some(1..=VERSION) => Ok(Header { fields }),
         Some(found) => Err(ReadError::Version { found }),
-        None => Err(foreign("the first line's \"version\" is no number of a version")),
+        None => Err(foreign("the first line's \"version\" is not a version number")),
     }
 }

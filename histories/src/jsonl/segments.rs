@@ -182,7 +182,7 @@ fn open(history: &Path, number: u64) -> io::Result<(File, PathBuf)> {
     Err(io::Error::new(
         io::ErrorKind::NotFound,
         format!(
-            "{} is a later segment of a history, and {} is not there",
+            "{} is a later segment of a history, but {} is missing",
             history.display(),
             compressed.display()
         ),

@@ -75,7 +75,7 @@ pub(super) fn answer(
             match done.previous {
                 Previous::Unsaid if done.swapped => {
                     return Err(MalformedReason::Shape(
-                        "a CAS that swapped must say the previous value".to_owned(),
+                        "a CAS that swapped must include the previous value".to_owned(),
                     ));
                 }
                 Previous::Unsaid => Answer::CasFailed,
@@ -106,7 +106,7 @@ pub(super) fn answer(
             let (answered, committed) = value.read()?;
             if answered != **request {
                 return Err(MalformedReason::Shape(
-                    "a txn is answered with other steps than it was invoked with".to_owned(),
+                    "a txn completes with different steps than it was invoked with".to_owned(),
                 ));
             }
             Answer::Committed(Box::new(committed))

@@ -58,8 +58,8 @@ impl<'de> Visitor<'de> for TextVisitor {
         if name != "hex" || map.next_key::<String>()?.is_some() {
             return Err(de::Error::custom("expected {\"hex\":\"…\"} and nothing else in it"));
         }
-        hex::decode(&digits)
-            .map(Text)
-            .map_err(|_| de::Error::custom(format!("\"{digits}\" is not a row of hex digit pairs")))
+        hex::decode(&digits).map(Text).map_err(|_| {
+            de::Error::custom(format!("\"{digits}\" is not a sequence of hex digit pairs"))
+        })
     }
 }

@@ -64,7 +64,7 @@ pub enum RecordError {
         reason: String,
     },
     /// The disk is too slow.
-    #[error("the disk under {path} is too slow: {PENDING_MAX} events wait to be written")]
+    #[error("the disk under {path} is too slow: {PENDING_MAX} events are waiting to be written")]
     Behind {
         /// The file.
         path: PathBuf,

@@ -77,16 +77,16 @@ named_enum! {
     /// PD.
     Pd "pd" "PD",
     /// No process by itself.
-    Nobody "nobody" "no process by itself: the network, or a region as a whole",
+    Nobody "nobody" "no single process: the network, or an entire region",
     /// Not told by the run's files.
-    NotKnown "not-known" "the run's files do not say",
+    NotKnown "not-known" "not recorded in the run's files",
 }
 
 named_enum! {
     /// The state of a fault's region just before the fault struck.
     RegionState:
     /// Nothing is under way.
-    Idle "idle" "nothing was under way",
+    Idle "idle" "nothing was in progress",
     /// No leader serves.
     Electing "electing" "no leader could serve: it or a majority was down or cut off",
     /// A replica waits for a snapshot.
@@ -98,7 +98,7 @@ named_enum! {
     /// Replicas are being added or removed.
     Members "members" "replicas were being added, moved or removed",
     /// Not told by the run's files.
-    NotKnown "not-known" "the run's files do not say",
+    NotKnown "not-known" "not recorded in the run's files",
 }
 
 named_enum! {
@@ -107,9 +107,9 @@ named_enum! {
     /// The operation succeeded.
     Ok "ok" "it succeeded",
     /// The operation certainly took no effect.
-    Failed "failed" "it certainly took no effect",
+    Failed "failed" "it definitely had no effect",
     /// It is unknown whether the operation took effect.
-    Unknown "unknown" "nobody knows whether it took effect",
+    Unknown "unknown" "it may or may not have taken effect",
 }
 
 named_enum! {
@@ -120,15 +120,15 @@ named_enum! {
     /// A write was in flight at a leader that was killed.
     WriteAtKilledLeader "write-at-killed-leader" "a write was in flight when its leader was killed",
     /// The outcome of a write stayed unknown.
-    WriteUnknown "write-unknown" "nobody knew whether a write took effect",
+    WriteUnknown "write-unknown" "a write had an unknown outcome",
     /// A paused leader ran again after another one had taken over.
-    OldLeaderResumed "old-leader-resumed" "a paused leader ran again after another one had taken over",
+    OldLeaderResumed "old-leader-resumed" "a paused leader resumed after a new leader had taken over",
     /// A paused store ran again while others stayed paused.
-    OldLeaderAlone "old-leader-alone" "a store with old state ran while the others were paused",
+    OldLeaderAlone "old-leader-alone" "a store with stale state ran while the others were paused",
     /// A client asked a store that did not lead the region.
-    OldRoute "old-route" "a client with an old route asked",
+    OldRoute "old-route" "a client sent a request with a stale route",
     /// A replica got a snapshot while clients were served.
-    SnapshotUnderLoad "snapshot-under-load" "a replica got a snapshot under load",
+    SnapshotUnderLoad "snapshot-under-load" "a replica received a snapshot under load",
     /// A region was split while clients were served.
     SplitUnderLoad "split-under-load" "a region was split under load",
     /// Regions were merged while clients were served.
@@ -136,11 +136,11 @@ named_enum! {
     /// Replicas were added, moved or removed while clients were served.
     MembersUnderLoad "members-under-load" "a region's replicas changed under load",
     /// A region lost its majority.
-    NoMajority "no-majority" "a region was without a majority",
+    NoMajority "no-majority" "a region lost its majority",
     /// PD was away while clients were served.
-    PdAway "pd-away" "clients were served while PD was away",
+    PdAway "pd-away" "clients were served while PD was unavailable",
     /// A fault began while another one was in force.
-    Overlap "overlap" "a fault began while another one was in force",
+    Overlap "overlap" "a fault began while another was active",
     /// A situation of another version.
     Other "other" "a situation that this version does not know",
 }
@@ -157,7 +157,7 @@ named_enum! {
     /// A store applied a merge.
     Merge "merge" "a store applied a merge",
     /// A store applied a change of a region's replicas.
-    Members "members" "a store applied a change of replicas",
+    Members "members" "a store applied a membership change",
     /// An event of another version.
     Other "other" "an event that this version does not know",
 }

@@ -207,7 +207,8 @@ impl ExperimentFinder {
             ),
             Some(Replicas { waited: false, .. }) => finding(
                 Weight::Note,
-                "the stop raced with the new replicas on purpose: a region may have lost its majority",
+                "the pause deliberately raced with the new replicas: a region may have lost its \
+                 majority",
             ),
         }]
     }
@@ -215,10 +216,10 @@ impl ExperimentFinder {
     fn during_the_pause(&self, during: Window) -> ExperimentResult {
         let stores = self.stores.join(" and ");
         if !self.confirmed || self.resumed_at_ns.is_none() {
-            return finding(Weight::Unknown, format!("{stores}: not seen stopped and resumed"));
+            return finding(Weight::Unknown, format!("{stores}: pause and resume not confirmed"));
         }
         let for_s = seconds(during.end_ns - during.begin_ns);
-        finding(Weight::Good, format!("{stores} seen stopped, resumed after {for_s:.1} s"))
+        finding(Weight::Good, format!("{stores} confirmed paused, resumed after {for_s:.1} s"))
     }
 
     fn moved(&self, paused_at_ns: u64) -> Vec<ExperimentResult> {
@@ -245,13 +246,14 @@ impl ExperimentFinder {
         let (Some(before), Some(moved)) = (per_s("before"), per_s("moved")) else {
             return finding(
                 Weight::Unknown,
-                "the load was not measured before the stop and after it",
+                "throughput was not measured both before and after the pause",
             );
         };
         let percent = moved / before.max(f64::MIN_POSITIVE) * 100.0;
         let wanted = self.config.ops_back_percent;
         let said = format!(
-            "{before:.0} operations a second before, {moved:.0} with the store stopped: {percent:.0} % ({wanted} % wanted)"
+            "{before:.0} operations per second before, {moved:.0} with the store paused: \
+             {percent:.0} % ({wanted} % expected)"
         );
         if percent >= wanted as f64 {
             finding(Weight::Good, said)
@@ -271,7 +273,7 @@ impl ExperimentFinder {
         let gap = Gap { gap_ms: gap_ms(during), bound_ms, quiet_ms, late_ms };
         let gap_ms = gap.gap_ms;
         let baseline = match quiet_ms {
-            Some(quiet_ms) => format!("; {quiet_ms} ms in as long a time without a fault"),
+            Some(quiet_ms) => format!("; {quiet_ms} ms in an equally long period without faults"),
             None => String::new(),
         };
         let said = format!(
@@ -281,27 +283,29 @@ impl ExperimentFinder {
             Held::Within => finding(Weight::Good, said),
             _ if !self.config.wait => finding(
                 Weight::Note,
-                format!("{said}: not held against it, since it raced on purpose"),
+                format!("{said}: not a violation, because the race was deliberate"),
             ),
             Held::TesterSlept => finding(
                 Weight::Unknown,
-                format!("{said}; but this program itself stood still for {late_ms} ms"),
+                format!("{said}; but the tester itself stalled for {late_ms} ms"),
             ),
             Held::NothingToCompare => finding(
                 Weight::Unknown,
                 format!(
-                    "{said}; but as long a time without a fault was not watched, so it may be the machine"
+                    "{said}; but no equally long period without faults was measured, so the \
+                     machine may be the cause"
                 ),
             ),
             Held::LikeTheMachine => finding(
                 Weight::Unknown,
                 format!(
-                    "{said}: beyond the bound, but not far beyond what is seen without a fault here"
+                    "{said}: above the bound, but close to the gaps on this machine without faults"
                 ),
             ),
-            Held::Broken => {
-                finding(Weight::Invalid, format!("{said}, though three of five voters ran"))
-            }
+            Held::Broken => finding(
+                Weight::Invalid,
+                format!("{said}, although three of five voters were running"),
+            ),
         }
     }
 
@@ -339,7 +343,7 @@ impl ExperimentFinder {
             Some(Replicas { error: Some(error), to, .. }) => {
                 finding(Weight::Unknown, format!("max-replicas set back to {to}, but {error}"))
             }
-            None => finding(Weight::Unknown, "max-replicas was not set back in order"),
+            None => finding(Weight::Unknown, "max-replicas was not restored"),
         }
     }
 }

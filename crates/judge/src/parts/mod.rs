@@ -136,7 +136,7 @@ impl Merged {
         let Some(merged) = self.verdict else {
             return Judgement {
                 parts: Some(self.parts),
-                ..Judgement::of_nothing("no part was judged")
+                ..Judgement::of_nothing("no part was checked")
             };
         };
         let checked =

@@ -41,7 +41,7 @@ pub struct PageContent<'a> {
 pub fn body(page: &PageContent<'_>) -> Markup {
     let experiment = &page.judgement.experiment;
     html! {
-        a.skip href="#over-time" { "To the charts" }
+        a.skip href="#over-time" { "Skip to the charts" }
         main {
             (parts::header(page.title, &html! { "jepsen-tikv report" }))
             (verdict(page))
@@ -49,25 +49,25 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             (transactions::html(page.judgement, page.facts))
             (tried(page))
             h2 id="over-time" { "Over time" }
-            p.dim { "Pink stretches: faults in force. Red lines: what went wrong, if anything did." }
-            (parts::cursor("Point at a panel to read its values; drag to zoom, double-click for all."))
+            p.dim { "Pink bands: active faults. Red lines: violations, if any." }
+            (parts::cursor("Hover over a panel to read its values; drag to zoom, double-click to reset."))
             div id="panels" {}
-            noscript { p { "The panels need JavaScript; everything else is here." } }
+            noscript { p { "The panels need JavaScript; the rest of the report works without it." } }
             @if !page.left_out.is_empty() {
                 p.dim id="left-out" {
-                    "Not drawn, since nothing changed in them: " (page.left_out.join("; ")) "."
+                    "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
                 }
             }
             @if !experiment.is_empty() {
-                h2 { "What the experiment showed" }
+                h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
             }
             (faults(&page.judgement.faults))
             (errors(page.errors))
-            h2 { "Files beside this page" }
+            h2 { "Files of this run" }
             ul { @for file in page.files { li { a href=(file) { (file) } } } }
             p.dim {
-                "Judge the same history again: " code { "jepsen-tikv check" } " with this directory."
+                "To check this history again, run " code { "jepsen-tikv check" } " on this directory."
             }
         }
     }
@@ -80,7 +80,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
     html! {
         section class={ "verdict " (class) } aria-label="Verdict" {
             @if let Some(why) = page.refused {
-                strong { "REFUSED" } " this history cannot be judged. " (why)
+                strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
                 @let (reason, ending) = crate::ending_html(judgement, &around);
                 strong { (crate::ending::word(judgement)) } " " (reason) (ending)
@@ -96,7 +96,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
             // The ending has the other notes already.
             @if let Some(early) = &judgement.ended_early { p { (early) } }
             @if let Some(torn) = &page.facts.torn {
-                p { "The file ends early: " (torn) ". What stands before is drawn." }
+                p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
             }
         }
     }
@@ -126,9 +126,9 @@ fn tried(page: &PageContent<'_>) -> Markup {
             )
         }
         (Some(before), Some(after), None) => {
-            format!("{}, after one more put {}", count(before), count(after))
+            format!("{}, then {} after one more put", count(before), count(after))
         }
-        _ => "not counted to the end".to_owned(),
+        _ => "count incomplete".to_owned(),
     };
     let confirmed = page.judgement.faults.iter().filter(|fault| fault.seen.confirmed).count();
     let kinds = page.judgement.operations.iter();
@@ -138,19 +138,19 @@ fn tried(page: &PageContent<'_>) -> Markup {
         ("Target", page.judgement.target.clone()),
         ("Workload", text("workload")),
         ("Client library", text("client")),
-        ("Clients at once", text("concurrency")),
-        ("Faults asked for", text("nemesis")),
-        ("Faults seen in force", format!("{confirmed} of {}", page.judgement.faults.len())),
+        ("Concurrent clients", text("concurrency")),
+        ("Faults requested", text("nemesis")),
+        ("Faults confirmed", format!("{confirmed} of {}", page.judgement.faults.len())),
         ("Never led when a fault began", page.judgement.leaders.describe().unwrap_or_default()),
         ("Seed", text("seed")),
-        ("Length", format!("{:.1} s", page.facts.end_s())),
+        ("Duration", format!("{:.1} s", page.facts.end_s())),
         ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
         ("By kind", kinds.join(", ")),
         ("Keys", keys),
         ("Version", text("tool-version")),
     ];
     html! {
-        h2 { "What was tried" }
+        h2 { "What was tested" }
         dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
             div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
         } }
@@ -169,11 +169,11 @@ fn faults(faults: &[FaultJudged]) -> Markup {
         Numbers("#"),
         Prose("Fault"),
         Prose("Stores"),
-        Numbers("From s"),
-        Numbers("For s"),
+        Numbers("Start (s)"),
+        Numbers("Duration (s)"),
         Prose("Effect"),
-        Numbers("First success after ms"),
-        Numbers("Longest gap ms"),
+        Numbers("First success after (ms)"),
+        Numbers("Longest gap (ms)"),
         Numbers("Successes during"),
     ];
     html! {
@@ -212,13 +212,13 @@ fn errors(errors: &[(ErrorKind, u64)]) -> Markup {
     }
     let rows = errors.iter().take(ERRORS_MAX).map(|(kind, times)| {
         let fate = match kind.fate.as_str() {
-            "fail" => "fail: certainly not applied",
+            "fail" => "fail: definitely not applied",
             _ => "info: unknown whether it was applied",
         };
         let text = if kind.text.is_empty() { "no text" } else { &kind.text };
         vec![times.to_string(), kind.operation.clone(), fate.to_owned(), text.to_owned()]
     });
     let columns =
-        [Numbers("Times"), Prose("Operation"), Prose("Fate"), Prose("Error (numbers as #)")];
+        [Numbers("Count"), Prose("Operation"), Prose("Outcome"), Prose("Error (numbers as #)")];
     html! { h2 { "Errors, and how each was classified" } (parts::cards("Errors", &columns, rows)) }
 }

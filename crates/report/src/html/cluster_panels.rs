@@ -132,7 +132,7 @@ fn leader_per_region(samples: &[Sample], regions: &BTreeSet<u64>) -> Value {
         close(open, samples.last().map_or(0.0, at_s));
     }
     let lanes: Vec<String> = regions.iter().map(|region| format!("region {region}")).collect();
-    json!({ "id": "leader", "title": "Leader of each region, as PD knew it", "lanes": lanes, "segments": segments, "legend": [], "bands": false })
+    json!({ "id": "leader", "title": "Leader of each region, according to PD", "lanes": lanes, "segments": segments, "legend": [], "bands": false })
 }
 
 fn per_store(

@@ -52,13 +52,13 @@ pub fn html(facts: &Facts, found: &Counterexample, steps: &[OrderStep]) -> Marku
     };
     let rest: Vec<String> = rest.into_iter().map(who).collect();
     html! {
-        h3 { "As far as it can be explained" }
+        h3 { "Longest linearizable prefix" }
         ol { @for step in steps {
             li { (step.label) ": the key holds " code { (step.state) } " after it" }
         } }
         p {
             "After step " (steps.len()) " the key holds " code { (last.state) } ", so " (this_is) ": "
-            (rest.join("; ")) ". No other order comes further."
+            (rest.join("; ")) ". No other order gets further."
         }
     }
 }

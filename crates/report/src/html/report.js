@@ -6,7 +6,7 @@
   const hint = byId("cursor").textContent;
   const panels = Panels(byId("panels"), { label: "The run over time", from: 0, to: DATA.end,
     cursor: (x, clock, faults) => {
-      byId("cursor").textContent = x === null ? hint : clock + (faults.length ? " · in force: " + faults.map(f => f.label).join("; ") : "");
+      byId("cursor").textContent = x === null ? hint : clock + (faults.length ? " · active: " + faults.map(f => f.label).join("; ") : "");
     } });
   zoomBar(byId("zoom"), () => panels);
   themeButton(byId("theme"), () => drawn.forEach(each => each.redraw()));

@@ -101,7 +101,7 @@ pub fn paragraph(
             let more = in_force.count();
             let more = if more > 0 { format!(" and {more} more") } else { String::new() };
             // Writing into a string cannot fail.
-            let _ = write!(said, " In force meanwhile: {}{more}.", named.join(", "));
+            let _ = write!(said, " Active faults: {}{more}.", named.join(", "));
         }
     }
     said
@@ -117,16 +117,16 @@ fn stale(facts: &Facts, clash: &ShownClash<'_>, read: &WholeOperation) -> Option
                     " was seen again afterwards, so the write had taken effect"
                 }
                 OlderState { newer_seen_before: true, stayed: true, .. } => {
-                    " had been seen before and was gone from then on: the old value came back"
+                    " had been seen before and then disappeared: the old value came back"
                 }
                 OlderState { newer_seen_before: true, .. } => {
                     " had been seen before, so the write had taken effect"
                 }
-                OlderState { stayed: true, .. } => " was never seen, and the old value stayed",
-                _ => " was there by then",
+                OlderState { stayed: true, .. } => " was never seen, and the old value persisted",
+                _ => " had taken effect by then",
             }
         }
-        None => " was there by then",
+        None => " had taken effect by then",
         _ => return None,
     };
     // The answers of scans and CAS need other words.
@@ -144,15 +144,16 @@ fn stale(facts: &Facts, clash: &ShownClash<'_>, read: &WholeOperation) -> Option
             let later = length(read.invoked_ns - at).replace(JOINT, " ");
             format!("{later} after {newer} was acknowledged")
         }
-        _ => format!("after others had seen {newer}"),
+        _ => format!("after other clients had seen {newer}"),
     };
     let (saw, again) = match read.value.as_str() {
-        "nothing" => ("found nothing".to_owned(), "Nobody deleted the key.".to_owned()),
-        value => (format!("read the old value {value}"), format!("Nobody wrote {value} again.")),
+        "nothing" => ("found nothing".to_owned(), "No client deleted the key.".to_owned()),
+        value => (format!("read the old value {value}"), format!("No client wrote {value} again.")),
     };
     let [invoked, answered] = moments(read.invoked_ns, read.completed_ns.unwrap_or(facts.end_ns));
     Some(format!(
-        "Client {} {saw}, {acknowledged}. It asked at {} s and was answered at {} s. The newer value {}{fate}. {again}",
+        "Client {} {saw}, {acknowledged}. The read began at {} s and completed at {} s. The newer \
+         value {}{fate}. {again}",
         read.client, invoked, answered, write.value,
     ))
 }
@@ -169,19 +170,19 @@ fn stores(facts: &Facts, read: &WholeOperation) -> String {
             continue;
         }
         let (at, earlier) = (s(change.at_ns), length(end - change.at_ns).replace(JOINT, " "));
-        let ago = format!("at {at}, {earlier} before the answer");
+        let ago = format!("at {at}, {earlier} before the response");
         let was_gone = before == Some(ProcessWord::Gone);
         let what = match (change.state, change.confirmed_ns <= end) {
-            (ProcessWord::Paused, true) => format!("was paused from {at} on"),
-            (ProcessWord::Gone, true) => format!("was killed at {at} and was gone from then on"),
-            (ProcessWord::Running, true) if was_gone => format!("was started again {ago}"),
+            (ProcessWord::Paused, true) => format!("was paused at {at}"),
+            (ProcessWord::Gone, true) => format!("was killed at {at} and was still down"),
+            (ProcessWord::Running, true) if was_gone => format!("was restarted {ago}"),
             (ProcessWord::Running, true) => format!("was resumed {ago}"),
             (ProcessWord::Running, false) if was_gone => {
-                format!("was being started again, from {at} on")
+                format!("had been restarting since {at}")
             }
-            (ProcessWord::Running, false) => format!("was sent the signal to resume {ago}"),
-            (ProcessWord::Paused, false) => format!("was sent the signal to pause {ago}"),
-            (ProcessWord::Gone, false) => format!("was sent the signal that kills {ago}"),
+            (ProcessWord::Running, false) => format!("was sent SIGCONT {ago}"),
+            (ProcessWord::Paused, false) => format!("was sent SIGSTOP {ago}"),
+            (ProcessWord::Gone, false) => format!("was sent SIGKILL {ago}"),
         };
         last.insert(change.store, (change, what));
     }
@@ -196,7 +197,7 @@ fn stores(facts: &Facts, read: &WholeOperation) -> String {
     let mut said: String = sentences.collect();
     if more > 0 {
         // Writing into a string cannot fail.
-        let _ = write!(said, " Something had happened to {more} more stores.");
+        let _ = write!(said, " Other stores affected: {more}.");
     }
     said
 }
@@ -244,7 +245,8 @@ mod tests {
         };
         assert_eq!(
             stores(&facts, &read),
-            " store-4 was resumed at 5.000 s, 200 ms before the answer. store-5 was paused from 4.000 s on."
+            " store-4 was resumed at 5.000 s, 200 ms before the response. store-5 was paused at \
+             4.000 s."
         );
     }
 
@@ -274,10 +276,10 @@ mod tests {
         };
         assert_eq!(said(6_999), "");
         let of = |what: &str| format!(" store-1 {what}.");
-        let ago = |at: &str, ms: u32| format!("at {at} s, {ms} ms before the answer");
-        assert_eq!(said(7_100), of(&format!("was sent the signal to pause {}", ago("7.000", 100))));
-        assert_eq!(said(9_489), of("was paused from 7.000 s on"));
-        assert_eq!(said(9_500), of(&format!("was sent the signal to resume {}", ago("9.490", 10))));
+        let ago = |at: &str, ms: u32| format!("at {at} s, {ms} ms before the response");
+        assert_eq!(said(7_100), of(&format!("was sent SIGSTOP {}", ago("7.000", 100))));
+        assert_eq!(said(9_489), of("was paused at 7.000 s"));
+        assert_eq!(said(9_500), of(&format!("was sent SIGCONT {}", ago("9.490", 10))));
         assert_eq!(said(9_600), of(&format!("was resumed {}", ago("9.490", 110))));
     }
 
@@ -308,6 +310,6 @@ mod tests {
             ),
             "{said}"
         );
-        assert!(said.ends_with("Nobody wrote 11-61 again."), "{said}");
+        assert!(said.ends_with("No client wrote 11-61 again."), "{said}");
     }
 }

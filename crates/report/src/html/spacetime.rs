@@ -87,21 +87,21 @@ pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperat
     }
     let view = |width: f64| format!("0 0 {width} {:.0}", y + 44.0);
     html! {
-        div.picture tabindex="0" role="region" aria-label="Picture of the counterexample" { div.plot {
+        div.picture tabindex="0" role="region" aria-label="Diagram of the counterexample" { div.plot {
             // The names stay where they are while a narrow window is moved over the picture.
             svg.names viewBox=(view(NAMES)) aria-hidden="true" font-family=(FONT) font-size="12" {
                 @for name in names { (name) }
                 text x="8" y=(px(y + 10.0)) fill="var(--dim)" font-size="11" { "seconds" }
             }
             svg viewBox=(view(WIDTH)) role="group" font-family=(FONT) font-size="12"
-                aria-label="Operations of the counterexample over time, a lane for each client" {
+                aria-label="Operations of the counterexample over time, one lane per client" {
                 (faults(judgement, &scale, (from, to), clients_end - 2.0))
                 @for part in svg { (part) }
                 (axis(&scale, y + 6.0))
             }
         } }
         p.caption aria-hidden="true" {
-            "Point at a bar, or move to it with Tab: its exact times and what the key holds after it."
+            "Hover over a bar, or Tab to it, for its exact times and the key's value after it."
         }
     }
 }
@@ -202,12 +202,12 @@ fn hover(it: &WholeOperation, index: u64, steps: &[OrderStep]) -> String {
     let place = steps.iter().position(|step| step.operation == index);
     let order = match (place, steps.last()) {
         (Some(place), _) => format!(
-            ". Step {} of the order that can be explained; the key holds {} after it",
+            ". Step {} of the linearizable prefix; the key holds {} after it",
             place + 1,
             steps[place].state
         ),
         (None, Some(last)) => format!(
-            ". It has no place after the order that can be explained: the key holds {} then",
+            ". It cannot follow the linearizable prefix, after which the key holds {}",
             last.state
         ),
         (None, None) => String::new(),

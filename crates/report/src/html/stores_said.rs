@@ -21,7 +21,8 @@ pub fn elected(servers: &Servers, (from, to): (u64, u64)) -> Vec<&Elected> {
 pub fn flag(scale: &Scale, y: f64, elected: &Elected) -> Markup {
     let Elected { store, region, term, at_ns, .. } = elected;
     let label = format!(
-        "store-{store} became leader of region {region} in term {term} at {:.3} s, by its log",
+        "store-{store} became leader of region {region} in term {term} at {:.3} s, according to \
+         its log",
         *at_ns as f64 / 1e9
     );
     let outline = format!("M{:.1} {:.1}v-17l9 4l-9 4", scale.x(*at_ns), y + 14.0);
@@ -42,8 +43,8 @@ pub fn table(servers: &Servers) -> Markup {
     } };
     html! { @if !lines.is_empty() {
         details {
-            summary { "The stores' logs about the regions under fault (" (lines.len()) " lines)" }
-            (parts::table("The stores' logs", &["s", "Store", "Region", "Line"].map(Prose), &rows))
+            summary { "Store logs for the affected regions (" (lines.len()) " lines)" }
+            (parts::table("Store logs", &["s", "Store", "Region", "Line"].map(Prose), &rows))
         }
     } }
 }

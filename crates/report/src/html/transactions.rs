@@ -41,8 +41,9 @@ pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
             @let bars = self::operations(found).into_iter().collect();
             (spacetime::draw_labelled(&Picture { facts, judgement, operations, clash, steps: &[] }, &bars))
             p.dim {
-                "A lane for each client, a bar for each transaction; blue ones only read. The steps "
-                "are those without which nothing would be wrong. Pink behind: faults in force."
+                "One lane per client, one bar per transaction; blue ones are read-only. Only the \
+                 steps "
+                "needed for the anomaly are shown. Pink background: active faults."
             }
             @if !cycle.is_empty() {
                 h3 { "Dependency cycle" }
@@ -58,7 +59,7 @@ pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
                 (stores_said::table(&judgement.servers))
             }
             details {
-                summary { "The drawing as text" }
+                summary { "The diagram as text" }
                 @if let Some(note) = size_note(found) { p { (note) } }
                 pre tabindex="0" { (found.drawing.join("\n")) }
             }

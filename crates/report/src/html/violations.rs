@@ -24,9 +24,10 @@ use std::collections::BTreeSet;
 /// The maximal number of causes shown, each with one picture, and of wrong scans.
 const SHOWN_MAX: usize = 5;
 /// The legend of the pictures, shown once.
-const HOW_TO_READ: &str = "A lane for each client; blue bars read, orange bars write; ✗ marks the operations that clash. \
-     Pink behind: faults in force. Below: what the processes of the stores concerned did; a flag is an election that the store won. Time is to scale \
-     between two marks, and cut at the double strokes. The numbers are the longest order that can be explained.";
+const HOW_TO_READ: &str = "One lane per client; blue bars are reads, orange bars are writes; ✗ marks the conflicting \
+     operations. Pink background: active faults. Below: the process state of the affected stores; \
+     a flag marks an election that the store won. Time is to scale between two marks, and cut at \
+     the double strokes. The numbers give the longest linearizable prefix.";
 /// The maximal number of keys named for a wrong scan.
 const NAMED_MAX: usize = 20;
 
@@ -135,7 +136,7 @@ fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) ->
     let others = cause.alike.len() as u64;
     let keys = figures::counted(others + 1, "key").replace(JOINT, " ");
     let noun = if others == 1 { "key" } else { "keys" };
-    let more = format!("and {} more {noun} like it", figures::count(others));
+    let more = format!("and {} similar {noun}", figures::count(others));
     let operations = &found.operations;
     let picture = Picture { facts, judgement, operations, clash: &clash.operations, steps: &steps };
     html! {
@@ -149,7 +150,7 @@ fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) ->
             (whole_key(page, cause, &clash, place))
             @if others > 0 { details.alike { summary { (more) } ul { (alike(cause)) } } }
             details {
-                summary { "The checker's own words, and the drawing as text" }
+                summary { "The checker's explanation, and the diagram as text" }
                 p { (found.sentence) }
                 @if let Some(note) = size_note(found) { p { (note) } }
                 pre tabindex="0" { (found.drawing.join("\n")) }
@@ -171,10 +172,11 @@ fn whole_key(
         details.whole {
             summary { "Every operation on this key (" (kept) ")" }
             @if whole.left_out > 0 {
-                p { (more) " more operations are in history.jsonl: these are the ones around the clash." }
+                p { (more) " more operations are in history.jsonl; only those around the violation are \
+                     shown." }
             }
             div.bar {
-                output.dim { "Point at the chart to read; drag to zoom, double-click for all." }
+                output.dim { "Hover over the chart to read values; drag to zoom, double-click to reset." }
                 span.zoom {}
             }
             div.key-panels data-cause=(place) {}
@@ -203,7 +205,7 @@ fn key_counts(page: &PageContent<'_>) -> Markup {
     let more = violations.len().saturating_sub(SHOWN_MAX);
     html! { @if !violations.is_empty() {
         section {
-            h2 { "What went wrong: keys missing or too many" }
+            h2 { "What went wrong: keys missing or unexpected" }
             @for count in violations.iter().take(SHOWN_MAX) { (scan(page.facts, count)) }
             @if more > 0 { p { (more) " more scans are wrong; they are in verdict.json." } }
         }
@@ -214,9 +216,9 @@ fn key_counts(page: &PageContent<'_>) -> Markup {
 fn scan(facts: &Facts, count: &KeyCount) -> Markup {
     let seconds = |ns: u64| format!("{:.3}", ns as f64 / 1e9);
     let missing = count.missing.iter().map(|key| ("missing", key));
-    let all = missing.chain(count.unexpected.iter().map(|key| ("too many", key)));
+    let all = missing.chain(count.unexpected.iter().map(|key| ("unexpected", key)));
     let more = all.clone().count().saturating_sub(NAMED_MAX);
-    let columns = ["Key", "Is", "Last acknowledged write", "Last read"].map(Prose);
+    let columns = ["Key", "Problem", "Last acknowledged write", "Last read"].map(Prose);
     let rows = html! { @for (word, key) in all.take(NAMED_MAX) {
         @let last = facts.keys.get(&key.0);
         tr {
@@ -234,9 +236,9 @@ fn scan(facts: &Facts, count: &KeyCount) -> Markup {
         h3 {
             "The scan from " (seconds(count.invoke_ns)) " to " (seconds(count.finish_ns))
             " s returned " (count.count) " keys; " (count.certainly_present) " to "
-            (count.possibly_present) " had to be there"
+            (count.possibly_present) " were expected"
         }
-        (parts::table("Keys missing or too many", &columns, &rows))
+        (parts::table("Keys missing or unexpected", &columns, &rows))
         @if more > 0 { p { (more) " more are in verdict.json." } }
     }
 }

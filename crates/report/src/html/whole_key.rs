@@ -98,9 +98,9 @@ impl WholeKey {
 
     /// Returns the operations as rows of a table; those in `clash` and `drawn` are marked.
     pub fn table(&self, clash: &[u64], drawn: &[u64]) -> Markup {
-        let numbers = parts::heads(&["Asked at s", "Took ms", "Client"].map(Numbers));
+        let numbers = parts::heads(&["Invoked (s)", "Latency (ms)", "Client"].map(Numbers));
         let texts = parts::heads(&["Operation", "Outcome"].map(Prose));
-        let dot = html! { span title="in the picture" { "•" span.hidden { "in the picture" } } };
+        let dot = html! { span title="in the diagram" { "•" span.hidden { "in the diagram" } } };
         html! {
             div.scroll.tall tabindex="0" role="region" aria-label="Every operation on the key" {
                 table {
@@ -150,7 +150,7 @@ impl WholeKey {
         let lanes: Vec<String> = lanes.keys().map(|client| format!("client {client}")).collect();
         json!({ "id": "key", "title": "Every operation on the key", "lanes": lanes, "segments": segments,
             "legend": [{ "name": "read", "tone": 0, "kind": "lane" }, { "name": "write", "tone": 1, "kind": "lane" },
-                { "name": "✗ clashes", "tone": "bad", "kind": "lane" }] })
+                { "name": "✗ conflicts", "tone": "bad", "kind": "lane" }] })
     }
 
     /// Returns the start and the end of a view of the drawn operations, in seconds, with some room.
@@ -187,7 +187,7 @@ impl KeyRow {
             Some((OperationEnd::Ok, _)) => "ok",
             Some((OperationEnd::Fail, _)) => "failed: not applied",
             Some((OperationEnd::Info, _)) => "unknown",
-            None => "never answered",
+            None => "no response",
         }
     }
 }
@@ -256,7 +256,7 @@ fn answered(key: &[u8], answer: AnswerRef<'_>) -> Option<String> {
                 Some(format!(" → {}", shown(value)))
             }
             Answer::ScannedKeys(keys) => {
-                keys.iter().any(|of| of == key).then(|| " → there".to_owned())
+                keys.iter().any(|of| of == key).then(|| " → present".to_owned())
             }
             _ => None,
         },
@@ -286,7 +286,7 @@ mod tests {
         for (operation, answer, expected) in [
             (Operation::BatchPut { pairs: pairs.clone() }, Answer::Done, Some("batch-put 2")),
             (Operation::BatchPut { pairs: pairs[..1].to_vec() }, Answer::Done, None),
-            (scan(b"b"), Answer::ScannedKeys(vec![b"k".to_vec()]), Some("scan → there")),
+            (scan(b"b"), Answer::ScannedKeys(vec![b"k".to_vec()]), Some("scan → present")),
             (scan(b"b"), Answer::ScannedKeys(vec![]), Some("scan (not among its keys)")),
             (scan(b"l"), Answer::ScannedKeys(vec![]), None),
             (

@@ -116,9 +116,10 @@ fn servers(judgement: &Judgement, evidence: &Evidence) -> Vec<String> {
         let last_ns = numbered().map(|(_, it)| span(it).answered_ns).max().unwrap_or(0);
         let (now, before) = judgement.servers.leaders_at(region, last_ns);
         let leads = now.map(|it| {
-            format!("store-{} leads it since {}, in term {}", it.store, about(it.at_ns), it.term)
+            format!("store-{} has led it since {} (term {})", it.store, about(it.at_ns), it.term)
         });
-        let led = before.map(|it| format!("before, store-{} led it in term {}", it.store, it.term));
+        let led =
+            before.map(|it| format!("previously store-{} led it in term {}", it.store, it.term));
         let parts: Vec<String> = by_store.chain(leads).chain(led).collect();
         format!("region {region}: {}", parts.join("; "))
     };

@@ -42,7 +42,8 @@ impl Transactions {
             for (moment, key, value) in txn.timed_reads().filter(|(moment, ..)| moment.1 == 2) {
                 if *seen.entry((moment, key)).or_insert(value) != value {
                     return Err(format!(
-                        "the transaction of event {event} saw another value than one with its timestamp"
+                        "the transaction of event {event} saw a different value than another \
+                         transaction with the same timestamp"
                     ));
                 }
             }
@@ -80,7 +81,8 @@ impl Transactions {
                     txns().find(|(_, txn)| txn.returned.is_some_and(|it| it < now))
                 {
                     return Err(format!(
-                        "the transaction of event {event} had returned before an older version of its key was accessed"
+                        "the transaction of event {event} completed before an older version of its \
+                         key was accessed"
                     ));
                 }
                 let fresh = txns().filter(|(_, txn)| !matches!(txn.mode, Mode::Stale(_)));
@@ -92,12 +94,13 @@ impl Transactions {
 
     /// Checks that a transaction read a value that its key cannot have had at that timestamp.
     pub fn has_unexplained_read(&self, event: u64) -> Result<(), String> {
-        let txn = self.0.get(&event).ok_or_else(|| format!("event {event} is no transaction"))?;
+        let txn =
+            self.0.get(&event).ok_or_else(|| format!("event {event} is not a transaction"))?;
         let mut reads = txn.timed_reads();
         if reads.any(|(moment, key, value)| self.may_have(key, value, moment) == Some(false)) {
             return Ok(());
         }
-        Err(format!("the reads of the transaction of event {event} may be right"))
+        Err(format!("the reads of the transaction of event {event} may be valid"))
     }
 
     /// Returns true if a key may have a value at a moment; `None` if timestamps do not tell.

@@ -35,7 +35,7 @@ pub fn throughput(facts: &Facts) -> Value {
                 "values": points.collect::<Vec<_>>() })
         })
         .collect();
-    json!({ "id": "throughput", "title": "Operations a second", "series": series, "reach": width })
+    json!({ "id": "throughput", "title": "Operations per second", "series": series, "reach": width })
 }
 
 /// Returns the panel of latency: every operation as a point up to a limit, quantiles beyond.

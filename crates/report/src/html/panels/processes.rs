@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 /// returns a sentence that says so instead.
 pub fn processes(facts: &Facts, known: &BTreeSet<u64>) -> (Option<Value>, Option<String>) {
     if facts.processes.is_empty() {
-        let idle = (!known.is_empty()).then(|| "store processes (all ran all the time)".to_owned());
+        let idle = (!known.is_empty()).then(|| "store processes (all ran throughout)".to_owned());
         return (None, idle);
     }
     let stores: BTreeSet<u64> =

@@ -33,7 +33,7 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
         let word = match (scan.missing.is_empty(), scan.unexpected.is_empty()) {
             (true, true) => return None,
             (false, _) => "keys missing",
-            (true, false) => "keys too many",
+            (true, false) => "keys unexpected",
         };
         Some((scan.finish_ns, word.to_owned()))
     });
@@ -79,8 +79,8 @@ pub fn key_counts(judgement: &Judgement) -> Option<Value> {
         .map(|it| [seconds(it.finish_ns), it.certainly_present as f64, it.possibly_present as f64])
         .collect();
     Some(
-        json!({ "id": "keys", "title": "Keys that each scan returned, and had to", "whole": true, "height": 110, "series": [
-        { "name": "certainly to possibly there", "kind": "band", "tone": 2, "values": range },
+        json!({ "id": "keys", "title": "Keys per scan, returned and expected", "whole": true, "height": 110, "series": [
+        { "name": "expected range", "kind": "band", "tone": 2, "values": range },
         { "name": "returned", "kind": "points", "tone": 1, "values": line(|it| it.count) },
     ] }),
     )
@@ -89,7 +89,7 @@ pub fn key_counts(judgement: &Judgement) -> Option<Value> {
 /// Returns the panel of the chance of failing, if it was measured.
 pub fn chances(chances: &Chances) -> Value {
     let title = match chances.way {
-        Way::Branches => "Chance of failing if the run goes on with another seed",
+        Way::Branches => "Chance of failing if the run continues with another seed",
         Way::ShorterRuns => "Chance of failing if the run ends here",
     };
     let values: Vec<[f64; 2]> = chances

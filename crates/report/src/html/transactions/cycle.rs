@@ -75,7 +75,9 @@ fn arrow(edge: &Dependency, y: usize, returns: bool) -> Markup {
         DependencyKind::Wr => ("var(--c0)", format!("T{to} read T{from}'s version")),
         DependencyKind::Rw => ("var(--bad)", format!("T{from} did not see T{to}'s version")),
         DependencyKind::RealTime => ("var(--c7)", format!("T{from} returned before T{to} began")),
-        DependencyKind::Timestamp => ("var(--c7)", format!("T{from}'s is earlier than T{to}'s")),
+        DependencyKind::Timestamp => {
+            ("var(--c7)", format!("T{from} has an earlier timestamp than T{to}"))
+        }
     };
     let end = y + EDGE;
     let (line, head) = if returns {

@@ -12,7 +12,7 @@ const ROWS_MAX: usize = 50;
 
 /// Returns the table of transactions.
 pub fn transactions(evidence: &Evidence, steps: &[String], anomaly: usize) -> Markup {
-    let more = ["client", "steps that matter", "served by"];
+    let more = ["client", "relevant steps", "served by"];
     let columns: Vec<_> = tables::TRANSACTION_COLUMNS.into_iter().chain(more).map(Prose).collect();
     let rows = evidence.transactions.iter().take(ROWS_MAX).enumerate().map(|(at, txn)| {
         let served = txn.served_by.iter();
