@@ -60,7 +60,7 @@ pub fn run(command: &mut Command, bounds: Bounds) -> Result<Ended, AnyError> {
     let mut text = String::new();
     output.read_to_string(&mut text)?;
     if !status.success() {
-        return Err(format!("{} ended with {status}", command.get_program().display()).into());
+        return Err(format!("{} failed with {status}", command.get_program().display()).into());
     }
     Ok(Ended::Well(serde_json::from_str(&text)?))
 }
@@ -92,7 +92,7 @@ pub fn whole(command: &mut Command) -> Result<Whole, AnyError> {
     };
     let seconds = begun.elapsed().as_secs_f64();
     if !status.success() {
-        return Err(format!("{} ended with {status}", command.get_program().display()).into());
+        return Err(format!("{} failed with {status}", command.get_program().display()).into());
     }
     let processor_seconds = ticked_seconds("self", true) - used;
     Ok(Whole { seconds, processor_seconds, peak_bytes: peak })

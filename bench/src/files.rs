@@ -56,9 +56,7 @@ pub fn growth(
     sizes: &[u64],
     repetitions: u32,
 ) -> Result<(), AnyError> {
-    println!(
-        "| operations | seconds | for a million | growth | peak memory | bytes an operation |"
-    );
+    println!("| operations | seconds | per million | growth | peak memory | bytes per operation |");
     println!("|---|---|---|---|---|---|");
     let mut first = None;
     for &operations in sizes {

@@ -27,13 +27,13 @@ pub struct Shape {
     /// Clients
     #[arg(long, default_value_t = 16)]
     pub clients: u32,
-    /// The exponent of the zipfian distribution over the keys; 0 = all alike
+    /// The exponent of the zipfian distribution over the keys; 0 = uniform
     #[arg(long, default_value_t = 0.99)]
     pub zipf: f64,
-    /// Number of CAS in a hundred operations
+    /// Percentage of CAS operations
     #[arg(long, default_value_t = 0)]
     pub cas: u32,
-    /// Number of deletes in a hundred operations
+    /// Percentage of deletes
     #[arg(long, default_value_t = 0)]
     pub deletes: u32,
     /// Number of writes of unknown outcome in 10,000 writes; half of them took effect

@@ -43,10 +43,10 @@ enum Command {
     },
     /// The default engine, porcupine-rs and Porcupine on the same histories in memory
     Engines {
-        /// Seconds on all processors together that one measurement may take
+        /// CPU time limit of one measurement, in seconds
         #[arg(long, default_value_t = 60)]
         seconds_max: u64,
-        /// Gigabytes that one measurement may take
+        /// Memory limit of one measurement, in GB
         #[arg(long, default_value_t = 8)]
         gigabytes_max: u64,
         /// Only rows whose name contains this
@@ -55,7 +55,7 @@ enum Command {
     },
     /// `jepsen-tikv check` from file to verdict, against a bare parse of the same file
     File {
-        /// The program [default: jepsen-tikv beside this one]
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
         #[arg(long)]
         program: Option<PathBuf>,
         /// Number of repetitions
@@ -67,13 +67,13 @@ enum Command {
     },
     /// `jepsen-tikv check` from file to verdict, on histories of growing size
     Growth {
-        /// The program [default: jepsen-tikv beside this one]
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
         #[arg(long)]
         program: Option<PathBuf>,
         /// Sizes in operations; a hundred million take 22 GB of disk
         #[arg(long, value_delimiter = ',', default_value = "1000000,10000000")]
         sizes: Vec<u64>,
-        /// Folder for the files while they are needed
+        /// Directory for temporary files
         #[arg(long, default_value_os_t = std::env::temp_dir())]
         directory: PathBuf,
         /// Number of repetitions
@@ -85,7 +85,7 @@ enum Command {
     },
     /// `jepsen-tikv check` on Jepsen's EDN, against the same number of operations in our format
     Imports {
-        /// The program [default: jepsen-tikv beside this one]
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
         #[arg(long)]
         program: Option<PathBuf>,
         /// Operations or transactions in each history
@@ -98,13 +98,13 @@ enum Command {
         #[arg(long, value_enum, value_name = "KIND")]
         write: Option<imports::Kind>,
     },
-    /// Small registers whose values repeat and many of whose answers are lost, beside Porcupine
+    /// Small registers with repeated values and many lost responses, compared with Porcupine
     Simulated {
         /// The shapes of the histories
         #[command(flatten)]
         shapes: simulated::Shapes,
     },
-    /// Transactions of four steps, judged in memory
+    /// Transactions of four steps, checked in memory
     Transactions {
         /// The shape of the histories
         #[command(flatten)]
@@ -179,7 +179,7 @@ fn program_or_sibling(program: Option<PathBuf>) -> Result<PathBuf, AnyError> {
     };
     if !program.is_file() {
         let path = program.display();
-        return Err(format!("{path} is not there: build it with cargo build --release").into());
+        return Err(format!("{path} does not exist: build it with cargo build --release").into());
     }
     Ok(program)
 }

@@ -57,7 +57,8 @@ pub fn print(shapes: &Shapes) -> Result<(), AnyError> {
     let directory = tempfile::tempdir()?;
     let porcupine = if shapes.alone { None } else { Some(build_porcupine(directory.path())?) };
     println!(
-        "| operations | unknown | clients | | ours, all | slowest | without counterexamples | Porcupine, all | slowest | not ended | slower than it | without counterexamples |"
+        "| operations | unknown | clients | | ours, all | slowest | without counterexamples | \
+         Porcupine, all | slowest | timed out | slower than it | without counterexamples |"
     );
     println!("|---|---|---|---|---|---|---|---|---|---|---|---|");
     for &operations in &shapes.operations {
@@ -148,7 +149,7 @@ fn judge(
         && ours_said != "unknown"
         && *said != ours_said
     {
-        return Err(format!("{shape:?}: {ours_said} here, {said} there").into());
+        return Err(format!("{shape:?}: the checker reports {ours_said}, Porcupine {said}").into());
     }
     Ok(One { verdict: ours_said, ours, judged, porcupine })
 }

@@ -112,13 +112,17 @@ pub fn print(bounds: Bounds, only: Option<&str>) -> Result<(), AnyError> {
 
 /// Asserts that engines that ended gave the same verdict.
 fn agree(ours: &Ended, others: [Option<&Ended>; 2]) -> Result<(), AnyError> {
-    let Ended::Well(ours) = ours else { return Err("the default engine did not end".into()) };
+    let Ended::Well(ours) = ours else { return Err("the default engine did not finish".into()) };
     for other in others.into_iter().flatten() {
         if let Ended::Well(other) = other
             && other.verdict != "unknown"
             && other.verdict != ours.verdict
         {
-            return Err(format!("{} here, {} there", ours.verdict, other.verdict).into());
+            return Err(format!(
+                "the default engine reports {}, another engine {}",
+                ours.verdict, other.verdict
+            )
+            .into());
         }
     }
     Ok(())
@@ -140,7 +144,7 @@ pub fn build_porcupine(directory: &Path) -> Result<PathBuf, String> {
     let mut build = Command::new("go");
     build.args(["build", "-o"]).arg(&program).arg(".").current_dir(source);
     match build.output() {
-        Err(error) => Err(format!("Go is not here ({error})")),
+        Err(error) => Err(format!("cannot run go ({error})")),
         Ok(output) if !output.status.success() => {
             Err(format!("go build: {}", String::from_utf8_lossy(&output.stderr).trim()))
         }

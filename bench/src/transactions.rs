@@ -42,9 +42,9 @@ pub struct Shape {
 /// The writes of a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Kind {
-    /// Values in the place of others
+    /// Writes that overwrite registers
     Registers,
-    /// Elements at the end of lists
+    /// Appends to lists
     Lists,
 }
 
@@ -146,7 +146,7 @@ pub fn generate<E>(
 
 /// Judges a history of each kind in memory, and prints the costs.
 pub fn print(shape: &Shape, repetitions: u32) -> Result<(), AnyError> {
-    println!("| steps | timestamps | verdict | processor seconds | wall clock |");
+    println!("| steps | timestamps | verdict | CPU seconds | wall clock |");
     println!("|---|---|---|---|---|");
     for kind in [Kind::Registers, Kind::Lists] {
         for has_timestamps in [true, false] {

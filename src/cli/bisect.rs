@@ -20,20 +20,21 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct BisectArgs {
-    /// A run directory whose run failed, or its plan.json
+    /// The directory of a failed run, or its plan.json
     pub run: PathBuf,
-    /// File with a version on each line, oldest first: a folder with tikv-server and pd-server, a
-    /// version for tiup (v8.5.4), or `embedded` with defects behind it
+    /// File with one version per line, oldest first: a directory with tikv-server and pd-server, a
+    /// tiup version (v8.5.4), or `embedded` followed by defects
     #[arg(long, value_name = "FILE")]
     pub versions: PathBuf,
-    /// Number of runs on one version, at most
+    /// Maximum number of runs per version
     #[arg(long, default_value_t = 40, value_parser = clap::value_parser!(u32).range(3..=10_000))]
+    #[arg(value_name = "N")]
     pub runs: u32,
-    /// The program that carries out the operations, if the plan has one
+    /// External client program, if the plan uses one
     #[arg(long, value_name = "COMMAND")]
     pub client_command: Option<String>,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 
@@ -62,7 +63,7 @@ impl BisectArgs {
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
         let versions = lines.map(version).collect::<Result<Vec<Version>, Failure>>()?;
         if versions.is_empty() {
-            return Err(Failure::usage(format!("{file} names no version: write one on each line")));
+            return Err(Failure::usage(format!("{file} lists no versions: write one per line")));
         }
         Ok(versions)
     }
@@ -83,7 +84,8 @@ fn keep_settings(version: &mut Version, original: &TargetConfig) -> Result<(), F
             && original.stress_groups().is_empty() => {}
         _ => {
             return Err(Failure::usage(format!(
-                "the plan has server settings, so {} must be a folder with tikv-server and pd-server",
+                "the plan has server settings, so {} must be a directory with tikv-server and \
+                 pd-server",
                 version.name
             )));
         }
@@ -117,10 +119,12 @@ fn version(line: &str) -> Result<Version, Failure> {
             Ok(of(TargetConfig::Playground(playground), Vec::new()))
         }
         None if is_version => Err(Failure::usage(format!(
-            "{line} needs tiup, which is not on PATH: name a folder with tikv-server and pd-server"
+            "{line} needs tiup, which is not on PATH: use a directory with tikv-server and \
+             pd-server"
         ))),
         _ => Err(Failure::usage(format!(
-            "{line:?} is no version: name a folder with tikv-server and pd-server, a version for tiup like v8.5.4, or embedded"
+            "{line:?} is not a valid version: expected a directory with tikv-server and \
+             pd-server, a tiup version such as v8.5.4, or embedded"
         ))),
     }
 }

@@ -11,10 +11,9 @@ use std::path::PathBuf;
 #[command(after_long_help = Exit::table())]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckArgs {
-    /// Run directories, history files (- = standard input; plain or compressed with zstd or gzip),
-    /// or folders of Jepsen (history.edn in it) and etcd's robustness tests
-    /// (client-*/operations.json)
-    #[arg(required = true)]
+    /// Run directories, history files (- for stdin; plain, zstd or gzip), or directories from
+    /// Jepsen (history.edn) or etcd's robustness tests (client-*/operations.json)
+    #[arg(required = true, value_name = "PATH")]
     pub paths: Vec<PathBuf>,
     /// The flags for reading the histories
     #[command(flatten)]
@@ -22,20 +21,20 @@ pub struct CheckArgs {
     /// Model that the histories are checked against
     #[arg(long, value_enum, default_value = "kv")]
     pub model: ModelName,
-    /// The value that every key has at first [default: absent]
-    #[arg(long)]
+    /// Initial value of every key [default: absent]
+    #[arg(long, value_name = "VALUE")]
     pub initial: Option<String>,
-    /// The engine that decides single operations: the near-linear check and the search where it
-    /// cannot, one of them, or porcupine-rs
+    /// Engine for single-key operations; auto uses the near-linear check, and falls back to the
+    /// search
     #[arg(long, value_enum, default_value = "auto")]
     pub engine: EngineName,
-    /// Steps of a search for one key before it says unknown (a step explores a configuration, or
+    /// Search steps per key before the verdict is unknown (a step explores one configuration, or
     /// compares eight)
-    #[arg(long, default_value_t = checker::Budget::default().configurations)]
+    #[arg(long, value_name = "STEPS", default_value_t = checker::Budget::default().configurations)]
     #[arg(hide_short_help = true)]
     pub budget: u64,
-    /// Bytes that a search may hold configurations in for one key before it says unknown
-    #[arg(long, default_value_t = checker::Budget::default().bytes)]
+    /// Search memory per key, in bytes, before the verdict is unknown
+    #[arg(long, value_name = "BYTES", default_value_t = checker::Budget::default().bytes)]
     #[arg(hide_short_help = true)]
     pub budget_bytes: u64,
     /// Transactions must see what had been acknowledged before they began; =false for plain
@@ -43,31 +42,31 @@ pub struct CheckArgs {
     #[arg(long, value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
     #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "true", hide_short_help = true)]
     pub real_time: bool,
-    /// Print the judgements as JSON
+    /// Print the results as JSON
     #[arg(long)]
     pub json: bool,
-    /// Print everything that is judged before the ending, if it is one history
+    /// Print the results of all checks before the summary (single history only)
     #[arg(long, conflicts_with = "json")]
     pub details: bool,
-    /// Threads that read and judge [default: one for each core]
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
+    /// Number of threads for reading and checking [default: one per core]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
     #[arg(hide_short_help = true)]
     pub threads: Option<u16>,
-    /// The folder where counterexamples go; of several histories each gets a folder in it [default:
-    /// the run directory; nowhere for a file]
-    #[arg(long, value_name = "FOLDER")]
+    /// Directory for counterexamples, with a subdirectory per history if there are several
+    /// [default: the run directory; none for a file]
+    #[arg(long, value_name = "DIR")]
     #[arg(hide_short_help = true)]
     pub counterexamples: Option<PathBuf>,
-    /// Judge the I-th of N equal parts of the keys (docs/many-machines.md)
+    /// Check the I-th of N equal parts of the keys (docs/many-machines.md)
     #[arg(long, value_name = "I/N", conflicts_with = "proof", hide_short_help = true)]
     pub shard: Option<Shard>,
-    /// Put together what --shard and --json printed, a file for each shard, instead of judging
+    /// Merge the output of --shard --json, one file per shard, instead of checking
     #[arg(long, conflicts_with_all = ["shard", "proof"], hide_short_help = true)]
     pub merge: bool,
-    /// Write what the verdict on each key rests on, for `verify`; of one history only
+    /// Write a proof of each key's verdict, for `verify` (single history only)
     #[arg(long, value_name = "FILE", conflicts_with = "initial")]
     pub proof: Option<PathBuf>,
-    /// Number of invalid keys that get a counterexample, at most
+    /// Maximum number of invalid keys that get a counterexample
     #[arg(long, value_name = "N", default_value_t = checker::Options::default().counterexamples_max)]
     #[arg(hide_short_help = true)]
     pub counterexamples_max: u32,
@@ -78,7 +77,7 @@ pub struct CheckArgs {
 pub enum ModelName {
     /// Registers with get, put and delete
     Register,
-    /// Registers that can be compared and swapped as well
+    /// Registers that also support compare-and-swap
     CasRegister,
     /// Every operation
     Kv,
@@ -87,9 +86,9 @@ pub enum ModelName {
 /// The engine that decides a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum EngineName {
-    /// The fastest that can
+    /// The fastest applicable engine
     Auto,
-    /// The near-linear check of unique values
+    /// The near-linear check, for unique values
     NearLinear,
     /// The general search
     Search,

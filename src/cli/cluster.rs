@@ -24,23 +24,23 @@ pub struct ClusterArgs {
 /// The subcommands of `cluster`.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// Start a cluster, and keep it until Ctrl-C or `cluster down`
+    /// Start a cluster, and run it until Ctrl-C or `cluster down`
     Up(UpArgs),
-    /// Show every process: address, PID, state, leaders, regions, and what PD says of it
+    /// Show every process: address, PID, state, leaders, regions, and its state in PD
     Status(StatusArgs),
-    /// Kill stores (SIGKILL); `start` starts them again
+    /// Kill stores (SIGKILL); `start` restarts them
     Kill(ChosenArgs),
-    /// Start killed stores again: same address, same data
+    /// Restart killed stores with the same address and data
     Start(ChosenArgs),
-    /// Pause the processes of stores (SIGSTOP); `resume` lets them run again
+    /// Pause stores (SIGSTOP); `resume` resumes them
     Pause(ChosenArgs),
-    /// Let paused stores run again (SIGCONT)
+    /// Resume paused stores (SIGCONT)
     Resume(ChosenArgs),
-    /// Show or change PD's settings, in pd-ctl's words
+    /// Show or change PD's settings, as pd-ctl does
     Config(ConfigArgs),
-    /// End a cluster: resume what is paused, end every process, and wait for it
+    /// Shut down a cluster: resume paused processes, terminate all, and wait for them
     Down(DownArgs),
-    /// Remove the data of clusters that have ended
+    /// Remove the data of stopped clusters
     Clean(CleanArgs),
     /// Not a command: it could mean `pause` or `down`
     #[command(hide = true)]
@@ -50,11 +50,11 @@ pub enum ClusterCommand {
 /// The flags that choose a cluster.
 #[derive(Debug, Clone, Args)]
 pub struct PlaceArgs {
-    /// The cluster's tag [default: the only one that runs]
+    /// The cluster's tag [default: the only running cluster]
     #[arg(short = 'T', long)]
     pub tag: Option<String>,
-    /// Folder of run directories; clusters are in its folder `clusters`
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; clusters are in its subdirectory `clusters`
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 
@@ -73,69 +73,69 @@ pub struct UpArgs {
     #[command(flatten)]
     pub components: ComponentArgs,
     /// Number of stores [default: 6, or as many as the tag's data has]
-    #[arg(long, alias = "stores")]
+    #[arg(long, value_name = "N", alias = "stores")]
     pub kv: Option<u32>,
-    /// Number of PDs, 3 for some that may fail [default: 1, or as many as the tag's data has]
-    #[arg(long)]
+    /// Number of PDs; 3 tolerate a failure [default: 1, or as many as the tag's data has]
+    #[arg(long, value_name = "N", visible_alias = "pd-count")]
     #[arg(hide_short_help = true)]
     pub pd: Option<u32>,
-    /// The cluster's tag; its data is kept and used again [default: drawn, and the data removed at
-    /// the end]
+    /// The cluster's tag; its data is kept and reused [default: random, and the data is removed on
+    /// exit]
     #[arg(short = 'T', long)]
     pub tag: Option<String>,
-    /// The address of this machine that every process serves on
-    #[arg(long, default_value = "127.0.0.1")]
+    /// Local address that every process listens on
+    #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub host: IpAddr,
-    /// Added to every default port; 10000, 20000 and so on are good
-    #[arg(long, default_value_t = 0)]
+    /// Offset added to every default port, such as 10000 or 20000
+    #[arg(long, value_name = "N", default_value_t = 0)]
     #[arg(hide_short_help = true)]
     pub port_offset: u16,
     /// PD's port, or the next free one [default: 2379]
-    #[arg(long = "pd.port")]
+    #[arg(long = "pd.port", value_name = "PORT")]
     pub pd_port: Option<u16>,
     /// The first store's port; every store takes the next free one [default: 20160]
-    #[arg(long = "kv.port")]
+    #[arg(long = "kv.port", value_name = "PORT")]
     pub kv_port: Option<u16>,
-    /// Serve no dashboard
+    /// Do not serve the dashboard
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub without_monitor: bool,
-    /// Return once the cluster serves; it goes on without this terminal until `cluster down`
+    /// Return once the cluster is ready, and leave it running until `cluster down`
     #[arg(short = 'd', long, visible_alias = "background")]
     pub detach: bool,
     /// Number of replicas of a region [default: 3, or as many as there are stores]
-    #[arg(long)]
+    #[arg(long, value_name = "N")]
     pub replicas: Option<u32>,
     /// Number of regions that the keys of go-ycsb's table are split into [default: 1]
-    #[arg(long)]
+    #[arg(long, value_name = "N")]
     pub regions: Option<u32>,
-    /// Let a region with more keys than this be split, again and again
+    /// Split a region whenever it has more keys than this
     #[arg(long, value_name = "N")]
     #[arg(hide_short_help = true)]
     pub region_max_keys: Option<u64>,
-    /// Let values have a time to live (TiKV's storage.enable-ttl), which is refused otherwise
+    /// Allow values with a TTL (TiKV's storage.enable-ttl); otherwise they are rejected
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub enable_ttl: bool,
-    /// Version of TiKV's API (its storage.api-version) [default: 1]
-    #[arg(long, value_enum)]
+    /// TiKV API version (storage.api-version) [default: 1]
+    #[arg(long, value_name = "VERSION", value_enum)]
     #[arg(hide_short_help = true)]
     pub api_version: Option<ApiVersion>,
     /// Timing: fast (elections 1-2 s) or TiKV's defaults (10-20 s) [default: fast]
-    #[arg(long, value_enum)]
+    #[arg(long, value_name = "TIMING", value_enum)]
     pub profile: Option<Profile>,
-    /// Confirmation of leadership before a leader answers a read [default: read-index]
-    #[arg(long, value_enum)]
+    /// How a leader confirms its leadership before a read [default: read-index]
+    #[arg(long, value_name = "MODE", value_enum)]
     #[arg(hide_short_help = true)]
     pub read: Option<ReadMode>,
-    /// Make the cluster wrong on purpose (see `jepsen-tikv defects`)
+    /// Inject a bug into the cluster (see `jepsen-tikv defects`)
     ///
-    /// NAME@1+3 gives the defect to stores 1 and 3 only.
+    /// NAME@1+3 enables the defect on stores 1 and 3 only.
     #[arg(long, value_name = "NAME[@STORES]", value_delimiter = ',')]
     #[arg(value_parser = Suggested(defect_names), hide_possible_values = true)]
     pub defect: Vec<String>,
-    /// Folder of run directories; the cluster is in its folder `clusters`
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; the cluster is in its subdirectory `clusters`
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 
@@ -188,14 +188,13 @@ pub struct StatusArgs {
     /// The cluster to show.
     #[command(flatten)]
     pub place: PlaceArgs,
-    /// Ask this PD, or the first of several that answers, about a cluster that somebody else
-    /// started
+    /// Show an external cluster, using the first of these PD endpoints that responds
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', conflicts_with = "tag")]
     pub pd: Vec<String>,
-    /// Show it again every second, in place on a terminal, until Ctrl-C
+    /// Refresh every second until Ctrl-C
     #[arg(long)]
     pub watch: bool,
-    /// Print JSON (docs/cluster.md says what the fields mean); with --watch a line each second
+    /// Print JSON (fields: docs/cluster.md); with --watch, one line per second
     #[arg(long)]
     pub json: bool,
 }
@@ -207,7 +206,7 @@ pub struct ChosenArgs {
     /// Stores by id (4), name (store-2) or address (127.0.0.1:20160)
     #[arg(value_name = "STORE", required_unless_present = "pd")]
     pub stores: Vec<String>,
-    /// PD as well, with all its members; one of several is named as stores are (pd2)
+    /// Include all PD members; to select one, pass its name like a store's (pd2)
     #[arg(long)]
     pub pd: bool,
     /// The cluster of the stores.
@@ -227,7 +226,7 @@ pub struct ConfigArgs {
 /// The subcommands of `cluster config`.
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
-    /// Print the settings as JSON: those of replication and scheduling, or a section
+    /// Print the replication and scheduling settings, or one section, as JSON
     Show {
         /// `all`, `replication` or `schedule`
         #[arg(value_parser = ["all", "replication", "schedule"])]
@@ -256,7 +255,7 @@ pub struct DownArgs {
     /// The cluster to end.
     #[command(flatten)]
     pub place: PlaceArgs,
-    /// End every cluster
+    /// Shut down every cluster
     #[arg(long, conflicts_with = "tag")]
     pub all: bool,
 }
@@ -268,11 +267,11 @@ pub struct CleanArgs {
     /// The tag of the cluster whose data is removed
     #[arg(short = 'T', long, required_unless_present = "all")]
     pub tag: Option<String>,
-    /// The data of every cluster that has ended
+    /// Remove the data of every stopped cluster
     #[arg(long, conflicts_with = "tag")]
     pub all: bool,
-    /// Folder of run directories; clusters are in its folder `clusters`
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; clusters are in its subdirectory `clusters`
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 

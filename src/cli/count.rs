@@ -12,11 +12,11 @@ pub struct CountArgs {
     /// Only keys that begin with this, for example usertable:
     #[arg(long, default_value = "")]
     pub prefix: String,
-    /// Print the keys, one a line; bytes that are not plain ASCII as \xNN
+    /// Print the keys, one per line; bytes other than printable ASCII appear as \xNN
     #[arg(long)]
     pub list: bool,
-    /// Version of TiKV's API that the cluster speaks
-    #[arg(long, value_enum, default_value = "1")]
+    /// TiKV API version of the cluster
+    #[arg(long, value_name = "VERSION", value_enum, default_value = "1")]
     pub api_version: ApiVersion,
     /// The address of PD.
     #[command(flatten)]

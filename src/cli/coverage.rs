@@ -11,16 +11,16 @@ use super::suggested::Suggested;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct CoverageArgs {
-    /// All about this fault
+    /// Show the details of this fault
     #[arg(value_parser = Suggested(fault_names), hide_possible_values = true)]
     pub fault: Option<String>,
     /// Only runs on this kind of target: simulated, embedded, binaries, … [default: all]
     #[arg(long, value_name = "NAME")]
     pub target: Option<String>,
-    /// Write everything as a page for a browser, too
+    /// Also write the full report as an HTML page
     #[arg(long, value_name = "FILE")]
     pub html: Option<PathBuf>,
-    /// Folder whose coverage.json counts the runs
+    /// Directory that contains coverage.json
     #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }

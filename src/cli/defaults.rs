@@ -41,7 +41,10 @@ fn with_environment(command: clap::Command) -> clap::Command {
     let command = command.mut_args(|arg| match arg.get_long() {
         // The file is named on the command line only: `nightly` has another file under that flag.
         Some(long) if is_settable(&arg) && long != "config" => {
-            let name = format!("{PREFIX}{}", long.to_uppercase().replace(['-', '.'], "_"));
+            // clap reads one variable for a flag: that of a visible alias, if it is set.
+            let aliases = arg.get_visible_aliases().unwrap_or_default();
+            let set = aliases.into_iter().map(variable).find(|it| std::env::var_os(it).is_some());
+            let name = set.unwrap_or_else(|| variable(long));
             arg.env(leaked(name)).hide_env(true)
         }
         _ => arg,
@@ -51,6 +54,10 @@ fn with_environment(command: clap::Command) -> clap::Command {
             if command.is_hide_set() { command } else { with_environment(command) }
         },
     )
+}
+
+fn variable(flag: &str) -> String {
+    format!("{PREFIX}{}", flag.to_uppercase().replace(['-', '.'], "_"))
 }
 
 fn is_settable(arg: &Arg) -> bool {
@@ -205,6 +212,26 @@ mod tests {
             panic!("not a self-test")
         };
         assert!(args.quick);
+    }
+
+    #[test]
+    fn a_flag_and_its_alias_are_interchangeable() {
+        for (command, names, value) in [
+            ("test", ["pd", "pd-count"], "3"),
+            ("fuzz", ["profile", "fuzz-profile"], "small.toml"),
+            ("nightly", ["budget", "time-limit"], "10m"),
+        ] {
+            let shown = |text: &str, arguments: &[&str]| {
+                format!("{:?}", parsed(text, arguments).expect("usable"))
+            };
+            let expected = shown("", &[command, &format!("--{}={value}", names[0])]);
+            assert_ne!(shown("", &[command]), expected);
+            for name in names {
+                assert_eq!(shown("", &[command, &format!("--{name}={value}")]), expected);
+                let text = format!("[{command}]\n{name} = \"{value}\"");
+                assert_eq!(shown(&text, &[command]), expected);
+            }
+        }
     }
 
     #[test]

@@ -8,8 +8,8 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct DoctorArgs {
-    /// Folder for run directories; its disk is measured
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; its disk is measured
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
     /// Print the findings as JSON
     #[arg(long)]

@@ -7,15 +7,15 @@ use report::Output;
 #[derive(Debug, Clone, Copy, Args)]
 #[command(next_help_heading = "Output")]
 pub struct EndingArgs {
-    /// Print everything that is judged before the ending
+    /// Print the results of all checks before the summary
     ///
-    /// That is each fault, each reason, and the counterexamples.
+    /// This includes each fault, each reason, and the counterexamples.
     #[arg(long)]
     pub details: bool,
-    /// Print the head of verdict.json on stdout, and nothing else there
+    /// Print the head of verdict.json to stdout, and everything else to stderr
     #[arg(long, conflicts_with = "details", hide_short_help = true)]
     pub json: bool,
-    /// List every key in verdict.json, also those that are plainly valid
+    /// List every key in verdict.json, including trivially valid ones
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub per_key: bool,

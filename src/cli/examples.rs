@@ -1,4 +1,4 @@
-//! The examples with which the long help of each command begins.
+//! The examples in the long help of each command.
 //!
 //! In: a command's words after the program's name. Out: two command lines that a user can type.
 //! A test parses every one with the real parser.
@@ -85,7 +85,10 @@ const ALL: [Examples; 46] = [
         ],
     ),
     ("man", ["man | man -l -", "man --out ~/.local/share/man/man1"]),
-    ("nightly", ["nightly --budget 10m", "nightly --config nightly.toml --seed 7 --out nights"]),
+    (
+        "nightly",
+        ["nightly --time-limit 10m", "nightly --config nightly.toml --seed 7 --out nights"],
+    ),
     ("coverage", ["coverage", "coverage pause-leader --html coverage.html"]),
     ("nightly merge", ["nightly merge shards/1 shards/2", "nightly merge shards/* --out nights"]),
     (

@@ -8,16 +8,21 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ExportArgs {
-    /// A run directory, a history file, or a folder of Jepsen or etcd
+    /// A run directory, a history file, or a Jepsen or etcd test directory
     pub history: PathBuf,
     /// The flags for reading the history
     #[command(flatten)]
     pub reading: ReadArgs,
-    /// Only this key, to stdout
+    /// Export only this key, to stdout
     #[arg(long, conflicts_with = "out")]
     pub key: Option<String>,
-    /// A file for each key, into this folder; or, if its name ends with .parquet, one Parquet file
-    /// of all events; `parquet` alone means history.parquet (docs/files.md)
+    /// Write one EDN file per key to this directory
+    ///
+    /// A name that ends with .parquet works like --parquet, and `parquet` alone means
+    /// history.parquet.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
+    /// Write all events to this Parquet file (docs/files.md)
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["key", "out"])]
+    pub parquet: Option<PathBuf>,
 }

@@ -20,25 +20,25 @@ use targets::survey::{reject_bad_settings, surveyed};
 #[command(after_long_help = Exit::table())]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct FuzzArgs {
-    /// Run in virtual time, in this process: thousands of the cluster's seconds in a minute
+    /// Simulate in virtual time, in this process: thousands of simulated seconds per minute
     #[arg(long, conflicts_with = "target")]
     pub simulate: bool,
-    /// Number of runs, at most [default: 100, or no limit with --for]
-    #[arg(long)]
+    /// Maximum number of runs [default: 100, or no limit with --for]
+    #[arg(long, value_name = "N")]
     pub runs: Option<u64>,
     /// Time limit (seconds, or with a unit: 30m)
     #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
-    /// Random seed of the plans [default: drawn, and printed]
+    /// Random seed of the plans [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,
     /// Run the I-th of N equal parts of the seeds (docs/many-machines.md)
     #[arg(long, value_name = "I/N", requires = "seed")]
     pub shard: Option<Shard>,
-    /// Let what earlier plans reached guide the choice of the next ones
+    /// Use the coverage of earlier plans to choose the next ones
     #[arg(long)]
     pub guided: bool,
-    /// Measure on this many seeds how much sooner a guided fuzzing finds each --defect
+    /// Measure on this many seeds how much sooner guided fuzzing finds each --defect
     #[arg(long, value_name = "SEEDS", hide = true, requires = "defect")]
     pub compare_guided: Option<u64>,
     /// Run only these probes of the sweep, separated by commas (--target binaries)
@@ -48,42 +48,42 @@ pub struct FuzzArgs {
     /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: 1]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub jobs: Option<u32>,
-    /// Go on after a failure
+    /// Continue after a failure
     #[arg(long)]
     pub keep_going: bool,
-    /// Keep the directories of runs that did not fail, too
+    /// Also keep the directories of runs that did not fail
     #[arg(long)]
     pub keep_runs: bool,
-    /// A file that narrows what plans are drawn from (docs/fuzzing.md)
-    #[arg(long, value_name = "FILE")]
+    /// Fuzz profile: a file that restricts the generated plans (docs/fuzzing.md)
+    #[arg(long, value_name = "FILE", visible_alias = "fuzz-profile")]
     pub profile: Option<PathBuf>,
-    /// Faults that may occur, separated by commas [default: the profile's, or all]
-    #[arg(long, value_delimiter = ',')]
+    /// Faults to use, separated by commas [default: the fuzz profile's, or all]
+    #[arg(long, value_name = "FAULTS", value_delimiter = ',')]
     #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
     pub nemesis: Vec<String>,
-    /// Client libraries to draw from, separated by commas [default: the profile's, or
-    /// tikv-client,direct]
+    /// Clients to use, separated by commas [default: the fuzz profile's, or tikv-client,direct]
     #[arg(long, value_enum, value_delimiter = ',', conflicts_with = "simulate")]
+    #[arg(value_name = "CLIENTS")]
     pub client: Vec<ClientName>,
-    /// Longest duration of one run, in the cluster's time (seconds, or with a unit) [default: the
+    /// Maximum duration of one run, in cluster time (seconds, or with a unit) [default: the fuzz
     /// profile's, or 30]
-    #[arg(long, value_parser = parse_ms)]
+    #[arg(long, value_name = "TIME", value_parser = parse_ms)]
     pub time_max: Option<u64>,
-    /// Confirmation of leadership before a leader answers a read [default: drawn]
-    #[arg(long, value_enum)]
+    /// How a leader confirms its leadership before a read [default: random]
+    #[arg(long, value_name = "MODE", value_enum)]
     pub read: Option<ReadMode>,
-    /// Version of TiKV's API that stores and clients speak [default: drawn; 1 with --target attach]
-    #[arg(long, value_enum)]
+    /// TiKV API version of stores and clients [default: random; 1 with --target attach]
+    #[arg(long, value_name = "VERSION", value_enum)]
     pub api_version: Option<ApiVersion>,
-    /// Make the cluster wrong on purpose (see `jepsen-tikv defects`)
-    #[arg(long, value_delimiter = ',')]
+    /// Inject a bug into the cluster (see `jepsen-tikv defects`)
+    #[arg(long, value_name = "DEFECTS", value_delimiter = ',')]
     #[arg(value_parser = Suggested(defect_names), hide_possible_values = true)]
     pub defect: Vec<String>,
     /// The cluster under test
     #[command(flatten)]
     pub target: TargetArgs,
-    /// Folder for run directories and the regressions file
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs and the regressions file
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 
@@ -92,7 +92,7 @@ impl FuzzArgs {
     pub fn fuzzing(&self) -> Result<Fuzzing, Failure> {
         const RUNS_DEFAULT: u64 = 100;
         if self.runs == Some(0) {
-            return Err(Failure::usage("--runs is 0: one run at least"));
+            return Err(Failure::usage("--runs is 0: use 1 or more"));
         }
         let endless = if self.for_ms.is_some() { u64::MAX } else { RUNS_DEFAULT };
         Ok(Fuzzing {
@@ -119,8 +119,8 @@ impl FuzzArgs {
         }
         if self.jobs.is_some() || !self.probe.is_empty() {
             return Err(Failure::usage(
-                "--jobs and --probe need the sweep: --target binaries, without --profile, --nemesis, \
-                 --client, --time-max or --guided",
+                "--jobs and --probe need the sweep: --target binaries, without --fuzz-profile, \
+                 --nemesis, --client, --time-max or --guided",
             ));
         }
         Ok(None)
@@ -161,7 +161,8 @@ impl FuzzArgs {
         if let TargetConfig::Attach(attach) = &config.target {
             if !attach.allow_faults {
                 return Err(Failure::usage(
-                    "fuzz injects faults into a cluster that somebody else started, run after run: confirm them with --allow-faults",
+                    "fuzz repeatedly injects faults into the attached cluster: pass \
+                     --allow-faults to confirm",
                 ));
             }
             // The shape of an existing cluster is given.
@@ -171,7 +172,7 @@ impl FuzzArgs {
         }
         profile.check(&config.target).map_err(|reason| match &self.profile {
             Some(path) => {
-                let sentence = format!("{} cannot be fuzzed from: {reason}", path.display());
+                let sentence = format!("{} is not a valid fuzz profile: {reason}", path.display());
                 Failure::new(Exit::Malformed, sentence)
             }
             None => Failure::usage(reason),

@@ -6,8 +6,7 @@ use std::path::PathBuf;
 /// The flags of `heal`.
 #[derive(Debug, Args)]
 pub struct HealArgs {
-    /// Only what was left by runs and clusters below this directory [default: all that this user's
-    /// testers left]
+    /// Only clean up runs and clusters under this directory [default: all of this user's]
     #[arg(value_name = "DIR")]
     pub directory: Option<PathBuf>,
 }

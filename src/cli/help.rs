@@ -1,4 +1,4 @@
-//! The help texts beside those of the flags: examples before each command's long help, and the
+//! The help texts beside those of the flags: examples in each command's long help, and the
 //! program's commands in groups.
 //!
 //! In: the command line as derived from the flags' types. Out: the same with texts added; what it
@@ -42,7 +42,7 @@ fn on_one_screen(command: Command) -> Command {
         .disable_help_flag(true)
         .arg(help.help("Print help; --help has more flags").help_heading("Output"))
         .help_template(
-            "{before-help}{about-with-newline}{usage-heading} {usage}\n\n{all-args}{after-help}",
+            "{about-with-newline}{before-help}{usage-heading} {usage}\n\n{all-args}{after-help}",
         )
 }
 
@@ -76,7 +76,7 @@ fn with_examples(command: Command, command_path: &str) -> Command {
     let Some(examples) = examples::of(command_path) else { return command };
     let heading = heading(&command, "Examples");
     let examples = format!("{heading}\n  {}\n  {}", examples[0], examples[1]);
-    // The program's own help begins with what it is.
+    // Every help begins with what the program or the command is.
     if command_path.is_empty() {
         command.after_long_help(format!(
             "{examples}
@@ -85,7 +85,9 @@ fn with_examples(command: Command, command_path: &str) -> Command {
             crate::failure::Exit::table()
         ))
     } else {
-        command.before_long_help(examples)
+        command.before_long_help(examples).help_template(
+            "{about-with-newline}\n{before-help}{usage-heading} {usage}\n\n{all-args}{after-help}",
+        )
     }
 }
 
@@ -139,12 +141,14 @@ mod tests {
             let examples =
                 examples::of(&command_path).unwrap_or_else(|| panic!("{command_path} has none"));
             let long = command.render_long_help().to_string();
+            let about = command.get_about().expect("a description").to_string();
+            assert!(long.starts_with(&about), "{long}");
             for example in &examples {
                 assert!(
                     example.starts_with(format!("jepsen-tikv {command_path}").trim()),
                     "{example}"
                 );
-                let first = if command_path.is_empty() { usize::MAX } else { 3 };
+                let first = if command_path.is_empty() { usize::MAX } else { 5 };
                 assert!(long.lines().take(first).any(|line| line.trim() == example), "{long}");
                 let typed = example.split(['>', '|']).next().expect("a command");
                 if let Err(refused) = parse_from(typed.split_whitespace()) {

@@ -8,12 +8,12 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct MinimizeArgs {
-    /// A run directory, a history file, or a folder of Jepsen or etcd that is not linearizable
+    /// A non-linearizable history: a run directory, a file, or a Jepsen or etcd test directory
     pub history: PathBuf,
     /// The flags for reading the history
     #[command(flatten)]
     pub reading: ReadArgs,
     /// File for the smallest sub-history; it must not exist yet
-    #[arg(long, short, default_value = "minimal.jsonl")]
+    #[arg(long, short, value_name = "FILE", default_value = "minimal.jsonl")]
     pub output: PathBuf,
 }

@@ -91,15 +91,16 @@ use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::{ffi::OsString, path::PathBuf};
 use terminal::escaped;
 
-/// Tests whether a TiKV cluster stays correct while its machines fail.
+/// The parsed command line.
 #[derive(Debug, Parser)]
-#[command(name = "jepsen-tikv", version, about)]
+#[command(name = "jepsen-tikv", version)]
+#[command(about = "Jepsen-style tester for TiKV: injects faults and checks that it stays correct")]
 pub struct Cli {
     /// The amount of messages beside the results
     #[command(flatten)]
     pub verbosity: Verbosity,
-    /// A file with values for flags, a table for each command: `[test] stores = 3`
-    #[arg(long, global = true, value_name = "FILE", help_heading = "Everywhere")]
+    /// TOML file with flag defaults, one table per command: `[test] stores = 3`
+    #[arg(long, global = true, value_name = "FILE", help_heading = "Global options")]
     #[arg(hide_short_help = true)]
     pub config: Option<PathBuf>,
     /// The subcommand.
@@ -110,25 +111,25 @@ pub struct Cli {
 /// The amount and form of messages beside the results.
 #[derive(Debug, Args)]
 pub struct Verbosity {
-    /// Log more on stderr: -v the tester's steps, -vv also its libraries
+    /// Log more to stderr: -v for the tester, -vv also for its libraries
     #[arg(short, long, global = true, action = clap::ArgAction::Count, conflicts_with = "quiet")]
     #[arg(help_heading = "Output")]
     pub verbose: u8,
     /// Print only results and errors
     #[arg(short, long, global = true, help_heading = "Output")]
     pub quiet: bool,
-    /// The form of log lines on stderr
-    #[arg(long, global = true, value_enum, default_value = "text", help_heading = "Everywhere")]
-    #[arg(hide_short_help = true)]
+    /// Format of log lines on stderr
+    #[arg(long, global = true, value_enum, value_name = "FORMAT", default_value = "text")]
+    #[arg(help_heading = "Global options", hide_short_help = true)]
     pub log_format: LogFormat,
 }
 
 /// The form of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum LogFormat {
-    /// For people
+    /// Human-readable text
     Text,
-    /// A JSON object a line
+    /// One JSON object per line
     Json,
 }
 
@@ -144,43 +145,43 @@ pub enum Command {
     /// Run a workload as `go-ycsb run tikv` does
     #[command(alias = "run")]
     Ycsb(YcsbArgs),
-    /// Count the keys, each once, over all regions
+    /// Count the distinct keys in all regions
     Count(CountArgs),
     /// Run an experiment of TiKV's fault tolerance walk-through, and check its result
     Scenario(Box<ScenarioArgs>),
     /// Write a plan, validate an edited one, or print the format's schema
     Plan(PlanArgs),
-    /// Execute a run's plan again
+    /// Run the plan of an earlier run again
     Replay(ReplayArgs),
     /// Run random plans until one fails
     Fuzz(Box<FuzzArgs>),
     /// Run a plan as a deterministic simulation, in virtual time
     Simulate(Box<SimulateArgs>),
-    /// Find the smallest plan that still fails as a run did
+    /// Find the smallest plan that reproduces a run's failure
     Shrink(ShrinkArgs),
     /// Find the first version of TiKV on which a plan fails
     Bisect(BisectArgs),
-    /// Find the moment after which a run was bound to fail
+    /// Find the moment at which a run's failure became inevitable
     When(WhenArgs),
     /// Find the smallest part of a history that is still not linearizable
     Minimize(MinimizeArgs),
-    /// Write a run's report.html again, and open it
+    /// Regenerate a run's report.html, and optionally open it
     Report(ReportArgs),
     /// Browse and compare runs in a browser
     Serve(ServeArgs),
     /// Check recorded histories offline
     Check(CheckArgs),
-    /// Check the proof of a verdict, without the checker
+    /// Verify the proof of a verdict, independently of the checker
     Verify(VerifyArgs),
-    /// Write a history for Jepsen and Knossos, in EDN, a key at a time
+    /// Export a history as EDN for Jepsen and Knossos, or as Parquet
     Export(ExportArgs),
-    /// Undo what a killed tester left: resume paused processes, stop leftover ones
+    /// Clean up after a killed tester: resume paused processes, stop leftover ones
     Heal(HealArgs),
-    /// Try every operation and fault that a target offers, once each
+    /// Try each operation and fault that a target supports, once
     TargetCheck(Box<TargetCheckArgs>),
     /// List the faults: what each does, what it needs, and on which targets it works
     Nemeses {
-        /// Print a table of faults and targets, with root and without, for a book (Markdown)
+        /// Print a table of faults by target, with and without root (Markdown)
         #[arg(long)]
         matrix: bool,
         /// Print the manual's reference page of all faults (Markdown)
@@ -189,7 +190,7 @@ pub enum Command {
     },
     /// List the embedded cluster's defects, or show the run that catches one
     Defects {
-        /// All about this one
+        /// Show the details of this defect
         #[arg(value_parser = suggested::Suggested(suggested::defect_names))]
         #[arg(hide_possible_values = true)]
         name: Option<String>,
@@ -198,7 +199,7 @@ pub enum Command {
     SelfTest(SelfTestArgs),
     /// Check whether this machine can run tests, and what limits them
     Doctor(DoctorArgs),
-    /// Print a script that completes commands and flags in a shell
+    /// Print a shell completion script
     Completions(CompletionsArgs),
     /// Print the manual page, or write one for every command
     Man(ManArgs),
@@ -215,16 +216,16 @@ pub enum Command {
     /// Supervise a detached cluster
     #[command(hide = true)]
     InternalSupervisor(InternalSupervisorArgs),
-    /// Carry out the plan of a run directory
+    /// Execute the plan of a run directory
     #[command(hide = true)]
     InternalRun(InternalRunArgs),
-    /// Carry out the runs that standard input names, on one cluster as long as it will do
+    /// Execute the runs listed on standard input, reusing one cluster where possible
     #[command(hide = true)]
     InternalRuns(InternalRunArgs),
-    /// Carry out a tester's operations with the direct client
+    /// Execute a tester's operations with the direct client
     #[command(hide = true)]
     InternalClient,
-    /// Become another program that ends with the tester
+    /// Exec another program, which exits when the tester does
     #[command(hide = true)]
     InternalExec(targets::internal::ExecArgs),
     /// Try to mount a disk
@@ -256,17 +257,17 @@ fn default_test() -> Result<TestArgs, Failure> {
 /// The argument of `internal-run` and `internal-runs`.
 #[derive(Debug, Clone, Args)]
 pub struct InternalRunArgs {
-    /// A run directory with its plan, and nothing else yet; the folder of the runs' clusters.
+    /// A run directory that contains only its plan, or the directory for the runs' clusters.
     pub directory: PathBuf,
     /// The second `tikv-server` of a plan that upgrades.
-    #[arg(long)]
+    #[arg(long, value_name = "PATH")]
     pub upgrade_to: Option<PathBuf>,
 }
 
 /// The argument of `internal-supervisor`: the rest comes through its standard input.
 #[derive(Debug, Args)]
 pub struct InternalSupervisorArgs {
-    /// The cluster's directory, for those who look at the list of processes.
+    /// The cluster's directory, which identifies this process in process listings.
     pub directory: PathBuf,
 }
 

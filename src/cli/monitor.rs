@@ -19,32 +19,32 @@ pub struct MonitorArgs {
     /// The workload; a TiDB cluster needs a transactional one, such as bank
     #[arg(long, value_enum, default_value = "register")]
     pub workload: WorkloadName,
-    /// Version of TiKV's API that the cluster uses
-    #[arg(long, value_enum, default_value = "1")]
+    /// TiKV API version of the cluster
+    #[arg(long, value_name = "VERSION", value_enum, default_value = "1")]
     pub api_version: ApiVersion,
-    /// Number of clients; each does about one operation a second
-    #[arg(long, default_value_t = 4)]
+    /// Number of clients; each runs about one operation per second
+    #[arg(long, value_name = "N", default_value_t = 4)]
     pub concurrency: u32,
     /// Number of keys
-    #[arg(long, default_value_t = 5)]
+    #[arg(long, value_name = "N", default_value_t = 5)]
     pub keys: u64,
     /// The client [default: tikv-client; direct for transactions]
     #[arg(long, value_enum, default_value = "tikv-client", hide_default_value = true)]
     #[arg(default_value_ifs = direct_for_transactions())]
     pub client: ClientName,
-    /// Time after which the keys are counted, judged, and replaced by new ones
+    /// Duration of one part, after which the keys are counted, checked and replaced
     #[arg(long, value_name = "TIME", default_value = "10m", value_parser = parse_ms)]
     pub part: u64,
-    /// End after so many parts [default: go on]
+    /// Stop after this many parts [default: no limit]
     #[arg(long, value_name = "N")]
     pub parts: Option<u64>,
-    /// Go on after a broken promise
+    /// Continue after a violation
     #[arg(long)]
     pub keep_going: bool,
     /// Serve metrics for Prometheus
     #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = "127.0.0.1:0")]
     pub metrics: Option<SocketAddr>,
-    /// Folder of what it counted and found; a monitor goes on where the last one in it left off
+    /// Directory for counters and findings; a restarted monitor resumes from it
     #[arg(long, value_name = "DIR", default_value = "monitor")]
     pub dir: PathBuf,
 }
@@ -61,7 +61,7 @@ impl MonitorArgs {
         let target = self.target.target()?;
         if !matches!(target, TargetConfig::Attach(_)) {
             return Err(Failure::usage(
-                "monitor looks after a cluster that runs already: give --target attach --pd HOST:PORT",
+                "monitor needs a running cluster: pass --target attach --pd HOST:PORT",
             ));
         }
         let defaults = Config::default();

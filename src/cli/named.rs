@@ -19,12 +19,12 @@ use targets::consent;
 
 /// The flags that name what a plan may not choose.
 #[derive(Debug, Default, Args)]
-#[command(next_help_heading = "What a plan may not choose")]
+#[command(next_help_heading = "Programs and hosts (not taken from the plan)")]
 pub struct NamedArgs {
-    /// binaries: the program tikv-server [default: the plan's, if it is the one on PATH]
+    /// binaries: path of tikv-server [default: the plan's, if it is the one on PATH]
     #[arg(long, value_name = "PATH")]
     pub tikv_server: Option<PathBuf>,
-    /// binaries: the program pd-server [default: the plan's, if it is the one on PATH]
+    /// binaries: path of pd-server [default: the plan's, if it is the one on PATH]
     #[arg(long, value_name = "PATH")]
     pub pd_server: Option<PathBuf>,
     /// binaries: the second tikv-server, if the plan has a rolling upgrade
@@ -33,21 +33,21 @@ pub struct NamedArgs {
     /// binaries, playground: version of TiKV and PD, which tiup installs if needed
     #[arg(long, value_name = "VERSION")]
     pub version: Option<String>,
-    /// attach: PD's members, HOST:PORT; one of them is enough
+    /// attach: PD endpoints; one is enough
     #[arg(long, value_delimiter = ',', value_name = "HOST:PORT")]
     pub pd: Vec<String>,
-    /// attach: how a store's host is reached for signals, as ssh takes it (may be repeated)
+    /// attach: ssh destination of a store's host, for sending signals (may be repeated)
     #[arg(long, value_delimiter = ',', value_name = "USER@HOST")]
     pub ssh: Vec<String>,
     /// attach: the ssh program with its options
     #[arg(long, default_value = "ssh", value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub ssh_command: String,
-    /// attach: your command that kills a store, with {store}, {addr} or {host}
+    /// attach: command that kills a store, with the placeholders {store}, {addr} or {host}
     #[arg(long, value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub kill_command: Option<String>,
-    /// attach: your command that starts a killed store again, with the same placeholders
+    /// attach: command that restarts a killed store, with the same placeholders
     #[arg(long, value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub start_command: Option<String>,
@@ -63,11 +63,11 @@ pub struct NamedArgs {
     #[arg(long, value_name = "FILE")]
     #[arg(hide_short_help = true)]
     pub key: Option<PathBuf>,
-    /// the program that carries out the operations
+    /// External program that executes the operations
     #[arg(long, value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub client_command: Option<String>,
-    /// attach: allow faults without asking; otherwise they need your confirmation at the terminal
+    /// attach: inject faults without asking for confirmation
     #[arg(long)]
     pub allow_faults: bool,
     /// attach: write raw keys to an API v1 cluster that holds transactional data, or the reverse;
@@ -113,19 +113,20 @@ impl NamedArgs {
             return Ok(());
         }
         let flags = missing.join(" ");
-        let question = format!("the plan names what a plan may not choose by itself: {flags:?}");
-        if consent::is_given(&question, "to use it")? {
+        let question = format!("the plan specifies programs, versions or hosts: {flags:?}");
+        if consent::is_given(&question, "to use them")? {
             return Ok(());
         }
         Err(Failure::usage(format!(
-            "the plan names programs, their version or hosts, which a file may not choose: if you trust them, name them yourself: {flags}"
+            "programs, versions and hosts are not taken from a plan; if you trust this plan's, \
+             pass them as flags: {flags}"
         )))
     }
 
     fn client(&self, workload: &mut WorkloadConfig) -> Result<Option<String>, Failure> {
         match (&self.client_command, &workload.client_command) {
             (Some(_), None) => Err(Failure::usage(
-                "--client-command is about a plan whose clients are a program, and this one's are not",
+                "--client-command does not apply: this plan does not use an external client",
             )),
             (Some(given), Some(_)) => {
                 workload.client_command = Some(given.clone());
@@ -140,9 +141,9 @@ impl NamedArgs {
     fn programs(&self, binaries: &mut BinariesConfig) -> Result<Missing, Failure> {
         if binaries.upgrades != self.upgrade_to.is_some() {
             return Err(Failure::usage(if binaries.upgrades {
-                "the plan upgrades to a second tikv-server: name it with --upgrade-to PATH"
+                "the plan upgrades to a second tikv-server: pass --upgrade-to PATH"
             } else {
-                "--upgrade-to is for a plan that was made with it, and this one was not"
+                "--upgrade-to does not apply: this plan was created without it"
             }));
         }
         binaries.upgrade_to = self.upgrade_to.as_deref().map(second_binary).transpose()?;
@@ -210,7 +211,7 @@ impl NamedArgs {
             )),
             _ => {
                 return Err(Failure::usage(
-                    "TLS needs all three of --ca, --cert and --key: give them all, or none",
+                    "TLS needs all three of --ca, --cert and --key: pass all of them, or none",
                 ));
             }
         }
@@ -242,7 +243,7 @@ impl NamedArgs {
         {
             None => Ok(()),
             Some((flag, _, of)) => Err(Failure::usage(format!(
-                "{flag} is about a plan of --target {of}, and this one's target is {kind}"
+                "{flag} applies only to --target {of}, but this plan's target is {kind}"
             ))),
         }
     }

@@ -22,25 +22,26 @@ pub struct NightlyArgs {
     /// cluster]
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Time limit of the night, self-test included (seconds, or with a unit: 10m, 6h) [default: 1h]
-    #[arg(long, value_parser = parse_ms)]
+    /// Total time limit, including the self-test (seconds, or with a unit: 10m, 6h) [default: 1h]
+    #[arg(long, value_name = "TIME", value_parser = parse_ms, visible_alias = "time-limit")]
     pub budget: Option<u64>,
-    /// Random seed of the order and of every run [default: drawn, and printed]
+    /// Random seed of the order and of every run [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Folder of nights, a folder each; plans that failed are kept beside them and tried first
+    /// Output directory, with one subdirectory per nightly run; failed plans are kept here and
+    /// retried first
     #[arg(long, value_name = "DIR", default_value = "nights")]
     pub out: PathBuf,
-    /// Folder whose coverage.json counts the night's runs, too
+    /// Directory whose coverage.json also records these runs
     #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
     /// Run the I-th of N equal parts of the matrix (docs/many-machines.md)
     #[arg(long, value_name = "I/N", requires = "seed")]
     pub shard: Option<Shard>,
-    /// Begin another night, even if the last one was interrupted
+    /// Start a new nightly run instead of resuming an interrupted one
     #[arg(long)]
     pub fresh: bool,
-    /// Print what failed as annotations of GitHub's workflows as well
+    /// Also print failures as GitHub Actions annotations
     #[arg(long)]
     pub github_annotations: bool,
 }
@@ -48,7 +49,7 @@ pub struct NightlyArgs {
 /// The subcommands of `nightly`.
 #[derive(Debug, Subcommand)]
 pub enum NightlyCommand {
-    /// Make one result of the shards of a night, of `fuzz`, or of `simulate --runs`
+    /// Merge the shards of `nightly`, `fuzz` or `simulate --runs` into one result
     Merge(MergeArgs),
 }
 
@@ -56,14 +57,14 @@ pub enum NightlyCommand {
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct MergeArgs {
-    /// Folders of the shards: a night's; one of nights, whose latest is meant; or the --runs-dir of
-    /// `fuzz` or `simulate`
+    /// Shard directories: a nightly run, the --out of `nightly` (its latest run is used), or the
+    /// --runs-dir of `fuzz` or `simulate`
     #[arg(required = true, value_name = "DIR")]
     pub shards: Vec<PathBuf>,
-    /// Folder that gets the result, and whose coverage.json counts its runs
+    /// Output directory; its coverage.json records the merged runs
     #[arg(long, value_name = "DIR", default_value = "nights")]
     pub out: PathBuf,
-    /// Print what failed as annotations of GitHub's workflows as well
+    /// Also print failures as GitHub Actions annotations
     #[arg(long)]
     pub github_annotations: bool,
 }
@@ -118,10 +119,12 @@ pub fn read_test_flags(words: &[String]) -> Result<Config, String> {
     let program = std::iter::once("jepsen-tikv".to_owned());
     let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| it.sentence)?;
     let Command::Test(args) = parsed.command else {
-        return Err("the matrix made another command than test".into());
+        return Err("the matrix produced a command other than test".into());
     };
     if args.rotate_keys.is_some() {
-        return Err("--rotate-keys is for one long run, which is a command of its own".into());
+        return Err(
+            "--rotate-keys is not supported in a nightly run: use it with jepsen-tikv test".into(),
+        );
     }
     args.config().map_err(|it| it.sentence)
 }

@@ -6,14 +6,13 @@ use std::path::PathBuf;
 /// The flags with which clients find PD.
 #[derive(Debug, Args)]
 pub struct PdFlags {
-    /// Addresses of PD, `host:port[,host:port]` [default: the cluster that runs here, or
-    /// 127.0.0.1:2379]
+    /// PD endpoints, separated by commas [default: the running local cluster, or 127.0.0.1:2379]
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', conflicts_with = "tag")]
     pub pd: Vec<String>,
     /// The tag of a cluster that `cluster up` started
     #[arg(short = 'T', long)]
     pub tag: Option<String>,
-    /// Folder of run directories; clusters are in its folder `clusters`
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; clusters are in its subdirectory `clusters`
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }

@@ -19,9 +19,9 @@ pub struct PlanArgs {
 /// The subcommands of `plan`.
 #[derive(Debug, Subcommand)]
 pub enum PlanCommand {
-    /// Print the plan that `test` would carry out with the same flags
+    /// Print the plan that `test` would run with the same flags
     Draw(Box<TestArgs>),
-    /// Say whether a plan can be carried out, and what is wrong with it otherwise
+    /// Validate a plan, and report what is wrong with it
     Check {
         /// A plan.json, or a run directory
         plan: PathBuf,

@@ -9,8 +9,8 @@ pub struct ReadArgs {
     /// The history's format [default: detected from its beginning]
     #[arg(long, value_enum)]
     pub format: Option<FormatName>,
-    /// Values in EDN and text logs are [key value], as jepsen.independent writes them; =false if
-    /// they are values of one register [default: the file tells]
+    /// Values in EDN and text logs are [key value], as jepsen.independent writes them; =false for
+    /// values of one register [default: detected]
     #[arg(
         long,
         value_name = "BOOL",
@@ -24,7 +24,7 @@ pub struct ReadArgs {
 /// A history's format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum FormatName {
-    /// Our own history.jsonl
+    /// jepsen-tikv's history.jsonl
     Jsonl,
     /// Jepsen's and Knossos' EDN
     Edn,

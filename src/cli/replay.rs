@@ -16,10 +16,10 @@ pub struct ReplayArgs {
     /// A run directory, or its plan.json
     pub run: PathBuf,
     /// Number of runs; prints how many of them failed, and whether in the same way as the given run
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     #[arg(conflicts_with_all = ["live", "metrics", "tui"])]
     pub times: Option<u32>,
-    /// In virtual time, whatever the plan's target is
+    /// Run in virtual time, regardless of the plan's target
     #[arg(long, conflicts_with_all = ["live", "metrics", "tui"])]
     pub simulate: bool,
     /// Programs and hosts of the plan
@@ -31,8 +31,8 @@ pub struct ReplayArgs {
     /// The ending's form
     #[command(flatten)]
     pub ending: EndingArgs,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs", help_heading = None)]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs", help_heading = None)]
     pub runs_dir: PathBuf,
 }
 
@@ -58,7 +58,7 @@ pub fn plan_file(path: &Path) -> PathBuf {
 pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
     if plan.scenario.is_some() {
         return Err(Failure::usage(
-            "a scenario looks at real processes and cannot be simulated: use test or scenario",
+            "a scenario needs real processes and cannot be simulated: use test or scenario",
         ));
     }
     plan.config.target = TargetConfig::Simulated;

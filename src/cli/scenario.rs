@@ -19,35 +19,35 @@ pub struct ScenarioArgs {
     /// The experiment
     #[arg(value_enum)]
     pub scenario: ScenarioName,
-    /// two-stores: pause the stores without waiting for the new replicas, a race on purpose
+    /// two-stores: pause the stores without waiting for the new replicas (a deliberate race)
     #[arg(long)]
     pub no_wait: bool,
-    /// two-stores: the longest time without a success that is allowed
+    /// two-stores: longest allowed time without a successful operation
     ///
-    /// In seconds, or with a unit. A longer time breaks the promise if it is far longer than
+    /// In seconds, or with a unit. A longer gap is a violation if it is also far longer than
     /// without a fault.
-    #[arg(long, default_value = "1", value_parser = parse_ms)]
+    #[arg(long, value_name = "TIME", default_value = "1", value_parser = parse_ms)]
     pub gap_max: u64,
-    /// one-store: percent of the operations a second that must come back
+    /// one-store: percentage of the throughput that must recover
     #[arg(long, default_value_t = 80, value_parser = clap::value_parser!(u64).range(1..=100))]
+    #[arg(value_name = "PERCENT")]
     pub ops_back: u64,
-    /// Duration of each measurement of the load (seconds, or with a unit)
-    #[arg(long, default_value = "10", value_parser = parse_ms)]
+    /// Duration of each throughput measurement (seconds, or with a unit)
+    #[arg(long, value_name = "TIME", default_value = "10", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub window: u64,
-    /// Time limit of one step of the cluster, such as electing a leader [default: 60, profile tikv:
-    /// 300]
-    #[arg(long, value_parser = parse_ms)]
+    /// Timeout of one cluster step, such as a leader election [default: 60, profile tikv: 300]
+    #[arg(long, value_name = "TIME", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub patience: Option<u64>,
-    /// Random seed [default: drawn, and printed]
+    /// Random seed [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,
     /// Number of keys to load
-    #[arg(long, default_value_t = 10_000, help_heading = "Workload")]
+    #[arg(long, value_name = "N", default_value_t = 10_000, help_heading = "Workload")]
     pub keys: u64,
-    /// Size of a value, bytes
-    #[arg(long, default_value_t = 100, help_heading = "Workload")]
+    /// Value size in bytes
+    #[arg(long, value_name = "BYTES", default_value_t = 100, help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub value_bytes: usize,
     /// The client
@@ -56,12 +56,12 @@ pub struct ScenarioArgs {
     /// Number of logical clients, a quarter of them mostly idle
     #[arg(long, value_name = "N", default_value_t = 16, help_heading = "Workload")]
     pub concurrency: u32,
-    /// Operations a second over all clients [default: unlimited]
-    #[arg(long, help_heading = "Workload")]
+    /// Operations per second across all clients [default: unlimited]
+    #[arg(long, value_name = "N", help_heading = "Workload")]
     pub rate: Option<u64>,
-    /// Time limit of one operation (seconds, or with a unit: 500ms)
+    /// Timeout of one operation (seconds, or with a unit: 500ms)
     #[arg(long, default_value = "2", value_parser = parse_ms, help_heading = "Workload")]
-    #[arg(hide_short_help = true)]
+    #[arg(value_name = "TIME", hide_short_help = true)]
     pub op_timeout: u64,
     /// The cluster under test
     #[command(flatten)]
@@ -75,8 +75,8 @@ pub struct ScenarioArgs {
     /// The ending's form
     #[command(flatten)]
     pub ending: EndingArgs,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs", help_heading = "Output")]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs", help_heading = "Output")]
     pub runs_dir: PathBuf,
     /// The run's name [default: the scenario's]
     #[arg(long, help_heading = "Output", hide_short_help = true)]
@@ -88,7 +88,7 @@ impl ScenarioArgs {
     pub fn scenario(&self) -> Result<ScenarioConfig, Failure> {
         if self.window == 0 {
             return Err(Failure::usage(
-                "--window is 0: measure for a second at least, e.g. --window 10",
+                "--window is 0: measure for at least a second, e.g. --window 10",
             ));
         }
         let patience_ms = match self.shape.profile {

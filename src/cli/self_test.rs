@@ -17,22 +17,21 @@ pub struct SelfTestArgs {
     /// The cluster before which a proxy lies; the embedded one has defects of its own instead
     #[command(flatten)]
     pub target: TargetArgs,
-    /// Only these defects, separated by commas, and the correct cluster under their plans
-    #[arg(long, value_delimiter = ',')]
+    /// Test only these defects (comma-separated), and the correct cluster with their plans
+    #[arg(long, value_name = "DEFECTS", value_delimiter = ',')]
     #[arg(value_parser = Suggested(defect_names), hide_possible_values = true)]
     pub only: Vec<String>,
-    /// Only the defects that show soonest
+    /// Test only the defects that are detected fastest
     #[arg(long)]
     pub quick: bool,
-    /// Random seed of the first try of each defect; the next tries count on from it [default:
-    /// drawn, and printed]
+    /// Seed of each defect's first attempt; later ones increment it [default: random, and printed]
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Runs at a time [default: one for every two cores]
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
+    /// Number of concurrent runs [default: one for every two cores]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
-    /// Folder for run directories, in its folder `self-test`
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs; uses its subdirectory `self-test`
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 

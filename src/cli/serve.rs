@@ -14,13 +14,13 @@ const PORT: u16 = 8484;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ServeArgs {
-    /// The folder that holds the runs
-    #[arg(default_value = "runs")]
+    /// The directory that contains the runs
+    #[arg(value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
-    /// The port; 0 picks one that is free
+    /// The port; 0 picks a free one
     #[arg(long, default_value_t = PORT)]
     pub port: u16,
-    /// The address to listen on. Beyond this machine's own everybody can read every run
+    /// The address to listen on; anyone who can reach it can read every run
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub listen: IpAddr,
 }

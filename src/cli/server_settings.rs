@@ -20,10 +20,10 @@ pub struct ServerSettingsArgs {
     pd_config: Option<PathBuf>,
     /// binaries: a TiKV setting, which overrides files; N:KEY=VALUE for the N-th store,
     /// pd:KEY=VALUE for PD (may be repeated)
-    #[arg(long, value_name = "[WHO:]KEY=VALUE", hide_short_help = true)]
+    #[arg(long, value_name = "[N:|pd:]KEY=VALUE", hide_short_help = true)]
     set: Vec<String>,
-    /// binaries: draw extreme TiKV settings from the seed, so that a short run sends snapshots,
-    /// compacts and splits
+    /// binaries: use extreme TiKV settings derived from the seed, so that a short run sends
+    /// snapshots, compacts and splits
     #[arg(long, hide_short_help = true)]
     stress: bool,
 }

@@ -14,57 +14,57 @@ use plan::{
 pub struct ShapeArgs {
     /// Number of stores
     ///
-    /// A cluster that runs already (attach) keeps its shape: it is found, not chosen.
-    #[arg(long, default_value_t = 6)]
+    /// With --target attach the topology is discovered from the cluster.
+    #[arg(long, value_name = "N", default_value_t = 6)]
     pub stores: u32,
     /// Number of replicas of a region
-    #[arg(long, default_value_t = 3)]
+    #[arg(long, value_name = "N", default_value_t = 3)]
     pub replicas: u32,
     /// Number of regions that the workload's keys are split into
-    #[arg(long, default_value_t = 1, hide_short_help = true)]
+    #[arg(long, value_name = "N", default_value_t = 1, hide_short_help = true)]
     pub regions: u32,
-    /// Let a region with more keys than this be split, again and again
+    /// Split a region whenever it has more keys than this
     #[arg(long, value_name = "N")]
     #[arg(hide_short_help = true)]
     pub region_max_keys: Option<u64>,
-    /// Let values have a time to live (TiKV's storage.enable-ttl), which is refused otherwise
+    /// Allow values with a TTL (TiKV's storage.enable-ttl); otherwise they are rejected
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub enable_ttl: bool,
-    /// Version of TiKV's API (its storage.api-version)
+    /// TiKV API version (storage.api-version)
     ///
-    /// Under version 2 keys lie in the keyspace DEFAULT, and values may have a time to live.
-    #[arg(long, value_enum, default_value = "1")]
+    /// With version 2, keys are in the DEFAULT keyspace and values may have a TTL.
+    #[arg(long, value_name = "VERSION", value_enum, default_value = "1")]
     #[arg(hide_short_help = true)]
     pub api_version: ApiVersion,
-    /// Speed of elections
+    /// Raft timing
     ///
     /// Either fast (elections 1-2 s) or TiKV's defaults (10-20 s).
-    #[arg(long, value_enum, default_value = "fast")]
+    #[arg(long, value_name = "TIMING", value_enum, default_value = "fast")]
     pub profile: Profile,
     /// PD's port; 0 = pick one
-    #[arg(long, default_value_t = 0)]
+    #[arg(long, value_name = "PORT", default_value_t = 0)]
     #[arg(hide_short_help = true)]
     pub pd_port: u16,
     /// The first store's port, the others follow; 0 = pick them
-    #[arg(long, default_value_t = 0)]
+    #[arg(long, value_name = "PORT", default_value_t = 0)]
     #[arg(hide_short_help = true)]
     pub store_port: u16,
-    /// The way from process to process
-    #[arg(long, value_enum, default_value = "auto")]
+    /// How processes connect to each other, for network faults
+    #[arg(long, value_name = "MODE", value_enum, default_value = "auto")]
     #[arg(hide_short_help = true)]
     pub network: NetworkMode,
-    /// The disks of stores
-    #[arg(long, value_enum, default_value = "auto")]
+    /// How the stores' disks are set up, for disk faults
+    #[arg(long, value_name = "MODE", value_enum, default_value = "auto")]
     #[arg(hide_short_help = true)]
     pub disk_faults: DiskMode,
-    /// Confirmation of leadership before a leader answers a read
-    #[arg(long, value_enum, default_value = "read-index")]
+    /// How a leader confirms its leadership before a read
+    #[arg(long, value_name = "MODE", value_enum, default_value = "read-index")]
     #[arg(hide_short_help = true)]
     pub read: ReadMode,
-    /// Make the cluster wrong on purpose (see `jepsen-tikv defects`)
+    /// Inject a bug into the cluster (see `jepsen-tikv defects`)
     ///
-    /// NAME@1+3 gives the defect to stores 1 and 3 only.
+    /// NAME@1+3 enables the defect on stores 1 and 3 only.
     #[arg(long, value_name = "NAME[@STORES]", value_delimiter = ',')]
     #[arg(value_parser = Suggested(defect_names), hide_possible_values = true)]
     pub defect: Vec<String>,

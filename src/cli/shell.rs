@@ -19,7 +19,7 @@ pub struct CompletionsArgs {
 /// The flags of `man`.
 #[derive(Debug, Args)]
 pub struct ManArgs {
-    /// Write a page for every command into this folder, instead of the first page to stdout
+    /// Write one page per command to this directory, instead of the main page to stdout
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
 }
@@ -63,7 +63,7 @@ impl ManArgs {
         written.map_err(|error| {
             Failure::target_or_disk(format!("cannot write pages to {}: {error}", folder.display()))
         })?;
-        terminal::result(format_args!("pages are in {}", folder.display()));
+        terminal::result(format_args!("wrote the manual pages to {}", folder.display()));
         Ok(Exit::Valid)
     }
 }

@@ -16,28 +16,29 @@ const IN_VIRTUAL_TIME: u32 = 10;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ShrinkArgs {
-    /// A run directory that failed, or a plan.json
+    /// The directory of a failed run, or a plan.json
     pub run: PathBuf,
-    /// Number of attempts with a smaller plan before it counts as one that does not fail
-    /// [default: 3; in virtual time 10, each with another seed]
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    /// Attempts before a smaller plan counts as passing [default: 3; in virtual time 10, each with
+    /// a different seed]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub attempts_per_step: Option<u32>,
-    /// Time limit (seconds, or with a unit: 30m); running the same command again continues
+    /// Time limit (seconds, or with a unit: 30m); rerun the same command to continue
     #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
     /// Number of runs of the smallest plan at the end, to measure its failure rate. A plan that
     /// fails less than half as often as the given plan is replaced by its predecessor. In virtual
     /// time there is one run
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    #[arg(value_name = "N")]
     pub times: u32,
-    /// In virtual time, whatever the plan's target is
+    /// Run in virtual time, regardless of the plan's target
     #[arg(long)]
     pub simulate: bool,
     /// Programs and hosts of the plan
     #[command(flatten)]
     pub named: NamedArgs,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs", help_heading = None)]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs", help_heading = None)]
     pub runs_dir: PathBuf,
 }
 

@@ -16,13 +16,14 @@ use std::{
 pub struct SimulateArgs {
     /// A plan.json or a run directory, in place of the flags below
     ///
-    /// Without it the flags below make a plan; beside it only --seed and --runs-dir count.
+    /// Without it, the plan is generated from the flags below. With it, only --seed and --runs-dir
+    /// apply.
     pub plan: Option<PathBuf>,
-    /// Number of runs, with one seed after the other from --seed on; prints how many failed
-    #[arg(long, conflicts_with_all = ["json", "details", "per_key"])]
+    /// Number of runs, with consecutive seeds from --seed; prints how many failed
+    #[arg(long, value_name = "N", conflicts_with_all = ["json", "details", "per_key"])]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub runs: Option<u64>,
-    /// Carry out the I-th of N equal parts of the runs (docs/many-machines.md)
+    /// Execute the I-th of N equal parts of the runs (docs/many-machines.md)
     #[arg(long, value_name = "I/N", requires_all = ["runs", "seed"], hide_short_help = true)]
     pub shard: Option<Shard>,
     /// The flags that make a plan
@@ -38,7 +39,7 @@ impl SimulateArgs {
                 let mut config = self.test.config()?;
                 if config.target != TargetConfig::Embedded {
                     return Err(Failure::usage(
-                        "a simulation brings its own cluster: leave --target out, or use jepsen-tikv test",
+                        "a simulation uses its own cluster: omit --target, or use jepsen-tikv test",
                     ));
                 }
                 config.target = TargetConfig::Simulated;
@@ -109,7 +110,7 @@ pub fn refuse_flags_with_a_plan(command: &Command, matches: &ArgMatches) -> Resu
     });
     let Some(flag) = foreign.and_then(clap::Arg::get_long) else { return Ok(()) };
     Err(Failure::usage(format!(
-        "--{flag} says what the plan says already: beside a plan only --seed and --runs-dir count; edit the plan, \
-         or leave it out"
+        "--{flag} cannot be used with a plan (only --seed and --runs-dir can): edit the plan, or \
+         omit it"
     )))
 }

@@ -13,13 +13,13 @@ use targets::tiup::{self, Component};
 /// The kind of cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum TargetName {
-    /// Processes of our own that speak TiKV's protocol, started by the run
+    /// Built-in servers that speak TiKV's protocol, started by the run
     Embedded,
     /// Real pd-server and tikv-server, started by the run
     Binaries,
     /// `tiup playground`, started by the run
     Playground,
-    /// A cluster that runs already
+    /// A cluster that is already running
     Attach,
 }
 
@@ -30,11 +30,11 @@ pub struct TargetArgs {
     /// Kind of cluster
     #[arg(long, value_enum, default_value = "embedded")]
     pub target: TargetName,
-    /// binaries: the program tikv-server [default: the one on PATH]
+    /// binaries: path of tikv-server [default: the one on PATH]
     #[arg(long, value_name = "PATH")]
     #[arg(hide_short_help = true)]
     pub tikv_server: Option<PathBuf>,
-    /// binaries: the program pd-server [default: the one on PATH]
+    /// binaries: path of pd-server [default: the one on PATH]
     #[arg(long, value_name = "PATH")]
     #[arg(hide_short_help = true)]
     pub pd_server: Option<PathBuf>,
@@ -56,10 +56,12 @@ pub struct TargetArgs {
     #[arg(long, value_name = "VERSION")]
     #[arg(hide_short_help = true)]
     pub version: Option<String>,
-    /// Number of PDs, 3 for some that may fail; attach: PD's members, HOST:PORT, one is enough
+    /// Number of PDs to start (--pd-count; 3 tolerate a failure), or with --target attach the PD
+    /// endpoints (--pd; one is enough)
     #[arg(long, value_delimiter = ',', value_name = "N|HOST:PORT", hide_short_help = true)]
+    #[arg(visible_alias = "pd-count")]
     pub pd: Vec<String>,
-    /// attach: address of a store's host for signals, as ssh takes it (may be repeated)
+    /// attach: ssh destination of a store's host, for sending signals (may be repeated)
     #[arg(long, value_delimiter = ',', value_name = "USER@HOST")]
     #[arg(hide_short_help = true)]
     pub ssh: Vec<String>,
@@ -67,12 +69,12 @@ pub struct TargetArgs {
     #[arg(long, default_value = "ssh", value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub ssh_command: String,
-    /// attach: your command that kills a store; {store}, {addr} and {host} stand for its id,
-    /// HOST:PORT and HOST
+    /// attach: command that kills a store; {store}, {addr} and {host} expand to its ID, HOST:PORT
+    /// and HOST
     #[arg(long, value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub kill_command: Option<String>,
-    /// attach: your command that starts a killed store again, with the same placeholders
+    /// attach: command that restarts a killed store, with the same placeholders
     #[arg(long, value_name = "COMMAND")]
     #[arg(hide_short_help = true)]
     pub start_command: Option<String>,
@@ -88,7 +90,7 @@ pub struct TargetArgs {
     #[arg(long, value_name = "FILE")]
     #[arg(hide_short_help = true)]
     pub key: Option<PathBuf>,
-    /// attach: allow faults without asking; otherwise they need your confirmation at the terminal
+    /// attach: inject faults without asking for confirmation
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub allow_faults: bool,
@@ -101,7 +103,7 @@ pub struct TargetArgs {
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub prefix: Option<String>,
-    /// attach: leave the keys there afterwards
+    /// attach: do not delete the test's keys afterwards
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub keep_keys: bool,
@@ -146,7 +148,7 @@ impl TargetArgs {
             (TargetName::Attach, _) | (_, []) => Ok(1),
             (_, [count]) if let Ok(count) = count.parse() => Ok(count),
             _ => Err(Failure::usage(format!(
-                "--pd {} is no number of PDs to start; addresses are for --target attach",
+                "--pd {} is not a valid number of PDs; endpoints need --target attach",
                 self.pd.join(",")
             ))),
         }
@@ -154,16 +156,15 @@ impl TargetArgs {
 
     fn attach(&self) -> Result<AttachConfig, Failure> {
         if self.pd.is_empty() {
-            return Err(Failure::usage(
-                "--target attach needs to know where PD is: give --pd HOST:PORT",
-            ));
+            return Err(Failure::usage("--target attach needs a PD endpoint: pass --pd HOST:PORT"));
         }
         for endpoint in &self.pd {
             let bare = endpoint.rsplit_once("://").map_or(endpoint.as_str(), |(_, bare)| bare);
             let port = bare.trim_end_matches('/').rsplit_once(':').map(|(_, port)| port);
             if port.is_none_or(|port| port.parse::<u16>().is_err()) {
                 return Err(Failure::usage(format!(
-                    "--pd {endpoint} is no address: give HOST:PORT, e.g. 127.0.0.1:2379"
+                    "--pd {endpoint} is not a valid address: expected HOST:PORT, e.g. \
+                     127.0.0.1:2379"
                 )));
             }
         }
@@ -174,7 +175,7 @@ impl TargetArgs {
             }
             _ => {
                 return Err(Failure::usage(
-                    "TLS needs all three of --ca, --cert and --key: give them all, or none",
+                    "TLS needs all three of --ca, --cert and --key: pass all of them, or none",
                 ));
             }
         };
@@ -198,12 +199,13 @@ impl TargetArgs {
         let prefix = self.prefix.clone().unwrap_or_else(|| default.to_owned());
         if prefix.is_empty() && self.target == TargetName::Attach {
             return Err(Failure::usage(
-                "--prefix is empty: on a cluster that others use keys need a prefix of their own",
+                "--prefix is empty: an attached cluster may be shared, so the test's keys need a \
+                 prefix",
             ));
         }
         if !prefix.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(Failure::usage(format!(
-                "--prefix {prefix:?} is not plain: use letters, digits and signs of ASCII"
+                "--prefix {prefix:?} is not valid: use only ASCII letters, digits and punctuation"
             )));
         }
         Ok(prefix)
@@ -239,7 +241,7 @@ impl TargetArgs {
             target.to_possible_value().map_or_else(String::new, |it| it.get_name().to_owned())
         };
         Err(Failure::usage(format!(
-            "{flag} is about --target {}, and this is --target {}",
+            "{flag} applies only to --target {}, not to --target {}",
             of.iter().map(name).collect::<Vec<_>>().join(" or "),
             name(&self.target)
         )))
@@ -254,7 +256,7 @@ pub(super) fn servers(
 ) -> Result<(PathBuf, PathBuf), Failure> {
     if tikv.is_some() && pd.is_some() && version.is_some() {
         return Err(Failure::usage(
-            "--version has no effect with both --tikv-server and --pd-server: leave one out",
+            "--version has no effect with both --tikv-server and --pd-server: omit one of them",
         ));
     }
     let server = |given, component, name| match (given, version) {
@@ -273,8 +275,8 @@ pub(super) fn second_binary(given: &Path) -> Result<PathBuf, Failure> {
 fn tiup_for(flag: &str) -> Result<PathBuf, Failure> {
     on_path("tiup").ok_or_else(|| {
         Failure::usage(format!(
-            "{flag} needs tiup, which is not on PATH: install it as https://tiup.io says \
-             (curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh), \
+            "{flag} needs tiup, which is not on PATH: install it from https://tiup.io (curl \
+             --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh), \
              or use --target binaries --tikv-server PATH --pd-server PATH"
         ))
     })
@@ -286,12 +288,12 @@ pub(super) fn program(given: Option<&Path>, name: &str, flag: &str) -> Result<Pa
     let path = match given {
         Some(path) => path.to_owned(),
         None => on_path(name).ok_or_else(|| {
-            Failure::usage(format!("{name} is not on PATH: say where it is with {flag} PATH, or let tiup install it with --version v8.5.4"))
+            Failure::usage(format!("{name} is not on PATH: pass {flag} PATH, or let tiup install it with --version v8.5.4"))
         })?,
     };
     if !path.is_file() {
         return Err(Failure::usage(format!(
-            "{flag} {} is no file: give the path of the program {name}",
+            "{flag} {} is not a file: pass the path of {name}",
             path.display()
         )));
     }

@@ -16,8 +16,8 @@ pub struct TargetCheckArgs {
     /// The cluster's shape
     #[command(flatten)]
     pub shape: ShapeArgs,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs")]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
 }
 

@@ -37,32 +37,33 @@ pub struct TestArgs {
     pub shape: ShapeArgs,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
-    /// Several are separated by commas. `none` stands for no fault, `mix` for all that the target
-    /// offers, overlapping.
+    /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
+    /// supports, overlapping.
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
+    #[arg(value_name = "FAULTS")]
     pub nemesis: Vec<String>,
-    /// Time from one fault to the next, about [default: by the profile]
+    /// Approximate time between faults [default: set by --profile]
     ///
-    /// In seconds, or with a unit. With a real cluster the default follows what is measured of it.
+    /// In seconds, or with a unit. On a real cluster the default adapts to its measured timing.
     #[arg(long, value_name = "TIME", value_parser = parse_ms, help_heading = "Faults")]
     #[arg(hide_short_help = true)]
     pub nemesis_interval: Option<u64>,
-    /// Shortest pause, milliseconds [default: below the profile's lease]
-    #[arg(long, help_heading = "Faults", hide_short_help = true)]
+    /// Shortest pause in milliseconds [default: below the profile's lease]
+    #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
     pub pause_ms_min: Option<u64>,
-    /// Longest pause, milliseconds [default: above the profile's election timeout, and above what
-    /// is measured of a real cluster]
-    #[arg(long, help_heading = "Faults", hide_short_help = true)]
+    /// Longest pause in milliseconds [default: above the profile's election timeout, and above the
+    /// one measured on a real cluster]
+    #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
     pub pause_ms_max: Option<u64>,
     /// The workload
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
     #[arg(value_name = "NAME")]
     pub workload: WorkloadName,
     /// Number of keys [default: 10000; workload counter: 4, others: 10]
-    #[arg(long, help_heading = "Workload")]
+    #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,
-    /// Weights of the operations of workload register [default:
+    /// Operation weights of the register workload [default:
     /// get=8,put=5,cas=4,delete=2,scan=1,batch-get=1,batch-put=1,batch-delete=1]
     #[arg(long, value_name = "NAME=N", value_delimiter = ',', value_parser = parse_weight)]
     #[arg(help_heading = "Workload", hide_short_help = true)]
@@ -71,33 +72,37 @@ pub struct TestArgs {
     #[arg(long, value_enum, default_value = "uniform", help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub distribution: Distribution,
-    /// Size of a value, bytes
+    /// Value size in bytes
     #[arg(long, default_value_t = 100, help_heading = "Workload", hide_short_help = true)]
+    #[arg(value_name = "BYTES")]
     pub value_bytes: usize,
-    /// The client [default: tikv-client; direct for transactions and reads from followers]
+    /// The client [default: tikv-client; direct for transactions and follower reads]
     ///
-    /// --replica-read, --read-staleness and --transport batch need the client direct.
+    /// --replica-read, --read-staleness and --transport batch need --client direct.
     #[arg(long, value_enum, help_heading = "Workload")]
     pub client: Option<ClientName>,
     /// Keep tikv-client's own retries; `on` is the same as --client tikv-client-stock
     #[arg(long, value_enum, default_value = "off", help_heading = "Workload")]
-    #[arg(hide_short_help = true)]
+    #[arg(value_name = "on|off", hide_short_help = true)]
     pub client_retries: Switch,
-    /// A program of yours that carries out the operations, in any language (docs/clients.md)
+    /// External program, in any language, that executes the operations (docs/clients.md)
     #[arg(long, value_name = "COMMAND", help_heading = "Workload", conflicts_with = "client")]
     #[arg(hide_short_help = true)]
     pub client_command: Option<String>,
-    /// Put a lying proxy between clients and cluster: shows on any target that the tester can fail
-    #[arg(long, value_enum, help_heading = "Workload", hide_short_help = true)]
-    pub lie: Option<Lie>,
-    /// TiKV's mode of writes [default: on if the workload uses CAS, otherwise off]
-    #[arg(long, value_enum, help_heading = "Workload", hide_short_help = true)]
-    pub atomic: Option<AtomicMode>,
-    /// Replicas that answer reads; a follower asks the leader first, so reads stay linearizable
-    #[arg(long, value_enum, default_value = "leader", help_heading = "Workload")]
+    /// Put a lying proxy between clients and cluster, to show on any target that the tester detects
+    /// wrong responses
+    #[arg(long, value_name = "KIND", value_enum, help_heading = "Workload")]
     #[arg(hide_short_help = true)]
+    pub lie: Option<Lie>,
+    /// TiKV's atomic mode for writes [default: on if the workload uses CAS, otherwise off]
+    #[arg(long, value_name = "MODE", value_enum, help_heading = "Workload")]
+    #[arg(hide_short_help = true)]
+    pub atomic: Option<AtomicMode>,
+    /// Replicas that serve reads; a follower asks the leader first, so reads stay linearizable
+    #[arg(long, value_enum, default_value = "leader", help_heading = "Workload")]
+    #[arg(value_name = "REPLICAS", hide_short_help = true)]
     pub replica_read: ReplicaRead,
-    /// The direct client's gRPC transport; `batch` reaches the code that client-go uses
+    /// The direct client's gRPC transport; `batch` exercises the code path that client-go uses
     #[arg(long, value_enum, default_value = "unary", help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub transport: Transport,
@@ -107,32 +112,33 @@ pub struct TestArgs {
     /// Number of logical clients
     #[arg(long, value_name = "N", default_value_t = 16, help_heading = "Workload")]
     pub concurrency: u32,
-    /// Number of clients that are mostly idle and keep old routes [default: a quarter]
-    #[arg(long, help_heading = "Workload", hide_short_help = true)]
+    /// Number of clients that are mostly idle and keep stale region caches [default: a quarter]
+    #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub idle_clients: Option<u32>,
-    /// Operations a second over all clients [default: unlimited]
-    #[arg(long, help_heading = "Workload", hide_short_help = true)]
+    /// Operations per second across all clients [default: unlimited]
+    #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub rate: Option<u64>,
-    /// Time limit of one operation (seconds, or with a unit: 500ms)
+    /// Timeout of one operation (seconds, or with a unit: 500ms)
     #[arg(long, default_value = "2", value_parser = parse_ms, help_heading = "Workload")]
-    #[arg(hide_short_help = true)]
+    #[arg(value_name = "TIME", hide_short_help = true)]
     pub op_timeout: u64,
-    /// Duration of clients and faults (seconds, or 90s, 5m)
+    /// Duration of the workload and faults (seconds, or 90s, 5m)
     #[arg(long, default_value = "60", value_parser = parse_ms, help_heading = "Time")]
     pub time: u64,
-    /// Random seed [default: drawn, and printed]
+    /// Random seed [default: random, and printed]
     #[arg(long, help_heading = "Time")]
     pub seed: Option<u64>,
-    /// End the run as soon as a broken promise is seen in what is recorded so far
+    /// Stop the run as soon as the history so far shows a violation
     #[arg(long, help_heading = "Time", hide_short_help = true)]
     pub fail_fast: bool,
-    /// Change to new keys at this interval; judge and drop the history of the old ones (runs of
-    /// hours and days)
+    /// Switch to new keys at this interval, then check and discard the history of the old ones (for
+    /// runs of hours or days)
     #[arg(long, value_name = "TIME", value_parser = parse_ms, conflicts_with_all = ["live", "metrics", "tui"])]
     #[arg(help_heading = "Time", hide_short_help = true)]
     pub rotate_keys: Option<u64>,
-    /// Folder for run directories
+    /// Directory for runs
     #[arg(long, default_value = "runs", help_heading = "Output", hide_short_help = true)]
+    #[arg(value_name = "DIR")]
     pub runs_dir: PathBuf,
     /// The test's name [default: workload and faults]
     #[arg(long, help_heading = "Output", hide_short_help = true)]
@@ -143,12 +149,12 @@ pub struct TestArgs {
     /// The live page, the terminal screen and the metrics
     #[command(flatten)]
     pub watching: WatchingArgs,
-    /// Compress the history in segments of so many MiB while the run goes; 0 keeps it in one plain
+    /// Compress the history during the run in segments of this many MiB; 0 keeps one uncompressed
     /// file
     #[arg(long, value_name = "MIB", default_value_t = HISTORY_SEGMENT_MIB)]
     #[arg(help_heading = "Output", hide_short_help = true)]
     pub history_segment: u64,
-    /// Number of invalid keys that get a counterexample, at most
+    /// Maximum number of invalid keys that get a counterexample
     #[arg(long, value_name = "N", default_value_t = checker::Options::default().counterexamples_max)]
     #[arg(help_heading = "Output", hide_short_help = true)]
     pub counterexamples_max: u32,

@@ -8,23 +8,23 @@ use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, Transact
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Transactions")]
 pub struct TransactionArgs {
-    /// Mode of transactions
-    #[arg(long, value_enum, default_value = "both", hide_short_help = true)]
+    /// Transaction mode
+    #[arg(long, value_name = "MODE", value_enum, default_value = "both", hide_short_help = true)]
     pub txn_mode: TransactionMode,
-    /// Commit asynchronously: a transaction is acknowledged once all its locks are there
+    /// Use async commit: a transaction is acknowledged once all its keys are prewritten
     #[arg(long, hide_short_help = true)]
     pub async_commit: bool,
-    /// Commit transactions on one region in one phase
+    /// Use one-phase commit for single-region transactions
     #[arg(long = "1pc", hide_short_help = true)]
     pub one_pc: bool,
-    /// Largest number of keys in a transaction of append, txn-register, set and table
+    /// Maximum number of keys per transaction in append, txn-register, set and table
     #[arg(long, value_name = "N", default_value_t = TransactionConfig::default().length_max)]
     #[arg(hide_short_help = true)]
     pub max_txn_length: u32,
-    /// Transactions that only read see the state of so long ago, from any replica (seconds, or with
-    /// a unit: 500ms)
+    /// Read-only transactions read a snapshot of this age, from any replica (seconds, or with a
+    /// unit: 500ms)
     ///
-    /// These are TiKV's stale reads. They need the client direct, which is the default.
+    /// These are TiKV's stale reads. They need --client direct, which is the default.
     #[arg(long, value_name = "TIME", default_value = "0", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub read_staleness: u64,

@@ -10,6 +10,6 @@ use std::path::PathBuf;
 pub struct VerifyArgs {
     /// A proof that `check --proof` wrote
     pub proof: PathBuf,
-    /// The run directory or the history file that it is about
+    /// The run directory or history file that the proof refers to
     pub history: PathBuf,
 }

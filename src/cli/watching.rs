@@ -9,14 +9,14 @@ use std::{io::IsTerminal, net::SocketAddr};
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Output")]
 pub struct WatchingArgs {
-    /// Serve a live page meanwhile, on this machine only
+    /// Serve a live page during the run, on loopback only
     #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = "127.0.0.1:0")]
     pub live: Option<SocketAddr>,
-    /// Serve the tester's own metrics for Prometheus meanwhile
+    /// Serve the tester's Prometheus metrics during the run
     #[arg(long, value_name = "ADDR", num_args = 0..=1, default_missing_value = "127.0.0.1:0")]
     #[arg(hide_short_help = true)]
     pub metrics: Option<SocketAddr>,
-    /// Show in the terminal how the run goes
+    /// Show a live dashboard in the terminal
     #[arg(long)]
     pub tui: bool,
 }
@@ -34,7 +34,7 @@ impl WatchingArgs {
         }
         if self.tui && !std::io::stderr().is_terminal() {
             return Err(Failure::usage(
-                "--tui draws on a terminal, and standard error is none: leave it away, or look at --live",
+                "--tui needs stderr to be a terminal: omit --tui, or use --live",
             ));
         }
         let Self { live, metrics, tui } = *self;

@@ -16,19 +16,20 @@ const ON_PROCESSES: u32 = 5;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct WhenArgs {
-    /// A run directory whose run failed
+    /// The directory of a failed run
     pub run: PathBuf,
     /// Number of runs for each moment [default: 200; on real processes 5]
     #[arg(long, value_name = "RUNS", value_parser = clap::value_parser!(u32).range(1..))]
     pub branches: Option<u32>,
-    /// Number of moments
+    /// Number of moments to branch from
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(2..))]
+    #[arg(value_name = "N")]
     pub moments: u32,
     /// Programs and hosts of the plan
     #[command(flatten)]
     pub named: NamedArgs,
-    /// Folder for run directories
-    #[arg(long, default_value = "runs", help_heading = None)]
+    /// Directory for runs
+    #[arg(long, value_name = "DIR", default_value = "runs", help_heading = None)]
     pub runs_dir: PathBuf,
 }
 

@@ -12,8 +12,8 @@ pub struct YcsbArgs {
     /// The database, accepted for users who type `go-ycsb load tikv`
     #[arg(value_parser = ["tikv"], hide_possible_values = true)]
     pub db: Option<String>,
-    /// A property file in Java's format, or workloada to workloadf; several, also FILE,FILE: the
-    /// later wins
+    /// Java property file, or workloada to workloadf; repeat it or use commas for several (the last
+    /// wins)
     #[arg(
         short = 'P',
         long = "property_file",
@@ -22,13 +22,13 @@ pub struct YcsbArgs {
         value_delimiter = ','
     )]
     pub property_files: Vec<String>,
-    /// A property, `name=value`, with go-ycsb's names and defaults; wins over files
+    /// A property, with go-ycsb's names and defaults; overrides files
     #[arg(short = 'p', long = "prop", value_name = "NAME=VALUE")]
     pub properties: Vec<String>,
     /// Threads; the same as -p threadcount=N
     #[arg(long, value_name = "N")]
     pub threads: Option<u64>,
-    /// Operations a second; the same as -p target=N
+    /// Operations per second; the same as -p target=N
     #[arg(long, value_name = "N")]
     pub target: Option<u64>,
     /// Seconds between two reports; the same as -p measurement.interval=N
@@ -43,8 +43,8 @@ pub struct YcsbArgs {
     /// Client library
     #[arg(long, value_enum, default_value = "tikv-client")]
     pub client: ClientName,
-    /// Time limit of one call (seconds, or with a unit: 500ms)
-    #[arg(long, default_value = "5", value_parser = parse_ms)]
+    /// Timeout of one request (seconds, or with a unit: 500ms)
+    #[arg(long, value_name = "TIME", default_value = "5", value_parser = parse_ms)]
     pub op_timeout: u64,
     /// Write raw keys even to an API v1 cluster with transactional data, which can make that data
     /// unreadable

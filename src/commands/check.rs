@@ -106,7 +106,7 @@ fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
 /// Returns the proof of the verdict on one history, a line for each key.
 fn proof(args: &CheckArgs, paths: &[&Path]) -> Result<Vec<u8>, Failure> {
     let [path] = paths else {
-        return Err(Failure::usage("--proof is of one history: name one path"));
+        return Err(Failure::usage("--proof needs a single history: pass one path"));
     };
     let judging = Judging { named: !path.is_dir(), ..args.judging() };
     let mut lines = Vec::new();
@@ -128,14 +128,15 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
         };
         let said = match &verdict {
             Some(verdict) => report::verdict(verdict).concat(),
-            None => "it did not come to its end, so nothing is said of all of it".into(),
+            None => "It did not finish, so there is no overall verdict.".into(),
         };
         let (run, kept) = (path.display(), parts.len());
         terminal::note(format_args!(
-            "{run} is a run in parts, each judged when it was over. {said} Kept, and judged again: {kept}."
+            "{run} is a run in parts, each checked when it finished. {said} Parts kept and \
+             rechecked: {kept}."
         ));
         if verdict.is_none() && parts.is_empty() {
-            let sentence = format!("{run}: no part is kept, and there is no verdict");
+            let sentence = format!("{run}: no part was kept, and there is no verdict");
             return Err(Failure::new(Exit::NoInput, sentence));
         }
         opened.extend(parts);
@@ -320,8 +321,8 @@ pub fn history(path: &Path) -> Result<PathBuf, Failure> {
     Err(Failure::new(
         Exit::NoInput,
         format!(
-            "{} holds no history: name a run directory, a history file, a folder of Jepsen (history.edn in it) or a \
-             report folder of etcd (client-*/operations.json in it)",
+            "{} contains no history: pass a run directory, a history file, a Jepsen directory \
+             (with history.edn) or an etcd report directory (with client-*/operations.json)",
             path.display()
         ),
     ))

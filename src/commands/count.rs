@@ -7,7 +7,7 @@
 
 use crate::{
     cli::CountArgs,
-    commands::pd_endpoints,
+    commands::{pd_endpoints, quantity},
     failure::{Exit, Failure},
 };
 use client::{Answer, Operation, RawKv, RequestOutcome};
@@ -36,7 +36,7 @@ pub fn command(args: &CountArgs) -> Result<Exit, Failure> {
         count(&library, args.prefix.as_bytes(), list).await
     })?;
     if args.list {
-        terminal::note(format_args!("{counted} keys"));
+        terminal::note(quantity(counted, "key"));
     } else {
         terminal::result(counted);
     }
@@ -57,7 +57,7 @@ async fn count(
         if keys.first().is_some_and(|first| *first < start)
             || keys.windows(2).any(|pair| pair[0] >= pair[1])
         {
-            return Err(Failure::software("a page of keys is not in order"));
+            return Err(Failure::software("a scan returned keys out of order"));
         }
         for key in &keys {
             visit(key);
@@ -88,7 +88,7 @@ async fn page(
         match reply.outcome {
             RequestOutcome::Ok(Answer::ScannedKeys(keys)) => return Ok(keys),
             RequestOutcome::Ok(_) => {
-                return Err(Failure::software("a scan was answered with something else"));
+                return Err(Failure::software("unexpected response to a scan"));
             }
             RequestOutcome::NotApplied(error) | RequestOutcome::Unknown(error) => {
                 // The error of the last attempt says more than the passed deadline.
@@ -99,7 +99,7 @@ async fn page(
     }
     refuse_other_api(&last)?;
     Err(Failure::target_or_disk(format!(
-        "not counted: the keys from {:?} on cannot be read ({last})",
+        "not counted: cannot read the keys starting at {:?} ({last})",
         start.escape_ascii().to_string()
     )))
 }

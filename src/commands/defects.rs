@@ -18,7 +18,9 @@ pub fn command(name: Option<&str>) -> Result<Exit, Failure> {
             row(defect.name(), defect.breaks(), width);
         }
         terminal::result("");
-        terminal::result("jepsen-tikv defects NAME says which run catches a defect, and by what.");
+        terminal::result(
+            "jepsen-tikv defects NAME shows which run catches a defect, and the evidence.",
+        );
         return Ok(Exit::Valid);
     };
     let defect = defect_named(name)?;

@@ -7,7 +7,7 @@
 
 use crate::{
     cli::ExportArgs,
-    commands::check,
+    commands::{check, quantity},
     failure::{Exit, Failure},
 };
 use histories::{
@@ -22,6 +22,9 @@ use std::{ffi::OsStr, path::Path};
 /// Exports a history.
 pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     let path = check::history(&args.history)?;
+    if let Some(file) = &args.parquet {
+        return parquet(args, &path, file);
+    }
     if args.out.as_ref().is_some_and(|out| is_parquet(out.as_os_str())) {
         return parquet(args, &path, Path::new("history.parquet"));
     }
@@ -41,16 +44,16 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
         }
         (None, None) => {
             return Err(Failure::usage(format!(
-                "the history has {} keys, and Knossos reads one register at a time: name one with --key, or a folder \
-                 for all of them with --out",
+                "the history has {} keys, and Knossos reads one register at a time: pass --key \
+                 for one key, or --out DIR for all of them",
                 keys.calls.len()
             )));
         }
     }
     if keys.left_out > 0 {
         terminal::note(format_args!(
-            "left out: {} keys that key-only scans returned, without a value",
-            keys.left_out
+            "left out: {} that key-only scans returned, without a value",
+            quantity(keys.left_out, "key")
         ));
     }
     Ok(Exit::Valid)
@@ -73,7 +76,7 @@ fn parquet(args: &ExportArgs, history: &Path, file: &Path) -> Result<Exit, Failu
         history,
         file,
     )?;
-    terminal::result(format_args!("{rows} events are in {}", file.display()));
+    terminal::result(format_args!("wrote {} to {}", quantity(rows, "event"), file.display()));
     Ok(Exit::Valid)
 }
 
@@ -88,11 +91,11 @@ fn parquet(_: &ExportArgs, _: &Path, _: &Path) -> Result<Exit, Failure> {
 fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
     if args.key.is_some() {
         return Err(Failure::usage(
-            "transactions are about several keys, so they are exported together: leave out --key",
+            "transactions span several keys, so they are exported together: omit --key",
         ));
     }
     if !keys.calls.is_empty() {
-        terminal::note("left out: operations that are no transactions");
+        terminal::note("left out: operations that are not transactions");
     }
     let Some(folder) = &args.out else {
         terminal::data(text.trim_end());
@@ -104,7 +107,7 @@ fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
     written.map_err(|error| {
         Failure::target_or_disk(format!("cannot write {}: {error}", file.display()))
     })?;
-    terminal::result(format_args!("the transactions are in {}", file.display()));
+    terminal::result(format_args!("wrote the transactions to {}", file.display()));
     Ok(Exit::Valid)
 }
 
@@ -122,13 +125,15 @@ fn read(path: &Path, options: ReadOptions, named: bool) -> Result<(Keys, Option<
     visited.map_err(refused)?;
     if transactions.locking > 0 {
         terminal::note(format_args!(
-            "{} pessimistic transactions read the newest values and locked them, which Elle has no words for: it may take a correct history for wrong; use --txn-mode optimistic",
+            "{} pessimistic transactions read the newest values and locked them, which Elle \
+             cannot express: it may report false positives; use --txn-mode optimistic",
             transactions.locking
         ));
     }
     if transactions.deleting > 0 {
         terminal::note(format_args!(
-            "{} transactions delete keys, which Elle takes for a return to the beginning: it may take a correct history for wrong",
+            "{} transactions delete keys, which Elle treats as a return to the initial state: it \
+             may report false positives",
             transactions.deleting
         ));
     }
@@ -148,11 +153,12 @@ fn shown(key: &Key) -> String {
 
 fn one(keys: &Keys, key: &Key) -> Result<(), Failure> {
     let Some(calls) = keys.calls.get(key) else {
-        return Err(Failure::usage(format!("the history does not mention the key {}", shown(key))));
+        return Err(Failure::usage(format!("the history does not contain the key {}", shown(key))));
     };
     if keys.with_ttl.contains(key) {
         return Err(Failure::usage(format!(
-            "the key {} was put with a TTL: no register of Knossos forgets its value, so it cannot be exported",
+            "the key {} was put with a TTL: Knossos registers do not expire, so it cannot be \
+             exported",
             shown(key)
         )));
     }
@@ -176,11 +182,11 @@ fn all(keys: &Keys, folder: &Path) -> Result<(), Failure> {
             .map_err(cannot)?;
         written += 1;
     }
-    terminal::result(format_args!("{written} keys are in {}", folder.display()));
+    terminal::result(format_args!("wrote {} to {}", quantity(written, "key"), folder.display()));
     if !keys.with_ttl.is_empty() {
         terminal::note(format_args!(
-            "left out: {} keys that were put with a TTL",
-            keys.with_ttl.len()
+            "left out: {} written with a TTL",
+            quantity(keys.with_ttl.len(), "key")
         ));
     }
     Ok(())

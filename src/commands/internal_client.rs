@@ -24,7 +24,8 @@ pub fn command() -> Result<Exit, Failure> {
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let (stdin, mut stdout) = (std::io::stdin().lock(), std::io::stdout().lock());
     let mut lines = stdin.split(b'\n').map_while(Result::ok);
-    let session = lines.next().ok_or_else(|| Failure::usage("a tester starts this command"))?;
+    let session =
+        lines.next().ok_or_else(|| Failure::usage("this command is internal to the tester"))?;
     let session: Session = serde_json::from_slice(&session).map_err(Failure::usage)?;
     let is_v2 = session.api_version == 2;
     let api_version = if is_v2 { ApiVersion::V2 } else { ApiVersion::V1 };

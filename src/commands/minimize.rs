@@ -21,7 +21,7 @@ const KEYS_MAX: u32 = 100;
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     if args.output.exists() {
         return Err(Failure::usage(format!(
-            "{} exists already: name another file with --output",
+            "{} already exists: pass another --output",
             args.output.display()
         )));
     }
@@ -35,7 +35,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     let all = counterexamples::all(&judgement);
     let Some((of, found)) = all.into_iter().min_by_key(|(_, found)| found.events.len()) else {
         terminal::result(format_args!(
-            "{}: nothing is invalid, there is nothing to minimize (verdict: {})",
+            "{}: no violation found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
             judgement.validity
         ));

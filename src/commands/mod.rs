@@ -37,3 +37,14 @@ fn block_on<T>(work: impl Future<Output = Result<T, Failure>>) -> Result<T, Fail
     runtime.shutdown_background();
     result
 }
+
+/// Returns a number with its noun: "1 store", "2 stores", "2 processes".
+fn quantity(number: impl std::fmt::Display, noun: &str) -> String {
+    let number = number.to_string();
+    let suffix = match number.as_str() {
+        "1" => "",
+        _ if noun.ends_with('s') => "es",
+        _ => "s",
+    };
+    format!("{number} {noun}{suffix}")
+}

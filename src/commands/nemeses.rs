@@ -37,10 +37,11 @@ fn list(width: usize) -> Vec<String> {
             None => groups.push((offered, vec![fault])),
         }
     }
-    let all = "All that the target offers, overlapping.";
+    let all = "All faults that the target supports, overlapping.";
     groups[0].1.extend([("mix", all.to_owned()), ("none", "No fault.".to_owned())]);
-    let mut lines =
-        vec!["Faults for --nemesis NAME[,NAME…], by the targets that offer them".to_owned()];
+    let mut lines = vec![
+        "Faults for --nemesis NAME[,NAME…], grouped by the targets that support them".to_owned(),
+    ];
     for (offered, faults) in groups {
         lines.extend([String::new(), offered]);
         for (name, effect) in faults {

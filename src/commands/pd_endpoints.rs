@@ -30,7 +30,7 @@ fn address(text: &str) -> Result<String, Failure> {
     if !host.is_empty() && port.parse::<NonZeroU16>().is_ok() {
         return Ok(bare.to_owned());
     }
-    Err(Failure::usage(format!("--pd {bare:?}: give PD's host:port, for example {DEFAULT}")))
+    Err(Failure::usage(format!("--pd {bare:?}: expected HOST:PORT, for example {DEFAULT}")))
 }
 
 /// Returns PD's admin API; fails if no member answers.
@@ -39,7 +39,7 @@ pub async fn connect(endpoints: &[String]) -> Result<PdHttp, Failure> {
     match pd.members().await {
         Ok(_) => Ok(pd),
         Err(error) => Err(Failure::target_or_disk(format!(
-            "{error}; start a cluster (jepsen-tikv cluster up --kv 6) or name its PD with --pd HOST:PORT"
+            "{error}; start a cluster (jepsen-tikv cluster up --kv 6) or pass --pd HOST:PORT"
         ))),
     }
 }

@@ -47,10 +47,10 @@ fn no_run(path: &Path) -> Failure {
     Failure::new(
         Exit::NoInput,
         if RunDirectory::at(path.to_owned()).plan().exists() {
-            format!("the run in {shown} ended before it had a history: name an earlier one")
+            format!("the run in {shown} ended before it had a history: pass an earlier run")
         } else {
             format!(
-                "there is no run in {shown}: name a directory with a history.jsonl, or make a run with \
+                "there is no run in {shown}: pass a directory with a history.jsonl, or run \
                  `jepsen-tikv test`"
             )
         },

@@ -54,7 +54,7 @@ pub fn record(
 pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalListener, Failure> {
     let shown_run = shown(files);
     let quits = quits_at_once(format!(
-        "interrupted before the verdict; the history is whole: jepsen-tikv check {shown_run}"
+        "interrupted before the verdict; the history is complete: jepsen-tikv check {shown_run}"
     ))?;
     terminal::note("checking the history");
     page.phase("judging");

@@ -62,7 +62,7 @@ impl Table {
     fn add(&mut self, what: impl Into<String>, tried: Tried) {
         let result = tried.unwrap_or_else(|why| Bad(why.to_string()));
         let row = Check { what: what.into(), result };
-        row.print(32, ["works", "not offered", "FAILED"]);
+        row.print(32, ["works", "not supported", "FAILED"]);
         self.rows.push(row);
     }
 }
@@ -88,7 +88,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
         let checked = tokio::select! {
             checked = check(&config, &skipped, &target, &mut table) => checked,
             () = interrupt.at_least(Urgency::Early) => {
-                Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is as it was"))
+                Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is unchanged"))
             }
         };
         target.terminate().await;
@@ -96,7 +96,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     })?;
     let failed: Vec<&str> = table.rows.iter().filter_map(|row| Some(row.failed()?.0)).collect();
     if failed.is_empty() {
-        terminal::result("everything that this target offers works");
+        terminal::result("everything that this target supports works");
         return Ok(Exit::Valid);
     }
     Err(Failure::target_or_disk(format!(
@@ -155,7 +155,7 @@ async fn clients(mut config: Config, target: &UnderTest, name: &str, table: &mut
         let client = if is_atomic { &atomic } else { &plain };
         let tried = match ask(client.as_ref(), &request).await {
             Ok(got) if got == wanted => Ok(Good(String::new())),
-            Ok(got) => Ok(Bad(format!("answered {got:?} instead of {wanted:?}"))),
+            Ok(got) => Ok(Bad(format!("returned {got:?}, expected {wanted:?}"))),
             Err(why) if what == "put with TTL" && why.to_lowercase().contains("ttl") => {
                 Ok(Limits(why))
             }
@@ -168,9 +168,7 @@ async fn clients(mut config: Config, target: &UnderTest, name: &str, table: &mut
 /// Tries transactions through one client.
 async fn transact(mut config: Config, target: &UnderTest, name: &str) -> Tried {
     if config.cluster.enable_ttl && config.cluster.api_version == ApiVersion::V1 {
-        return Ok(Limits(
-            "where values may expire, TiKV takes them with --api-version 2 only".into(),
-        ));
+        return Ok(Limits("with TTL enabled, TiKV accepts them only with --api-version 2".into()));
     }
     config.workload.name = WorkloadName::TxnRegister;
     let library = target.library(&config, OP_TIMEOUT);
@@ -273,7 +271,7 @@ async fn ask(client: &dyn RawKv, request: &Operation) -> Result<Answer, String> 
 
 async fn led(target: &UnderTest) -> Tried<(Region, StoreId)> {
     let regions = Target::regions(target).await?;
-    let region = regions.into_iter().next().ok_or("PD knows no region of the keys")?;
+    let region = regions.into_iter().next().ok_or("PD has no region for the keys")?;
     let leader = region.leader.ok_or_else(|| format!("region {} has no leader", region.id))?;
     Ok((region, leader))
 }
@@ -303,7 +301,7 @@ async fn split(config: &Config, target: &UnderTest) -> Tried {
 
 async fn transfer(target: &UnderTest) -> Tried {
     if !target.offers().faults.schedule {
-        return Ok(Limits("PD is not asked on this target".into()));
+        return Ok(Limits("PD operators are not used on this target".into()));
     }
     let (region, leader) = led(target).await?;
     let Some(to) = region.voters.iter().copied().find(|store| *store != leader) else {
@@ -319,7 +317,9 @@ async fn transfer(target: &UnderTest) -> Tried {
     }
     until(|| async { led(target).await.is_ok_and(|(now, by)| now.id != region.id || by == to) })
         .await
-        .ok_or_else(|| format!("PD agreed, but store-{to} does not lead region {}", region.id))?;
+        .ok_or_else(|| {
+            format!("PD accepted the transfer, but store-{to} does not lead region {}", region.id)
+        })?;
     Ok(Good(format!("region {}: from store-{leader} to store-{to}", region.id)))
 }
 
@@ -340,7 +340,7 @@ async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
         if until(there).await.is_none() {
             // The number of replicas is put back even if a step failed.
             target.set_max_replicas(from).await?;
-            return Ok(Bad(format!("the region does not get to {wanted} voters")));
+            return Ok(Bad(format!("the region did not reach {wanted} voters")));
         }
     }
     let took = begun.elapsed().as_secs_f64();
@@ -372,7 +372,7 @@ async fn pause(config: &Config, target: &UnderTest) -> Tried {
 
 async fn kill(target: &UnderTest) -> Tried {
     if !target.offers().faults.kill {
-        return Ok(Limits("whoever started the stores would have to start them again".into()));
+        return Ok(Limits("the tester cannot restart stores that it did not start".into()));
     }
     let store = follower(target).await?;
     let killed = target.kill(vec![store]).await?;
@@ -382,7 +382,7 @@ async fn kill(target: &UnderTest) -> Tried {
         ([gone], [runs])
             if gone.state == ProcessState::Gone && runs.state == ProcessState::Running =>
         {
-            Ok(Good(format!("store-{store}: killed, started on its old data, whole again")))
+            Ok(Good(format!("store-{store}: killed, restarted with its data, healthy again")))
         }
         seen => Ok(Bad(format!("store-{store}: seen {seen:?}"))),
     }
@@ -391,7 +391,7 @@ async fn kill(target: &UnderTest) -> Tried {
 /// Reads the pages that dashboards read: a store's status and metrics.
 async fn pages(target: &UnderTest, table: &mut Table) {
     if target.security().is_some() {
-        let why = "with TLS these pages are not asked for";
+        let why = "these pages are not requested with TLS";
         table.add("a store's /status, /metrics", Ok(Limits(why.into())));
         return;
     }

@@ -21,14 +21,14 @@ pub async fn transactions(client: &dyn RawKv, prefix: &str) -> Result<String, St
     let look = || vec![Step::Read(a.clone()), Step::Read(b.clone())];
     let expect = |what: &str, seen: &[Seen], wanted: &[Seen]| {
         let is_wanted = seen == wanted;
-        is_wanted.then_some(()).ok_or_else(|| format!("{what}: saw {seen:?}, not {wanted:?}"))
+        is_wanted.then_some(()).ok_or_else(|| format!("{what}: read {seen:?}, expected {wanted:?}"))
     };
     committed(client, Mode::Optimistic, vec![write(&a, "1"), write(&b, "2")]).await?;
     let seen = committed(client, Mode::Optimistic, look()).await?.seen;
     expect("after a commit of two keys", &seen, &[value("1"), value("2")])?;
     let locked = vec![Step::ReadLocked(a.clone()), write(&a, "3")];
     let seen = committed(client, Mode::Pessimistic, locked).await?.seen;
-    expect("a read that locks", &seen, &[value("1")])?;
+    expect("a locking read", &seen, &[value("1")])?;
 
     // Of two optimistic transactions that read and write one key, the second one must fail.
     let read = [Step::Read(a.clone())];
@@ -38,13 +38,13 @@ pub async fn transactions(client: &dyn RawKv, prefix: &str) -> Result<String, St
     expect("at the start", early.seen(), &[value("3")])?;
     committed(client, Mode::Optimistic, vec![write(&a, "4")]).await?;
     if let RequestOutcome::Ok(_) = early.commit(vec![write(&a, "5")]).await.outcome {
-        return Err("a transaction committed over a newer write than it had seen".to_owned());
+        return Err("a transaction committed despite a write conflict".to_owned());
     }
     let seen = committed(client, Mode::Optimistic, look()).await?.seen;
     expect("after a conflict", &seen, &[value("4"), value("2")])?;
     committed(client, Mode::Optimistic, vec![Step::Delete(a.clone()), Step::Delete(b.clone())])
         .await?;
-    Ok("optimistic, pessimistic, and a conflict was refused".to_owned())
+    Ok("optimistic, pessimistic, and a conflict was rejected".to_owned())
 }
 
 /// Repeats a transaction until it is committed: its steps may take effect twice.
@@ -59,7 +59,9 @@ async fn committed(client: &dyn RawKv, mode: Mode, steps: Vec<Step>) -> Result<C
         }
         tries += 1;
         if tries == TRIES {
-            return Err(why(outcome).unwrap_or_else(|| "an answer to another request".to_owned()));
+            return Err(
+                why(outcome).unwrap_or_else(|| "a response to a different request".to_owned())
+            );
         }
         tokio::time::sleep(POLL).await;
     }

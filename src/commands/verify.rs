@@ -6,6 +6,7 @@
 use super::check::history;
 use crate::{
     cli::VerifyArgs,
+    commands::quantity,
     failure::{Exit, Failure},
 };
 use histories::{ReadError, ReadOptions, source};
@@ -38,20 +39,22 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
         }
         Ok(Proved { contradiction: Some(event), .. }) => {
             terminal::result(format_args!(
-                "yes: the answer to the scan of event {event} contradicts its request, whatever the keys held"
+                "yes: the response to the scan of event {event} contradicts its request, \
+                 whatever the keys held"
             ));
             Ok(Exit::Valid)
         }
         Ok(Proved { valid, invalid, unproved, transactions, .. }) => {
             let keys = format!(
-                "{valid} keys have an order that explains every answer, {invalid} certainly have none; {unproved} are without a proof"
+                "{} proved linearizable, {invalid} proved not linearizable, {unproved} without a proof",
+                quantity(valid, "key")
             );
             let about = transactions.map(|kind| match kind {
-                Kind::Valid => "the transactions have an order that explains every answer",
+                Kind::Valid => "the transactions have an order that explains every response",
                 Kind::Invalid => {
-                    "the transactions certainly have no order that explains every answer"
+                    "the transactions provably have no order that explains every response"
                 }
-                Kind::Unproved => "the transactions are without a proof",
+                Kind::Unproved => "the transactions have no proof",
             });
             // A history of transactions has no other keys.
             let keys = Some(keys).filter(|_| about.is_none() || valid + invalid + unproved > 0);

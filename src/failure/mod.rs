@@ -69,14 +69,14 @@ impl Exit {
     fn description(self) -> &'static str {
         match self {
             Self::Valid => "valid",
-            Self::Invalid => "invalid: a promise was broken",
-            Self::Unknown => "unknown, or vacuous: the run tested too little to say",
+            Self::Invalid => "invalid: a guarantee was violated",
+            Self::Unknown => "unknown, or vacuous: the run tested too little for a verdict",
             Self::Stuck => "crashed or stuck: a server crashed, or the cluster did not recover",
-            Self::Usage => "wrong usage",
-            Self::Malformed => "a malformed history, plan or profile: refused",
-            Self::NoInput => "a named file cannot be read",
-            Self::Software => "a failure of the tester itself",
-            Self::TargetOrDisk => "trouble with the target or a disk",
+            Self::Usage => "usage error",
+            Self::Malformed => "malformed history, plan or fuzz profile",
+            Self::NoInput => "an input file cannot be read",
+            Self::Software => "internal error in the tester",
+            Self::TargetOrDisk => "target or disk error",
             Self::Interrupted => {
                 "interrupted twice, or once before there was a verdict: faults healed"
             }
@@ -137,7 +137,7 @@ impl Failure {
             disk.blocks_available() == 0 || disk.files_available() == 0 && disk.files() > 0
         });
         if is_full {
-            let sentence = format!("{self}; the disk under {} is full: make room", shown(run));
+            let sentence = format!("{self}; the disk under {} is full: free up space", shown(run));
             return Self::target_or_disk(sentence);
         }
         self

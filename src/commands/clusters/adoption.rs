@@ -38,7 +38,7 @@ pub enum NotAdopted {
     NotPlain(PathBuf),
     #[error("it contains more than {ENTRIES_MAX} files")]
     TooLarge,
-    #[error("its PD has a store at {0:?}; if that is this machine, name it with --host")]
+    #[error("its PD has a store at {0:?}; if that is this machine, pass it as --host")]
     OtherHost(String),
 }
 

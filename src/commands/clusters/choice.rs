@@ -24,7 +24,7 @@ pub fn of(runs_dir: &Path, tag: Option<&str>) -> Result<ClusterDirectory, Failur
     let known = ClusterDirectory::all(runs_dir)?;
     let known = if known.is_empty() { "none".to_owned() } else { tags(&known) };
     Err(Failure::usage(format!(
-        "there is no cluster tagged {tag} in {}; there: {known}",
+        "there is no cluster tagged {tag} in {}; known tags: {known}",
         runs_dir.display()
     )))
 }
@@ -38,7 +38,8 @@ pub fn of_running(runs_dir: &Path, tag: Option<&str>) -> Result<ClusterDirectory
         Life::Down | Life::SupervisorGone => {
             let tag = directory.tag();
             Err(Failure::target_or_disk(format!(
-                "the cluster {tag} does not run: start it with jepsen-tikv cluster up --tag {tag}"
+                "the cluster {tag} is not running: start it with jepsen-tikv cluster up --tag \
+                 {tag}"
             )))
         }
     }
@@ -53,7 +54,7 @@ pub fn running_pd(runs_dir: &Path, tag: Option<&str>) -> Result<Option<String>, 
     let directory = of_running(runs_dir, tag)?;
     let pd = Spec::read(&directory)?.and_then(|spec| spec.pd);
     let tag = directory.tag();
-    let early = || Failure::target_or_disk(format!("the cluster {tag} does not serve yet"));
+    let early = || Failure::target_or_disk(format!("the cluster {tag} is not ready yet"));
     pd.ok_or_else(early).map(Some)
 }
 
@@ -62,8 +63,8 @@ pub fn foreign(directory: &ClusterDirectory) -> Failure {
     Failure::new(
         Exit::Unknown,
         format!(
-            "{} is left alone: you did not start this cluster, or not with this version or this XDG_STATE_HOME; once you looked \
-             into it, end its processes and remove it by hand",
+            "{} was left untouched: you did not start this cluster with this version and this \
+             XDG_STATE_HOME; inspect it, then stop its processes and remove it manually",
             directory.path().display()
         ),
     )
@@ -76,8 +77,8 @@ pub fn refuse_foreign(directory: &ClusterDirectory, host: IpAddr) -> Result<(), 
     directory.check_no_link()?;
     let (life, None) = Life::of(directory) else { return Ok(()) };
     let reason = match (life, adoption::predates_records(directory)) {
-        (Life::Foreign, false) => "it is no cluster that you started before, or not with this \
-            XDG_STATE_HOME; look into it and remove it by hand, or use another --tag"
+        (Life::Foreign, false) => "you did not start this cluster with this XDG_STATE_HOME; \
+            inspect it and remove it manually, or use another --tag"
             .to_owned(),
         (Life::Foreign, true) => "it is running under an earlier release; stop it with \
             `cluster down` of that release first"
@@ -88,11 +89,11 @@ pub fn refuse_foreign(directory: &ClusterDirectory, host: IpAddr) -> Result<(), 
         },
         (_, false) => return Ok(()),
     };
-    if agrees(directory, "to start it all the same")? {
+    if agrees(directory, "to start it anyway")? {
         return Ok(());
     }
     let path = directory.path().display();
-    Err(Failure::new(Exit::Unknown, format!("{path} is not started: {reason}")))
+    Err(Failure::new(Exit::Unknown, format!("cannot start {path}: {reason}")))
 }
 
 /// Asks at the terminal; returns true if the user agrees to an action on a foreign directory.
@@ -121,13 +122,14 @@ fn only_one(runs_dir: &Path) -> Result<ClusterDirectory, Failure> {
             [only] => return Ok(only.clone()),
             several => {
                 let tags = tags(several);
-                let sentence = format!("several clusters are there ({tags}): say which with --tag");
+                let sentence =
+                    format!("there are several clusters ({tags}): select one with --tag");
                 return Err(Failure::usage(sentence));
             }
         }
     }
     Err(Failure::target_or_disk(format!(
-        "no cluster runs in {}: start one with jepsen-tikv cluster up",
+        "no cluster is running in {}: start one with jepsen-tikv cluster up",
         runs_dir.display()
     )))
 }

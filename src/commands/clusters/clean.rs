@@ -18,7 +18,7 @@ pub fn command(args: &CleanArgs) -> Result<Exit, Failure> {
     let mut clusters = ClusterDirectory::all(&args.runs_dir)?;
     clusters.retain(|directory| directory.spec().exists());
     if clusters.is_empty() {
-        terminal::result(format_args!("no cluster's data is in {}", args.runs_dir.display()));
+        terminal::result(format_args!("there is no cluster data in {}", args.runs_dir.display()));
     }
     let (mut first, mut foreign) = (Ok(Exit::Valid), Ok(Exit::Valid));
     for directory in clusters {
@@ -43,7 +43,8 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
     let tag = directory.tag();
     let runs = || {
         Failure::usage(format!(
-            "the cluster {tag} runs, its data stays: end it first with jepsen-tikv cluster down --tag {tag}"
+            "the cluster {tag} is running, so its data was not removed: stop it first with \
+             jepsen-tikv cluster down --tag {tag}"
         ))
     };
     directory.check_no_link()?;
@@ -53,13 +54,15 @@ fn clean(directory: &ClusterDirectory) -> Result<(), Failure> {
         Life::Up => return Err(runs()),
         Life::SupervisorGone => {
             if let Some(trouble) = heal::left_in(directory.path())?.troubles().next() {
-                return Err(Failure::target_or_disk(format!("the data of {tag} stays: {trouble}")));
+                return Err(Failure::target_or_disk(format!(
+                    "the data of {tag} was not removed: {trouble}"
+                )));
             }
         }
         // It only looks as if it ran because this process holds its lock.
         Life::Foreign if adoption::predates_records(directory) => {}
         Life::Foreign => {
-            if !choice::agrees(directory, "to remove it all the same")? {
+            if !choice::agrees(directory, "to remove it anyway")? {
                 return Err(choice::foreign(directory));
             }
         }

@@ -27,7 +27,7 @@ pub async fn command(args: &ConfigArgs) -> Result<Exit, Failure> {
                     PdHttpError::Refused { status: 400, .. } => Exit::Usage,
                     _ => Exit::TargetOrDisk,
                 };
-                Failure::new(exit, format!("{name} stays as it is: {error}"))
+                Failure::new(exit, format!("{name} was not changed: {error}"))
             })?;
             terminal::result("Success!");
         }

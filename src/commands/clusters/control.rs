@@ -65,7 +65,8 @@ pub async fn ask(act: Act, args: &ChosenArgs) -> Result<Exit, Failure> {
             Err(Failure::new(exit_of(exit).unwrap_or(Exit::Software), sentence))
         }
         Err(error) => Err(Failure::target_or_disk(format!(
-            "the supervisor of the cluster {tag} does not answer ({error}); see jepsen-tikv cluster status --tag {tag}"
+            "the supervisor of the cluster {tag} does not respond ({error}); see jepsen-tikv \
+             cluster status --tag {tag}"
         ))),
     }
 }
@@ -81,7 +82,7 @@ pub fn listen(directory: &ClusterDirectory) -> Result<UnixListener, Failure> {
     });
     listener.map_err(|error| {
         let path = directory.path().display();
-        Failure::target_or_disk(format!("cannot make the control socket in {path}: {error}"))
+        Failure::target_or_disk(format!("cannot create the control socket in {path}: {error}"))
     })
 }
 
@@ -115,13 +116,15 @@ async fn answer(listener: &UnixListener, cluster: &UnderTest) -> io::Result<()> 
     let (mut stream, _) = listener.accept().await?;
     let uid = stream.peer_cred()?.uid();
     if uid != nix::unistd::geteuid().as_raw() && uid != 0 {
-        return Err(io::Error::other(format!("user {uid} has no business here")));
+        return Err(io::Error::other(format!("user {uid} is not allowed to control this cluster")));
     }
     let done = match receive::<Request>(&mut stream, ASK_WITHIN).await {
         Ok(request) => {
             cluster.with_processes(move |all, paused| request.carry_out(all, paused)).await?
         }
-        Err(error) => Err(Failure::usage(format!("the supervisor does not understand: {error}"))),
+        Err(error) => {
+            Err(Failure::usage(format!("the supervisor cannot parse the request: {error}")))
+        }
     };
     done.iter().flatten().for_each(terminal::result);
     let reply = match done {

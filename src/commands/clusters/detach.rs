@@ -34,11 +34,11 @@ pub async fn up(options: &ClusterOptions) -> Result<Exit, Failure> {
                 let _ = kill(Pid::from_raw(pid.cast_signed()), Signal::SIGTERM);
             }
             let _ = supervisor.wait().await;
-            return Err(Failure::new(Exit::Interrupted, "interrupted: the cluster is ended again"));
+            return Err(Failure::new(Exit::Interrupted, "interrupted: the cluster was shut down"));
         }
     };
     code.and_then(control::exit_of)
-        .ok_or_else(|| Failure::software("the supervisor ended without a word; see its logs"))
+        .ok_or_else(|| Failure::software("the supervisor exited without a message; see its logs"))
 }
 
 async fn spawn(options: &ClusterOptions) -> io::Result<(Child, UnixStream)> {
@@ -64,7 +64,7 @@ pub fn supervise() -> Result<Exit, Failure> {
     let mut line = String::new();
     io::stdin().read_line(&mut line).map_err(Failure::software)?;
     let options: ClusterOptions = serde_json::from_str(&line).map_err(|error| {
-        Failure::usage(format!("this is started by `cluster up --detach`, not by hand: {error}"))
+        Failure::usage(format!("this command is internal to `cluster up --detach`: {error}"))
     })?;
     options.directory.make()?;
     let log = log_file(&options.directory.logs().join("supervisor.log")).map_err(not_started)?;
@@ -72,7 +72,7 @@ pub fn supervise() -> Result<Exit, Failure> {
         unistd::dup2_stdout(&log).and(unistd::dup2_stderr(&log)).map_err(not_started)?;
         let exit = if terminal::output_is_lost() { Exit::TargetOrDisk } else { Exit::Valid };
         unistd::write(io::stdin(), &[exit.code()]).map(drop).map_err(|error| {
-            Failure::target_or_disk(format!("whoever asked for the cluster is gone ({error})"))
+            Failure::target_or_disk(format!("the `cluster up` process has exited ({error})"))
         })
     })
 }

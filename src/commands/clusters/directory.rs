@@ -51,8 +51,8 @@ impl ClusterDirectory {
         let begins_well = tag.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_');
         if !begins_well || tag.len() > TAG_MAX || !tag.chars().all(plain) {
             return Err(Failure::usage(format!(
-                "--tag {tag:?} cannot be a folder's name: use up to {TAG_MAX} letters, digits, '-', '_' and '.', \
-                 beginning with a letter, a digit or '_'"
+                "--tag {tag:?} is not a valid directory name: use up to {TAG_MAX} letters, \
+                 digits, '-', '_' and '.', beginning with a letter, a digit or '_'"
             )));
         }
         let runs_dir = std::path::absolute(runs_dir).map_err(Failure::usage)?;
@@ -81,7 +81,7 @@ impl ClusterDirectory {
             .and_then(|()| DirBuilder::new().mode(0o700).recursive(true).create(self.logs()));
         made.map_err(|error| {
             Failure::target_or_disk(format!(
-                "cannot make the cluster's directory {}: {error}; name a writable place with --runs-dir",
+                "cannot create the cluster's directory {}: {error}; pass a writable --runs-dir",
                 self.path.display()
             ))
         })
@@ -93,7 +93,8 @@ impl ClusterDirectory {
         match folders.into_iter().find(|folder| folder.is_symlink()) {
             None => Ok(()),
             Some(link) => Err(Failure::usage(format!(
-                "{} is a symbolic link: what is behind it is left alone; remove the link or use another --tag",
+                "{} is a symbolic link, which is not followed: remove the link or use another \
+                 --tag",
                 link.display()
             ))),
         }

@@ -35,7 +35,7 @@ pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
         vec![choice::of(runs_dir, args.place.tag.as_deref())?]
     };
     if chosen.is_empty() {
-        terminal::result(format_args!("no cluster runs in {}", runs_dir.display()));
+        terminal::result(format_args!("no cluster is running in {}", runs_dir.display()));
     }
     // Every cluster is ended, also after a failure; the first failure is reported.
     chosen.iter().map(end).reduce(Result::and).transpose()?;
@@ -45,7 +45,7 @@ pub fn command(args: &DownArgs) -> Result<Exit, Failure> {
 fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
     let tag = directory.tag();
     let report_stopped = || {
-        terminal::result(format_args!("the cluster {tag} does not run"));
+        terminal::result(format_args!("the cluster {tag} is not running"));
         Ok(())
     };
     let (life, left) = match Life::of(directory) {
@@ -59,12 +59,12 @@ fn end(directory: &ClusterDirectory) -> Result<(), Failure> {
     match life {
         Life::Up if left.record.machine.whereabouts() != Whereabouts::Here => {
             let sentence =
-                format!("the supervisor of {tag} runs in another container: end it there");
+                format!("the supervisor of {tag} runs in another container: stop it there");
             return Err(Failure::target_or_disk(sentence));
         }
         Life::Up => end_supervisor(tag, supervisor)?,
         Life::SupervisorGone => terminal::result(format_args!(
-            "the supervisor of {tag} (PID {}) was killed before, and its processes ended with it",
+            "the supervisor of {tag} (PID {}) was killed earlier, and its processes exited with it",
             supervisor.pid
         )),
         Life::Down | Life::Foreign => return report_stopped(),
@@ -80,13 +80,14 @@ fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure
     let refused = |error: nemesis::SignalError| {
         let pid = supervisor.pid;
         Failure::target_or_disk(format!(
-            "the supervisor of {tag} (PID {pid}) cannot be ended: {error}"
+            "the supervisor of {tag} (PID {pid}) cannot be terminated: {error}"
         ))
     };
     let gone = |state| state == ProcessState::Gone;
     if let Some(doubt) = supervisor.doubt() {
-        let sentence =
-            format!("{supervisor} was not ended as the supervisor of {tag}, since {doubt}");
+        let sentence = format!(
+            "{supervisor} (the recorded supervisor of {tag}) was not terminated, because {doubt}"
+        );
         return Err(Failure::new(Exit::Unknown, sentence));
     }
     supervisor.signal(Signal::SIGTERM).map_err(refused)?;
@@ -95,7 +96,7 @@ fn end_supervisor(tag: &str, supervisor: &ProcessIdentity) -> Result<(), Failure
         return Ok(());
     }
     terminal::note(format_args!(
-        "the supervisor of {tag} did not end within {} s and is killed",
+        "the supervisor of {tag} did not exit within {} s; killing it",
         END_WITHIN.as_secs()
     ));
     supervisor.signal(Signal::SIGKILL).map_err(refused)?;
@@ -109,10 +110,10 @@ fn report(running: &[Started], left: &Healed) -> Result<(), Failure> {
         let state = process.await_state(|state| state == ProcessState::Gone, GONE_WITHIN);
         let pid = process.pid;
         if state != ProcessState::Gone {
-            let sentence = format!("{name} (PID {pid}) did not end: it is {}", state.name());
+            let sentence = format!("{name} (PID {pid}) did not exit: it is {}", state.name());
             return Err(Failure::target_or_disk(sentence));
         }
-        terminal::result(format_args!("ended {name} (PID {pid})"));
+        terminal::result(format_args!("terminated {name} (PID {pid})"));
     }
     left.done.iter().for_each(terminal::result);
     left.troubles().next().map_or(Ok(()), |sentence| Err(Failure::target_or_disk(sentence)))
@@ -131,6 +132,8 @@ fn finish_ended(directory: &ClusterDirectory) -> Result<(), Failure> {
         }
         directory.remove(&lock)?;
     }
-    terminal::result(format_args!("the data of {tag} is removed; a cluster with a --tag keeps it"));
+    terminal::result(format_args!(
+        "the data of {tag} was removed; pass --tag to `cluster up` to keep it"
+    ));
     Ok(())
 }

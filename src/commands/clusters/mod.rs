@@ -56,8 +56,8 @@ pub fn command(command: &ClusterCommand) -> Result<Exit, Failure> {
         ClusterCommand::Down(args) => down::command(args),
         ClusterCommand::Clean(args) => clean::command(args),
         ClusterCommand::Stop(_) => Err(Failure::usage(
-            "`cluster stop` could mean two things: `cluster pause` stops the processes of stores (SIGSTOP), \
-             `cluster down` ends the cluster",
+            "`cluster stop` is ambiguous: `cluster pause` pauses stores (SIGSTOP), `cluster \
+             down` shuts down the cluster",
         )),
     }
 }

@@ -31,12 +31,13 @@ impl ClusterOptions {
     pub fn checked(args: &UpArgs) -> Result<Self, Failure> {
         if let Some((flag, count)) = args.components.requested().find(|(_, count)| *count != 0) {
             return Err(Failure::usage(format!(
-                "{flag} {count}: the embedded cluster is PD and TiKV only; leave {flag} out, or give 0"
+                "{flag} {count}: the embedded cluster is PD and TiKV only; omit {flag}, or pass 0"
             )));
         }
         if let Some(mode) = args.mode.as_deref().filter(|mode| *mode != "tikv-slim") {
             return Err(Failure::usage(format!(
-                "--mode {mode}: the embedded cluster is PD and TiKV only; leave --mode out, or give tikv-slim"
+                "--mode {mode}: the embedded cluster is PD and TiKV only; omit --mode, or pass \
+                 tikv-slim"
             )));
         }
         if let Some(version) = args.version.as_deref().filter(|version| !is_version(version)) {
@@ -46,13 +47,14 @@ impl ClusterOptions {
         }
         if args.host.is_unspecified() {
             return Err(Failure::usage(format!(
-                "--host {} is no address that a client can connect to: give one of this machine's own",
+                "--host {} is not an address that a client can connect to: pass one of this \
+                 machine's addresses",
                 args.host
             )));
         }
         let shifted = |flag: Option<u16>, default: u16| match flag.unwrap_or(default) {
             0 => Err(Failure::usage(
-                "a port cannot be 0: leave the flag out, or name the first port to try",
+                "a port cannot be 0: omit the flag, or pass the first port to try",
             )),
             port => port.checked_add(args.port_offset).ok_or_else(|| {
                 Failure::usage(format!(
@@ -113,17 +115,18 @@ fn refuse_changes(tag: &str, old: &ClusterShape, new: &ClusterShape) -> Result<(
     let (old_api, new_api) = (old.api_version.number(), new.api_version.number());
     let kept_stores = new.stores.min(old.stores);
     let fixed = [
-        ("--kv", kept_stores, old.stores, "a store that is left out takes its data along"),
-        ("--pd", new.pds, old.pds, "its PDs know each other"),
+        ("--kv", kept_stores, old.stores, "dropping a store would lose its data"),
+        ("--pd", new.pds, old.pds, "its PD membership is fixed"),
         ("--replicas", new.replicas, old.replicas, "PD keeps its own setting"),
-        ("--regions", new.regions, old.regions, "its regions are split already"),
-        ("--api-version", new_api, old_api, "its keys are stored in that version's way"),
+        ("--regions", new.regions, old.regions, "its regions are already split"),
+        ("--api-version", new_api, old_api, "its keys are encoded for that version"),
     ];
     match fixed.into_iter().find(|(_, requested, there, _)| requested != there) {
         None => Ok(()),
         Some((flag, requested, there, why)) => Err(Failure::usage(format!(
-            "{flag} {requested}: the data of the tag {tag} is that of a cluster with {there}, and {why}; leave {flag} \
-             out, use another --tag, or remove the data: jepsen-tikv cluster clean --tag {tag}"
+            "{flag} {requested}: the cluster {tag} was created with {flag} {there}, and {why}; \
+             omit {flag}, use another --tag, or remove the data: jepsen-tikv cluster clean --tag \
+             {tag}"
         ))),
     }
 }

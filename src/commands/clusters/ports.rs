@@ -113,13 +113,14 @@ impl Chooser {
                 Err(error) if error.kind() == ErrorKind::AddrInUse => {}
                 Err(error) => {
                     return Err(Failure::target_or_disk(format!(
-                        "{who} cannot serve on {addr}: {error}; choose another --host or --port-offset"
+                        "{who} cannot listen on {addr}: {error}; choose another --host or \
+                         --port-offset"
                     )));
                 }
             }
         }
         Err(Failure::target_or_disk(format!(
-            "no port from {wanted} on is free for {who}; choose another --port-offset"
+            "no port at or above {wanted} is free for {who}; choose another --port-offset"
         )))
     }
 }

@@ -63,13 +63,13 @@ impl Request {
             }
             Act::Start => {
                 if let Some(server) = chosen.iter().find(|it| it.process.is_some()) {
-                    return Err(Failure::usage(format!("{} runs already", server.named())));
+                    return Err(Failure::usage(format!("{} is already running", server.named())));
                 }
                 if !members.is_empty() {
                     cluster.start_killed_pds()?;
                 } else if cluster.pds().iter().all(Option::is_none) {
                     return Err(Failure::usage(
-                        "a store cannot start while PD does not run: start both with --pd",
+                        "a store cannot start while PD is not running: start both with --pd",
                     ));
                 }
                 cluster.start_killed_stores(&stores)?;
@@ -105,7 +105,7 @@ impl Request {
             let listed =
                 |it: &Server| it.store.map_or(it.name.clone(), |id| format!("{id} ({})", it.name));
             return Err(Failure::usage(format!(
-                "there is no store {name:?}: give an id, a name or an address of {}",
+                "there is no store {name:?}: pass the ID, name or address of one of {}",
                 all.iter().map(listed).collect::<Vec<_>>().join(", ")
             )));
         }
@@ -131,7 +131,8 @@ impl Server {
 
 /// Returns the servers' processes; fails if one does not run.
 fn running(chosen: &[Server], why: &str) -> Result<Vec<ProcessIdentity>, Failure> {
-    let refusal = |server: &Server| Failure::usage(format!("{} does not run: {why}", server.name));
+    let refusal =
+        |server: &Server| Failure::usage(format!("{} is not running: {why}", server.name));
     chosen.iter().map(|server| server.process.clone().ok_or_else(|| refusal(server))).collect()
 }
 
@@ -139,6 +140,6 @@ fn running(chosen: &[Server], why: &str) -> Result<Vec<ProcessIdentity>, Failure
 fn confirm(chosen: &[Server], seen: &[Signalled], wanted: ProcessState) -> Result<(), Failure> {
     let other = chosen.iter().zip(seen).find(|(_, seen)| seen.state != wanted);
     let Some((server, Signalled { state, .. })) = other else { return Ok(()) };
-    let sentence = format!("{} is {} and not {}", server.named(), state.name(), wanted.name());
+    let sentence = format!("{} is {}, expected {}", server.named(), state.name(), wanted.name());
     Err(Failure::target_or_disk(sentence))
 }

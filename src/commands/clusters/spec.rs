@@ -97,7 +97,8 @@ impl Spec {
         };
         let foreign = |why: String| {
             Failure::target_or_disk(format!(
-                "{} is not a cluster's of this version ({why}); use the version that made it, or remove {}",
+                "{} is not a cluster specification of this version ({why}); use the version that \
+                 created it, or remove {}",
                 path.display(),
                 directory.path().display()
             ))

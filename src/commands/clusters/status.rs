@@ -194,7 +194,8 @@ impl ClusterStatus {
             }
         }
         Err(Failure::target_or_disk(format!(
-            "PD at {} tells nothing: {last}; give the address that clients use, e.g. --pd 127.0.0.1:2379",
+            "cannot query PD at {}: {last}; pass the address that clients use, e.g. --pd \
+             127.0.0.1:2379",
             endpoints.join(", ")
         )))
     }

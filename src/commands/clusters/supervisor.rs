@@ -7,7 +7,7 @@
 
 use super::{adoption, control, options::ClusterOptions, ports, spec::Spec};
 use crate::{
-    commands::block_on,
+    commands::{block_on, quantity},
     failure::{Exit, Failure},
     watch::live::{self, Live, PageSubject},
 };
@@ -44,8 +44,8 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
     let tag = directory.tag();
     let Some(lock) = directory.lock()? else {
         return Err(Failure::usage(format!(
-            "a cluster tagged {tag} is running already: end it with jepsen-tikv cluster down --tag {tag}, or use \
-             another --tag"
+            "a cluster tagged {tag} is already running: stop it with jepsen-tikv cluster down \
+             --tag {tag}, or use another --tag"
         )));
     };
     let mut earlier = Spec::read(directory)?;
@@ -55,7 +55,7 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
     }
     if earlier.is_none() && directory.data().exists() {
         return Err(Failure::usage(format!(
-            "{} holds something that is no cluster's: use another --tag",
+            "{} contains files that do not belong to a cluster: use another --tag",
             directory.path().display()
         )));
     }
@@ -74,7 +74,7 @@ pub fn run(options: &ClusterOptions, on_serving: OnServing<'_>) -> Result<Exit, 
              {tag} removes it."
         ));
     } else {
-        terminal::result("Its data is removed; a cluster with a --tag keeps it.");
+        terminal::result("Its data was removed; pass --tag to keep it.");
     }
     Ok(Exit::Valid)
 }
@@ -92,7 +92,7 @@ impl Supervisor<'_> {
         tokio::select! {
             lived = self.live_in_order(&interrupt) => lived,
             () = interrupt.at_least(Urgency::Now) => {
-                Err(Failure::new(Exit::Interrupted, "interrupted twice: every process is killed"))
+                Err(Failure::new(Exit::Interrupted, "interrupted twice: killing every process"))
             }
         }
     }
@@ -106,9 +106,10 @@ impl Supervisor<'_> {
             () = interrupt.at_least(Urgency::Early) => Ok(()),
         };
         let count = cluster.with_processes(|all, _| all.running().len()).await.unwrap_or_default();
-        terminal::result(format_args!("Ending {count} processes of {} ...", directory.tag()));
+        let processes = quantity(count, "process");
+        terminal::result(format_args!("Stopping {processes} of {} ...", directory.tag()));
         cluster.terminate().await;
-        terminal::result("All of them have ended.");
+        terminal::result("All processes have exited.");
         lived
     }
 
@@ -117,17 +118,17 @@ impl Supervisor<'_> {
         let (ClusterOptions { flags, directory, ports }, shape) = (self.options, &self.shape);
         let defects_note = shape.defects_shown();
         terminal::result(format_args!(
-            "Starting the embedded cluster {}: {}{} stores, {} replicas, profile {}{defects_note}",
+            "Starting the embedded cluster {}: {}{}, {}, profile {}{defects_note}",
             directory.tag(),
             if shape.pds > 1 { format!("{} PDs, ", shape.pds) } else { String::new() },
-            shape.stores,
-            shape.replicas,
+            quantity(shape.stores, "store"),
+            quantity(shape.replicas, "replica"),
             shape.profile.name()
         ));
         if let Some(version) = &flags.version {
             terminal::result(format_args!(
-                "Not TiKV {version}: the embedded cluster is this program's own, whatever the version; \
-                 --target binaries and --target playground test real TiKV"
+                "Ignoring version {version}: the embedded cluster is not real TiKV; --target \
+                 binaries and --target playground test real TiKV"
             ));
         }
         let earlier = ClusterFile::read(&directory.cluster());
@@ -197,7 +198,7 @@ impl Supervisor<'_> {
             return Ok(None);
         }
         let source = PageSubject {
-            title: format!("cluster {}, {} stores", directory.tag(), self.shape.stores),
+            title: format!("cluster {}, {}", directory.tag(), quantity(self.shape.stores, "store")),
             pd_endpoints: cluster.pd_endpoints().to_vec(),
             security: None,
             processes: Some(cluster.clone()),
@@ -219,9 +220,9 @@ impl Supervisor<'_> {
             String::new(),
             format!("PD client endpoints: [{pd_endpoints}]"),
             format!("Dashboard:           {dashboard}"),
-            format!("Look at it:          jepsen-tikv cluster status --tag {tag}{runs_dir}"),
-            format!("End it:              {end}jepsen-tikv cluster down --tag {tag}{runs_dir}"),
-            format!("Everything else:     {}", directory.path().display()),
+            format!("Status:              jepsen-tikv cluster status --tag {tag}{runs_dir}"),
+            format!("Stop it:             {end}jepsen-tikv cluster down --tag {tag}{runs_dir}"),
+            format!("Directory:           {}", directory.path().display()),
         ];
         lines.iter().for_each(terminal::result);
     }

@@ -2,6 +2,7 @@
 //! out.
 
 use super::status::{ClusterStatus, Instance, RegionStatus};
+use crate::commands::quantity;
 
 /// Columns and their alignment; true = right, for numbers. With TiKV's ports and all stores Up, a
 /// line fits 80 columns.
@@ -13,7 +14,7 @@ const INSTANCES: [(&str, bool); 8] = [
     ("PROCESS", false),
     ("LEADERS", true),
     ("REGIONS", true),
-    ("PD SAYS", false),
+    ("PD STATE", false),
 ];
 const REGIONS: [(&str, bool); 5] =
     [("REGION", true), ("LEADER", false), ("KEYS", true), ("ON STORES", false), ("RANGE", false)];
@@ -26,7 +27,7 @@ const REGIONS_MAX: usize = 30;
 pub fn lines(status: &ClusterStatus) -> Vec<String> {
     let mut lines = about(status);
     if let Some(error) = &status.pd_error {
-        lines.push(format!("PD says nothing: {error}"));
+        lines.push(format!("cannot query PD: {error}"));
     }
     lines.push(String::new());
     lines.extend(table(INSTANCES, status.instances.iter().map(instance).collect()));
@@ -36,7 +37,7 @@ pub fn lines(status: &ClusterStatus) -> Vec<String> {
     }
     match status.regions.len().saturating_sub(REGIONS_MAX) {
         0 => {}
-        more => lines.push(format!("and {more} more regions; --json has all of them")),
+        more => lines.push(format!("and {}; --json lists all", quantity(more, "more region"))),
     }
     lines
 }
@@ -47,7 +48,7 @@ fn about(status: &ClusterStatus) -> Vec<String> {
         Some(tag) => {
             format!("cluster {tag}: {}{}", status.life.name(), supervisor.unwrap_or_default())
         }
-        None => "a cluster that somebody else started".to_owned(),
+        None => "external cluster".to_owned(),
     }];
     lines.extend(status.pd.as_ref().map(|pd| format!("PD: {pd}")));
     lines.extend(status.dashboard.as_ref().map(|url| format!("dashboard: {url}")));
@@ -199,9 +200,6 @@ REGION  LEADER    KEYS  ON STORES        RANGE
         status.regions = (0..40).map(|id| region(id, None, 0, "")).collect();
         let lines = lines(&status);
         assert_eq!(lines.iter().filter(|line| line.contains("none")).count(), REGIONS_MAX);
-        assert_eq!(
-            lines.last().map(String::as_str),
-            Some("and 10 more regions; --json has all of them")
-        );
+        assert_eq!(lines.last().map(String::as_str), Some("and 10 more regions; --json lists all"));
     }
 }

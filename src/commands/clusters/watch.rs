@@ -52,7 +52,7 @@ async fn watch(
     let mut show = |text: String| {
         let Some(bar) = &bar else { return terminal::data(text) };
         let now = jiff::Timestamp::now().strftime("%H:%M:%S UTC");
-        bar.set_message(format!("{text}\n\n{now}, again every second; Ctrl-C ends this"));
+        bar.set_message(format!("{text}\n\n{now}, refreshed every second; press Ctrl-C to quit"));
         last = text;
         true
     };
@@ -60,7 +60,7 @@ async fn watch(
         while show(round(look().await, json)) {
             tokio::time::sleep(EVERY).await;
             if is_gone() {
-                show("the cluster has ended, and its data is removed".into());
+                show("the cluster has stopped, and its data was removed".into());
                 break;
             }
         }

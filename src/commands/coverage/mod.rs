@@ -9,6 +9,7 @@ mod tables;
 
 use crate::{
     cli::CoverageArgs,
+    commands::quantity,
     failure::{Exit, Failure},
 };
 use campaigns::coverage::{CoverageMap, TargetCoverage, possible};
@@ -28,7 +29,7 @@ struct Shown {
 pub fn command(args: &CoverageArgs) -> Result<Exit, Failure> {
     let map = CoverageMap::read(&args.runs_dir)?.ok_or_else(|| {
         let sentence = format!(
-            "no run is counted in {}: make one with `jepsen-tikv test`, or name another --runs-dir",
+            "no runs are recorded in {}: run `jepsen-tikv test`, or pass another --runs-dir",
             args.runs_dir.display()
         );
         Failure::new(Exit::NoInput, sentence)
@@ -66,7 +67,7 @@ impl Shown {
         if names.is_empty() {
             let all: Vec<&str> = map.targets.keys().map(String::as_str).collect();
             let sentence = format!(
-                "no run on the target {} is counted; there are runs on {}",
+                "no runs are recorded for the target {}; there are runs on {}",
                 target.unwrap_or_default(),
                 all.join(", ")
             );
@@ -85,10 +86,10 @@ impl Shown {
     fn headline(&self) -> String {
         let tried = self.possible.iter().filter(|cell| self.runs.cells.contains_key(cell)).count();
         format!(
-            "{} of {} combinations were never tried in {} runs ({})",
+            "{} of {} combinations were never tried in {} ({})",
             self.possible.len() - tried,
             self.possible.len(),
-            self.runs.runs,
+            quantity(self.runs.runs, "run"),
             self.targets
         )
     }
@@ -100,7 +101,7 @@ impl Shown {
             Sometimes::looked_for().map(|it| (runs(it), it)).collect();
         all.sort_unstable();
         let line = |(runs, it): &(u64, Sometimes)| {
-            let times = if *runs == 0 { "never".into() } else { format!("{runs} runs") };
+            let times = if *runs == 0 { "never".into() } else { quantity(runs, "run") };
             format!("{times:>10}  {}", it.description())
         };
         std::iter::once("Situations".to_owned()).chain(all.iter().map(line)).collect()

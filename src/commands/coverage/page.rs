@@ -18,8 +18,8 @@ pub fn html(shown: &Shown) -> String {
             (parts::header("Coverage", &html! {}))
             p { (shown.headline()) "." }
             p.dim {
-                "A combination is an operation in flight while a fault was in force on its region, "
-                "and its fate. The columns are the region's state before the fault."
+                "A combination is an operation in flight while a fault was active on its region, "
+                "and its outcome. The columns are the region's state before the fault."
             }
             (table(&tables::overview(shown), "All faults"))
             h2 { "Events in the stores' logs" }
@@ -30,7 +30,7 @@ pub fn html(shown: &Shown) -> String {
             @for fault in faults {
                 details { summary { (fault) } (table(&tables::of_fault(shown, fault), fault)) }
             }
-            h2 { "Words" }
+            h2 { "Legend" }
             dl { (legend()) }
         }
     };

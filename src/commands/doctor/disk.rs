@@ -26,7 +26,7 @@ pub fn look(runs_dir: &Path) -> Vec<(&'static str, CheckResult)> {
         Ok(rate) => vec![("disk syncs", syncs(rate)), ("disk space", free(place))],
         Err(error) => {
             let why = format!("{} cannot be written: {error}", place.display());
-            vec![("disk", Bad(format!("{why}; name another place with --runs-dir")))]
+            vec![("disk", Bad(format!("{why}; pass another --runs-dir")))]
         }
     }
 }
@@ -43,7 +43,7 @@ fn syncs_a_second(place: &Path) -> std::io::Result<f64> {
 }
 
 fn syncs(rate: f64) -> CheckResult {
-    let said = format!("{rate:.0} a second (100 bytes appended, fdatasync)");
+    let said = format!("{rate:.0} per second (100 bytes appended, fdatasync)");
     if rate >= SYNCS_A_SECOND_MIN {
         Good(said)
     } else {

@@ -14,7 +14,7 @@ pub fn look() -> Vec<(&'static str, CheckResult)> {
 
 fn finding(Means { needed_by, missing, .. }: Means) -> CheckResult {
     match missing {
-        None => Good(format!("can be used, for {needed_by}")),
+        None => Good(format!("available, for {needed_by}")),
         Some(why) => Limits(format!("no {needed_by}: {why}")),
     }
 }
@@ -27,7 +27,7 @@ mod tests {
     fn a_missing_one_says_which_faults_it_takes_away_and_what_to_do() {
         let of = |missing| Means { name: "FUSE", needed_by: "slow-disk".into(), missing };
         let there = finding(of(None));
-        assert_eq!(there, Good("can be used, for slow-disk".into()));
+        assert_eq!(there, Good("available, for slow-disk".into()));
         let missing = finding(of(Some("/dev/fuse is missing; load it".into())));
         // A run without such faults needs none of it.
         assert_eq!(missing, Limits("no slow-disk: /dev/fuse is missing; load it".into()));

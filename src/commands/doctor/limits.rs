@@ -43,7 +43,7 @@ pub fn look() -> Vec<(&'static str, CheckResult)> {
 fn cores() -> CheckResult {
     match std::thread::available_parallelism() {
         Ok(cores) if cores.get() >= 2 => Good(format!("{cores}")),
-        Ok(_) => Limits("only one: stores, clients and faults take turns, so throughput is low and pauses blur; leave --concurrency small".into(),
+        Ok(_) => Limits("only one: stores, clients and faults share it, so throughput is low and pauses are imprecise; keep --concurrency small".into(),
         ),
         Err(error) => Limits(format!("unknown: {error}")),
     }
@@ -55,31 +55,33 @@ fn memory() -> CheckResult {
         Some(mib) => Limits(format!(
             "{mib} MiB available: six stores with the default 10,000 keys may not fit; use --stores 3 and fewer --keys"
         )),
-        None => Limits("unknown: /proc/meminfo does not say".into()),
+        None => Limits("unknown: not found in /proc/meminfo".into()),
     }
 }
 
 fn open_files() -> CheckResult {
     match soft_limit(|limits| limits.max_open_files) {
-        None => Limits("unknown: /proc/self/limits does not say".into()),
+        None => Limits("unknown: not found in /proc/self/limits".into()),
         Some(files) if files < OPEN_FILES_MIN => Limits(format!(
-            "{files} a process: many clients or regions will not fit; raise it with ulimit -n {OPEN_FILES_MIN}"
+            "{files} per process: many clients or regions will not fit; raise it with ulimit -n \
+             {OPEN_FILES_MIN}"
         )),
         Some(files) if files < TIKV_OPEN_FILES => Good(format!(
-            "{} a process; real tikv-server asks for {TIKV_OPEN_FILES} by itself, --target binaries asks it for less",
+            "{} per process; real tikv-server requires {TIKV_OPEN_FILES} by default, but \
+             --target binaries configures less",
             shown(files)
         )),
-        Some(files) => Good(format!("{} a process", shown(files))),
+        Some(files) => Good(format!("{} per process", shown(files))),
     }
 }
 
 fn processes() -> CheckResult {
     match soft_limit(|limits| limits.max_processes) {
-        None => Limits("unknown: /proc/self/limits does not say".into()),
+        None => Limits("unknown: not found in /proc/self/limits".into()),
         Some(threads) if threads < 512 => Limits(format!(
-            "{threads} threads of this user in all: raise it with ulimit -u, or use fewer --stores"
+            "{threads} threads for this user: raise it with ulimit -u, or use fewer --stores"
         )),
-        Some(threads) => Good(format!("{} threads of this user in all", shown(threads))),
+        Some(threads) => Good(format!("{} threads for this user", shown(threads))),
     }
 }
 
@@ -88,7 +90,7 @@ fn clock() -> CheckResult {
     const TIMES: usize = 50;
     let source =
         fs::read_to_string("/sys/devices/system/clocksource/clocksource0/current_clocksource")
-            .map_or_else(|_| "of unknown source".to_owned(), |name| name.trim().to_owned());
+            .map_or_else(|_| "unknown source".to_owned(), |name| name.trim().to_owned());
     let measure = || {
         let began = Instant::now();
         for _ in 0..READS {
@@ -98,20 +100,20 @@ fn clock() -> CheckResult {
     };
     // The fastest of many reads measures the clock, the others measure the load of the cores.
     let read_ns = (0..TIMES).map(|_| measure()).fold(f64::INFINITY, f64::min);
-    let said = format!("{source}, {read_ns:.0} ns a reading");
+    let said = format!("{source}, {read_ns:.0} ns per read");
     if read_ns <= CLOCK_READ_NS_MAX {
         Good(said)
     } else {
         Limits(format!(
-            "{said}: two readings an operation cost throughput; verdicts are not affected"
+            "{said}: two reads per operation reduce throughput; verdicts are not affected"
         ))
     }
 }
 
 fn loopback() -> CheckResult {
     match TcpListener::bind((Ipv4Addr::LOCALHOST, 0)) {
-        Ok(_) => Good("ports can be listened on at 127.0.0.1".into()),
-        Err(error) => Bad(format!("127.0.0.1 cannot be listened on: {error}")),
+        Ok(_) => Good("can listen on 127.0.0.1".into()),
+        Err(error) => Bad(format!("cannot listen on 127.0.0.1: {error}")),
     }
 }
 
@@ -129,13 +131,13 @@ fn ports() -> CheckResult {
         return Good("2379, 20160 and 20180 are free".into());
     }
     Limits(format!(
-        "{}: cluster up takes the next free ones; test draws ports of its own",
+        "{}: cluster up takes the next free ones; test picks its own ports",
         taken.join(", ")
     ))
 }
 
 fn shown(limit: u64) -> String {
-    if limit == u64::MAX { "any number".into() } else { limit.to_string() }
+    if limit == u64::MAX { "unlimited".into() } else { limit.to_string() }
 }
 
 /// Returns a soft limit of this process; `u64::MAX` = unlimited.

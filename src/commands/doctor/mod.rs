@@ -41,7 +41,7 @@ pub fn command(args: &DoctorArgs) -> Result<Exit, Failure> {
     }
     match findings.iter().find_map(Check::failed) {
         Some((what, why)) => {
-            Err(Failure::target_or_disk(format!("no run can be made here: {what}: {why}")))
+            Err(Failure::target_or_disk(format!("this machine cannot run tests: {what}: {why}")))
         }
         None => Ok(Exit::Valid),
     }

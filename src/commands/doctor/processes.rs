@@ -30,7 +30,7 @@ fn signals() -> CheckResult {
     let _ = child.kill();
     let _ = child.wait();
     match tried {
-        Ok(()) => Good("a process of ours was paused and resumed, and /proc showed it".into()),
+        Ok(()) => Good("a child process was paused and resumed, and /proc showed it".into()),
         Err(reason) => Bad(reason),
     }
 }
@@ -41,8 +41,7 @@ fn pause_and_resume(child: &Child) -> Result<(), String> {
     for (signal, state) in
         [(Signal::SIGSTOP, ProcessState::Paused), (Signal::SIGCONT, ProcessState::Running)]
     {
-        let sent =
-            process.signal(signal).map_err(|error| format!("{signal} is refused: {error}"))?;
+        let sent = process.signal(signal).map_err(|error| format!("{signal} failed: {error}"))?;
         let seen = process.await_state(|it| it == state, PATIENCE);
         if !sent || seen != state {
             return Err(format!(
@@ -58,9 +57,9 @@ fn pause_and_resume(child: &Child) -> Result<(), String> {
 /// Examines processes of other users, which matter only for clusters that already run.
 fn others() -> CheckResult {
     if nix::unistd::geteuid().is_root() {
-        Good("root: --target attach can stop stores of any user on this machine".into())
+        Good("root: --target attach can pause stores of any user on this machine".into())
     } else {
-        Limits("not root: --target attach can stop only stores that run as this user, or behind --ssh as theirs".into(),
+        Limits("not root: --target attach can pause only stores that run as this user, or as the --ssh user".into(),
         )
     }
 }

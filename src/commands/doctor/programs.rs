@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const PROGRAMS: [(&str, &str, &str); 4] = [
     ("tikv-server", "--version", "--target binaries needs --tikv-server PATH"),
     ("pd-server", "--version", "--target binaries needs --pd-server PATH"),
-    ("tiup", "--version", "no --target playground"),
+    ("tiup", "--version", "--target playground is unavailable"),
     ("ssh", "-V", "--target attach cannot reach stores on other hosts"),
 ];
 
@@ -27,9 +27,10 @@ pub fn look() -> Vec<(&'static str, CheckResult)> {
         None => Limits(format!("not on PATH: {without}")),
         Some(path) => match version(&path, flag) {
             Some(version) => Good(format!("{}: {version}", path.display())),
-            None => {
-                Limits(format!("{} does not say its version: it may not run here", path.display()))
-            }
+            None => Limits(format!(
+                "{} does not report its version: it may not run here",
+                path.display()
+            )),
         },
     };
     PROGRAMS.map(|program| (program.0, look_for(program))).into()

@@ -167,7 +167,7 @@ impl Monitor {
                 complain(conclude(&kept, Ok(judgement), troubles, &repeat, Output::default()));
             }
             None => self.progress.line(&format!(
-                "{} has no room for more findings: this one is counted, and its files are gone",
+                "{} has no room for more findings: this one is counted, but its files were deleted",
                 files.path().display()
             )),
         }

@@ -64,7 +64,7 @@ impl MonitorFolder {
     pub fn open(path: &Path) -> Result<Self, Failure> {
         let cannot = |error: std::io::Error| {
             Failure::target_or_disk(format!(
-                "cannot make {}: {error}; name a writable place with --dir",
+                "cannot create {}: {error}; pass a writable --dir",
                 path.display()
             ))
         };
@@ -77,7 +77,7 @@ impl MonitorFolder {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 return Err(Failure::target_or_disk(format!(
-                    "another monitor works in {}: choose another --dir",
+                    "another monitor is using {}: choose another --dir",
                     path.display()
                 )));
             }
@@ -94,7 +94,7 @@ impl MonitorFolder {
         };
         match plain_file::json::<MonitorState>(file, SMALL_BYTES_MAX) {
             Ok(state) if state.format == FORMAT && state.version == VERSION => Ok(state),
-            Ok(_) => Err(refused("this is no monitor of this version")),
+            Ok(_) => Err(refused("not a monitor state file of this version")),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(MonitorState {
                 format: FORMAT.into(),
                 version: VERSION,

@@ -49,17 +49,17 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
     }
     if let (Some(head), Some(seconds)) = (&head, row.duration_s) {
         add(
-            "Successes a second, with the load",
+            "Successes per second, including the load phase",
             format!("{:.0}", succeeded(head) as f64 / seconds.max(1e-3)),
         );
     }
     if let Some(judgement) = judge::read_verdict(run) {
         let counted = judgement.key_counts;
         if let (Some(before), Some(after)) = (counted.before, counted.after) {
-            add("Keys counted, and after one more put", format!("{before}, {after}"));
+            add("Key count, before and after one more put", format!("{before}, {after}"));
         }
         let keys = judgement.keys_judged();
-        add("Keys that cannot be explained", format!("{} of {}", keys.invalid, keys.total));
+        add("Invalid keys", format!("{} of {}", keys.invalid, keys.total));
     }
     let plan: Value = plain_file::json(&run.plan(), PLAN_BYTES_MAX).unwrap_or_default();
     all.extend(flags("", &plan["config"]));
@@ -71,17 +71,17 @@ fn facts(row: &RunRow) -> Vec<(String, String)> {
     let facts = [
         ("Verdict", row.state.to_string()),
         ("Why", row.reason.clone()),
-        ("Began (UTC)", row.began.clone()),
+        ("Started (UTC)", row.began.clone()),
         ("Target", row.target.clone()),
         ("Workload", row.workload.clone()),
-        ("Faults asked for", row.nemesis.clone()),
+        ("Faults requested", row.nemesis.clone()),
         ("Seed", number(row.seed)),
-        ("Length, s", row.duration_s.map_or_else(String::new, |s| format!("{s:.1}"))),
+        ("Duration, s", row.duration_s.map_or_else(String::new, |s| format!("{s:.1}"))),
         (
-            "Faults seen in force",
+            "Faults confirmed",
             row.faults.map_or_else(String::new, |[seen, all]| format!("{seen} of {all}")),
         ),
-        ("Longest time without a success in a fault, ms", number(row.longest_gap_ms)),
+        ("Longest time without a success during a fault, ms", number(row.longest_gap_ms)),
         ("Operations", number(row.operations)),
     ];
     facts.into_iter().map(|(what, value)| (what.to_owned(), value)).collect()

@@ -43,10 +43,10 @@ async fn serve(args: &ServeArgs, runs: Arc<Runs>) -> Result<(), Failure> {
     terminal::result(format_args!("open:   http://{addr}/"));
     if !addr.ip().is_loopback() {
         terminal::note(
-            "everybody who reaches this address can read every run; there is no password",
+            "anyone who can reach this address can read every run; there is no authentication",
         );
     }
-    terminal::note("Ctrl-C ends this");
+    terminal::note("press Ctrl-C to stop");
     let pages = routes::pages(runs, addr);
     tokio::select! {
         never = serving::serve(listener, pages) => match never {},

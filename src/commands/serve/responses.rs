@@ -61,7 +61,7 @@ pub fn archive(name: &str, body: Body) -> Response {
 
 /// The response for a missing thing.
 pub fn missing() -> Response {
-    plain((StatusCode::NOT_FOUND, "there is no such run, or no such file of it\n"))
+    plain((StatusCode::NOT_FOUND, "no such run or file\n"))
 }
 
 /// The response for a thing that exists but could not be served.

@@ -115,7 +115,8 @@ async fn compare(
     query: Result<Query<Compared>, QueryRejection>,
 ) -> Response {
     let Ok(Query(Compared { a, b })) = query else {
-        return (StatusCode::BAD_REQUEST, "name two runs: /compare?a=RUN&b=RUN\n").into_response();
+        return (StatusCode::BAD_REQUEST, "two runs are required: /compare?a=RUN&b=RUN\n")
+            .into_response();
     };
     let page = move || Some(templates::comparison([&a, &b], &comparison::lines(&runs, [&a, &b])?));
     blocking(move || page().map_or_else(missing, responses::page)).await

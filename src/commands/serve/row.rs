@@ -171,14 +171,12 @@ fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
     let torn = if torn { "the history's last line is torn; " } else { "" };
     match state {
         State::Refused => {
-            format!("{torn}the history breaks the rules of histories: its report says how")
+            format!("{torn}the history is malformed: see its report")
         }
         State::Unjudged => {
-            format!(
-                "{torn}it has no verdict.json that can be read: jepsen-tikv check judges its history"
-            )
+            format!("{torn}it has no readable verdict.json: run jepsen-tikv check on it")
         }
-        State::Running => "it goes on, or is being judged".to_owned(),
+        State::Running => "it is still running or being checked".to_owned(),
         _ => verdict.and_then(|it| it.reasons.first().cloned()).unwrap_or_default(),
     }
 }

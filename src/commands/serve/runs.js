@@ -12,7 +12,7 @@
     { id: "state", title: "Verdict", order: row => WORST_FIRST.indexOf(row.state) },
     { id: "name", title: "Run", order: row => row.name },
     { id: "reason", title: "Why", order: row => row.reason },
-    { id: "began", title: "Began (UTC)", order: row => row.began, newest: true },
+    { id: "began", title: "Started (UTC)", order: row => row.began, newest: true },
     { id: "target", title: "Target", order: row => row.target },
     { id: "nemesis", title: "Faults", order: row => row.nemesis },
     { id: "seed", title: "Seed", number: true, order: row => row.seed ?? -1 },
@@ -120,7 +120,7 @@
     if (!on && at >= 0) chosen.splice(at, 1);
     while (chosen.length > 2) { const first = chosen.shift(); if (shown.has(first)) shown.get(first).box.checked = false; }
     byId("compare").disabled = chosen.length !== 2;
-    byId("chosen").textContent = chosen.length === 1 ? "one more to compare" : "";
+    byId("chosen").textContent = chosen.length === 1 ? "select one more to compare" : "";
   }
   byId("compare").addEventListener("click", () => { location.href = "/compare?" + new URLSearchParams({ a: chosen[0], b: chosen[1] }); });
   byId("words").addEventListener("input", event => { view.words = event.target.value; draw(); keep(); });
@@ -140,7 +140,7 @@
       } else if (answer.status !== 304) throw new Error(String(answer.status));
       byId("link").textContent = "live"; byId("link").className = "word-valid";
     } catch (_) {
-      byId("link").textContent = "no connection: what you see has ended"; byId("link").className = "word-unknown";
+      byId("link").textContent = "disconnected: this page is no longer updated"; byId("link").className = "word-unknown";
     }
     setTimeout(ask, EVERY_MS);
   }

@@ -45,16 +45,17 @@ impl Runs {
             Failure::new(
                 Exit::NoInput,
                 format!(
-                    "{folder}: {why}; name the folder that holds your runs (--runs-dir of test)"
+                    "{folder}: {why}; pass the directory that contains your runs (--runs-dir of \
+                     test)"
                 ),
             )
         };
         let root = folder.canonicalize().map_err(|error| refuse(error.to_string()))?;
         if !root.is_dir() {
-            return Err(refuse("this is no folder".into()));
+            return Err(refuse("not a directory".into()));
         }
         if is_run(&root) {
-            return Err(refuse("this is one run, not a folder of runs".into()));
+            return Err(refuse("this is one run, not a directory of runs".into()));
         }
         Ok(Self { root, known: Mutex::default() })
     }

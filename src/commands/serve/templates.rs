@@ -19,7 +19,7 @@ pub fn list(root: &Path) -> String {
         code { (root.display()) } " · " span id="count" {} " · " span id="link" { "connecting" }
     };
     let body = html! {
-        a.skip href="#runs" { "To the list" }
+        a.skip href="#runs" { "Skip to the list" }
         main.wide {
             (parts::header("Runs", &status))
             form.filter id="filter" role="search" aria-label="Filter the runs" {
@@ -39,11 +39,11 @@ pub fn list(root: &Path) -> String {
             } }))
             p.dim {
                 "A run's name opens its report. Gap: the longest time without a success during a "
-                "fault. Choose two with the boxes to compare them."
+                "fault. Select two runs to compare them."
             }
             p.dim id="nothing" hidden {
-                "No run here matches. " code { "jepsen-tikv test" }
-                " makes one; it appears here by itself."
+                "No matching runs. " code { "jepsen-tikv test" }
+                " starts one, which appears here automatically."
             }
         }
     };
@@ -56,7 +56,7 @@ pub fn run(row: &RunRow, files: &[RunFile]) -> String {
     let files = html! { @for file in files {
         tr { td { a href=(encoded(&file.name)) { (file.name) } } td.n { (file.bytes) } }
     } };
-    let below = html! { a href="/" { "All runs" } " · began " (row.began) " UTC" };
+    let below = html! { a href="/" { "All runs" } " · started " (row.began) " UTC" };
     let body = html! {
         main {
             (parts::header(&row.id, &below))
@@ -89,11 +89,11 @@ pub fn comparison(ids: [&str; 2], lines: &[Line]) -> String {
         } }
     } };
     let body = html! {
-        a.skip href="#over-time" { "To the charts" }
+        a.skip href="#over-time" { "Skip to the charts" }
         main.wide {
             (parts::header("Two runs", &html! { a href="/" { "All runs" } }))
-            (parts::scrolling("What differs", &table))
-            p.dim { "What differs is marked. Settings that both plans share are left out." }
+            (parts::scrolling("Differences", &table))
+            p.dim { "Differences are highlighted. Settings that both plans share are omitted." }
             h2 id="over-time" { "Over time" }
             (parts::cursor(""))
             div.two { @for (at, label) in ["First run", "Second run"].iter().enumerate() {

@@ -46,7 +46,7 @@ pub fn load(args: &YcsbArgs) -> Result<Exit, Failure> {
         let sentence = format!("interrupted: {loaded} of {wanted} records are loaded");
         return Err(Failure::new(Exit::Interrupted, sentence));
     }
-    let error = tally.last_error.unwrap_or_else(|| "the time was over".into());
+    let error = tally.last_error.unwrap_or_else(|| "the time limit was reached".into());
     Err(Failure::target_or_disk(format!(
         "the load failed, {loaded} of {wanted} records are loaded: {error}"
     )))
@@ -58,13 +58,13 @@ pub fn run(args: &YcsbArgs) -> Result<Exit, Failure> {
     let Tally { absent, corrupt, .. } = tally;
     if absent > 0 {
         terminal::note(format_args!(
-            "note: {absent} operations met records that are not there, counted as errors and not created again; \
-             jepsen-tikv count says how many there are, recordcount is {}",
+            "note: {absent} operations hit missing records, which count as errors and are not \
+             recreated; jepsen-tikv count shows how many exist, and recordcount is {}",
             settings.record_count
         ));
     }
     if corrupt > 0 {
-        let sentence = format!("{corrupt} values read are not those that were written");
+        let sentence = format!("{corrupt} values read differ from those written");
         return Err(Failure::new(Exit::Invalid, sentence));
     }
     if urgency == Urgency::Now {
@@ -89,7 +89,7 @@ async fn carry_out(
     properties.set("table", &table);
     let settings = YcsbSettings::of(&properties, loads)?;
     for name in settings::unknown_names(&properties) {
-        terminal::note(format_args!("note: nothing here knows the property {name}"));
+        terminal::note(format_args!("note: ignoring the unknown property {name}"));
     }
     let pd = pd_endpoints::choose(&args.pd, properties.get("tikv.pd"))?;
     pd_endpoints::connect(&pd).await?;

@@ -52,7 +52,7 @@ impl Properties {
         for pair in pairs {
             let Some((name, value)) = pair.split_once('=') else {
                 return Err(Failure::usage(format!(
-                    "bad property {pair:?}: give name=value, for example -p recordcount=10000"
+                    "bad property {pair:?}: expected name=value, for example -p recordcount=10000"
                 )));
             };
             properties.set(name.trim(), value);
@@ -79,7 +79,7 @@ impl Properties {
     pub fn number<T: FromStr>(&self, name: &str, default: T) -> Result<T, Failure> {
         let Some(value) = self.get(name) else { return Ok(default) };
         let refused = || {
-            Failure::usage(format!("property {name}: {value:?} is not a number that fits there"))
+            Failure::usage(format!("property {name}: {value:?} is not a number in the valid range"))
         };
         let number = value.parse::<f64>().ok().filter(|number| number.is_finite());
         bounds::property(name, number.ok_or_else(refused)? as u128, value)?;
@@ -112,8 +112,8 @@ fn contents(file: &str) -> Result<String, Failure> {
         let shipped = (error.kind() == ErrorKind::NotFound).then(|| shipped::workload(name));
         shipped.flatten().ok_or_else(|| {
             let sentence = format!(
-                "cannot read the property file {file}: {error}; only workloada to workloadf and workloads/workloada to \
-                 workloads/workloadf are known without a file"
+                "cannot read the property file {file}: {error}; only workloada to workloadf and \
+                 workloads/workloada to workloads/workloadf are built in"
             );
             Failure::new(Exit::NoInput, sentence)
         })
@@ -175,7 +175,7 @@ fn unescaped(text: &str) -> Result<String, String> {
             Some('u') => {
                 let hex: String = chars.by_ref().take(4).collect();
                 let code = u32::from_str_radix(&hex, 16).ok().and_then(char::from_u32);
-                plain.push(code.ok_or_else(|| format!("\\u{hex} is no character"))?);
+                plain.push(code.ok_or_else(|| format!("\\u{hex} is not a valid character"))?);
             }
             Some(other) => plain.push(other),
             None => {}

@@ -56,19 +56,19 @@ pub fn decode(mut bytes: &[u8]) -> Result<Columns, String> {
     while !bytes.is_empty() {
         let column = marked(&mut bytes, VARINT)?;
         let length = marked(&mut bytes, COMPACT_BYTES)?;
-        let column = u32::try_from(column).map_err(|_| format!("no column is number {column}"))?;
+        let column = u32::try_from(column).map_err(|_| format!("there is no column {column}"))?;
         let value = usize::try_from(length).ok().and_then(|length| bytes.split_off(..length));
-        row.insert(column, value.ok_or("a value is cut off")?.to_vec());
+        row.insert(column, value.ok_or("a value is truncated")?.to_vec());
     }
     Ok(row)
 }
 
 fn marked(bytes: &mut &[u8], mark: u8) -> Result<u64, String> {
-    let first = *bytes.split_off_first().ok_or("it ends early")?;
+    let first = *bytes.split_off_first().ok_or("it is truncated")?;
     if first != mark {
-        return Err(format!("{first} stands where {mark} must: this is no row of go-ycsb"));
+        return Err(format!("expected {mark}, found {first}: this is not a go-ycsb row"));
     }
-    let zigzag = decode_varint(bytes).map_err(|_| "a number is cut off or too long")?;
+    let zigzag = decode_varint(bytes).map_err(|_| "a number is truncated or too long")?;
     if zigzag & 1 == 0 { Ok(zigzag >> 1) } else { Err("a number is negative".into()) }
 }
 

@@ -198,7 +198,10 @@ impl YcsbSettings {
     fn check(&self) -> Result<(), Failure> {
         let refuse = |sentence: String| Err(Failure::usage(sentence));
         if self.record_count == 0 {
-            return refuse("recordcount is 0: say how many records there are, for example -p recordcount=10000".into());
+            return refuse(
+                "recordcount is 0: set the number of records, for example -p recordcount=10000"
+                    .into(),
+            );
         }
         if self.insert_count == 0 || self.insert_start + self.insert_count > self.record_count {
             return refuse(format!(
@@ -218,14 +221,15 @@ impl YcsbSettings {
             ));
         }
         if self.interval.is_zero() {
-            return refuse("measurement.interval is 0: give whole seconds, for example 10".into());
+            return refuse("measurement.interval is 0: use whole seconds, for example 10".into());
         }
         if self.field_count == 0 || self.field_length == 0 {
             return refuse("fieldcount and fieldlength must be 1 or more".into());
         }
         if u64::from(self.field_count).saturating_mul(self.field_length as u64) > ROW_BYTES_MAX {
             return refuse(format!(
-                "fieldcount {} with fieldlength {} is a row of more than {ROW_BYTES_MAX} bytes: TiKV refuses such values",
+                "fieldcount {} with fieldlength {} is a row of more than {ROW_BYTES_MAX} bytes: \
+                 TiKV rejects such values",
                 self.field_count, self.field_length
             ));
         }
@@ -272,9 +276,9 @@ fn refuse_unsupported(properties: &Properties) -> Result<(), Failure> {
     only("tikv.type", &["raw"], "only the raw API is supported, use tikv.type=raw")?;
     only("tikv.apiversion", &["V1", "V2"], "use tikv.apiversion=V1 or V2")?;
     only("batch.size", &["1"], "batches are not supported, use batch.size=1")?;
-    only("db", &["tikv"], "the only database here is tikv")?;
+    only("db", &["tikv"], "only the tikv database is supported")?;
     for (name, harmless) in NOT_HERE {
-        only(name, harmless, "go-ycsb has this property, jepsen-tikv has not; leave it out")?;
+        only(name, harmless, "jepsen-tikv does not support this go-ycsb property; omit it")?;
     }
     only(
         "measurementtype",
@@ -328,7 +332,7 @@ fn proportions(properties: &Properties) -> Result<Proportions, Failure> {
         if share >= 0.0 {
             return Ok(share);
         }
-        Err(Failure::usage(format!("property {name}={share}: a proportion is 0 or more")))
+        Err(Failure::usage(format!("property {name}={share}: a proportion must be 0 or more")))
     };
     let proportions = [
         (RecordOperation::Read, share("readproportion", 0.95)?),
@@ -338,7 +342,7 @@ fn proportions(properties: &Properties) -> Result<Proportions, Failure> {
         (RecordOperation::ReadModifyWrite, share("readmodifywriteproportion", 0.0)?),
     ];
     if proportions.iter().all(|(_, share)| *share == 0.0) {
-        return Err(Failure::usage("all proportions are 0: nothing would be done"));
+        return Err(Failure::usage("all proportions are 0: no operation would run"));
     }
     Ok(proportions)
 }

@@ -137,7 +137,7 @@ impl Table {
         let key = self.key(record);
         let Answer::Got(Some(bytes)) = self.ask(Operation::Get { key }).await? else {
             self.tally().absent += 1;
-            return Err(format!("{} is not there", self.shown(record)));
+            return Err(format!("{} does not exist", self.shown(record)));
         };
         row::decode(&bytes).map_err(|reason| format!("{}: not a row: {reason}", self.shown(record)))
     }
@@ -287,7 +287,7 @@ mod tests {
         let library = Arc::<FakeKv>::default();
         let pairs = ["recordcount=1", "operationcount=1", "readproportion=0", "updateproportion=1"];
         let table = table(Arc::clone(&library), &pairs);
-        assert!(table.transact().await.expect_err("lost").contains("is not there"));
+        assert!(table.transact().await.expect_err("lost").contains("does not exist"));
         assert!(library.pairs.lock().expect("ok").is_empty());
         assert_eq!(table.tally().absent, 1);
     }

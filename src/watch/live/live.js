@@ -29,14 +29,14 @@
     }
     return made.filter(s => s.state);
   }
-  const downWord = seen => seen.process === "stopped" ? "paused" : seen.process || (seen.answers ? "running" : "no answer");
+  const downWord = seen => seen.process === "stopped" ? "paused" : seen.process || (seen.answers ? "running" : "no response");
 
   /* Each has a lane: the fault's name, or the store's. */
   function faults() {
     const now = samples.length ? samples[samples.length - 1].at_ms : 0;
     if (last && last.tester) return last.tester.faults.map(f => {
       const whom = f.stores.map(named).join(" ");
-      return { from: f.begin_ms, to: f.end_ms || now, lane: f.name, what: whom || "in force", label: f.name + (whom ? " of " + f.stores.map(named).join(", ") : "") };
+      return { from: f.begin_ms, to: f.end_ms || now, lane: f.name, what: whom || "active", label: f.name + (whom ? " of " + f.stores.map(named).join(", ") : "") };
     });
     const stores = [...new Set(samples.flatMap(s => s.stores.map(store => store.id)))];
     return stores.flatMap(id => stretches(id, downWord).filter(s => s.state !== "running").map(s => ({ from: s.from, to: s.to, lane: named(id), what: s.state, label: named(id) + " " + s.state })));
@@ -53,7 +53,7 @@
     const whom = [...new Set(stuck.flatMap(region => region.voters.filter(id => down.has(id))))].sort((a, b) => a - b);
     if (!stuck.length) return "";
     const few = stuck.slice(0, 5).map(region => region.id).join(", ") + (stuck.length > 5 ? " and " + (stuck.length - 5) + " more" : "");
-    return "No majority: " + (stuck.length === 1 ? "region " : "regions ") + few + " cannot serve while " + whom.map(named).join(", ") + (whom.length === 1 ? " does" : " do") + " not run.";
+    return "No majority: " + (stuck.length === 1 ? "region " : "regions ") + few + " cannot serve while " + whom.map(named).join(", ") + (whom.length === 1 ? " is" : " are") + " not running.";
   }
 
   function draw() {
@@ -65,22 +65,22 @@
     const made = [], inForce = faults();
     if (inForce.length) made.push(faultPanel(inForce));
     if (clients.length) {
-      made.push({ id: "client-ops", title: "Clients: operations a second", series: clients.flatMap((kind, tone) => [
+      made.push({ id: "client-ops", title: "Clients: operations per second", series: clients.flatMap((kind, tone) => [
         line(kind, tone, s => s.tester ? (s.tester.operations[kind] ? s.tester.operations[kind].ok_per_s : 0) : undefined),
         line(kind + " failed or unknown", tone, s => s.tester ? (s.tester.operations[kind] ? s.tester.operations[kind].error_per_s : 0) : undefined, { dash: 2 })])
         .filter(series => !series.name.endsWith("unknown") || series.values.some(v => v[1] > 0)) });
       made.push({ id: "client-latency", title: "Clients: latency", unit: "ms", log: true, series: clients.flatMap((kind, tone) => [
         line(kind + " median", tone, s => s.tester && s.tester.operations[kind] && s.tester.operations[kind].p50_ms || undefined),
-        line(kind + " 99 %", tone, s => s.tester && s.tester.operations[kind] && s.tester.operations[kind].p99_ms || undefined, { dash: 1 })]) });
+        line(kind + " p99", tone, s => s.tester && s.tester.operations[kind] && s.tester.operations[kind].p99_ms || undefined, { dash: 1 })]) });
     }
-    made.push({ id: "ops", title: "Stores: requests a second", series: kinds.map((kind, tone) => line(kind, tone, s => s.operations[kind] ? s.operations[kind].per_s : 0)) });
+    made.push({ id: "ops", title: "Stores: requests per second", series: kinds.map((kind, tone) => line(kind, tone, s => s.operations[kind] ? s.operations[kind].per_s : 0)) });
     made.push({ id: "latency", title: "Stores: latency", unit: "ms", log: true, series: kinds.flatMap((kind, tone) => {
       const positive = (s, what) => s.operations[kind] && s.operations[kind].per_s > 0 && s.operations[kind][what] > 0 ? s.operations[kind][what] : undefined;
-      return [line(kind + " median", tone, s => positive(s, "p50_ms")), line(kind + " 99 %", tone, s => positive(s, "p99_ms"), { dash: 1 })];
+      return [line(kind + " median", tone, s => positive(s, "p50_ms")), line(kind + " p99", tone, s => positive(s, "p99_ms"), { dash: 1 })];
     }) });
     made.push({ id: "leaders", title: "Leaders per store", whole: true, height: 110, series: stores.map((id, tone) => line(named(id), tone, s => of(s, id) && of(s, id).leaders, { kind: "step" })) });
     made.push({ id: "regions", title: "Regions per store", whole: true, height: 110, series: stores.map((id, tone) => line(named(id), tone, s => of(s, id) && of(s, id).regions, { kind: "step" })) });
-    const tones = { running: 2, paused: 1, gone: "bad", "no answer": 4, Up: 2, Disconnected: 1, Down: "bad", unknown: 7 };
+    const tones = { running: 2, paused: 1, gone: "bad", "no response": 4, Up: 2, Disconnected: 1, Down: "bad", unknown: 7 };
     made.push({ id: "processes", title: "Store processes", bands: false, lanes: stores.map(id => named(id)),
       legend: [{ name: "running", tone: 2, kind: "lane" }, { name: "paused", tone: 1, kind: "lane" }, { name: "gone", tone: "bad", kind: "lane" }],
       segments: stores.flatMap((id, lane) => stretches(id, downWord).map(s => ({ lane, from: s.from, to: s.to, tone: tones[s.state] ?? 7, hatched: s.state !== "running", faint: s.state === "running", label: s.state === "running" ? "" : s.state }))) });
@@ -126,13 +126,13 @@
       for (const number of numbers) cell(row, number === undefined ? "–" : number >= 100 ? Math.round(number) : number.toFixed(number < 1 ? 2 : 1), { number: true });
       ops.append(row);
     }
-    byId("regions").textContent = sample.regions.length + " regions, " + sample.regions.filter(r => r.leader === undefined || r.leader === null).length + " without a leader";
-    byId("pd").textContent = sample.pd_error || "PD answers";
+    byId("regions").textContent = sample.regions.length + (sample.regions.length === 1 ? " region, " : " regions, ") + sample.regions.filter(r => r.leader === undefined || r.leader === null).length + " without a leader";
+    byId("pd").textContent = sample.pd_error || "PD is reachable";
     byId("pd").className = sample.pd_error ? "word-invalid" : "word-valid";
     const hint = banner(sample);
     if (byId("banner").textContent !== hint) byId("banner").textContent = hint;
     const tester = sample.tester;
-    byId("progress").textContent = tester ? tester.phase + (tester.length_s ? ": " + Math.round(tester.elapsed_s) + " of " + Math.round(tester.length_s) + " s" : "") + (tester.in_force.length ? " · in force: " + tester.in_force.join(", ") : "") : "";
+    byId("progress").textContent = tester ? tester.phase + (tester.length_s ? ": " + Math.round(tester.elapsed_s) + " of " + Math.round(tester.length_s) + " s" : "") + (tester.in_force.length ? " · active: " + tester.in_force.join(", ") : "") : "";
   }
   function list() {
     const host = byId("events"); host.replaceChildren();
@@ -162,7 +162,7 @@
 
   byId("pause").addEventListener("click", event => {
     paused = !paused;
-    event.target.textContent = paused ? "Go on" : "Hold";
+    event.target.textContent = paused ? "Resume charts" : "Pause charts";
     event.target.setAttribute("aria-pressed", String(paused));
     if (!paused && last) draw();
   });
@@ -212,6 +212,6 @@
   });
   source.addEventListener("error", () => {
     if (ended) return;
-    byId("link").textContent = "no connection: what you see has ended"; byId("link").className = "word-unknown";
+    byId("link").textContent = "disconnected: this page is no longer updated"; byId("link").className = "word-unknown";
   });
 })();

@@ -144,7 +144,7 @@ pub fn refuse_others(addr: SocketAddr) -> Result<(), Failure> {
         return Ok(());
     }
     Err(Failure::usage(format!(
-        "the live page is served on this machine only, not at {addr}: use 127.0.0.1, and a tunnel (ssh -L) to \
-         look at it from elsewhere"
+        "the live page is served on this machine only, not at {addr}: use 127.0.0.1, and a \
+         tunnel (ssh -L) to view it remotely"
     )))
 }

@@ -28,7 +28,8 @@ impl Endpoint {
         let addr = self.addr;
         (!addr.ip().is_loopback()).then(|| {
             format!(
-                "note: everybody who reaches {addr} can read the tester's metrics; there is no password"
+                "note: anyone who can reach {addr} can read the tester's metrics; there is no \
+                 authentication"
             )
         })
     }

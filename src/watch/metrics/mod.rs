@@ -81,17 +81,19 @@ impl TesterMetrics {
         let durations = HistogramVec::new(
             HistogramOpts::new(
                 "jepsen_tikv_operation_duration_seconds",
-                "From invocation to completion, as the clients saw it.",
+                "Client-side latency from invocation to completion.",
             )
             .buckets(BOUNDS_S.into()),
             &["operation", "outcome"],
         )?;
         kept(&|| Box::new(durations.clone()))?;
-        let faults =
-            IntCounterVec::new(Opts::new("jepsen_tikv_faults_total", "Faults begun."), &["fault"])?;
+        let faults = IntCounterVec::new(
+            Opts::new("jepsen_tikv_faults_total", "Faults started."),
+            &["fault"],
+        )?;
         kept(&|| Box::new(faults.clone()))?;
         let in_force = IntGaugeVec::new(
-            Opts::new("jepsen_tikv_faults_in_force", "1 while a fault is in force."),
+            Opts::new("jepsen_tikv_faults_in_force", "1 while a fault is active."),
             &["fault"],
         )?;
         kept(&|| Box::new(in_force.clone()))?;
@@ -106,7 +108,7 @@ impl TesterMetrics {
         )?;
         kept(&|| Box::new(parts.clone()))?;
         let run = IntGaugeVec::new(
-            Opts::new("jepsen_tikv_run_info", "The run that is counted."),
+            Opts::new("jepsen_tikv_run_info", "The run that these metrics describe."),
             &["name", "seed", "version"],
         )?;
         run.with_label_values(&[info.name, &info.seed.to_string(), env!("CARGO_PKG_VERSION")])

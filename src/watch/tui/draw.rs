@@ -29,7 +29,7 @@ pub fn draw(frame: &mut Frame<'_>, shown: &ScreenContents) {
         Constraint::Min(3),
     ]);
     let [title, progress, faults, operations, stores, events] = rows.areas(frame.area());
-    let ends = "Ctrl-C ends early, twice at once ";
+    let ends = "Ctrl-C stops, twice aborts ";
     frame
         .render_widget(Line::from(vec![shown.title.as_str().bold(), "  jepsen-tikv".dim()]), title);
     frame.render_widget(Line::from(ends.dim()).right_aligned(), title);
@@ -62,15 +62,15 @@ fn in_force(shown: &ScreenContents) -> Line<'_> {
         return Line::from(Span::styled(error.as_str(), Style::new().fg(Color::Red)));
     }
     if shown.in_force.is_empty() {
-        return Line::from("no fault in force".dim());
+        return Line::from("no active fault".dim());
     }
-    let text = format!("in force: {}", shown.in_force.join(", "));
+    let text = format!("active: {}", shown.in_force.join(", "));
     Line::from(Span::styled(text, Style::new().fg(Color::Magenta).add_modifier(Modifier::BOLD)))
 }
 
 fn throughput(frame: &mut Frame<'_>, shown: &ScreenContents, area: Rect) {
     let now = shown.per_s.last().copied().unwrap_or(0);
-    let block = Block::bordered().title(format!(" successes a second: {now} "));
+    let block = Block::bordered().title(format!(" successes per second: {now} "));
     let room = block.inner(area).width as usize;
     let from = shown.per_s.len().saturating_sub(room);
     let line = Sparkline::default().block(block).data(&shown.per_s[from..]);
@@ -88,7 +88,7 @@ fn kinds(shown: &ScreenContents) -> Table<'_> {
         Row::new(cells)
     };
     let rows = shown.operations.iter().take(KINDS_MAX).map(row);
-    let heads = ["operation", "ok/s", "not ok/s", "median ms", "99 % ms"];
+    let heads = ["operation", "ok/s", "not ok/s", "median ms", "p99 ms"];
     let heads = heads.into_iter().enumerate().map(|(place, head)| {
         let line = Line::from(head);
         Cell::from(if place == 0 { line } else { line.right_aligned() })
@@ -111,8 +111,8 @@ fn table_of_stores(shown: &ScreenContents) -> Table<'_> {
             (Some(ProcessWord::Running), _) => ("running", Color::Green),
             (Some(ProcessWord::Paused), _) => ("PAUSED", Color::Yellow),
             (Some(ProcessWord::Gone), _) => ("GONE", Color::Red),
-            (None, true) => ("answers", Color::Green),
-            (None, false) => ("NO ANSWER", Color::Yellow),
+            (None, true) => ("responding", Color::Green),
+            (None, false) => ("NO REPLY", Color::Yellow),
         };
         Row::new([
             Cell::from(format!("store-{}", store.id)),
@@ -124,9 +124,10 @@ fn table_of_stores(shown: &ScreenContents) -> Table<'_> {
         ])
     };
     let (regions, leaderless) = shown.regions;
+    let noun = if regions == 1 { "region" } else { "regions" };
     let title = match leaderless {
-        0 => format!(" stores, {regions} regions "),
-        some => format!(" stores, {regions} regions, {some} WITHOUT A LEADER "),
+        0 => format!(" stores, {regions} {noun} "),
+        some => format!(" stores, {regions} {noun}, {some} WITHOUT A LEADER "),
     };
     let names: Vec<String> = shown.stores.iter().map(|it| format!("store-{}", it.id)).collect();
     let widths = [
@@ -138,7 +139,7 @@ fn table_of_stores(shown: &ScreenContents) -> Table<'_> {
         Constraint::Length(8),
     ];
     Table::new(shown.stores.iter().map(row), widths)
-        .header(Row::new(["store", "address", "process", "PD says", "leaders", "regions"]).bold())
+        .header(Row::new(["store", "address", "process", "PD state", "leaders", "regions"]).bold())
         .block(Block::bordered().title(title))
 }
 
@@ -151,7 +152,7 @@ fn last_events(shown: &ScreenContents, area: Rect) -> List<'_> {
     };
     // The newest first: without room the oldest are left out.
     let items = shown.events.iter().rev().take(room).map(item);
-    List::new(items).block(Block::bordered().title(" last events, UTC "))
+    List::new(items).block(Block::bordered().title(" recent events, UTC "))
 }
 
 #[cfg(test)]
@@ -209,8 +210,8 @@ mod tests {
         for part in [
             "a-run",
             "clients and faults: 12 of 60 s",
-            "in force: pause-leader",
-            "successes a second: 812",
+            "active: pause-leader",
+            "successes per second: 812",
             "READ",
             "812.0",
             "20.2",

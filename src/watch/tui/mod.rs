@@ -41,7 +41,7 @@ impl Tui {
     pub fn start(title: &str, progress: &Progress) -> Result<Self, Failure> {
         let mut screen = Screen::enter().map_err(|error| {
             Failure::target_or_disk(format!(
-                "--tui cannot draw on this terminal: {error}; leave it away"
+                "--tui cannot draw on this terminal: {error}; omit --tui"
             ))
         })?;
         let (seen, over) = (Seen::default(), Arc::new(AtomicBool::new(false)));
