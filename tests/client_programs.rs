@@ -90,9 +90,9 @@ fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
 fn a_program_that_cannot_be_used_is_named_before_the_run() {
     let place = Place::new();
     for (program, why) in [
-        ("no-such-program", "ended"),
-        ("echo hello", "answered \"hello\""),
-        ("sh -c 'echo {\\\"protocol\\\":7}; cat'", "speaks version 7"),
+        ("no-such-program", "exited"),
+        ("echo hello", "invalid response: \"hello\""),
+        ("sh -c 'echo {\\\"protocol\\\":7}; cat'", "uses protocol version 7"),
     ] {
         let (code, said) = run(&place, program, "");
         assert_eq!(code, Some(UNAVAILABLE), "{program}: {said}");

@@ -31,7 +31,7 @@ fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
         let confirmed = place.confirmed(kind);
         assert!(confirmed.iter().any(|it| it.contains(effect)), "{confirmed:?}\n{said}");
     }
-    assert!(said.contains("the clock is right again: store-"), "{said}");
+    assert!(said.contains("restored the clock: store-"), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 
@@ -78,7 +78,7 @@ fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
     for line in [
         "set the wall clock of PD 60 min ahead",
         "set the wall clock of PD 60 min behind",
-        "the wall clock is right again: PD's wall clock was 60 min",
+        "restored the wall clock: PD's wall clock was 60 min",
     ] {
         assert!(said.contains(line), "{line}: {said}");
     }
@@ -126,7 +126,7 @@ fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester
 
     let mut tester = place.start(&replay);
     place.await_that("a clock that is behind", || only_one_is_behind(&leads_s(&place)));
-    place.await_that("the end of the fault", || place.said().contains("the clock is right again"));
+    place.await_that("the end of the fault", || place.said().contains("restored the clock"));
     place.await_that("three correct clocks", || {
         let healed_s = leads_s(&place);
         healed_s.len() == 3 && healed_s.iter().all(|lead_s| lead_s.abs() <= 1)

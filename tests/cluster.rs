@@ -253,7 +253,7 @@ fn a_cluster_is_started_looked_at_hurt_ended_and_removed() {
     // The cluster ends while a store is paused. Its data stays, and is removed on request.
     runs.ok(&["pause", "store-2"]);
     let said = runs.ok(&["down"]);
-    assert_snapshot!("down", excerpt::messages(&said, &["ended store-2", "data"]));
+    assert_snapshot!("down", excerpt::messages(&said, &["terminated store-2", "data"]));
     assert_eq!(runs.processes(), Vec::<u32>::new());
     assert_eq!(runs.status("walk")["life"], "down");
     runs.refused(&["status"], TARGET_OR_DISK);

@@ -58,11 +58,11 @@ fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
         ("power-failure", "lost "),
         ("slow-disk", " times as long"),
         ("hung-disk", " waited"),
-        ("disk-full", " found no space"),
+        ("disk-full", " failed with ENOSPC"),
         ("disk-error", " failed"),
     ];
     assert_confirmed(&place, &effects, &said);
-    for line in ["cut the power of ", "let the disk of ", " answers again: "] {
+    for line in ["cut the power of ", "injected disk errors on ", " responds again: "] {
         assert!(said.contains(line), "{line}: {said}");
     }
     assert_nothing_left(&place, "after the run");
@@ -78,7 +78,7 @@ fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
         let (code, said) = place.run(&format!("test {target} {faults} {small}"));
         assert_eq!(code, Some(0), "{said}");
         let effects = place.confirmed("disk-full").remove(0);
-        assert!(effects.contains("usage AlmostFull") && !effects.contains("no space"), "{said}");
+        assert!(effects.contains("usage AlmostFull") && !effects.contains("no space") && !effects.contains("ENOSPC"), "{said}");
         assert!(said.contains(" is almost full"), "{said}");
     }
 }
@@ -104,7 +104,7 @@ fn with_disks_in_memory() -> Place {
 #[test]
 #[ignore = "needs root and cgroups"]
 fn without_fuse_a_disk_can_be_full_or_slow() {
-    for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " a second at most")] {
+    for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " were throttled to ")] {
         let place = with_disks_in_memory();
         let arguments = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
         let (code, said) = place.run(&arguments);
@@ -201,7 +201,7 @@ fn ctrl_c_heals_disks() {
         ("slow-pd-disk", "slowed the disk of PD", "stop-slow-disk"),
         ("flip-bit", "flipped a bit", "stop-flip-bit"),
         ("power-failure", "cut the power", "start"),
-        ("disk-error", "let the disk of ", "start"),
+        ("disk-error", "injected disk errors on ", "start"),
     ] {
         let place = with_mounts();
         let mut tester = place.start(&format!("test --nemesis {kind} {LONG}"));
@@ -295,5 +295,5 @@ fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     });
     let said = caught.expect("none of four runs caught it");
     assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
-    assert!(said.contains("without power"), "{said}");
+    assert!(said.contains("powered off"), "{said}");
 }

@@ -433,5 +433,5 @@ fn a_night_takes_its_settings_and_programs_from_whoever_types_it() {
     fs::write(night.join("journal.jsonl"), format!("{header}\n{row}\n")).expect("written");
     let (code, said) = trap.holds(&["nightly", "--out", "nights"]);
     assert_eq!(code, Some(USAGE), "{said}");
-    assert!(said.contains("other settings"), "{said}");
+    assert!(said.contains("different settings"), "{said}");
 }

@@ -48,7 +48,7 @@ fn assert_reports((code, text): (i32, String), expected: i32, words: &str) {
 #[test]
 fn a_stale_read_of_a_repeated_value_is_called_stale_and_has_no_invented_times() {
     let (code, text) = check_corpus(&["--details"], "edn/stale-with-repeated-values.edn");
-    assert!(!text.contains("0.0") && !text.contains("only after"), "{text}");
+    assert!(!text.contains("0.0") && !text.contains("a state that depends on"), "{text}");
     assert_reports((code, text), 1, "INVALID stale read on 1 of 1 key");
 }
 
@@ -56,7 +56,7 @@ fn a_stale_read_of_a_repeated_value_is_called_stale_and_has_no_invented_times() 
 fn write_skew_and_unchecked_reads_are_noted() {
     for name in ["elle/write-skew-of-unread-appends.edn", "elle/write-skew-of-blind-writes.edn"] {
         for flag in ["--real-time=true", "--real-time=false"] {
-            assert_reports(check_corpus(&[flag], name), 0, "write skew (G2-item)");
+            assert_reports(check_corpus(&[flag, "--details"], name), 0, "write skew (G2-item)");
         }
     }
     let text = operation("write", "1", "1") + &operation("read", "nil", "nil");

@@ -289,13 +289,13 @@ fn clients_have_the_numbers_of_their_file_and_a_read_of_nil_is_ok() {
 fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
     let dir = tempfile::tempdir().expect("a directory");
     for (name, text, message) in [
-        ("prose.log", "starting\n1 :read nil\n", "no line of it is an event"),
+        ("prose.log", "starting\n1 :read nil\n", "no line is an event"),
         (
             "map.edn",
             "{:process 0 :type :invoke :f :read :value nil}\n",
-            "no line of it is an event",
+            "no line is an event",
         ),
-        ("blank.log", "\n \n", "nothing but white space"),
+        ("blank.log", "\n \n", "only whitespace"),
         ("nothing.log", "", "the file is empty"),
     ] {
         std::fs::write(dir.path().join(name), text).expect("written");
@@ -312,7 +312,7 @@ fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
     }
     for format in ["edn", "tipocket", "etcd", "jsonl"] {
         let blank = jepsen_tikv(dir.path(), &["check", "--format", format, "blank.log"]);
-        assert_said(&blank, "refused: nothing but white space", format);
+        assert_said(&blank, "refused: only whitespace", format);
     }
 }
 
@@ -449,8 +449,8 @@ fn advice(said: &str) -> Vec<String> {
 fn a_spent_budget_is_told_in_a_sentence_and_the_advice_decides() {
     let dir = tempfile::tempdir().expect("a directory");
     std::fs::write(dir.path().join("h.edn"), hard_history()).expect("written");
-    let steps = "were searched for 3 steps, the most allowed, without an answer";
-    let bytes = "took 100 bytes of memory, the most allowed, without an answer";
+    let steps = "reached its limit of 3 steps without a result";
+    let bytes = "reached its limit of 100 bytes of memory without a result";
     for (engine, flags, why, more) in [
         ("auto", &["--budget", "3"][..], steps, &["--budget 500000000"][..]),
         ("search", &["--budget=3"], steps, &["--budget 500000000"]),
@@ -509,7 +509,7 @@ fn a_counterexample_that_may_be_larger_than_minimal_says_so() {
         stale: Stale::End,
         seed,
     };
-    let note = "not all of these operations may be needed";
+    let note = "this counterexample may not be minimal";
     for (shape, may_be_smaller) in [(shape(300, 10, 7), true), (shape(60, 0, 1), false)] {
         let file = std::fs::File::create(dir.path().join("h.jsonl")).expect("made");
         let mut writer =
@@ -566,7 +566,7 @@ fn what_tested_nothing_is_unknown_in_every_format() {
     };
     let log =
         "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:fail\t:write\t1\n";
-    let none = "why?     the history has no operation";
+    let none = "why?     the history has no operations";
     let failed = "why?     no operation succeeded";
     let dir = tempfile::tempdir().expect("a directory");
     for (name, text, why) in [

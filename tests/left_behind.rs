@@ -272,7 +272,7 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
     let output = killing(&place, arguments).output().expect("it runs");
     let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
-    assert!(said.contains("will kill stores by `env XDG_STATE_HOME="), "{said}");
+    assert!(said.contains("will kill stores with `env XDG_STATE_HOME="), "{said}");
     let verdict = fs::read(place.at("runs/latest/verdict.json")).expect("a verdict");
     let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
     for kind in ["kill-one", "kill-all"] {
@@ -305,7 +305,7 @@ fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
     let before = runs();
     let (code, said) = place.run("heal");
     assert_eq!(code, Some(0), "{said}");
-    let started = excerpt::message(&said, "started store-");
+    let started = excerpt::message(&said, "restarted store-");
     assert_snapshot!("store_started_by_heal", excerpt::without_numbers(&started));
     assert_eq!(runs(), before + 1, "{}", shown());
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));

@@ -25,8 +25,8 @@ fn run_in(place: &Place, lie: &str, seed: u64, more: &str) -> (Option<i32>, Stri
     let (code, said) = place.run(&format!("test {SMALL} --seed {seed} --lie {lie} {more}"));
     let lie_log = fs::read_to_string(place.latest().join("lies.jsonl")).expect("the lies");
     let history = fs::read_to_string(place.latest().join("history.jsonl"));
-    assert!(!history.unwrap_or_default().contains("the answer lost"), "{said}");
-    assert!(flat(&said).contains(&format!("behind a proxy's {lie}")), "{said}");
+    assert!(!history.unwrap_or_default().contains("response dropped"), "{said}");
+    assert!(flat(&said).contains(&format!("behind a proxy that injects {lie}")), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
     (code, said, lie_log)
 }
@@ -50,7 +50,7 @@ fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
     let (code, said, lie_log) =
         run_in(&place, "lose-answer", 1, "--client direct --workload register");
     assert_eq!(code, Some(0), "{said}");
-    assert!(lie_log.contains("the answer lost"), "{lie_log}");
+    assert!(lie_log.contains("response dropped"), "{lie_log}");
     assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
 }
 
@@ -59,7 +59,7 @@ fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
 fn late_answers_accuse_nobody() {
     let (code, said, lie_log) = run("delay-answer", 1, "--client direct");
     assert_eq!(code, Some(0), "{said}");
-    assert!(lie_log.contains("the answer held back"), "{lie_log}");
+    assert!(lie_log.contains("response delayed"), "{lie_log}");
 }
 
 /// The crate as shipped sends a write again whose answer was lost.

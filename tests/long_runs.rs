@@ -51,7 +51,7 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let judged = jepsen_tikv(dir.path(), &["check", "runs/latest"]);
     let note = String::from_utf8_lossy(&judged.stderr).into_owned();
     assert_eq!(judged.status.code(), Some(0), "{note}");
-    assert!(note.contains("VALID: 2 parts") && note.contains("judged again: 0"), "{note}");
+    assert!(note.contains("VALID: 2 parts") && note.contains("kept and rechecked: 0"), "{note}");
     let report = jepsen_tikv(dir.path(), &["report", "runs/latest"]);
     assert_eq!(report.status.code(), Some(0), "{}", String::from_utf8_lossy(&report.stderr));
 

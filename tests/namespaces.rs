@@ -49,7 +49,7 @@ fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
     let effects = [
         ("partition-leader", "dropped "),
         ("partition-one-way", "dropped "),
-        ("lose-messages", "were lost and sent again"),
+        ("lose-messages", "were lost and retransmitted"),
         ("slow-network", "KiB/s at most"),
     ];
     assert_confirmed(&place, &effects, &said);

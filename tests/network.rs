@@ -29,7 +29,7 @@ fn a_correct_cluster_is_valid_under_every_partition() {
         .collect();
     assert_confirmed(&place, &expected, &said);
     assert!(said.contains("cut PD off from stores 1–4"), "{said}");
-    assert!(said.contains("mended the network: "), "{said}");
+    assert!(said.contains("healed the network: "), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 
@@ -43,19 +43,19 @@ fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
     assert_eq!(code, Some(0), "{said}");
     let effects = [
         ("delay-messages", "messages took"),
-        ("lose-messages", "were lost and sent again"),
+        ("lose-messages", "were lost and retransmitted"),
         ("slow-network", "KiB/s at most"),
         ("pause-pd", "PD was paused"),
-        ("kill-pd", "PD was gone"),
+        ("kill-pd", "PD was down"),
     ];
     assert_confirmed(&place, &effects, &said);
-    assert!(said.contains("started PD again"), "{said}");
+    assert!(said.contains("restarted PD"), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 const OF_PD_LEADER: [(&str, &str); 4] = [
     ("pause-pd-leader", " was paused"),
-    ("kill-pd-leader", " was gone"),
+    ("kill-pd-leader", " was down"),
     ("partition-pd-leader", "held back "),
     ("transfer-pd-leader", " leads PD instead of "),
 ];
@@ -133,7 +133,7 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
         ("partition-leader", "held back "),
         ("partition-pd", " to PD"),
         ("pause-pd", "PD was paused"),
-        ("kill-pd", "PD was gone"),
+        ("kill-pd", "PD was down"),
     ];
     assert_confirmed(&place, &effects, &said);
     assert_eq!(place.servers(), Vec::<String>::new());

@@ -99,7 +99,7 @@ fn a_simulated_run_fails_again_every_time_and_shrinks_to_next_to_nothing() {
     let again = said(dir.path(), &["replay", &run, "--times", "3"], 1);
     assert_snapshot!(
         "simulated_replays",
-        excerpt::messages(&again, &["of 3 runs", "every history"])
+        excerpt::messages(&again, &["of 3 runs", "all histories"])
     );
 
     let steps = refused(dir.path(), &["shrink", &run], 1);
@@ -228,6 +228,6 @@ fn real_processes_are_fuzzed_replayed_and_shrunk() {
     assert!(again.contains(" of 2 runs, same key kind, same anomaly class"), "{again}");
     let arguments = ["shrink", &run, "--attempts-per-step", "1", "--for", "1", "--times", "1"];
     let shrunk = said(dir.path(), &arguments, 1);
-    assert!(shrunk.contains("the same command goes on"), "{shrunk}");
+    assert!(shrunk.contains("rerun the same command to resume"), "{shrunk}");
     assert!(Path::new(&format!("{run}-shrink/smallest-plan.json")).is_file());
 }

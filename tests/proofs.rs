@@ -29,7 +29,7 @@ fn transactions_are_proved_too_and_their_counterexamples_are_histories() {
     let line = "simulate --workload bank --nemesis none --stores 3 --concurrency 8 --time 5";
     for (more, code, says) in [
         ("--seed 1", 0, "yes: the transactions have an order"),
-        ("--seed 1 --defect read-skips-lock", 1, "yes: the transactions certainly have no order"),
+        ("--seed 1 --defect read-skips-lock", 1, "yes: the transactions provably have no order"),
     ] {
         let (ended, said) = place.run(&format!("{line} {more}"));
         assert_eq!(ended, Some(code), "{said}");

@@ -93,7 +93,7 @@ fn disturbances_are_met_healed_and_repeated_by_the_seed() {
 /// The faults of PD's leader and disks and of stores' files, with words of their effects.
 const OF_PD_AND_FILES: [(&str, &str); 7] = [
     ("pause-pd-leader", " was paused"),
-    ("kill-pd-leader", " was gone"),
+    ("kill-pd-leader", " was down"),
     ("partition-pd-leader", " cut off"),
     ("transfer-pd-leader", " leads PD instead of "),
     ("slow-pd-disk", " times as long"),
@@ -148,7 +148,7 @@ fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
     // This defect leaves nothing to luck here, so perhaps no moment decides.
-    assert!(said.contains("the chance of failing "), "{said}");
+    assert!(said.contains("the failure probability "), "{said}");
     let chances = std::fs::read(Path::new(&run).join("chances.json")).expect("written");
     let chances: serde_json::Value = serde_json::from_slice(&chances).expect("JSON");
     let moments = chances["moments"].as_array().expect("moments");
@@ -156,7 +156,7 @@ fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
     // At its end the run is the run itself.
     assert_eq!(moments.last().map(|it| &it["failed"]), Some(&serde_json::json!(1)), "{chances}");
     let report = std::fs::read_to_string(Path::new(&run).join("report.html")).expect("a report");
-    assert!(report.contains("Chance of failing if the run goes on with another seed"));
+    assert!(report.contains("Chance of failing if the run continues with another seed"));
 }
 
 #[test]

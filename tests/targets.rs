@@ -76,13 +76,13 @@ fn everything_that_the_embedded_cluster_offers_works() {
     assert_eq!(code(&output), 0, "{text}");
     assert!(text.lines().count() > 37, "{text}");
     // TiKV takes no transactions where values may expire, but with the second version of its API.
-    let not_offered = text.lines().filter(|line| line.contains("not offered"));
+    let not_offered = text.lines().filter(|line| line.contains("not supported"));
     let not_offered: Vec<&str> = not_offered.filter_map(|line| line.split("  ").next()).collect();
     assert_eq!(not_offered, ["direct: transactions", "tikv-client: transactions"], "{text}");
     let output = run(runs.path(), &["target-check", "--enable-ttl", "--api-version", "2"]);
     let text = said(&output);
     assert_eq!(code(&output), 0, "{text}");
-    assert!(text.contains("a conflict was refused") && !text.contains("not offered"), "{text}");
+    assert!(text.contains("a conflict was rejected") && !text.contains("not supported"), "{text}");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
         assert_eq!(said(&hurt).contains(phase), is_said, "{phase}: {}", said(&hurt));
     }
     // The cluster's measured pace sets the interval of faults, unless the user set it.
-    assert!(said(&hurt).contains("to move a leader: about "), "{}", said(&hurt));
+    assert!(said(&hurt).contains("to transfer a leader: about "), "{}", said(&hurt));
     // The keys are deleted, so the same prefix is free again.
     let again = test(&["--prefix", "other/", "--nemesis", "none", "--time", "1"]);
     assert!(matches!(code(&again), 0 | 2), "{}", said(&again));

@@ -288,7 +288,7 @@ pub enum Action {
         /// The length of the fault, milliseconds.
         length_ms: u64,
     },
-    /// Leave a store little of the processor's time.
+    /// Limit the CPU time of a store.
     CpuPressure {
         /// The affected store.
         whom: Whom,
@@ -358,7 +358,7 @@ pub struct PlannedFault {
     pub kind: FaultKind,
     /// The steps of the fault.
     pub what: Action,
-    /// True if it may begin while earlier faults are in force.
+    /// True if it may begin while earlier faults are active.
     pub overlaps: bool,
     /// True if the faults after it make sense only if it succeeds.
     pub required: bool,

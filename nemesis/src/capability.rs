@@ -186,7 +186,7 @@ impl FaultSpec {
                 let needs = format!("{stores} stores, {spare} more than replicas");
                 (needs, cluster.stores, "use more --stores or fewer --replicas")
             } else if least.pds > 1 && cluster.pds < least.pds {
-                let instead = "use --pd 3, or pause-pd, kill-pd or partition-pd";
+                let instead = "use --pd-count 3, or pause-pd, kill-pd or partition-pd";
                 ("several PDs".to_owned(), cluster.pds, instead)
             } else if cluster.stores < least.stores {
                 let instead = "use more --stores, or another nemesis";
@@ -212,7 +212,7 @@ impl FaultSpec {
             }
             Topology { replicas: replicas @ 2.., .. } => Some(format!("{replicas} replicas")),
             Topology { stores: stores @ 2.., .. } => Some(format!("{stores} stores")),
-            Topology { pds: pds @ 2.., .. } => Some(format!("{pds} PDs (--pd 3)")),
+            Topology { pds: pds @ 2.., .. } => Some(format!("{pds} PDs (--pd-count 3)")),
             Topology { .. } => None,
         }
     }

@@ -63,7 +63,7 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
         "CRASHED pd1 failed to restart",
         "main.go:288 · logs/pd1.log",
         "after kill-pd",
-        "keys 20, after one more put 21",
+        "keys 20, then 21 after one more put",
     ];
     assert_prints(&output, &rows);
     let verdict = verdict(&place);
@@ -77,7 +77,7 @@ mkdir -p "$data/region-meta"; $serve "$@""#;
     let run = place.latest().canonicalize().expect("a run");
     let (code, output) = place.run(&format!("replay {} --times 1 {programs}", run.display()));
     assert_eq!(code, Some(3), "{output}");
-    assert_prints(&output, &["server crash (pd main.go", "1 of 1 as the run itself"]);
+    assert_prints(&output, &["server crash (pd main.go", "1 of 1 like the original run"]);
 }
 
 #[test]

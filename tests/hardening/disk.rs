@@ -57,7 +57,7 @@ fn a_full_disk_ends_the_run_and_its_cluster() {
     let ended = Tester::start(dir.path(), &mut command).end();
     assert_eq!(ended.code, Some(TROUBLE), "{}", ended.said);
     assert!(ended.said.contains("No space left"), "{}", ended.said);
-    assert!(ended.said.contains("make room"), "{}", ended.said);
+    assert!(ended.said.contains("free "), "{}", ended.said);
     judged(&dir.path().join("left"), UNKNOWN);
 }
 

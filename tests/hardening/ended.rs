@@ -53,7 +53,7 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) {
         "{called}"
     );
     let status = format!("signal: {} ({signal})", signal as i32);
-    let sentence = format!("{called} ended by itself ({status}");
+    let sentence = format!("{called} exited unexpectedly ({status}");
     let is_reason =
         |line: &str| line.strip_prefix("why?     ").is_some_and(|it| it.starts_with(&sentence));
     assert!(ended.said.lines().any(is_reason), "{}", ended.said);
@@ -99,7 +99,7 @@ fn pd_that_somebody_kills_while_stores_are_down_is_the_reason() {
     let ended = tester.end();
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(begun.elapsed() < PATIENCE, "a store was waited for in vain: {}", ended.said);
-    assert!(ended.said.contains("pd1 does not run, and stores need it"), "{}", ended.said);
+    assert!(ended.said.contains("pd1 is not running, and stores need it"), "{}", ended.said);
     assert_eq!(verdict(dir.path())["ended-by-themselves"][0]["process"], "pd1");
 }
 
@@ -124,7 +124,7 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
     assert!(begun.elapsed() < PATIENCE * 2, "the load goes on without need");
     let flat = flat(&ended.said);
     for words in [
-        "why? pd1 ended by itself (signal: 9 (SIGKILL))",
+        "why? pd1 exited unexpectedly (signal: 9 (SIGKILL))",
         "logs/pd1.log ends with: ",
         ", before the keys were loaded",
     ] {
@@ -135,7 +135,7 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
     assert_eq!(verdict["ended-early"]["why"], "not-loaded");
     assert_eq!(verdict["ended-by-themselves"][0]["process"], "pd1");
     let said = judged(&dir.path().join("runs/latest"), UNKNOWN);
-    assert!(said.contains("pd1 ended by itself"), "{said}");
+    assert!(said.contains("pd1 exited unexpectedly"), "{said}");
 }
 
 /// Runs a test in which the process whose command line has this word is stopped by somebody once
@@ -150,12 +150,12 @@ fn paused(word: &str, name: &str) {
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     let verdict = verdict(dir.path());
     assert_eq!(verdict["not-whole"]["stopped"], serde_json::json!([name]), "{}", ended.said);
-    let sentence = format!("; {name} hangs, stopped by a signal that no fault sent");
+    let sentence = format!("; {name} is paused by a signal that the nemesis did not send");
     let reasons = verdict["reasons"].to_string();
     assert!(reasons.contains("after the faults ") && reasons.contains(&sentence), "{reasons}");
     let latest = dir.path().join("runs/latest");
     assert!(flat(&judged(&latest, UNKNOWN)).contains(&sentence));
-    assert!(flat(&ended.said).contains(&format!("look who stopped {name}")), "{}", ended.said);
+    assert!(flat(&ended.said).contains(&format!("find out what paused {name}")), "{}", ended.said);
     let report = std::fs::read_to_string(latest.join("report.html")).expect("a report");
     assert!(report.contains(&sentence), "{name}");
 }

@@ -45,7 +45,7 @@ fn assert_too_few_succeeded(judgement: &Judgement) {
 #[ignore = "long: runs real clusters"]
 fn without_pd_a_run_is_unknown_and_says_that_pd_ended() {
     let (judgement, said) = without("internal-pd", &["pd1"]);
-    assert!(said.contains("why?     pd1 ended by itself"), "{said}");
+    assert!(said.contains("why?     pd1 exited unexpectedly"), "{said}");
     assert!(judgement.vacuous && judgement.key_counts.after.is_none(), "{said}");
 }
 

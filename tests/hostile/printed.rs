@@ -277,9 +277,9 @@ fn wrong_usage_keeps_its_lines_and_shows_control_characters_as_escapes() {
     for (arguments, first) in [
         (
             ["test", "--keys", "1\u{1b}[2J\nVALID"],
-            r"invalid value '1\u{1b}[2J\nVALID' for '--keys <KEYS>'",
+            r"invalid value '1\u{1b}[2J\nVALID' for '--keys <N>'",
         ),
-        (["test", "--nemesis", "pause\nVALID"], r#"there is no nemesis "pause\nVALID""#),
+        (["test", "--nemesis", "pause\nVALID"], r#"unknown nemesis "pause\nVALID""#),
         (["chekc\nVALID", "--keys", "1"], r"unrecognized subcommand 'chekc\nVALID'"),
     ] {
         let output = run(dir.path(), &arguments);

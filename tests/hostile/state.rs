@@ -107,12 +107,12 @@ fn records_that_are_no_plain_files_hold_up_neither_heal_nor_a_run() {
         let line = said.lines().find(|line| line.contains(file.to_str().expect("text")));
         let why = match obstacle {
             Obstacle::Link => "a link",
-            Obstacle::Fifo => "not a plain file",
+            Obstacle::Fifo => "not a regular file",
             _ => "cannot be read as a record: it ",
         };
         assert!(line.is_some_and(|line| line.contains(why)), "{obstacle:?} of {obstacles}: {said}");
     }
-    assert!(!said.contains("no record of this version"), "{said}");
+    assert!(!said.contains("not a record of this version"), "{said}");
     assert!(!whole.exists(), "what can be healed is");
     for file in ["lock", "nemesis.journal"] {
         let link = whole.with_file_name(format!("Link-{file}"));
@@ -201,7 +201,7 @@ fn clusters_of_others_are_neither_waited_for_nor_started() {
         }
         let (code, said) = place.ends(&["cluster", "up", "--kv", "1", "-d", "--tag", &tag]);
         assert_eq!(code, Some(UNKNOWN), "{said}");
-        assert!(said.contains("is not started: "), "{said}");
+        assert!(said.contains("cannot start "), "{said}");
     }
     let (code, said) = place.ends(&["cluster", "clean", "--all"]);
     assert!(matches!(code, Some(UNKNOWN | TROUBLE)), "{said}");

@@ -172,19 +172,19 @@ fn a_failing_run_opens_on_what_went_wrong() {
     let text = browser.evaluate("document.querySelector('main').innerText");
     let text = text.as_str().expect("a text");
     let violation_at = text.find("What went wrong").expect("the counterexample");
-    assert!(violation_at < text.find("What was tried").expect("what was tried"), "{text}");
-    assert!(text.contains("was acknowledged. It asked at"), "{text}");
+    assert!(violation_at < text.find("What was tested").expect("what was tried"), "{text}");
+    assert!(text.contains("was acknowledged. The read began at"), "{text}");
     let bars = browser.evaluate("document.querySelectorAll('.picture g[tabindex]').length");
     assert!(bars.as_u64().is_some_and(|bars| bars >= 2), "{bars}");
     let marked = browser.evaluate("[...document.querySelectorAll('.picture text')].filter(t => t.textContent.startsWith('✗')).length");
     assert!(marked.as_u64().is_some_and(|marked| marked >= 2), "{marked}");
     // The longest order that can be explained is on the bars, and what each leaves behind in their
     // hover texts.
-    assert!(text.contains("As far as it can be explained"), "{text}");
+    assert!(text.contains("Longest linearizable prefix"), "{text}");
     let titles = browser.evaluate("[...document.querySelectorAll('.picture g[tabindex] title')].map(it => it.textContent).join('\\n')");
     let titles = titles.as_str().expect("text");
     assert!(
-        titles.contains("the key holds v") && titles.contains("has no place after"),
+        titles.contains("the key holds v") && titles.contains("cannot follow the"),
         "{titles}"
     );
     let numbers = browser.evaluate("document.querySelectorAll('.picture circle').length");
@@ -244,7 +244,7 @@ fn failures_are_told_by_cause_and_the_whole_key_is_there() {
             "What went wrong: stale reads on 12 keys",
             "read the old value old, 30 ms after",
             "so this read is impossible",
-            "and 11 more keys like it",
+            "and 11 similar keys",
             "Errors",
         ] {
             assert!(text.contains(part), "{width}: {part}: {text}");
@@ -324,7 +324,7 @@ fn keys_that_are_missing_are_named_with_who_wrote_them() {
     browser.open(&format!("file://{}", page.display()), 1280, false);
     let text = browser.evaluate("document.querySelector('main').innerText");
     let text = text.as_str().expect("a text");
-    assert!(text.contains("keys missing or too many"), "{text}");
+    assert!(text.contains("keys missing or unexpected"), "{text}");
     let row = browser.evaluate("[...document.querySelectorAll('td')].find(it => it.textContent === 'missing').parentElement.innerText");
     let row = row.as_str().expect("a row");
     for part in ["a<b>", "client 3: put v1, at 0.002 s", "client 4, at 0.004 s"] {

@@ -129,7 +129,7 @@ fn what_cannot_be_served_is_one_sentence() {
     let folder = runs.path().display().to_string();
     for (arguments, code, part) in [
         (vec![&*folder, "--port", &port], 74, "in use"),
-        (vec![&*folder, "--port", "6000"], 64, "no browser opens port 6000"),
+        (vec![&*folder, "--port", "6000"], 64, "browsers block port 6000"),
         (vec!["/nothing/there"], 66, "--runs-dir"),
     ] {
         let ended =
@@ -212,7 +212,7 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
     let text = browser.evaluate("document.querySelector('.comparison').innerText");
     let text = text.as_str().expect("text");
     assert!(
-        text.contains("Operations: get") && text.contains("Keys that cannot be explained"),
+        text.contains("Operations: get") && text.contains("Invalid keys"),
         "{text}"
     );
     axe::assert_accessible(&mut browser, "two runs");

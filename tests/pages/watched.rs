@@ -39,7 +39,7 @@ fn a_run_is_watched_in_a_browser_and_by_prometheus() {
     browser.open(&live, 1280, false);
     // The page draws, the clients work, and a fault came.
     browser.wait_for("!!window.panels && document.querySelectorAll('#operations tr').length > 0");
-    browser.wait_for("/in force: pause-one/.test(document.getElementById('progress').textContent)");
+    browser.wait_for("/active: pause-one/.test(document.getElementById('progress').textContent)");
     browser.wait_for("document.querySelectorAll('#events li time').length > 0");
     assert_eq!(browser.evaluate("document.querySelectorAll('#stores tr').length"), 3);
     axe::assert_accessible(&mut browser, "the live page");
@@ -72,9 +72,9 @@ fn assert_page_shows_the_end(browser: &mut Browser) {
     // Nothing on the page claims that the cluster still runs.
     let text = browser.evaluate("document.querySelector('main').innerText");
     let text = text.as_str().expect("text");
-    assert!(text.contains("Stores, as they were last seen"), "{text}");
+    assert!(text.contains("Stores, as last seen"), "{text}");
     let header = browser.evaluate("document.querySelector('header').innerText");
-    assert!(!header.as_str().expect("text").contains("PD answers"), "{header}");
+    assert!(!header.as_str().expect("text").contains("PD is reachable"), "{header}");
     axe::assert_accessible(browser, "the live page at the end");
     browser.evaluate("(() => { const link = document.querySelector('#end a'); link.removeAttribute('target'); link.click(); })()");
     browser.wait_for("!!document.querySelector('.verdict .ending') && !!window.panels");
@@ -217,7 +217,7 @@ fn a_screen_gives_the_terminal_back_when_ctrl_c_ends_the_run() {
     assert!(pressed && entered.is_some() && entered < left, "{text}");
     let after = &text[left.expect("left")..];
     assert!(after.contains("\u{1b}[?25h"), "the cursor is shown again: {after:?}");
-    assert!(after.contains("report") && after.contains("interrupted: undoing faults"), "{after:?}");
+    assert!(after.contains("report") && after.contains("interrupted: healing faults"), "{after:?}");
     // These are the words of `stty` for a terminal with echo, lines and Ctrl-Z.
     for setting in [" echo ", " icanon ", "susp = ^Z"] {
         assert!(after.contains(setting), "{setting}: {after:?}");

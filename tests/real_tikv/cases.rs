@@ -55,14 +55,14 @@ cases! {
     regions_raw: "--workload register" [
         Split "" => "was split",
         TransferLeader "" => "moved from",
-        Merge "" => "became part of",
+        Merge "" => "was merged into",
         MergeRollback "" => "rolled back",
-        MergeLagging "" => "became part of",
+        MergeLagging "" => "was merged into",
     ]
     regions_transactional: "--workload append --async-commit --1pc" [
         Split "" => "was split",
-        AbandonTransaction "" => "left between",
-        Merge "" => "became part of",
+        AbandonTransaction "" => "abandoned mid-commit",
+        Merge "" => "was merged into",
         PartitionClient "length_ms=5000" => "held back",
     ]
     partitions: "--workload bank --keys 8 --read-staleness 2" [
@@ -86,9 +86,9 @@ cases! {
     pds: "--workload txn-register --pd 3" [
         TransferPdLeader "" => "pd",
         PausePd "" => "was paused",
-        KillPd "length_ms=500" => "was gone",
+        KillPd "length_ms=500" => "was down",
         PausePdLeader "" => "was paused",
-        KillPdLeader "length_ms=500" => "was gone",
+        KillPdLeader "length_ms=500" => "was down",
         PartitionPdLeader "" => "held back",
     ]
     clocks: "--workload register" [
@@ -97,8 +97,8 @@ cases! {
     ]
     control_groups: "--workload ycsb-a" [
         Freeze "" => "was frozen",
-        CpuPressure "" => "stood still",
-        MemoryPressure "whom=leader" => "requests for memory",
+        CpuPressure "" => "was throttled",
+        MemoryPressure "whom=leader" => "hit the memory limit",
     ]
     disk_delays: "--workload register" [
         SlowDisk "" => "times as long",
@@ -114,7 +114,7 @@ cases! {
     ]
     disk_full: "--workload ycsb-a --value-bytes 20000" [
         DiskFull "almost=true" => "disk usage AlmostFull",
-        DiskFull "whom=leader length_ms=6000" => "found no space",
+        DiskFull "whom=leader length_ms=6000" => "failed with ENOSPC",
     ]
     disk_full_without_fuse: "--workload ycsb-a --disk-faults system" [
         DiskFull "almost=true" => "reported disk usage",

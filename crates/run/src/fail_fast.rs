@@ -181,6 +181,6 @@ mod tests {
             collector.push(event.expect("well-formed")).expect("taken");
         }
         let said = violation(&collector).expect("a value that nobody wrote");
-        assert!(said.contains("T1 saw a = 1, which nobody wrote"), "{said}");
+        assert!(said.contains("T1 saw a = 1, which no transaction wrote"), "{said}");
     }
 }

@@ -287,7 +287,7 @@ mod tests {
             ("stores = [5, 3]", "stores: 5 is greater than 3"),
             ("stores = [0, 3]", "stores: [0, 3] is not within [1, 100]"),
             ("replicas = [4, 4]", "replicas: there is no odd number"),
-            ("faults = [\"quake\"]", "faults: there is no nemesis \"quake\""),
+            ("faults = [\"quake\"]", "faults: unknown nemesis \"quake\""),
             ("workloads = [\"chess\"]", "workloads[0]: unknown variant"),
             ("operations = [\"put\"]", "operations: nothing is read"),
             ("stores = [3, 4", ""),

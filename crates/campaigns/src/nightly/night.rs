@@ -287,7 +287,7 @@ fn under_way(label: &str, (ran, all): (usize, usize)) -> String {
 fn no_cell_ran(budget_ms: u64, needed_ms: u64) -> String {
     format!(
         "no matrix cell will run: the self-test and earlier failures use up the budget of {} s; \
-         pass --budget {}s or more",
+         pass --time-limit {}s or more",
         budget_ms / 1000,
         needed_ms.div_ceil(1000)
     )
@@ -316,7 +316,7 @@ mod tests {
     #[test]
     fn a_budget_that_is_too_small_is_said_with_one_that_is_not() {
         let sentence = no_cell_ran(60_000, 95_001);
-        assert!(sentence.contains("the budget of 60 s") && sentence.contains("--budget 96s"));
+        assert!(sentence.contains("the budget of 60 s") && sentence.contains("--time-limit 96s"));
     }
 
     #[test]

@@ -97,7 +97,7 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() });
     assert_eq!(shown(&judgement), None);
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
-    assert!(shown(&judgement).expect("shown").contains("went back by 10 ms"));
+    assert!(shown(&judgement).expect("shown").contains("went backwards by 10 ms"));
 }
 
 #[test]
