@@ -26,8 +26,9 @@ pub struct Load {
     pub replica_read: ReplicaRead,
     /// True for the transport `BatchCommands`.
     pub batch: bool,
-    /// True for async commit and 1PC.
     pub async_commit: bool,
+    /// True for 1PC wherever async commit is used.
+    pub one_phase: bool,
     /// True for all of `--txn-features`.
     pub features: bool,
     /// The most steps of a transaction; `None` for the default.
@@ -37,6 +38,9 @@ pub struct Load {
     /// Failpoints that widen the races of this workload, if the build has failpoints.
     pub delays: &'static [&'static str],
 }
+
+/// Separates committing an entry from applying it, and lets apply batches grow.
+const SLOW_APPLY: &str = "on_handle_apply=20%sleep(60)";
 
 /// Every raw operation on a few keys.
 pub const RAW_CONTENDED: Load = Load {
@@ -52,6 +56,7 @@ pub const RAW_CONTENDED: Load = Load {
     replica_read: ReplicaRead::Leader,
     batch: true,
     async_commit: false,
+    one_phase: true,
     features: false,
     length_max: None,
     read_staleness_ms: 0,
@@ -98,7 +103,32 @@ pub const RAW_DURABLE: Load = Load {
 /// PD merges only regions whose replicas have caught up.
 pub const RAW_SLOW: Load = Load { keys: 100, regions: 4, rate: Some(40), ..RAW_DURABLE };
 
-pub const RAW_FOLLOWERS: Load = Load { replica_read: ReplicaRead::Any, ..RAW_CONTENDED };
+/// Deletes that a lagging replica misses are seldom overwritten either.
+pub const RAW_SPARSE: Load = Load {
+    workload: WorkloadName::Register,
+    operations: &[(Get, 3), (Put, 4), (Delete, 2)],
+    ..RAW_DURABLE
+};
+
+/// Clients wait long enough for a deposed leader to respond.
+pub const RAW_PATIENT: Load = Load { op_timeout_ms: 8_000, keys: 40, regions: 1, ..RAW_DURABLE };
+
+pub const RAW_SLOW_APPLY: Load = Load { delays: &[SLOW_APPLY], ..RAW_CONTENDED };
+
+/// Writes queue up behind splits and merges that are not yet applied.
+pub const RAW_QUEUED_WRITES: Load = Load {
+    regions: 4,
+    delays: &["apply_before_prepare_merge=sleep(200)", "apply_before_split=sleep(200)", SLOW_APPLY],
+    ..RAW_DURABLE
+};
+
+/// Raw reads from both followers and leaders are not linearizable, because a follower can apply a
+/// write before its leader does (pingcap/tidb#43583).
+pub const RAW_FOLLOWERS: Load = Load {
+    replica_read: ReplicaRead::Follower,
+    delays: &["raft_before_save=20%sleep(40)"],
+    ..RAW_CONTENDED
+};
 
 /// Writes are rare enough for values to expire.
 pub const RAW_TTL: Load = Load {
@@ -112,6 +142,14 @@ pub const RAW_DELETES: Load = Load {
     operations: &[(Get, 8), (Scan, 2), (Put, 6), (BatchPut, 2), (BatchDelete, 1), (DeleteRange, 1)],
     keys: 24,
     ..RAW_CONTENDED
+};
+
+/// Each replica batches range deletes with other writes in its own way.
+pub const RAW_RANGE_DELETES: Load = Load {
+    operations: &[(Get, 6), (Scan, 2), (Put, 6), (DeleteRange, 2)],
+    replica_read: ReplicaRead::Follower,
+    delays: &[SLOW_APPLY],
+    ..RAW_DELETES
 };
 
 /// Every step of a transaction, with clients that stall and requests that arrive late or twice.
@@ -149,6 +187,13 @@ pub const LISTS: Load = Load {
     ..TWO_PHASE
 };
 
+/// Without 1PC every writer leaves locks, which others must resolve when it stalls.
+pub const ASYNC_RECOVERY: Load =
+    Load { one_phase: false, features: true, keys: 16, regions: 4, busy_clients: 14, ..LISTS };
+
+/// Prewrites with old timestamps reach a new leader that has served no reads.
+pub const ASYNC_NEW_LEADERS: Load = Load { features: true, regions: 1, ..LISTS };
+
 /// TiKV merges point reads into batches only while its read pool has a queue.
 pub const QUEUED_READS: Load = Load {
     workload: WorkloadName::TxnRegister,
@@ -166,8 +211,14 @@ pub const QUEUED_READS: Load = Load {
 /// Many rows, most of which stay untouched for a while.
 pub const ROWS: Load = Load { keys: 100, regions: 2, features: false, ..TWO_PHASE };
 
-pub const STALE_READS: Load =
-    Load { workload: WorkloadName::Bank, read_staleness_ms: 1_000, regions: 2, ..LISTS };
+/// Some replicas apply later than the reads are stale.
+pub const STALE_READS: Load = Load {
+    workload: WorkloadName::Bank,
+    read_staleness_ms: 1_000,
+    regions: 2,
+    delays: &["on_handle_apply=1%sleep(1500)"],
+    ..LISTS
+};
 
 pub const COLLECTED: Load = Load { gc: true, regions: 4, keys: 150, ..ROWS };
 

@@ -99,7 +99,10 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
     }
     // A run with GC removes nothing unless it lasts long enough.
     let seconds = if like.load.gc { like.seconds } else { RANDOM_SECONDS };
-    Probe { name: "random", seconds, load: like.load, faults: faults.into(), points: &[], isolates }
+    // After a fault a supposed follower may be the leader, whose delayed reads would fall behind.
+    let is_on_followers = like.load.replica_read == ReplicaRead::Follower;
+    let load = if is_on_followers { Load { delays: &[], ..like.load } } else { like.load };
+    Probe { name: "random", seconds, load, faults: faults.into(), points: &[], isolates }
 }
 
 impl Step {
@@ -241,7 +244,7 @@ fn workload(load: &Load, space: &Space) -> WorkloadConfig {
     let async_commit = load.async_commit && space.allows_async_commit_with(load.replica_read);
     let mut transactions = TransactionConfig {
         async_commit,
-        one_pc: async_commit,
+        one_pc: async_commit && load.one_phase,
         read_staleness_ms: load.read_staleness_ms,
         gc: load.gc,
         ..TransactionConfig::default()

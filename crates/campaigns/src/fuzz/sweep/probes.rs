@@ -109,10 +109,12 @@ pub const FIRST_PASS: &[Round] = &[
         setup: ONE_STORE,
         probes: &[
             probe("raw-contention", 3, loads::RAW_CONTENDED, ""),
+            probe("slow-apply", 4, loads::RAW_SLOW_APPLY, ""),
             probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
             probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
             probe("async-commit", 12, loads::ASYNC_RACES, ""),
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
+            probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
@@ -123,7 +125,7 @@ pub const FIRST_PASS: &[Round] = &[
         probes: &[
             probe("raw-leases", 15, loads::RAW_OLD_ROUTES, "partition-leader,pause-leader"),
             at_points("slow-transfers", 12, loads::RAW_OLD_ROUTES, &["begin_raft_poller=300"]),
-            probe("raw-snapshots", 11, loads::RAW_DURABLE, "pause-one"),
+            probe("raw-snapshots", 11, loads::RAW_SPARSE, "pause-one"),
             at_points(
                 "slow-merges",
                 15,
@@ -138,8 +140,17 @@ pub const FIRST_PASS: &[Round] = &[
             probe("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
             probe("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
             probe("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
+            probe("txn-new-leaders", 15, loads::ASYNC_NEW_LEADERS, "transfer-leader"),
         ],
     },
+    Round {
+        setup: LONG_LOG,
+        probes: &[
+            probe("late-responses", 12, loads::RAW_PATIENT, "partition-leader"),
+            probe("queued-writes", 15, loads::RAW_QUEUED_WRITES, "merge,split"),
+        ],
+    },
+    Round { setup: LONG_LOG, probes: &[probe("range-deletes", 6, loads::RAW_RANGE_DELETES, "")] },
     Round {
         setup: BOTH_KINDS_OF_GC,
         probes: &[probe("gc", 50, loads::COLLECTED, "compact,transfer-leader")],

@@ -30,6 +30,8 @@ pub(super) enum Sender {
     Reader,
     /// The transaction with this start timestamp, on its way to the commit.
     Writer(u64),
+    /// The transaction with this start timestamp, as it commits.
+    Committer(u64),
     /// Anyone who checks, extends or removes locks.
     Resolver,
 }
@@ -98,7 +100,7 @@ calls! {
     kv_scan_lock: ScanLockRequest -> ScanLockResponse, Reader;
     kv_pessimistic_lock: PessimisticLockRequest -> PessimisticLockResponse, Writer(start_version);
     kv_prewrite: PrewriteRequest -> PrewriteResponse, Writer(start_version);
-    kv_commit: CommitRequest -> CommitResponse, Writer(start_version);
+    kv_commit: CommitRequest -> CommitResponse, Committer(start_version);
     kv_txn_heart_beat: TxnHeartBeatRequest -> TxnHeartBeatResponse, Resolver;
     kv_batch_rollback: BatchRollbackRequest -> BatchRollbackResponse, Resolver;
     kv_pessimistic_rollback: PessimisticRollbackRequest -> PessimisticRollbackResponse, Resolver;
@@ -199,10 +201,13 @@ impl DirectTransactions {
         let late = match request.sender() {
             Sender::Reader => None,
             Sender::Resolver => self.features.late(None),
-            Sender::Writer(start_ts) => {
-                if let Some(stall) = self.features.stall(start_ts) {
+            sender @ (Sender::Writer(start_ts) | Sender::Committer(start_ts)) => {
+                let is_commit = matches!(sender, Sender::Committer(_));
+                if let Some(stall) = self.features.stall(start_ts, is_commit) {
                     sleep(stall).await;
                     self.features.count(TransactionEffect::Stall);
+                } else if let Some(stall) = self.features.short_stall() {
+                    sleep(stall).await;
                 }
                 self.features.late(Some(start_ts))
             }

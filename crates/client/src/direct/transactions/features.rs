@@ -111,9 +111,16 @@ impl Features {
     }
 
     /// Draws the time for which a transaction stalls before a write request.
-    pub(super) fn stall(&self, start_ts: u64) -> Option<Duration> {
-        let stalls = self.pace(start_ts) == Pace::Stalling && self.chance(35);
+    pub(super) fn stall(&self, start_ts: u64, is_commit: bool) -> Option<Duration> {
+        let percent = if is_commit { 60 } else { 25 };
+        let stalls = self.pace(start_ts) == Pace::Stalling && self.chance(percent);
         stalls.then(|| SHORT_TTL + self.millis(100..=500))
+    }
+
+    /// Draws a pause before a write request that is too short for its locks to expire. Readers then
+    /// overtake a timestamp that the request already carries.
+    pub(super) fn short_stall(&self) -> Option<Duration> {
+        (self.enabled.stalls && self.chance(15)).then(|| self.millis(10..=120))
     }
 
     /// Draws whether a write request is late. Those of stalling transactions often are, because
