@@ -78,7 +78,12 @@ fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
         let (code, said) = place.run(&format!("test {target} {faults} {small}"));
         assert_eq!(code, Some(0), "{said}");
         let effects = place.confirmed("disk-full").remove(0);
-        assert!(effects.contains("usage AlmostFull") && !effects.contains("no space") && !effects.contains("ENOSPC"), "{said}");
+        assert!(
+            effects.contains("usage AlmostFull")
+                && !effects.contains("no space")
+                && !effects.contains("ENOSPC"),
+            "{said}"
+        );
         assert!(said.contains(" is almost full"), "{said}");
     }
 }
@@ -104,7 +109,8 @@ fn with_disks_in_memory() -> Place {
 #[test]
 #[ignore = "needs root and cgroups"]
 fn without_fuse_a_disk_can_be_full_or_slow() {
-    for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " were throttled to ")] {
+    for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " were throttled to ")]
+    {
         let place = with_disks_in_memory();
         let arguments = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
         let (code, said) = place.run(&arguments);

@@ -290,11 +290,7 @@ fn a_log_without_an_event_is_refused_whether_or_not_its_format_is_named() {
     let dir = tempfile::tempdir().expect("a directory");
     for (name, text, message) in [
         ("prose.log", "starting\n1 :read nil\n", "no line is an event"),
-        (
-            "map.edn",
-            "{:process 0 :type :invoke :f :read :value nil}\n",
-            "no line is an event",
-        ),
+        ("map.edn", "{:process 0 :type :invoke :f :read :value nil}\n", "no line is an event"),
         ("blank.log", "\n \n", "only whitespace"),
         ("nothing.log", "", "the file is empty"),
     ] {

@@ -60,7 +60,7 @@ pub struct TestArgs {
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
     #[arg(value_name = "NAME")]
     pub workload: WorkloadName,
-    /// Number of keys [default: 10000; workload counter: 4, others: 10]
+    /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,
     /// Operation weights of the register workload [default:

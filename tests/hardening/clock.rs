@@ -47,7 +47,11 @@ fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
         let ended = run(line);
         assert_eq!(ended.code, Some(TROUBLE), "{line}: {}", ended.said);
         let last = ended.said.lines().last().unwrap_or_default();
-        assert!(last.contains("is set to a time before 1970: correct it"), "{line}: {}", ended.said);
+        assert!(
+            last.contains("is set to a time before 1970: correct it"),
+            "{line}: {}",
+            ended.said
+        );
     }
     // Commands that start no store and serve nothing work with this clock.
     let ended = run("simulate --nemesis none --time 2 --keys 5 --stores 3 --seed 3");

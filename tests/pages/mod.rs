@@ -183,10 +183,7 @@ fn a_failing_run_opens_on_what_went_wrong() {
     assert!(text.contains("Longest linearizable prefix"), "{text}");
     let titles = browser.evaluate("[...document.querySelectorAll('.picture g[tabindex] title')].map(it => it.textContent).join('\\n')");
     let titles = titles.as_str().expect("text");
-    assert!(
-        titles.contains("the key holds v") && titles.contains("cannot follow the"),
-        "{titles}"
-    );
+    assert!(titles.contains("the key holds v") && titles.contains("cannot follow the"), "{titles}");
     let numbers = browser.evaluate("document.querySelectorAll('.picture circle').length");
     assert!(numbers.as_u64().is_some_and(|numbers| numbers >= 1), "{numbers}");
     // The violation is a line on every panel.

@@ -367,17 +367,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         Order::OutOfMemory => Some(Undecided::Bytes(options.budget.bytes)),
         _ => None,
     };
-    if let Some(limit) = found.limit {
-        found.undecided = Some(out_of_budget(limit));
-    } else if let Some(unjudged) = unjudged(&found.versions) {
-        found.undecided = Some(unjudged);
-    } else if found.versions.unsure > 0 {
-        found.undecided = Some(format!(
-            "some reads ({}) have more than one possible writer (a value written twice, or a \
-             delete), or a key was locked without a read, and the timestamps do not resolve this",
-            found.versions.unsure
-        ));
-    }
+    found.undecided = undecided(&found.versions, found.limit);
     (found.anomalies, found.against_timestamps) = match (by_any, by_timestamps) {
         (Some(by_any), by_timestamps) => (by_any, by_timestamps.unwrap_or_default()),
         (None, by_timestamps) => (by_timestamps.unwrap_or_default(), Vec::new()),
@@ -418,6 +408,19 @@ fn search(
         return found;
     }
     find(demands)
+}
+
+/// Returns the reason why the search leaves a history undecided, if it does.
+fn undecided(versions: &Versions, limit: Option<Undecided>) -> Option<String> {
+    limit.map(out_of_budget).or_else(|| unjudged(versions)).or_else(|| {
+        (versions.unsure > 0).then(|| {
+            format!(
+                "some reads ({}) have more than one possible writer (a value written twice, or a \
+                 delete), or a key was locked without a read, and the timestamps do not resolve this",
+                versions.unsure
+            )
+        })
+    })
 }
 
 /// What is known of a history whose search exhausted a part of its budget.

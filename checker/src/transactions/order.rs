@@ -370,7 +370,7 @@ impl<'a> Search<'a> {
         }
         let graph = self.graph(&next);
         let Err(left) = graph.sorted() else { return Order::None(txns, None) };
-        let guesses = |circle: &Circle<Why>| -> BTreeSet<[Version; 2]> {
+        let choices = |circle: &Circle<Why>| -> BTreeSet<[Version; 2]> {
             let pairs = circle.iter().filter_map(|edge| match edge.why {
                 Why::Missed(read) => guessed.get(&versions.seen[read as usize]),
                 Why::Replaced(version) => guessed.get(&version),
@@ -379,16 +379,16 @@ impl<'a> Search<'a> {
             pairs.copied().collect()
         };
         let circles = self.circles(&graph, &left, &hint).into_iter();
-        let (certain, others): (Vec<_>, Vec<_>) = circles.partition(|it| guesses(it).is_empty());
+        let (certain, others): (Vec<_>, Vec<_>) = circles.partition(|it| choices(it).is_empty());
         if !certain.is_empty() {
             return Order::Forbidden(certain);
         }
-        let circle = others.into_iter().min_by_key(|circle| guesses(circle).len());
+        let circle = others.into_iter().min_by_key(|circle| choices(circle).len());
         txns.extend(circle.iter().flat_map(|it| involved(self.recorded, versions, it)));
         let is_all = |circle: &Circle<Why>| {
             let mut blind = refuted.iter().filter(|head| versions.writer(**head).is_some());
-            let guesses = guesses(circle);
-            blind.all(|head| guesses.iter().any(|pair| pair.contains(head)))
+            let pairs = choices(circle);
+            blind.all(|head| pairs.iter().any(|pair| pair.contains(head)))
         };
         Order::None(txns, circle.filter(is_all))
     }

@@ -291,12 +291,12 @@ impl Recorded {
                 let start = u32::try_from(self.lists.len()).expect("fewer than 2^32 elements");
                 self.last_lists.resize(self.key_count as usize, 0..0);
                 // Most of a list was in the last one, which saves looking its elements up.
-                let last = self.last_lists[key as usize].clone();
-                let known = self.lists[last.clone()].iter().zip(list);
+                let previous = self.last_lists[key as usize].clone();
+                let known = self.lists[previous.clone()].iter().zip(list);
                 let known =
                     known.take_while(|(id, value)| self.value_bytes(**id).iter().eq(*value));
                 let known = known.count();
-                self.lists.extend_from_within(last.start..last.start + known);
+                self.lists.extend_from_within(previous.start..previous.start + known);
                 for value in &list[known..] {
                     let value = self.intern(key, value);
                     self.lists.push(value);

@@ -98,16 +98,13 @@ pub(crate) fn conclude(
         validity = validity.merge(Validity::Invalid);
         reasons.push(broken);
     }
-    if !ended.is_empty() {
+    if !ended.is_empty() || !vacuous.is_empty() {
         validity = validity.merge(Validity::Unknown);
     }
     reasons.extend(ended.iter().filter(|it| it.finding().is_none()).map(EndedByItself::reason));
     if let Some(not_whole) = &not_whole {
         validity = validity.merge(Validity::Unknown);
         reasons.push(not_whole.reason());
-    }
-    if !vacuous.is_empty() {
-        validity = validity.merge(Validity::Unknown);
     }
     let is_vacuous = !vacuous.is_empty();
     reasons.extend(vacuous);

@@ -195,7 +195,7 @@ impl Calls {
             }
             (operation, Answer::Done) => self.write(at, operation),
             (operation, _) => {
-                self.refuse(at.0, &format!("proofs do not support a {}", operation.name()))
+                self.refuse(at.0, &format!("proofs do not support a {}", operation.name()));
             }
         }
     }

@@ -135,7 +135,7 @@ impl Conflict {
         self.choices.extend(&other.choices);
         for (own, others) in [(&mut self.nodes, &other.nodes), (&mut self.chains, &other.chains)] {
             own.extend(others);
-            own.sort();
+            own.sort_unstable();
             own.dedup();
         }
     }

@@ -321,7 +321,7 @@ impl InForce {
                 let how = match simulation.pd_state(member(*place)) {
                     SimulatedProcessState::Running => return None,
                     SimulatedProcessState::Paused => "paused",
-                    SimulatedProcessState::Dead => "gone",
+                    SimulatedProcessState::Dead => "down",
                 };
                 return Some(format!("{place} was {how}{}", leads(simulation)));
             }
