@@ -43,13 +43,14 @@ pub(super) fn order(
     drop((graph, sorted));
     let estimate = |version| versions.writer(version).map_or(0, |txn| estimates[txn as usize]);
     let mut firsts: Vec<_> =
-        heads(versions).map(|it| (versions.key(it), estimate(it), it)).collect();
+        heads(versions).map(|it| (versions.key(it), Some(estimate(it)), it)).collect();
     let mut is_open = vec![false; recorded.key_count as usize];
     for (key, ..) in &firsts {
         is_open[*key as usize] = true;
     }
     let open = (0..recorded.key_count).filter(|key| is_open[*key as usize]);
-    firsts.extend(open.map(|key| (key, 0, versions.first(key))));
+    // The initial state must sort first, even before a write that is estimated at time 0.
+    firsts.extend(open.map(|key| (key, None, versions.first(key))));
     firsts.sort_unstable();
     let firsts: Vec<Version> = firsts.into_iter().map(|(.., first)| first).collect();
     let lasts: Vec<Version> = firsts.iter().map(|first| versions.last(*first)).collect();
