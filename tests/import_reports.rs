@@ -62,6 +62,16 @@ fn write_skew_and_unchecked_reads_are_noted() {
     let text = operation("write", "1", "1") + &operation("read", "nil", "nil");
     assert_reports(check_parts(&[], &[(&text, 1)]), 0, "VALID 1 operation on 1 key");
     assert_reports(check_parts(&[], &[(&text, 1)]), 0, "not checked: 1 read of nil");
+    let only_nil = operation("read", "nil", "nil");
+    assert_reports(check_parts(&[], &[(&only_nil, 2)]), 2, "reads of nil assert nothing");
+}
+
+#[test]
+fn a_register_of_a_transaction_can_hold_a_vector() {
+    let write = operation("txn", "[[:w :x [1 2]]]", "[[:w :x [1 2]]]");
+    let read = |seen: &str| write.clone() + &operation("txn", "[[:r :x nil]]", seen);
+    assert_reports(check_parts(&[], &[(&read("[[:r :x [1 2]]]"), 1)]), 0, "VALID");
+    assert_reports(check_parts(&[], &[(&read("[[:r :x [2 1]]]"), 1)]), 1, "INVALID");
 }
 
 #[test]
@@ -113,7 +123,7 @@ fn an_error_quotes_little_and_names_both_keys() {
         ) + "\n"
     };
     let text = [header, &get(0, "invoke", "a"), &get(1, "ok", "b")].concat();
-    let both = r#"returns from get of "b", but its open operation is get of "a""#;
+    let both = r#"completes get of "b", but its open operation is get of "a""#;
     assert_reports(check_parts(&[], &[(&text, 1)]), MALFORMED, both);
 }
 

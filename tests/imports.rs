@@ -199,6 +199,8 @@ fn the_initial_value_is_spelled_as_the_file_spells_values() {
         ("text.edn", read("\"a\""), "a", 0),
         ("text.edn", read("\"a\""), "b", 1),
         ("number.edn", read("1.5"), "1.50", 0),
+        ("text.edn", read("\"0\""), "0", 1),
+        ("text.edn", read("\"0\""), "\"0\"", 0),
         ("pair.edn", read("[1 2]"), "[1, 2]", 0),
     ] {
         std::fs::write(dir.path().join(name), text).expect("written");
@@ -276,7 +278,7 @@ fn clients_have_the_numbers_of_their_file_and_a_read_of_nil_is_ok() {
         assert_eq!(output.status.code(), Some(1), "{said}");
         let is_other = |c: char| !c.is_ascii_digit() && c != '-';
         let named = said.split("client ").skip(1).filter_map(|it| it.split(is_other).next());
-        let named: BTreeSet<&str> = named.collect();
+        let named: BTreeSet<&str> = named.filter(|it| !it.is_empty()).collect();
         assert_eq!(named, known.iter().copied().collect(), "{said}");
         if name == "h.edn" {
             let said = said.replace('\u{a0}', " ");

@@ -303,7 +303,10 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         Some(transactions) => transactions.unread > 0,
         None => judgement.key_counts.before.is_none() || judgement.key_counts.after.is_none(),
     };
-    Some(if ok == 0 || uncounted && judgement.ended_early.is_none() {
+    Some(if judgement.unchecked_reads == Some(ok) {
+        "reads of nil assert nothing: record absence as another value, and pass that as --initial"
+            .to_owned()
+    } else if ok == 0 || uncounted && judgement.ended_early.is_none() {
         format!("see {logs} for why the cluster was unavailable")
     } else if !judgement.planned.is_empty() && confirmed().next().is_none() {
         "run it longer (--time): no fault was confirmed".to_owned()

@@ -28,6 +28,8 @@ pub(super) struct Transactions {
     keys: Spelling,
     pub(super) values: Spelling,
     has_lists: Option<bool>,
+    /// True once a register was given a vector, so that a read of one is not a read of a list.
+    writes_vectors: bool,
     spare_bytes: Vec<Vec<u8>>,
     spare_lists: Vec<Vec<Vec<u8>>>,
 }
@@ -92,7 +94,7 @@ impl Transactions {
             }
         }
         let other_steps = || {
-            let reason = "a transaction completes with other steps than it was invoked with";
+            let reason = "a transaction completes with different steps than it was invoked with";
             MalformedReason::Shape(format!("{reason}: {value}"))
         };
         let (outer, steps) = unwrapped(value);
@@ -123,7 +125,10 @@ impl Transactions {
         text: Edn<'a>,
     ) -> Result<(Step, MicroOp<'a>), MalformedReason> {
         let op = MicroOp::of(text).ok_or_else(|| not_a_step(text))?;
+        self.writes_vectors |= op.function == Function::Write
+            && op.value.is_some_and(|it| it.kind() == Kind::Sequence);
         let is_list = match op.function {
+            Function::Read if self.writes_vectors => None,
             Function::Read => op.value.filter(|it| it.kind() == Kind::Sequence).map(|_| true),
             function => Some(function == Function::Append),
         };
@@ -151,7 +156,7 @@ impl Transactions {
 
     /// The result of a read; `None` for a list that contains nil.
     fn seen(&mut self, result: Edn<'_>) -> Option<Seen> {
-        let Some(elements) = result.elements() else {
+        let Some(elements) = result.elements().filter(|_| !self.writes_vectors) else {
             return Some(Seen::Value(self.value(result)));
         };
         let mut list = self.spare_lists.pop().unwrap_or_default();

@@ -74,7 +74,7 @@ impl<'a> Importer<'a> {
     }
 
     /// The bytes of the value that every key has at first; `None` for nil. A shell removes quotes,
-    /// so a symbol means a string, and a number also matches a file whose numbers are strings.
+    /// so a symbol means a string.
     pub(crate) fn initial(&mut self, text: &str) -> Option<Value> {
         let (mut parser, mut tape) = (Parser::new(text.as_bytes(), Dialect::Edn), Tape::default());
         let id = match (parser.value(&mut tape), parser.peek()) {
@@ -82,9 +82,6 @@ impl<'a> Importer<'a> {
             _ => tape.atom(Kind::Text, text.as_bytes()),
         };
         let (value, mut bytes) = (tape.get(id), Vec::new());
-        if value.kind() == Kind::Number {
-            return Some(value.atom().to_vec());
-        }
         self.converter.registers.is_confirmed |= value.is_collection();
         let spelling = match self.converter.survey.operations {
             Operations::Transactions(_) => &mut self.converter.transactions.values,
