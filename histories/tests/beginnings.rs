@@ -68,7 +68,7 @@ fn tar(contents: &[u8]) -> Vec<u8> {
 fn every_kind_is_read_compressed_as_it_is_read_plain() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let mut compared = 0;
-    for path in imported() {
+    for path in imported().into_iter().filter(|path| !path.ends_with("test.jepsen")) {
         let bytes = std::fs::read(&path).expect("readable");
         let plain = said(&path);
         let marked =

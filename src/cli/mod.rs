@@ -205,7 +205,7 @@ pub enum Command {
     Man(ManArgs),
     /// Show which faults, operations and outcomes were and were not tested
     Coverage(CoverageArgs),
-    /// Run the self-test, earlier failures and a matrix of runs, within a time limit
+    /// Run the self-test, earlier failures and a broad set of tests, within a time limit
     Nightly(NightlyArgs),
     /// Check a running cluster continuously, with few operations and no faults
     #[command(alias = "watch")]

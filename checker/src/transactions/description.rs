@@ -406,7 +406,7 @@ impl Names<'_> {
             AnomalyKind::LostUpdate => {
                 format!("{}, and {name} and {other} both overwrote that version of {key}", read())
             }
-            _ => "no order of the unread writes is consistent with all reads".to_owned(),
+            _ => "no order of the blind writes is consistent with all reads".to_owned(),
         }
     }
 }

@@ -492,7 +492,7 @@ mod tests {
                 "start",
                 &two,
                 &json!({ "fault": 0, "error": "no" }),
-                "16.2 s  started store-1 and store-2 again: failed: no",
+                "16.2 s  restarted store-1 and store-2: failed: no",
             ),
         ] {
             assert_eq!(line(f, invoked.clone(), seen.clone()).as_deref(), Some(said));
@@ -510,7 +510,7 @@ mod tests {
         let disk = json!({ "fault": 3, "times": 40, "stores": [{ "id": 2 }] });
         assert_eq!(
             line_of("start-slow-disk", disk, json!({ "fault": 3 })).as_deref(),
-            Some("0.0 s  slowed the disk of store-2 down 40 times")
+            Some("0.0 s  slowed the disk of store-2 by a factor of 40")
         );
         let seen = json!({ "fault": 3, "touched": "6 operations took 40 times as long: fsync" });
         assert_eq!(

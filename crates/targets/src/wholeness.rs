@@ -118,7 +118,7 @@ mod tests {
             Some("region 11 does not begin where another one ends")
         );
         let cut = vec![region(10, b"", Some(b"m")), region(11, b"m", Some(b"z"))];
-        assert_eq!(say(&stores, &cut).as_deref(), Some("the last region has an end"));
+        assert_eq!(say(&stores, &cut).as_deref(), Some("the last region has an end key"));
 
         let broken = |change: &dyn Fn(&mut PdRegion)| {
             let mut regions = whole.clone();

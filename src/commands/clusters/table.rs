@@ -170,7 +170,7 @@ mod tests {
 cluster walk: up (supervisor: PID 5)
 PD: 127.0.0.1:2379
 
-NAME     ADDRESS          STATUS  PID  PROCESS             LEADERS  REGIONS  PD SAYS
+NAME     ADDRESS          STATUS  PID  PROCESS             LEADERS  REGIONS  PD STATE
 store-1  127.0.0.1:20161   20181    7  running                   2       11  Up
 store-4  127.0.0.1:20164   20184    -  killed                    2       11  Up
 store-5  127.0.0.1:20165   20185    -  ended (signal: 11)        2       11  Up

@@ -112,7 +112,7 @@ mod tests {
         let (outcome, reasons) =
             self_test_outcome(&ended(Some(1)), ExitCodes::EXAMPLE, &escaped, "");
         assert_eq!(outcome, RunOutcome::Unknown);
-        assert_eq!(reasons, ["stale-read: ESCAPED after 0 s (0 tries)"]);
+        assert_eq!(reasons, ["stale-read: ESCAPED after 0 s (0 attempts)"]);
         let accused = [row(TaskOutcome::Escaped), row(TaskOutcome::Accused)];
         assert_eq!(
             self_test_outcome(&ended(Some(1)), ExitCodes::EXAMPLE, &accused, "").0,

@@ -123,7 +123,7 @@ mod tests {
             changes(&before, &after),
             [
                 "store-4 was paused",
-                "PD: store-4 was Up, is Disconnected",
+                "PD: store-4 went from Up to Disconnected",
                 "leader of region 15 moved from store-4 to store-1"
             ]
         );

@@ -136,7 +136,7 @@ impl Summary {
         let unseen = FaultKind::ALL.into_iter().map(FaultKind::name).filter(|name| {
             can_suffer(&space.target, name).is_ok() && !self.faults.contains_key(*name)
         });
-        add("faults never confirmed", unseen.collect());
+        add("faults not tried or not confirmed", unseen.collect());
         rows.extend(std::iter::once("untested").chain(std::iter::repeat("")).zip(untested));
 
         for Finding { anomalies, known, runs, after, report } in &self.findings {
