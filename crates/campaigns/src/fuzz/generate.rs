@@ -313,7 +313,6 @@ fn configurations(
         // The last, so that other plans do not depend on them.
         (transactions(), api_versions(space), replica_reads(space)),
     );
-    let space = space.clone();
     parts.prop_map(move |(mut cluster, mut workload, mut nemesis, time_ms, options)| {
         let (transactions, api, replica_read) = options;
         cluster.api_version = api;
@@ -325,11 +324,7 @@ fn configurations(
         if workload.name.is_transactional() {
             workload.transactions = transactions;
             // Stale reads choose their replica themselves.
-            let TransactionConfig { async_commit, one_pc, read_staleness_ms, .. } =
-                workload.transactions;
-            let is_unsafe =
-                (async_commit || one_pc) && !space.allows_async_commit_with(replica_read);
-            if read_staleness_ms > 0 || is_unsafe {
+            if workload.transactions.read_staleness_ms > 0 {
                 workload.replica_read = ReplicaRead::Leader;
             }
             // The crate has no stale reads.

@@ -66,13 +66,6 @@ impl Space {
         self
     }
 
-    /// Returns false if these reads could miss an async or one-phase commit on a correct cluster:
-    /// the embedded cluster's followers do not tell the leader of their reads' timestamps.
-    pub(super) fn allows_async_commit_with(&self, reads: ReplicaRead) -> bool {
-        let is_embedded = matches!(self.target, TargetConfig::Embedded | TargetConfig::Simulated);
-        !is_embedded || reads == ReplicaRead::Leader
-    }
-
     /// Returns the read mode that one of these defects needs.
     pub fn read_needed_by(defects: &[DefectSpec]) -> Option<ReadMode> {
         defects.iter().any(|spec| spec.defect == Defect::LongLease).then_some(ReadMode::Lease)

@@ -57,7 +57,7 @@ struct Confirmed {
 /// The number of Raft ticks after which a follower repeats a question to the leader.
 const ASK_AGAIN_TICKS: u64 = 4;
 
-/// The length of a round's name without the timestamp of transactional reads.
+/// The length of a round's name without the timestamps of transactional reads.
 const PLAIN_NAME_BYTES: usize = 24;
 
 /// The reads of one region.
@@ -170,8 +170,11 @@ impl Peer {
         let parts = [self.peer_id(), shared.config.seed, self.reads.rounds];
         let mut name: Vec<u8> = parts.into_iter().flat_map(u64::to_be_bytes).collect();
         // The leader must know until when transactions have read its keys.
-        let read_ts = reads.iter().filter_map(|read| read.request.read_ts());
-        if let Some(ts) = read_ts.chain((safe_ts > 0).then_some(safe_ts)).max() {
+        let read_ts = || reads.iter().filter_map(|read| read.request.read_ts());
+        // The maximum timestamp does not raise `max_ts`, so it cannot stand for the others.
+        let ordinary = read_ts().filter(|ts| *ts != u64::MAX);
+        let latest = ordinary.chain((safe_ts > 0).then_some(safe_ts)).max();
+        for ts in latest.into_iter().chain(read_ts().find(|ts| *ts == u64::MAX)) {
             name.extend(ts.to_be_bytes());
         }
         let (term, led) = (self.term(), self.is_leader());
@@ -181,17 +184,15 @@ impl Peer {
         self.raw.read_index(name);
     }
 
-    /// Notes the timestamp in a follower's question. Returns true if the follower has to ask again:
+    /// Notes the timestamps in a follower's question. Returns true if the follower has to ask again:
     /// a commit may be on its way to a timestamp that it reads.
     pub(super) fn reads_too_early(&self, message: &Message, shared: &mut Shared) -> bool {
         if message.get_msg_type() != MessageType::MsgReadIndex {
             return false;
         }
-        let ts = message
-            .entries
-            .first()
-            .and_then(|name| name.data.get(PLAIN_NAME_BYTES..)?.first_chunk());
-        ts.is_some_and(|ts| self.commits_until(u64::from_be_bytes(*ts), shared))
+        let timestamps = message.entries.first().and_then(|name| name.data.get(PLAIN_NAME_BYTES..));
+        let (timestamps, _) = timestamps.unwrap_or_default().as_chunks();
+        timestamps.iter().any(|ts| self.commits_until(u64::from_be_bytes(*ts), shared))
     }
 
     /// Notes a timestamp at which this region is read elsewhere. Returns true if a commit may be on

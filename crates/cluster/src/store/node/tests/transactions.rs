@@ -418,6 +418,24 @@ fn a_leader_knows_of_reads_at_its_followers() {
     assert!(stores.prewrite(one_pc(start_ts)).one_pc_commit_ts > version);
 }
 
+#[test]
+fn a_read_at_the_maximum_timestamp_does_not_hide_another_read_from_the_leader() {
+    let mut stores = Stores::new(3, 3, &[]);
+    stores.lead(1);
+    let one_pc = |start_ts| kv::PrewriteRequest { try_one_pc: true, ..puts(start_ts, &["k"], "v") };
+    let start_ts = stores.ts();
+    stores.prewrite(one_pc(start_ts));
+    let (start_ts, version) = (stores.ts(), stores.ts() + 1_000);
+    // Both arrive in one step, so they share a read index.
+    let reads = [u64::MAX, version].map(|version| {
+        let context = kv::Context { replica_read: true, ..stores.context(2, REGION) };
+        stores.send(2, kv::GetRequest { context: Some(context), key: b"k".to_vec(), version })
+    });
+    stores.run_ms(100);
+    assert!(reads.into_iter().all(|read| stores.reply(read).is_some()));
+    assert!(stores.prewrite(one_pc(start_ts)).one_pc_commit_ts > version);
+}
+
 /// Splits a region between two locked keys, and commits both.
 fn commit_after_split(defects: &[Defect]) -> Option<KeyError> {
     let mut stores = Stores::new(1, 1, defects);
