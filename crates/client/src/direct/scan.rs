@@ -89,17 +89,12 @@ impl DirectClient {
         } else {
             self.for_read(self.route(start).await?, |it| it.contains(start))
         };
-        let lower = start.max(route.start()).to_vec();
-        let upper = match (end, route.end()) {
-            (Some(end), Some(bound)) => Some(end.min(bound)),
-            (end, bound) => end.or(bound),
-        };
-        // In a reverse scan the wire's start is the exclusive upper bound, and empty does not mean
-        // unbounded.
+        // As in client-go, it is left to the store to stop at the region's boundary. In a reverse
+        // scan the wire's start is the exclusive upper bound, and empty does not mean unbounded.
         let (from, to) = if scan.reverse {
-            (upper.unwrap_or(&BEYOND_ALL_KEYS).to_vec(), lower)
+            (end.unwrap_or(&BEYOND_ALL_KEYS).to_vec(), start.to_vec())
         } else {
-            (lower, upper.unwrap_or_default().to_vec())
+            (start.to_vec(), end.unwrap_or_default().to_vec())
         };
         let ask = async |mut store: super::StoreClient<_>, context| {
             let request = RawScanRequest {
