@@ -396,6 +396,23 @@ mod tests {
     }
 
     #[test]
+    fn a_cas_never_expects_a_value_that_may_expire() {
+        let mut config = config(WorkloadName::Register, Distribution::Zipfian);
+        let given = ["put-ttl", "cas"].map(parse_weight);
+        config.operations = Some(OperationWeights::new(given.into_iter().flatten()));
+        config.keys = 1;
+        let mut generator = Workload::new(&config, ApiVersion::V2, 3).generator(0);
+        let mut expectations = BTreeSet::new();
+        for _ in 0..50 {
+            match next(&mut generator, 1) {
+                Operation::Cas { expected, .. } => drop(expectations.insert(expected)),
+                put => generator.observe(&put, &Answer::Done),
+            }
+        }
+        assert_eq!(expectations, BTreeSet::from([None]));
+    }
+
+    #[test]
     fn batches_have_one_to_four_different_keys_and_a_cas_expects_what_they_showed() {
         let mut config = config(WorkloadName::Register, Distribution::Zipfian);
         let given = ["batch-get", "batch-put", "batch-delete"].map(parse_weight);

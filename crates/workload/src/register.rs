@@ -80,7 +80,11 @@ impl Register {
                 Operation::Put { key, value: values.fresh(), ttl_s }
             }
             Kind::Cas => {
-                let expected = self.last_seen.get(&key).cloned().unwrap_or_default();
+                // TiKV may compare a value and write after it has expired, which is not
+                // linearizable. An absent value cannot expire.
+                let may_expire = self.weights.iter().any(|it| it.0 == Kind::PutTtl && it.1 > 0);
+                let seen = self.last_seen.get(&key).filter(|_| !may_expire);
+                let expected = seen.cloned().unwrap_or_default();
                 Operation::Cas { key, expected, new: values.fresh() }
             }
             Kind::Delete => Operation::Delete { key },

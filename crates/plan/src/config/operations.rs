@@ -174,10 +174,6 @@ impl OperationWeights {
             Some(_) => Err(PlanError::Config(
                 "--operations delete-range needs --atomic off: TiKV does not support it in atomic mode".into(),
             )),
-            None if self.has_ttl() && self.has(OperationName::Cas) => Err(PlanError::Config(
-                "--operations put-ttl cannot be combined with cas: TiKV may compare a value and then \
-                 write after it has expired; remove one of them".into(),
-            )),
             None => Ok(()),
         }
     }
@@ -260,9 +256,7 @@ mod tests {
             assert!(refused.to_string().contains(named), "{refused}");
             check_in(text, other).expect("usable");
         }
-        let refused = check("get,put-ttl,cas").expect_err("a value may end in between");
-        assert!(refused.to_string().contains("cannot be combined with cas"), "{refused}");
-        check("get,put-ttl,cas=0").expect("usable");
+        check("get,put-ttl,cas").expect("usable");
         assert!(given("pet=1").expect_err("unknown").contains("choose from get, put"));
         assert!(given("get=x").expect_err("no number").contains("not a valid weight"));
     }
