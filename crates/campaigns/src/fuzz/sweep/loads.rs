@@ -2,7 +2,7 @@
 
 use plan::config::{
     OperationName::{
-        self, BatchDelete, BatchGet, BatchPut, Delete, DeleteRange, Get, Put, PutTtl, Scan,
+        self, BatchDelete, BatchGet, BatchPut, Cas, Delete, DeleteRange, Get, Put, PutTtl, Scan,
     },
     ReplicaRead, WorkloadName,
 };
@@ -26,6 +26,8 @@ pub struct Load {
     pub replica_read: ReplicaRead,
     /// True for the transport `BatchCommands`.
     pub batch: bool,
+    /// True if no transaction is pessimistic.
+    pub is_optimistic: bool,
     pub async_commit: bool,
     /// True for 1PC wherever async commit is used.
     pub one_phase: bool,
@@ -55,6 +57,7 @@ pub const RAW_CONTENDED: Load = Load {
     rate: None,
     replica_read: ReplicaRead::Leader,
     batch: true,
+    is_optimistic: false,
     async_commit: false,
     one_phase: true,
     features: false,
@@ -138,6 +141,9 @@ pub const RAW_TTL: Load = Load {
     ..RAW_CONTENDED
 };
 
+/// The same in atomic mode, where a CAS must see expired values as absent.
+pub const RAW_TTL_CAS: Load = Load { operations: &[(Get, 20), (Cas, 6), (PutTtl, 3)], ..RAW_TTL };
+
 pub const RAW_DELETES: Load = Load {
     operations: &[(Get, 8), (Scan, 2), (Put, 6), (BatchPut, 2), (BatchDelete, 1), (DeleteRange, 1)],
     keys: 24,
@@ -191,8 +197,38 @@ pub const LISTS: Load = Load {
 pub const ASYNC_RECOVERY: Load =
     Load { one_phase: false, features: true, keys: 16, regions: 4, busy_clients: 14, ..LISTS };
 
+/// Reads overtake a waiting prewrite. Every read raises a store's `max_ts`, so only a light load
+/// shows that one kind of read does not.
+pub const ASYNC_OVERTAKEN: Load = Load {
+    keys: 3,
+    regions: 1,
+    busy_clients: 3,
+    length_max: Some(1),
+    delays: &["scheduler_start_execute=50%sleep(25)"],
+    ..ASYNC_RACES
+};
+
 /// Prewrites with old timestamps reach a new leader that has served no reads.
-pub const ASYNC_NEW_LEADERS: Load = Load { features: true, regions: 1, ..LISTS };
+pub const ASYNC_NEW_LEADERS: Load = Load {
+    workload: WorkloadName::TxnRegister,
+    keys: 2,
+    busy_clients: 5,
+    rate: Some(30),
+    is_optimistic: true,
+    delays: &["scheduler_start_execute=50%sleep(120)"],
+    ..ASYNC_OVERTAKEN
+};
+
+/// With few writes, followers learn of the last commit late. They then ask a new leader for a read
+/// index before it has committed anything. 1PC leaves no lock that would make the reader wait.
+pub const FOLLOWERS_OF_NEW_LEADERS: Load = Load {
+    busy_clients: 8,
+    op_timeout_ms: 500,
+    rate: Some(60),
+    replica_read: ReplicaRead::Follower,
+    delays: &["raft_before_save=50%sleep(40)"],
+    ..ASYNC_NEW_LEADERS
+};
 
 /// TiKV merges point reads into batches only while its read pool has a queue.
 pub const QUEUED_READS: Load = Load {

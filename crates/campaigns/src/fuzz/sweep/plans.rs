@@ -12,8 +12,8 @@ use plan::{
     Plan, PlanError, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
-        OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig, Transport,
-        WorkloadConfig,
+        OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig,
+        TransactionMode, Transport, WorkloadConfig,
     },
     fits_clients, fits_cluster,
     stress::{DrawnGroup, GROUPS, Group},
@@ -27,6 +27,8 @@ const PROBES_PER_ROUND: usize = 4;
 const RANDOM_SECONDS: u64 = 30;
 /// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
 const INTERVAL_MS: u64 = 700;
+/// A cluster needs no time to recover from a leader transfer.
+const TRANSFER_INTERVAL_MS: u64 = 100;
 /// The lengths of faults lie around the election timeout of the profile `fast`.
 const PAUSE_MS: (u64, u64) = (1_200, 3_200);
 
@@ -48,7 +50,9 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         random.set_stream(round);
         let fixed = FIRST_PASS.get(round as usize);
-        let like = fixed.unwrap_or_else(|| &FIRST_PASS[random.random_range(0..FIRST_PASS.len())]);
+        // A cluster with more probes has more workloads to combine.
+        let weighted = || FIRST_PASS.choose_weighted(&mut random, |it| it.probes.len()).ok();
+        let like = fixed.or_else(weighted).unwrap_or(&FIRST_PASS[0]);
         let is_stressed =
             fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none());
         let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
@@ -125,6 +129,8 @@ impl Step {
         if faults.iter().any(|name| can_suffer(&space.target, name).is_ok()) {
             faults.retain(|name| can_suffer(&space.target, name).is_ok());
         }
+        let interval_ms =
+            if faults == ["transfer-leader"] { TRANSFER_INTERVAL_MS } else { INTERVAL_MS };
         let mut config = Config {
             name: "fuzz".into(),
             seed: self.seed,
@@ -133,7 +139,7 @@ impl Step {
             workload: workload(load, space),
             nemesis: NemesisConfig {
                 faults: faults.into_iter().map(str::to_owned).collect(),
-                interval_ms: INTERVAL_MS,
+                interval_ms,
                 pause_ms_min: PAUSE_MS.0,
                 pause_ms_max: PAUSE_MS.1,
             },
@@ -241,14 +247,16 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
 }
 
 fn workload(load: &Load, space: &Space) -> WorkloadConfig {
-    let async_commit = load.async_commit && space.allows_async_commit_with(load.replica_read);
     let mut transactions = TransactionConfig {
-        async_commit,
-        one_pc: async_commit && load.one_phase,
+        async_commit: load.async_commit,
+        one_pc: load.async_commit && load.one_phase,
         read_staleness_ms: load.read_staleness_ms,
         gc: load.gc,
         ..TransactionConfig::default()
     };
+    if load.is_optimistic {
+        transactions.mode = TransactionMode::Optimistic;
+    }
     transactions.length_max = load.length_max.unwrap_or(transactions.length_max);
     if load.features {
         transactions.features = transactions.possible_features(&space.target);

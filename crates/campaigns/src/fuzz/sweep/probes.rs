@@ -83,9 +83,17 @@ const ONE_STORE: Setup = Setup {
     stores: 1,
     api_version: ApiVersion::V2,
     stress: &["merge-retries"],
-    settings: &["readpool.unified.min-thread-count=1", "readpool.unified.max-thread-count=1"],
+    settings: &[
+        "readpool.unified.min-thread-count=1",
+        "readpool.unified.max-thread-count=1",
+        RARE_RESOLVED_TS,
+    ],
     ..SMALL
 };
+
+/// TiKV's default. Advancing the resolved timestamp raises `max_ts`, which would hide a read or a
+/// new leader that fails to. It also lets followers serve reads without a read index.
+const RARE_RESOLVED_TS: &str = "resolved-ts.advance-ts-interval=20s";
 
 /// One store collects garbage in its compaction filter, and the others through Raft.
 const BOTH_KINDS_OF_GC: Setup = Setup {
@@ -113,13 +121,17 @@ pub const FIRST_PASS: &[Round] = &[
             probe("raw-regions", 8, loads::RAW_RANGES, "split,merge"),
             probe("two-phase-commit", 15, loads::TWO_PHASE, ""),
             probe("async-commit", 12, loads::ASYNC_RACES, ""),
+            probe("overtaken-commits", 8, loads::ASYNC_OVERTAKEN, ""),
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
             probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
         ],
     },
     // TTL and range deletes need clusters without TiKV's consistency check.
-    Round { setup: ONE_STORE, probes: &[probe("ttl", 6, loads::RAW_TTL, "")] },
+    Round {
+        setup: ONE_STORE,
+        probes: &[probe("ttl", 6, loads::RAW_TTL, ""), probe("ttl-cas", 5, loads::RAW_TTL_CAS, "")],
+    },
     Round {
         setup: SMALL,
         probes: &[
@@ -135,19 +147,13 @@ pub const FIRST_PASS: &[Round] = &[
         ],
     },
     Round {
-        setup: SMALL,
+        setup: Setup { settings: &[RARE_RESOLVED_TS], ..SMALL },
         probes: &[
             probe("txn-follower-reads", 15, loads::ASYNC_FOLLOWERS, ""),
             probe("txn-snapshots", 15, loads::ROWS, "pause-one,abandon-transaction"),
             probe("txn-leaders", 20, loads::LISTS, "transfer-leader,split,merge"),
             probe("txn-new-leaders", 15, loads::ASYNC_NEW_LEADERS, "transfer-leader"),
-        ],
-    },
-    Round {
-        setup: LONG_LOG,
-        probes: &[
-            probe("late-responses", 12, loads::RAW_PATIENT, "partition-leader"),
-            probe("queued-writes", 15, loads::RAW_QUEUED_WRITES, "merge,split"),
+            probe("new-read-indexes", 20, loads::FOLLOWERS_OF_NEW_LEADERS, "pause-leader"),
         ],
     },
     Round { setup: LONG_LOG, probes: &[probe("range-deletes", 6, loads::RAW_RANGE_DELETES, "")] },
@@ -162,6 +168,12 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: LONG_LOG,
         probes: &[
+            probe("late-responses", 12, loads::RAW_PATIENT, "partition-leader"),
+            probe("queued-writes", 15, loads::RAW_QUEUED_WRITES, "merge,split"),
+            isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),
+            probe("overlapping-pauses", 15, loads::RAW_OLD_ROUTES, "pause-overlap"),
+            probe("raw-restarts", 25, loads::RAW_DURABLE, "kill-leader-last,kill-followers"),
+            probe("lagging-merges", 15, loads::RAW_SLOW, "merge-lagging"),
             at_points(
                 "raw-crash-points",
                 50,
@@ -173,6 +185,7 @@ pub const FIRST_PASS: &[Round] = &[
                     "apply_before_split",
                 ],
             ),
+            // Last, because a known panic often ends this cluster.
             probe("raw-follower-reads", 12, loads::RAW_FOLLOWERS, "transfer-leader,delay-messages"),
         ],
     },
@@ -184,15 +197,6 @@ pub const FIRST_PASS: &[Round] = &[
             loads::RAW_DELETES,
             "transfer-leader,merge,split",
         )],
-    },
-    Round {
-        setup: LONG_LOG,
-        probes: &[
-            isolating("cut-off-changes", 25, loads::RAW_OLD_REGIONS, "transfer-leader,split,merge"),
-            probe("overlapping-pauses", 15, loads::RAW_OLD_ROUTES, "pause-overlap"),
-            probe("raw-restarts", 25, loads::RAW_DURABLE, "kill-leader-last,kill-followers"),
-            probe("lagging-merges", 15, loads::RAW_SLOW, "merge-lagging"),
-        ],
     },
     Round {
         setup: SMALL,

@@ -157,7 +157,7 @@ impl Summary {
                 *families.entry(kind.spec().family.name().to_lowercase()).or_default() += count;
             }
         }
-        listed(families.iter().map(|(family, count)| format!("{family} {count}")))
+        listed(families.iter().map(|(family, count)| format!("{family} ×{count}")))
     }
 }
 
