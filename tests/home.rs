@@ -60,6 +60,9 @@ fn flags_come_from_the_environment_and_a_file_and_the_command_line_wins() {
     transcript.run("JEPSEN_TIKV_STORES=0 test --config jepsen-tikv.toml --stores 1", USAGE);
     transcript.run("test --config no-such-file.toml", NO_INPUT);
     transcript.run("test --config slip.toml", USAGE);
+    transcript.write("bare.toml", "nemesis = \"mix\"\n");
+    transcript.run("test --config bare.toml", USAGE);
+    transcript.run("JEPSEN_TIKV_TIME_LIMIT=soon nightly", USAGE);
     assert_snapshot!(transcript);
 }
 
@@ -79,6 +82,20 @@ fn a_night_that_cannot_be_is_refused_before_anything_is_made() {
     }
     transcript.run("nightly --config no-such-file.toml", NO_INPUT);
     assert_snapshot!(transcript);
+}
+
+#[test]
+fn a_parquet_file_is_written_or_the_missing_feature_is_named() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let history = concat!(env!("CARGO_MANIFEST_DIR"), "/histories/corpus/phantom-value.jsonl");
+    let ran = jepsen_tikv(dir.path(), &["export", history, "--parquet", "events"], &[]);
+    let written = std::fs::read(dir.path().join("events"));
+    if cfg!(feature = "parquet") {
+        assert!(written.expect("a file").starts_with(b"PAR1"));
+    } else {
+        assert_eq!(ran.status.code(), Some(USAGE));
+        assert!(said(&ran.stderr).contains("--features parquet") && written.is_err());
+    }
 }
 
 #[test]

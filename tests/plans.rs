@@ -225,7 +225,7 @@ fn real_processes_are_fuzzed_replayed_and_shrunk() {
     let run = run.display().to_string();
     let again = said(dir.path(), &["replay", &run, "--times", "2"], 1);
     assert_snapshot!("real_replays", excerpt::message(&again, "interleaving"));
-    assert!(again.contains(" of 2 runs, same key kind, same anomaly class"), "{again}");
+    assert!(again.contains(" of 2 runs: "), "{again}");
     let arguments = ["shrink", &run, "--attempts-per-step", "1", "--for", "1", "--times", "1"];
     let shrunk = said(dir.path(), &arguments, 1);
     assert!(shrunk.contains("rerun the same command to resume"), "{shrunk}");

@@ -106,10 +106,15 @@ fn settings(command: &clap::Command, text: &str) -> Result<Vec<Setting>, String>
     };
     let names: BTreeMap<Spanned<String>, toml::Value> = toml::from_str(text).map_err(syntax)?;
     let find = |name: &str| command.find_subcommand(name).filter(|found| !found.is_hide_set());
-    if let Some((name, _)) =
+    if let Some((name, value)) =
         names.iter().find(|it| !it.1.is_table() || find(it.0.get_ref()).is_none())
     {
         let line = line_at(name.span().start);
+        if !value.is_table() {
+            return Err(format!(
+                "line {line}: {name} is outside any table: put it under a command, as in [test]"
+            ));
+        }
         return Err(format!(
             "line {line}: [{name}] is not a command: a table is named after a command, as in [test]"
         ));
@@ -238,7 +243,7 @@ mod tests {
     fn a_slip_in_the_file_is_named() {
         for (text, named) in [
             ("[tset]\nstores = 3", "[tset]"),
-            ("stores = 3", "[stores]"),
+            ("stores = 3", "stores is outside any table"),
             ("[test]\nstore = 3", "--store"),
             ("[test]\nstores = \"many\"", "--stores"),
             ("[internal-pd]\nname = \"x\"", "[internal-pd]"),

@@ -2,7 +2,12 @@
 //!
 //! In: the checks and their results. Out: a line for each check, and the failed ones.
 
+use report::{Form, wrapped};
 use serde::Serialize;
+use std::io::IsTerminal;
+
+/// In a narrower space than this, wrapping makes a text harder to read.
+const ROOM_MIN: usize = 40;
 
 /// The result of one check, with the observation.
 #[derive(Debug, PartialEq, Eq, Serialize)]
@@ -33,7 +38,7 @@ impl Check {
         Some((&self.what, why))
     }
 
-    /// Prints the check as a line. The words stand for the results, from good to bad.
+    /// Prints the check, wrapped beside its name. The words stand for the results, from good to bad.
     pub fn print(&self, width: usize, [good, limits, bad]: [&str; 3]) {
         let (word, text) = match &self.result {
             CheckResult::Good(text) => (good, text),
@@ -41,6 +46,14 @@ impl Check {
             CheckResult::Bad(text) => (bad, text),
         };
         let longest = good.len().max(limits.len()).max(bad.len());
-        terminal::result(format_args!("{:width$}  {word:longest$}  {text}", self.what));
+        let mut margin = format!("{:width$}  {word:longest$}  ", self.what);
+        let indent = margin.chars().count();
+        let room = Form::of_stdout().width.saturating_sub(indent).max(ROOM_MIN);
+        // A script reads one line for each check.
+        let room = if std::io::stdout().is_terminal() { room } else { usize::MAX };
+        for line in wrapped(text, room) {
+            terminal::result(format_args!("{margin}{line}"));
+            margin = " ".repeat(indent);
+        }
     }
 }

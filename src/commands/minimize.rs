@@ -43,7 +43,8 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
     let what = if key.is_some() { "key " } else { "" };
-    terminal::result(format_args!("{what}{of}: {}", found.sentence));
+    let sentence = format!("{what}{of}: {}", found.sentence);
+    report::wrapped(&sentence, report::Form::of_stdout().width).iter().for_each(terminal::result);
     for line in &found.drawing {
         terminal::result(format_args!("  {line}"));
     }

@@ -59,8 +59,11 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
             // A history of transactions has no other keys.
             let keys = Some(keys).filter(|_| about.is_none() || valid + invalid + unproved > 0);
             let said: Vec<&str> = keys.as_deref().into_iter().chain(about).collect();
-            terminal::result(format_args!("yes: {}", said.join("; ")));
             let is_whole = unproved == 0 && transactions != Some(Kind::Unproved);
+            terminal::result(format_args!("yes: {}", said.join("; ")));
+            if !is_whole {
+                terminal::note("the proof is correct but incomplete, so the exit code is 2");
+            }
             Ok(if is_whole { Exit::Valid } else { Exit::Unknown })
         }
     }

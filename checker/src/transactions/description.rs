@@ -198,7 +198,11 @@ pub(super) fn sentence(
             AnomalyKind::Timestamps => "; so the timestamps contradict the observed order",
             _ => "",
         };
-        return (format!("{}{so}", links.join(", but ")), about);
+        let said = match links.split_first() {
+            Some((first, rest @ [_, ..])) => format!("{first}, but {}", rest.join(", and ")),
+            _ => links.concat(),
+        };
+        return (format!("{said}{so}"), about);
     }
     (names.single(anomaly), first)
 }

@@ -3,7 +3,7 @@
 //! All text from servers and plans stands in indented code blocks, where Markdown has no markup.
 
 use crate::CampaignError;
-use judge::Judgement;
+use judge::{Judgement, anomalies::Anomalies};
 use plan::{Plan, config::TargetConfig};
 use report::{Form, RunContext};
 use run_directory::{
@@ -23,6 +23,8 @@ const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
 const LINE_CHARS_MAX: usize = 400;
+/// An error that every TiKV built without memory profiling logs when it starts.
+const AT_EVERY_START: &str = "failed to enable heap profiling";
 
 pub fn path(run: &RunDirectory) -> PathBuf {
     run.path().join(FILE)
@@ -88,6 +90,17 @@ fn section(heading: &str, introduction: &str, block: &[String]) -> String {
     lines.join("\n") + "\n"
 }
 
+/// Names the classes of anomalies. These are the tester's own words, so they hold no markup.
+fn title(judgement: &Judgement) -> String {
+    let anomalies = Anomalies::of(judgement);
+    let classes: Vec<&str> = anomalies.classes.iter().map(|class| class.describe()).collect();
+    if classes.is_empty() {
+        "Bug report".into()
+    } else {
+        format!("Bug report: {}", classes.join(", "))
+    }
+}
+
 pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String {
     let target = &plan.config.target;
     let stress = target.stress_groups().iter().flat_map(|group| &group.settings);
@@ -96,7 +109,7 @@ pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String 
     let form = Form { width: 100, colour: false };
     let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
     [
-        "# Bug report\n".to_owned(),
+        format!("# {}\n", title(judgement)),
         section("Versions", "", &versions),
         section(
             "Settings",
@@ -124,6 +137,7 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
         let errors: Vec<String> = lines
             .map(|line| String::from_utf8_lossy(&line).into_owned())
             .filter(|line| line.contains("] [FATAL] [") || line.contains("] [ERROR] ["))
+            .filter(|line| !line.contains(AT_EVERY_START))
             .map(|line| format!("{}: {line:.LINE_CHARS_MAX$}", name.display()))
             .collect();
         quoted.extend_from_slice(&errors[errors.len().saturating_sub(LOG_LINES_MAX)..]);

@@ -244,19 +244,15 @@ impl Rate {
             keys.retain(|kind| other.keys.contains(kind));
             names.extend(other.names.iter().cloned());
         }
-        let class: Vec<&str> = classes.iter().map(|class| class.describe()).collect();
-        let class = match class.as_slice() {
-            [] => "not the same anomaly class".to_owned(),
-            classes => format!("same anomaly class ({})", classes.join(", ")),
-        };
-        let key = match keys.is_empty() {
-            // Anomalies of transactions are about several keys.
-            true if self.failed.iter().all(|it| it.keys.is_empty()) => "",
-            true => "not the same key kind, ",
-            false => "same key kind, ",
+        // Anomalies of transactions name no kind of key.
+        let keys_differ = keys.is_empty() && self.failed.iter().any(|it| !it.keys.is_empty());
+        let difference = match (classes.is_empty(), keys_differ) {
+            (true, _) => ", in different ways",
+            (false, true) => ", on different kinds of keys",
+            (false, false) => "",
         };
         let names: Vec<String> = names.into_iter().collect();
-        format!(", {key}{class}: {}", names.join(", "))
+        format!("{difference}: {}", names.join(", "))
     }
 }
 
@@ -280,12 +276,11 @@ mod tests {
         let missing = anomalies(AnomalyClass::MissingKey, "missing key");
         let mut rate = Rate { valid: 6, failed: vec![stale.clone(), lost], ..Rate::default() };
         let said = rate.describe(Some(&stale)).join("\n");
-        assert!(said.starts_with("failed in 2 of 8 runs, "), "{said}");
-        assert!(said.contains("same anomaly class (old value): lost write, stale read"), "{said}");
+        assert!(said.starts_with("failed in 2 of 8 runs: lost write, stale read;"), "{said}");
         assert!(said.ends_with("; 2 of 2 like the original run"), "{said}");
         rate.failed.push(missing);
         let said = rate.describe(Some(&stale)).join("\n");
-        assert!(said.contains("not the same anomaly class"), "{said}");
+        assert!(said.contains("runs, in different ways: "), "{said}");
         assert!(said.ends_with("2 of 3 like the original run"), "{said}");
         assert_eq!(rate.verdict(), RunVerdict::Invalid);
         assert_eq!(Rate { unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);

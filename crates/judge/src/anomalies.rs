@@ -109,7 +109,7 @@ impl Anomalies {
             anomalies.add(AnomalyClass::Transactions, None, anomalous.kind.to_string());
         }
         if judgement.transactions.as_ref().is_some_and(|seen| seen.broken().is_some()) {
-            anomalies.add(AnomalyClass::BrokenPromise, None, "broken promise".into());
+            anomalies.add(AnomalyClass::BrokenPromise, None, "invariant violation".into());
         }
         if judgement.timestamps.as_ref().is_some_and(|seen| seen.broken > 0) {
             anomalies.add(AnomalyClass::TimestampsWentBack, None, "timestamps went back".into());
@@ -134,7 +134,7 @@ impl Anomalies {
         }
         let has_unnamed = anomalies.are_only_crashes() && !judgement.is_only_crashed();
         if anomalies.classes.is_empty() || has_unnamed {
-            anomalies.add(AnomalyClass::BrokenExperiment, None, "broken experiment".into());
+            anomalies.add(AnomalyClass::BrokenExperiment, None, "failed scenario".into());
         }
         anomalies
     }
@@ -175,15 +175,15 @@ impl fmt::Display for Anomalies {
         let names: Vec<&str> = self.names.iter().map(String::as_str).collect();
         let keys: Vec<&str> = self.keys.iter().map(|kind| kind.describe()).collect();
         f.write_str(&names.join(", "))?;
-        if keys.is_empty() { Ok(()) } else { write!(f, " of {}", keys.join(" and ")) }
+        if keys.is_empty() { Ok(()) } else { write!(f, " on {}", keys.join(" and ")) }
     }
 }
 
 impl KeyKind {
     fn describe(self) -> &'static str {
         match self {
-            Self::Record => "a record",
-            Self::Register => "a register",
+            Self::Record => "a YCSB key",
+            Self::Register => "a register key",
             Self::OneMore => "the extra key",
             Self::Other => "another key",
         }
@@ -204,10 +204,10 @@ impl AnomalyClass {
             Self::Contradiction => "contradiction",
             Self::NotRecovered => "not recovered",
             Self::EndlessCalls => "endless calls",
-            Self::Transactions => "transactions without an order",
-            Self::BrokenPromise => "broken promise",
+            Self::Transactions => "isolation anomaly",
+            Self::BrokenPromise => "invariant violation",
             Self::TimestampsWentBack => "timestamps went back",
-            Self::BrokenExperiment => "broken experiment",
+            Self::BrokenExperiment => "failed scenario",
             Self::ServerCrash => "server crash",
             Self::ReplicaDivergence => "replica divergence",
         }
@@ -293,6 +293,6 @@ mod tests {
         let lost = anomalies(class(FindingKind::LostWrite), "lost write");
         let missing = anomalies(AnomalyClass::MissingKey, "missing key");
         assert!(stale.share_a_class(&lost) && !stale.share_a_class(&missing));
-        assert_eq!(stale.to_string(), "stale read of a register");
+        assert_eq!(stale.to_string(), "stale read on a register key");
     }
 }

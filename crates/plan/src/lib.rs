@@ -210,7 +210,7 @@ impl Plan {
             groups => format!(", {}", counted(groups as u64, "stress group")),
         };
         format!(
-            "{faults}, {} ({} idle), {}, {} each, {}, {}{stress}, {:.1} s",
+            "{faults}, {} ({} idle), {}, {}, {}, {}{stress}, {:.1} s",
             counted(workload.concurrency.into(), "client"),
             workload.idle_clients,
             counted(cluster.stores.into(), "store"),

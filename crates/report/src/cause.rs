@@ -547,7 +547,12 @@ pub fn fault_near(judgement: &Judgement, span: Span) -> Option<&FaultSeen> {
             && seen.begin_ns <= span.answered_ns
             && span.invoked_ns <= seen.end_ns + BEFORE_NS
     });
-    near.max_by_key(|seen| seen.begin_ns)
+    // Of overlapping faults, the one that acted last before the answer.
+    let last_act_ns = |seen: &FaultSeen| {
+        let steps = seen.steps.iter().map(|step| step.at_ns);
+        steps.filter(|at_ns| *at_ns <= span.answered_ns).fold(seen.begin_ns, u64::max)
+    };
+    near.max_by_key(|seen| last_act_ns(seen))
 }
 
 /// Returns the store that gave a finding's answer, where the client recorded it, and the leaders of

@@ -4,7 +4,7 @@
 //! terminal.
 
 use crate::UnderTestError;
-use nemesis::FaultKind;
+use nemesis::{Capability, FaultKind};
 use plan::{
     Plan,
     config::{AttachConfig, TargetConfig},
@@ -73,6 +73,8 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         config.workload.prefix,
         if attach.keep_keys { "leave" } else { "delete" }
     ));
+    let changes_replicas = plan.schedule.iter().any(|it| it.kind.requires(Capability::MaxReplicas));
+    let restored = if changes_replicas { " and max-replicas is restored" } else { "" };
     match &plan.scenario {
         Some(scenario) => said.push(format!(
             "will inject faults: scenario {} {}; paused processes are resumed and max-replicas is \
@@ -82,8 +84,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         )),
         None if plan.schedule.is_empty() => said.push("will inject no faults".into()),
         None => said.push(format!(
-            "will inject {} {} ({}) in {} s; paused processes are resumed and max-replicas is \
-             restored",
+            "will inject {} {} ({}) in {} s; paused processes are resumed{restored}",
             plan.schedule.len(),
             if plan.schedule.len() == 1 { "fault" } else { "faults" },
             config.nemesis.faults.join(", "),

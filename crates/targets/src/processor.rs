@@ -84,7 +84,7 @@ impl ProcessorPressure {
         drop(end);
         let StoodStill { times, time } = thread.join().unwrap_or_default();
         let (time, of) = (time.as_secs_f64(), begun.elapsed().as_secs_f64());
-        let stood_still = || format!("it was throttled {times} times, {time:.1} s of {of:.1} s");
+        let stood_still = || format!("it was throttled ×{times}, for {time:.1} s of {of:.1} s");
         let touched = (times > 0).then(stood_still);
         Some(EndedDisturbance { touched, ..EndedDisturbance::default() })
     }

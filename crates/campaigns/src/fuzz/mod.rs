@@ -142,10 +142,13 @@ pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
 fn print_beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
     let part =
         if fuzzing.shard.is_whole() { String::new() } else { format!(", shard {}", fuzzing.shard) };
+    let earlier = match regressions.failed_in(&fuzzing.space).len() {
+        0 => String::new(),
+        count => format!(", {} first", counted(count, "regression")),
+    };
     terminal::result(format_args!(
-        "seed {}{part}, {} first; target: {}",
+        "seed {}{part}{earlier}; target: {}",
         fuzzing.seed,
-        counted(regressions.failed_in(&fuzzing.space).len(), "regression"),
         fuzzing.space.target.described()
     ));
     if let Some(sentence) = regressions.note(&fuzzing.space) {

@@ -94,6 +94,6 @@ mod tests {
         assert_eq!(report.tests, 5);
         assert_eq!((report.failures, report.errors), (2, 1));
         assert!(xml.contains("a | &lt;reason&gt;") && !xml.contains("later"), "{xml}");
-        assert!(xml.contains("4 of 5 cells ran"), "{xml}");
+        assert!(xml.contains("4 of 5 tests ran"), "{xml}");
     }
 }

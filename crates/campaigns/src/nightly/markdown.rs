@@ -250,7 +250,7 @@ mod tests {
             row("good", StepReason::Matrix, RunOutcome::Valid, Some(0)),
             row("bad", StepReason::Matrix, RunOutcome::Invalid, Some(1)),
         ]));
-        assert!(text.contains(": invalid: 2 of 3 cells ran\n"), "{text}");
+        assert!(text.contains(": invalid: 2 of 3 tests ran\n"), "{text}");
         assert!(text.contains("3 runs: 2 valid, 0 unknown, 1 invalid, 0 crash; 1 did not fit"));
         assert!(text.contains(" Under test for 30 of 38 s (80 %)."), "{text}");
         assert!(text.contains("\n    jepsen-tikv test --name bad\n"), "{text}");

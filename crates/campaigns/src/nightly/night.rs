@@ -27,6 +27,8 @@ use terminal::progress::Progress;
 const SELF_TEST_TRIES: usize = 2;
 /// The number of cells among which one is looked for that fits the cluster of the last.
 const CELLS_AHEAD: usize = 8;
+/// On two cores the quick self-test can take most of a budget shorter than this.
+const SHORT_BUDGET_MS: u64 = 300_000;
 /// The assumed time of a run beyond its own, until one was measured tonight.
 const BEYOND_TIME_MS: u64 = 15_000;
 
@@ -69,6 +71,13 @@ impl Night {
 
     fn self_test(&mut self) -> Result<(), CampaignError> {
         let quick = self.journal.header.settings.quick_self_test();
+        if self.journal.header.settings.budget.ms < SHORT_BUDGET_MS && self.journal.rows.is_empty()
+        {
+            self.progress.line(
+                "the self-test takes several minutes and may use up the time limit; \
+                 `fuzz --for` has no self-test",
+            );
+        }
         for number in 1..=SELF_TEST_TRIES {
             let label = format!("self-test-{number}");
             let is_again = number > 1;
@@ -232,8 +241,7 @@ impl Night {
         let Some(row) = row else { return Ok(()) };
         let row = believed(row, trusted(&self.journal.rows));
         self.progress.line(&format!(
-            "{} {}: {} after {:.0} s {}",
-            row.kind,
+            "{}: {} after {:.0} s {}",
             row.label,
             row.outcome,
             row.seconds,
@@ -280,13 +288,13 @@ pub fn publish(summary: &Summary, night: &Path, annotate: bool) -> Result<(), Ca
 
 /// Returns the line about a step under way. `cells` are those that ran and all.
 fn under_way(label: &str, (ran, all): (usize, usize)) -> String {
-    format!("{label} · {ran} of {all} cells ran")
+    format!("{label} · {ran} of {all} tests ran")
 }
 
 /// Returns the sentence about a budget that the steps before the matrix used up.
 fn no_cell_ran(budget_ms: u64, needed_ms: u64) -> String {
     format!(
-        "no matrix cell will run: the self-test and earlier failures use up the budget of {} s; \
+        "no new test will run: the self-test and earlier failures use up the budget of {} s; \
          pass --time-limit {}s or more",
         budget_ms / 1000,
         needed_ms.div_ceil(1000)
@@ -310,7 +318,7 @@ mod tests {
 
     #[test]
     fn a_step_under_way_is_shown_with_how_far_the_night_is() {
-        assert_eq!(under_way("a", (2, 208)), "a · 2 of 208 cells ran");
+        assert_eq!(under_way("a", (2, 208)), "a · 2 of 208 tests ran");
     }
 
     #[test]

@@ -183,7 +183,7 @@ impl Summary {
     pub fn cells_ran(&self) -> Option<String> {
         let ran = self.rows.iter().filter(|row| row.kind == StepReason::Matrix).count();
         let left = self.not_run.iter().filter(|label| !is_again(label)).count();
-        (left > 0).then(|| format!("{ran} of {} cells ran", ran + left))
+        (left > 0).then(|| format!("{ran} of {} tests ran", ran + left))
     }
 
     /// Returns the reason why some runs were not begun.
@@ -378,7 +378,7 @@ pub mod tests {
         let mut night =
             summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
         night.not_run = vec!["b".into(), "again.c-7".into(), "d".into()];
-        assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 cells ran"));
+        assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 tests ran"));
         night.not_run = vec!["again.c-7".into()];
         assert_eq!(night.cells_ran(), None);
     }

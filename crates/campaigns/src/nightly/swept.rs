@@ -32,8 +32,9 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
             read: Some(config.cluster.read),
             profile: FuzzProfile::default(),
         };
+        let name = short_name(space.target.name(), number, settings.targets.len());
         for probe in planned(seed.wrapping_add(number), &space, RANDOM_ROUNDS)? {
-            let label = label(&[("probe", &probe.name), ("target", target)]);
+            let label = label(&[("probe", &probe.name), ("target", &name)]);
             match probe.plan {
                 Ok(plan) => {
                     let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
@@ -51,11 +52,27 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
     Ok(matrix)
 }
 
+/// Names a target by its kind, and by its place in the settings if there are several.
+fn short_name(kind: &str, number: u64, targets: usize) -> String {
+    if targets == 1 { kind.to_owned() } else { format!("{kind}-{}", number + 1) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::nightly::matrix::Tried;
     use plan::config::{Config, WorkloadName};
+
+    #[test]
+    fn labels_are_distinct_and_leave_out_the_flags_of_a_target() {
+        let targets = vec!["embedded --read lease".into(), "embedded".into()];
+        let settings = NightSettings { targets, ..Default::default() };
+        let matrix = of(&settings, 1, |_| Ok(Config::default())).expect("a sweep");
+        let labels: std::collections::BTreeSet<&str> =
+            matrix.cells.iter().map(|it| &*it.label).collect();
+        assert_eq!(labels.len(), matrix.cells.len());
+        assert!(labels.contains("raw-contention.embedded-2"), "{labels:?}");
+    }
 
     #[test]
     fn every_night_begins_with_every_workload_on_the_embedded_cluster() {

@@ -56,7 +56,7 @@ mod tests {
         let passed = row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0));
         let rows = vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))];
         let mut night = summary(rows);
-        assert_eq!(lines(&night).last().map(String::as_str), Some("valid: 1 of 2 cells ran"));
+        assert_eq!(lines(&night).last().map(String::as_str), Some("valid: 1 of 2 tests ran"));
         night.not_run.clear();
         assert_eq!(lines(&night).last().map(String::as_str), Some("valid"));
     }

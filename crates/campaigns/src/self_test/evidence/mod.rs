@@ -160,7 +160,7 @@ fn of_transactions(defect: Defect) -> Accepted {
             |it| anomaly(it, &[AnomalyKind::ReadSkew]),
         ),
         Defect::CommittedRolledBack => {
-            ("a lost update or a broken lock among transactions, without a fault", |it| {
+            ("a lost update or a lock violation among transactions, without a fault", |it| {
                 anomaly(it, &[AnomalyKind::LostUpdate, AnomalyKind::BrokenLock])
             })
         }
