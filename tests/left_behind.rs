@@ -585,7 +585,8 @@ fn what_a_killed_playground_left_running_is_ended() {
         let output = tester("heal").output().expect("it runs");
         let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         assert_eq!(output.status.code(), Some(0), "{said}");
-        assert_eq!(left(), Vec::<String>::new(), "{said}");
+        // The kernel kills the servers when the playground dies, which can take a moment.
+        await_that(|| left().is_empty(), || format!("{:?}\n{said}", left()));
     }
 }
 
