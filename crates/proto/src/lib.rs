@@ -9,6 +9,15 @@
 
 pub mod keys;
 
+/// The messages with the fields that no release has. A new field would break struct literals of the
+/// released types, so the workspace uses these instead. They are not part of the public API.
+#[doc(hidden)]
+pub mod unreleased {
+    pub mod kvrpcpb {
+        include!(concat!(env!("OUT_DIR"), "/unreleased/kvrpcpb.rs"));
+    }
+}
+
 macro_rules! generated {
     ($($module:ident = $package:literal: $doc:literal;)*) => {
         $(#[doc = $doc]
