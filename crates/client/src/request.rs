@@ -7,6 +7,7 @@
 use crate::{Cause, RpcAttempt, direct::TransactionEffect};
 use futures::future::BoxFuture;
 use histories::{Answer, Mode, Operation, Seen, Step};
+use script::Options;
 use std::time::Duration;
 
 /// A key-value client of TiKV's raw API, or of its transactional one ([`RawKv::begin`]).
@@ -28,6 +29,9 @@ pub trait RawKv: Send + Sync {
     fn transaction_effects(&self, _effect: TransactionEffect) -> u64 {
         0
     }
+
+    /// Lets each later transaction use a random subset of these options.
+    fn use_options(&self, _options: &Options) {}
 
     /// Begins a transaction and carries out its first steps, which cannot take effect before the
     /// commit. The whole transaction ends within `timeout`. Clients of the raw API refuse it.

@@ -18,6 +18,7 @@ mod regions;
 mod replicas;
 mod scan;
 mod transactions;
+pub mod unary;
 
 use crate::attempts::AttemptLog;
 use crate::cause::{RegionErrorKind, region_error_line};
@@ -38,6 +39,7 @@ use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};
 use regions::{RegionCache, Route};
 pub use replicas::{ReplicaPages, ReplicaScan};
+use script::Release;
 use std::collections::BTreeMap;
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -115,7 +117,9 @@ pub struct DirectClient {
     pd: Pd,
     regions: Mutex<RegionCache>,
     former: Mutex<FormerRoutes>,
-    stores: Mutex<BTreeMap<u64, StoreClient<Connection>>>,
+    stores: Mutex<BTreeMap<u64, Connection>>,
+    /// The version of the oldest store that was contacted.
+    oldest_version: Mutex<Option<Release>>,
     /// The number of reads so far that any of several replicas may answer.
     replica_reads: AtomicUsize,
     replica_read_counts: Mutex<ReplicaReads>,
@@ -141,6 +145,7 @@ impl DirectClient {
             regions: Mutex::default(),
             former: Mutex::default(),
             stores: Mutex::default(),
+            oldest_version: Mutex::default(),
             replica_reads: AtomicUsize::new(0),
             replica_read_counts: Mutex::default(),
             decodes_bounds: options.api_version == ApiVersion::V2,
@@ -257,15 +262,18 @@ impl DirectClient {
     }
 
     /// A connection to a store. It is made only when a request goes over it.
-    async fn store(&self, id: u64) -> Result<StoreClient<Connection>, ClientError> {
+    async fn store(&self, id: u64) -> Result<Connection, ClientError> {
         if let Some(store) = self.stores().get(&id) {
             return Ok(store.clone());
         }
-        let address = self.pd.store_address(id).await?;
+        let metapb::Store { address, version, .. } = self.pd.store(id).await?;
+        if let Some(version) = Release::parse(&version) {
+            let mut oldest = self.oldest_version();
+            *oldest = Some(oldest.map_or(version, |it| it.min(version)));
+        }
         let connector = &self.options.connector;
         let connection = connector.connect(&address, self.options.connect_timeout);
-        let store = StoreClient::new(connection.map_err(pd::no_route)?)
-            .max_decoding_message_size(ANSWER_BYTES_MAX);
+        let store = connection.map_err(pd::no_route)?;
         self.stores().insert(id, store.clone());
         Ok(store)
     }
@@ -334,6 +342,23 @@ impl DirectClient {
         ask: impl AsyncFnOnce(StoreClient<Connection>, Context) -> Result<T, tonic::Status>,
         refusal: impl FnOnce(&mut T) -> Option<Refusal>,
     ) -> Result<T, ClientError> {
+        let ask = async |connection, context| {
+            let store = StoreClient::new(connection).max_decoding_message_size(ANSWER_BYTES_MAX);
+            ask(store, context).await
+        };
+        self.attempt_over(peer, replica_read, route, log, ask, refusal).await
+    }
+
+    /// Like [`Self::attempt_at`], for calls that the generated client lacks.
+    async fn attempt_over<T>(
+        &self,
+        peer: metapb::Peer,
+        replica_read: bool,
+        route: &Route,
+        log: &AttemptLog,
+        ask: impl AsyncFnOnce(Connection, Context) -> Result<T, tonic::Status>,
+        refusal: impl FnOnce(&mut T) -> Option<Refusal>,
+    ) -> Result<T, ClientError> {
         let store = self.store(peer.store_id).await?;
         let context = Context {
             region_id: route.region.id,
@@ -386,7 +411,11 @@ impl DirectClient {
         self.regions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn stores(&self) -> MutexGuard<'_, BTreeMap<u64, StoreClient<Connection>>> {
+    fn oldest_version(&self) -> MutexGuard<'_, Option<Release>> {
+        self.oldest_version.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn stores(&self) -> MutexGuard<'_, BTreeMap<u64, Connection>> {
         self.stores.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -63,8 +63,8 @@ impl Pd {
         route(answer, key)
     }
 
-    /// The address of a store.
-    pub(crate) async fn store_address(&self, store_id: u64) -> Result<String, ClientError> {
+    /// A store that has an address.
+    pub(crate) async fn store(&self, store_id: u64) -> Result<proto::metapb::Store, ClientError> {
         let answer = self
             .call(async |mut pd, header| {
                 let request = GetStoreRequest { header, store_id };
@@ -75,9 +75,7 @@ impl Pd {
             })
             .await?;
         let store = answer.store.filter(|store| !store.address.is_empty());
-        store
-            .map(|store| store.address)
-            .ok_or_else(|| no_route(format!("PD has no address for store {store_id}")))
+        store.ok_or_else(|| no_route(format!("PD has no address for store {store_id}")))
     }
 
     /// The GC safe point; 0 if nobody has set one.

@@ -221,6 +221,11 @@ impl PdHttp {
         self.post("config", &json!({ name: value })).await
     }
 
+    /// Moves PD's timestamps forward to this one.
+    pub async fn reset_ts(&self, timestamp: u64) -> Result<(), PdHttpError> {
+        self.post("admin/reset-ts", &json!({ "tso": timestamp.to_string() })).await
+    }
+
     /// Asks PD to move a region's leader to another store. It may happen later, or not at all.
     pub async fn transfer_leader(&self, region: u64, to_store: u64) -> Result<(), PdHttpError> {
         let operator =

@@ -47,6 +47,8 @@ pub(super) fn field(path: &str) -> Option<u32> {
         "KvCheckTxnStatus" => 25,
         "KvTxnHeartBeat" => 26,
         "KvCheckSecondaryLocks" => 33,
+        "KvFlush" => 37,
+        "KvBufferBatchGet" => 38,
         _ => return None,
     })
 }

@@ -1,19 +1,22 @@
-//! Transactional calls: each goes to the regions that hold its keys, and comes again until a store
-//! answers.
+//! Transactional calls: each goes to the region that holds its keys, and is retried until a store
+//! responds.
 //!
-//! In: keys, and a request for those of one region. Out: the answers. Every transactional request
-//! may come twice without harm, unlike raw writes. Nothing here ends by itself: the caller has a
-//! deadline.
+//! Every transactional request may arrive twice without harm, unlike raw writes. A retry says that
+//! it is one. Nothing here ends by itself: the caller has a deadline.
 
 use super::{DirectTransactions, features::TransactionEffect};
 use crate::{
-    ReadFrom,
+    Cause, ReadFrom, RegionErrorKind,
     attempts::AttemptLog,
-    direct::{Connection, Refusal, Route, StoreClient},
+    direct::{Connection, Refusal, Route, unary},
 };
 use futures::future::{BoxFuture, join_all};
 use histories::Key;
-use proto::{errorpb, keys, kvrpcpb, kvrpcpb::Context};
+use proto::{
+    errorpb, keys,
+    unreleased::kvrpcpb::{self, Context, RequestOrigin},
+};
+use script::{Options, TransactionOption};
 use std::{future::pending, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
 
@@ -23,6 +26,8 @@ const WAIT_MAX: Duration = Duration::from_millis(200);
 
 /// The time for which the response to a late request is awaited, to count it.
 const LATE_RESPONSE_WITHIN: Duration = Duration::from_secs(5);
+/// The least time for background work. Locks that are left then expire.
+const BACKGROUND_WITHIN: Duration = Duration::from_secs(10);
 
 /// Who sends a request, and whether it changes anything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,22 +42,13 @@ pub(super) enum Sender {
 }
 
 /// A transactional request.
-pub(super) trait Call: Send + 'static {
-    /// The answer to it.
-    type Answer: Send + 'static;
-
-    /// Sends the request to a store. The request's context keeps the fields that are not about the
-    /// region.
-    fn send(
-        self,
-        store: StoreClient<Connection>,
-        region: Context,
-    ) -> BoxFuture<'static, Result<Self::Answer, tonic::Status>>;
+pub(super) trait Call: prost::Message + 'static {
+    type Answer: prost::Message + Default + 'static;
+    const PATH: &str;
 
     fn sender(&self) -> Sender;
 
-    /// The request's own context.
-    fn context(&self) -> Option<&Context>;
+    fn context(&mut self) -> &mut Context;
 
     /// Takes the reason that the request was not served; `None` if it was.
     fn region_error(answer: &mut Self::Answer) -> Option<errorpb::Error>;
@@ -62,28 +58,14 @@ macro_rules! calls {
     ($($method:ident: $request:ident -> $answer:ident, $sender:ident $(($start_ts:ident))?;)*) => {
         $(impl Call for kvrpcpb::$request {
             type Answer = kvrpcpb::$answer;
-
-            fn send(
-                mut self,
-                mut store: StoreClient<Connection>,
-                region: Context,
-            ) -> BoxFuture<'static, Result<Self::Answer, tonic::Status>> {
-                let own = self.context.take().unwrap_or_default();
-                self.context = Some(Context {
-                    resolved_locks: own.resolved_locks,
-                    is_retry_request: own.is_retry_request,
-                    stale_read: own.stale_read,
-                    ..region
-                });
-                Box::pin(async move { store.$method(self).await.map(tonic::Response::into_inner) })
-            }
+            const PATH: &str = concat!("/tikvpb.Tikv/", stringify!($method));
 
             fn sender(&self) -> Sender {
                 Sender::$sender$((self.$start_ts))?
             }
 
-            fn context(&self) -> Option<&Context> {
-                self.context.as_ref()
+            fn context(&mut self) -> &mut Context {
+                self.context.get_or_insert_default()
             }
 
             fn region_error(answer: &mut Self::Answer) -> Option<errorpb::Error> {
@@ -94,23 +76,25 @@ macro_rules! calls {
 }
 
 calls! {
-    kv_get: GetRequest -> GetResponse, Reader;
-    kv_batch_get: BatchGetRequest -> BatchGetResponse, Reader;
-    kv_scan: ScanRequest -> ScanResponse, Reader;
-    kv_scan_lock: ScanLockRequest -> ScanLockResponse, Reader;
-    kv_pessimistic_lock: PessimisticLockRequest -> PessimisticLockResponse, Writer(start_version);
-    kv_prewrite: PrewriteRequest -> PrewriteResponse, Writer(start_version);
-    kv_commit: CommitRequest -> CommitResponse, Committer(start_version);
-    kv_txn_heart_beat: TxnHeartBeatRequest -> TxnHeartBeatResponse, Resolver;
-    kv_batch_rollback: BatchRollbackRequest -> BatchRollbackResponse, Resolver;
-    kv_pessimistic_rollback: PessimisticRollbackRequest -> PessimisticRollbackResponse, Resolver;
-    kv_check_txn_status: CheckTxnStatusRequest -> CheckTxnStatusResponse, Resolver;
-    kv_check_secondary_locks: CheckSecondaryLocksRequest -> CheckSecondaryLocksResponse, Resolver;
-    kv_resolve_lock: ResolveLockRequest -> ResolveLockResponse, Resolver;
+    KvGet: GetRequest -> GetResponse, Reader;
+    KvBatchGet: BatchGetRequest -> BatchGetResponse, Reader;
+    KvBufferBatchGet: BufferBatchGetRequest -> BufferBatchGetResponse, Reader;
+    KvScan: ScanRequest -> ScanResponse, Reader;
+    KvScanLock: ScanLockRequest -> ScanLockResponse, Reader;
+    KvPessimisticLock: PessimisticLockRequest -> PessimisticLockResponse, Writer(start_version);
+    KvPrewrite: PrewriteRequest -> PrewriteResponse, Writer(start_version);
+    KvFlush: FlushRequest -> FlushResponse, Writer(start_ts);
+    KvCommit: CommitRequest -> CommitResponse, Committer(start_version);
+    KvTxnHeartBeat: TxnHeartBeatRequest -> TxnHeartBeatResponse, Resolver;
+    KvBatchRollback: BatchRollbackRequest -> BatchRollbackResponse, Resolver;
+    KVPessimisticRollback: PessimisticRollbackRequest -> PessimisticRollbackResponse, Resolver;
+    KvCheckTxnStatus: CheckTxnStatusRequest -> CheckTxnStatusResponse, Resolver;
+    KvCheckSecondaryLocks: CheckSecondaryLocksRequest -> CheckSecondaryLocksResponse, Resolver;
+    KvResolveLock: ResolveLockRequest -> ResolveLockResponse, Resolver;
 }
 
 /// Waits longer each time.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Clone, Copy)]
 pub(super) struct Backoff(u32);
 
 impl Backoff {
@@ -118,6 +102,25 @@ impl Backoff {
         sleep(WAIT_MAX.min(WAIT_MIN * 2_u32.pow(self.0))).await;
         self.0 = (self.0 + 1).min(8);
     }
+}
+
+/// What happened to the earlier copies of a request.
+#[derive(Debug, Default, Clone, Copy)]
+pub(super) struct Tries {
+    /// One failed in any way, so it may have been executed, or may yet be.
+    pub(super) has_failed: bool,
+    /// One had no response, which is the only failure that client-go takes as undetermined.
+    pub(super) has_timed_out: bool,
+    is_retry: bool,
+    backoff: Backoff,
+}
+
+/// The calls of one transaction, or of one background task.
+#[derive(Debug)]
+pub(super) struct Session {
+    pub(super) client: Arc<DirectTransactions>,
+    pub(super) options: Options,
+    pub(super) log: AttemptLog,
 }
 
 impl DirectTransactions {
@@ -131,103 +134,143 @@ impl DirectTransactions {
             backoff.wait().await;
         }
     }
+}
 
-    /// Sends each region its part of the keys, once. Returns the parts with their answers; `None`
-    /// if there was none.
-    pub(super) async fn ask_once<C: Call>(
-        &self,
-        keys: &[Key],
-        log: &AttemptLog,
-        request: impl Fn(&[Key]) -> C,
-    ) -> Vec<(Vec<Key>, Option<C::Answer>)> {
-        let located: Vec<(Key, &Key)> = keys.iter().map(|key| (keys::encoded(key), key)).collect();
-        let Ok(parts) = self.client.split(&located, |(encoded, _)| encoded).await else {
-            return vec![(keys.to_vec(), None)];
-        };
-        let calls = parts.into_iter().map(|(route, part)| {
-            let part: Vec<Key> = part.into_iter().map(|(_, key)| (*key).clone()).collect();
-            let request = request(&part);
-            async move { (part, self.call(&route, log, request).await) }
-        });
-        join_all(calls).await
+impl Session {
+    pub(super) fn new(client: &DirectTransactions, options: Options) -> Self {
+        let client = client.itself.upgrade().expect("the caller holds the client");
+        Self { client, options, log: AttemptLog::default() }
     }
 
-    /// Sends each region its part of the keys until all have answered.
-    pub(super) async fn ask_all<C: Call>(
-        &self,
-        keys: Vec<Key>,
-        log: &AttemptLog,
-        request: impl Fn(&[Key]) -> C,
-    ) -> Vec<(Vec<Key>, C::Answer)> {
-        let (mut answers, mut waiting, mut backoff) = (Vec::new(), keys, Backoff::default());
-        loop {
-            for (part, answer) in self.ask_once(&std::mem::take(&mut waiting), log, &request).await
-            {
-                match answer {
-                    Some(answer) => answers.push((part, answer)),
-                    None => waiting.extend(part),
-                }
-            }
-            if waiting.is_empty() {
-                return answers;
-            }
-            backoff.wait().await;
+    pub(super) fn has(&self, option: TransactionOption) -> bool {
+        self.options.contains(&option)
+    }
+
+    /// Like [`Self::has`], where the option is about to change a request.
+    pub(super) fn uses(&self, option: TransactionOption) -> bool {
+        let has = self.has(option);
+        if has {
+            self.client.features.count(TransactionEffect::Used(option));
         }
+        has
     }
 
-    /// Sends a request about one key until its region answers.
-    pub(super) async fn ask<C: Call + Clone>(
+    /// Starts work that the transaction does not wait for.
+    pub(super) fn in_background<F: Future<Output: Send> + Send + 'static>(
         &self,
-        key: &Key,
-        log: &AttemptLog,
-        request: &C,
-    ) -> C::Answer {
+        work: impl FnOnce(Self) -> F,
+    ) {
+        let within = BACKGROUND_WITHIN.max(self.client.options.rpc_timeout);
+        tokio::spawn(timeout(within, work(Self::new(&self.client, self.options.clone()))));
+    }
+
+    /// Groups keys by region, as soon as PD responds.
+    pub(super) async fn batches(&self, keys: &[Key]) -> Vec<(Route, Vec<Key>)> {
+        let located: Vec<(Key, &Key)> = keys.iter().map(|key| (keys::encoded(key), key)).collect();
         let mut backoff = Backoff::default();
         loop {
-            let answers = self.ask_once(std::slice::from_ref(key), log, |_| request.clone()).await;
-            if let Some(answer) = answers.into_iter().find_map(|(_, answer)| answer) {
-                return answer;
+            if let Ok(parts) = self.client.client.split(&located, |(encoded, _)| encoded).await {
+                let own = |part: Vec<&(Key, &Key)>| part.iter().map(|it| it.1.clone()).collect();
+                return parts.into_iter().map(|(route, part)| (route, own(part))).collect();
             }
             backoff.wait().await;
         }
     }
 
+    /// Sends a request until its region responds. Returns `None` if the keys span regions.
+    pub(super) async fn ask_batch<C: Call>(
+        &self,
+        keys: &[Key],
+        tries: &mut Tries,
+        mut request: impl FnMut() -> C,
+    ) -> Option<C::Answer> {
+        loop {
+            let [(route, _)] = &self.batches(keys).await[..] else { return None };
+            let mut request = request();
+            let context = request.context();
+            if tries.has_failed {
+                // Only the leader is sure to have recent enough data.
+                (context.stale_read, context.replica_read) = (false, false);
+            }
+            context.is_retry_request = tries.is_retry;
+            let cause = match self.call(route, request).await {
+                Ok(answer) => return Some(answer),
+                Err(cause) => cause,
+            };
+            tries.has_failed = true;
+            tries.has_timed_out |= !matches!(cause, Cause::Region(_));
+            tries.is_retry |= cause != Cause::Region(RegionErrorKind::EpochNotMatch);
+            tries.backoff.wait().await;
+        }
+    }
+
+    /// Sends each region its part of the keys, concurrently, until all have responded.
+    pub(super) fn ask_all<'a, C: Call>(
+        &'a self,
+        keys: &'a [Key],
+        request: &'a (impl Fn(&[Key]) -> C + Sync),
+    ) -> BoxFuture<'a, Vec<(Vec<Key>, C::Answer)>> {
+        Box::pin(async move {
+            let ask = async |(_, part): (Route, Vec<Key>)| match self
+                .ask_batch(&part, &mut Tries::default(), || request(&part))
+                .await
+            {
+                Some(answer) => vec![(part, answer)],
+                None => self.ask_all(&part, request).await,
+            };
+            let batches = self.batches(keys).await.into_iter();
+            join_all(batches.map(ask)).await.into_iter().flatten().collect()
+        })
+    }
+
+    /// Sends a request about one key until its region responds.
+    pub(super) async fn ask<C: Call + Clone>(&self, key: &Key, request: &C) -> C::Answer {
+        let (keys, mut tries) = (std::slice::from_ref(key), Tries::default());
+        self.ask_batch(keys, &mut tries, || request.clone()).await.expect("a key has one region")
+    }
+
+    /// Sends a request once.
     pub(super) async fn call<C: Call>(
         &self,
         route: &Route,
-        log: &AttemptLog,
-        request: C,
-    ) -> Option<C::Answer> {
+        mut request: C,
+    ) -> Result<C::Answer, Cause> {
+        let DirectTransactions { client, features, options, .. } = &*self.client;
         let late = match request.sender() {
             Sender::Reader => None,
-            Sender::Resolver => self.features.late(None),
+            Sender::Resolver => features.late(None),
             sender @ (Sender::Writer(start_ts) | Sender::Committer(start_ts)) => {
                 let is_commit = matches!(sender, Sender::Committer(_));
-                if let Some(stall) = self.features.stall(start_ts, is_commit) {
+                if let Some(stall) = features.stall(start_ts, is_commit) {
                     sleep(stall).await;
-                    self.features.count(TransactionEffect::Stall);
-                } else if let Some(stall) = self.features.short_stall() {
+                    features.count(TransactionEffect::Stall);
+                } else if let Some(stall) = features.short_stall() {
                     sleep(stall).await;
                 }
-                self.features.late(Some(start_ts))
+                features.late(Some(start_ts))
             }
         };
-        let (is_stale, is_replica_read) =
-            request.context().map_or((false, false), |it| (it.stale_read, it.replica_read));
-        let only_followers =
-            is_replica_read && self.client.options.replica_read == ReadFrom::Follower;
+        if self.uses(TransactionOption::Tidb) {
+            request.context().set_request_origin(RequestOrigin::TiDb);
+        }
+        let Context { stale_read: is_stale, replica_read: is_replica_read, .. } =
+            *request.context();
+        let only_followers = is_replica_read && client.options.replica_read != ReadFrom::Any;
         let is_for_any = is_stale || is_replica_read;
-        let peer =
-            if is_for_any { self.client.replica(route, only_followers) } else { route.leader };
+        let peer = if is_for_any { client.replica(route, only_followers) } else { route.leader };
         // A leader serves a stale read as an ordinary one when its safe timestamp is too old.
         let counts = peer.id != route.leader.id || is_stale && route.region.peers.len() == 1;
-        self.client.replica_read_counts().sent += u64::from(counts);
-        let ask = async |store, region| {
-            let sending = request.send(store, region);
+        client.replica_read_counts().sent += u64::from(counts);
+        let ask = async |connection: Connection, region: proto::kvrpcpb::Context| {
+            let context = request.context();
+            (context.region_id, context.region_epoch) = (region.region_id, region.region_epoch);
+            (context.peer, context.api_version) = (region.peer, region.api_version);
+            let sending: BoxFuture<'static, _> =
+                Box::pin(unary::call::<C, C::Answer>(connection, C::PATH, request));
             let Some(late) = late else { return sending.await };
             // As on a real network, the sender cannot tell what became of the request: it times
             // out and retries. The request keeps its store and its region's epoch.
-            let features = Arc::clone(&self.features);
+            let features = Arc::clone(features);
             tokio::spawn(async move {
                 sleep(late.delay).await;
                 if let Ok(Ok(mut response)) = timeout(LATE_RESPONSE_WITHIN, sending).await
@@ -241,14 +284,14 @@ impl DirectTransactions {
         let refusal = |answer: &mut C::Answer| {
             C::region_error(answer).map(|error| Refusal::Region(Box::new(error)))
         };
-        let attempt = self.client.attempt_at(peer, is_replica_read, route, log, ask, refusal);
-        let within = late.map_or(self.options.rpc_timeout, |late| late.timeout);
+        let attempt = client.attempt_over(peer, is_replica_read, route, &self.log, ask, refusal);
+        let within = late.map_or(options.rpc_timeout, |late| late.timeout);
         if let Ok(answered) = timeout(within, attempt).await {
-            self.client.replica_read_counts().served += u64::from(counts && answered.is_ok());
-            return answered.ok();
+            client.replica_read_counts().served += u64::from(counts && answered.is_ok());
+            return answered.map_err(|error| error.cause);
         }
         // A store that does not answer may no longer be the leader.
-        self.client.regions().forget(route.region.id);
-        None
+        client.regions().forget(route.region.id);
+        Err(Cause::Deadline)
     }
 }

@@ -5,6 +5,7 @@
 
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use script::{Options, TransactionOption};
 use std::{
     collections::BTreeMap,
     ops::RangeInclusive,
@@ -51,6 +52,8 @@ pub enum TransactionEffect {
     RolledBackByOther,
     /// A store executed a request that its sender had given up on.
     LateRequest,
+    /// An option changed a request.
+    Used(TransactionOption),
 }
 
 /// How a transaction treats the TTL of its locks.
@@ -62,6 +65,8 @@ pub(super) enum Pace {
     KeptAlive,
     /// The TTL is short, and the client stalls.
     Stalling,
+    /// The TTLs and heartbeats are client-go's.
+    ClientGo,
 }
 
 /// A request whose sender gives up on it after `timeout`, and which reaches its store after
@@ -76,6 +81,7 @@ pub(super) struct Late {
 #[derive(Debug)]
 pub(super) struct Features {
     enabled: TransactionFeatures,
+    options: Mutex<Options>,
     rng: Mutex<ChaCha8Rng>,
     effects: Mutex<BTreeMap<TransactionEffect, u64>>,
 }
@@ -83,7 +89,21 @@ pub(super) struct Features {
 impl Features {
     pub(super) fn new(enabled: TransactionFeatures) -> Self {
         let rng = Mutex::new(ChaCha8Rng::seed_from_u64(enabled.seed));
-        Self { enabled, rng, effects: Mutex::default() }
+        Self { enabled, options: Mutex::default(), rng, effects: Mutex::default() }
+    }
+
+    pub(super) fn allow(&self, options: &Options) {
+        locked(&self.options).clone_from(options);
+    }
+
+    /// Draws the options of one transaction.
+    pub(super) fn options(&self) -> Options {
+        let mut options = locked(&self.options).clone();
+        options.retain(|_| self.chance(40));
+        if self.enabled.fair_locking && self.chance(50) {
+            options.insert(TransactionOption::FairLocking);
+        }
+        options
     }
 
     /// Returns the pace of the transaction with this start timestamp, always the same one.
@@ -97,11 +117,6 @@ impl Features {
             15..20 if heartbeats => Pace::KeptAlive,
             _ => Pace::Normal,
         }
-    }
-
-    /// Draws whether a pessimistic transaction uses fair locking.
-    pub(super) fn locks_fairly(&self) -> bool {
-        self.enabled.fair_locking && self.chance(50)
     }
 
     /// Draws a window for the commit timestamp so short that some or all stores exceed it.
@@ -151,7 +166,7 @@ impl Features {
         locked(&self.effects).get(&effect).copied().unwrap_or_default()
     }
 
-    fn chance(&self, percent: u32) -> bool {
+    pub(super) fn chance(&self, percent: u32) -> bool {
         locked(&self.rng).random_ratio(percent, 100)
     }
 
@@ -160,6 +175,6 @@ impl Features {
     }
 }
 
-fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(super) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,55 +1,85 @@
-//! Locks of other transactions that are in the way.
+//! Resolves the locks of other transactions.
 //!
-//! In: a lock, and who met it. Out: what can be done about it. The primary key tells the state of
-//! the transaction. If that is over, its lock is ended in the same way. A transaction whose time is
-//! over is rolled back by the question. Of an asynchronous commit all keys decide together.
+//! The primary key tells the state of a lock's transaction. If that is over, the lock is ended in
+//! the same way. Asking about a transaction whose locks have expired rolls it back. For an async
+//! commit all keys decide together (`async_recovery`).
 
-use super::{DirectTransactions, refused};
-use crate::{ApiVersion, attempts::AttemptLog};
+use super::{DirectTransactions, calls::Session, features::locked, refused};
+use crate::{ApiVersion, ClientError};
 use futures::{StreamExt, stream};
 use histories::Key;
 use proto::{
     keys::{KeyMode, physical_ms},
-    kvrpcpb::{
-        Action, BatchRollbackRequest, CheckSecondaryLocksRequest, CheckTxnStatusRequest,
-        CommitRequest, LockInfo, Op, PessimisticRollbackRequest, ResolveLockRequest,
-        ScanLockRequest,
+    unreleased::kvrpcpb::{
+        Action, CheckTxnStatusRequest, CommitRequest, KeyError, LockInfo, Op,
+        PessimisticRollbackRequest, ResolveLockRequest, ScanLockRequest,
     },
 };
+use script::{Options, TransactionOption};
+use std::{collections::BTreeMap, sync::Mutex};
 
-/// The fate of a lock that was met.
+/// The number of decided transactions that a client remembers, as in client-go.
+const DECIDED_MAX: usize = 2048;
+/// The locks of a transaction with this many keys in a region are resolved for the whole region.
+const LARGE_TRANSACTION: u64 = 512;
+
+/// The commit timestamps of transactions by their start timestamps; 0 = rolled back.
+pub(super) type DecidedTransactions = Mutex<BTreeMap<u64, u64>>;
+
+/// Who met the locks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Met {
-    /// It is gone.
-    Gone,
-    /// It stays, but can no longer be committed at or before the reader's timestamp.
-    Passable,
-    /// It stays.
-    Alive,
+pub(super) enum Resolver {
+    /// A read at this timestamp. It passes the locks of decided transactions, and resolves them in
+    /// the background.
+    Reader(u64),
+    /// A request that needs the locks to be gone, with its start timestamp or 0.
+    Writer(u64),
+}
+
+/// What a request can do about the locks that it met.
+#[derive(Debug, Default)]
+pub(super) struct Resolution {
+    /// True if it must wait for a transaction.
+    pub(super) is_blocked: bool,
+    /// The transactions that do not commit at or before the reader's timestamp, and those that did.
+    pub(super) invisible: Vec<u64>,
+    pub(super) visible: Vec<u64>,
+}
+
+/// The state of a transaction.
+#[derive(Debug)]
+pub(super) enum Status {
+    /// It committed at this timestamp; 0 = it rolled back.
+    Decided(u64),
+    /// The pessimistic lock that was met belongs to no running statement.
+    Abandoned,
+    /// It is running; `is_pushed` if it can no longer commit at or before the caller's timestamp.
+    Running { is_pushed: bool },
+    /// It is an async commit with this expired primary lock.
+    Expired(Box<LockInfo>),
 }
 
 impl DirectTransactions {
-    /// Ends the locks on these keys whose transactions are over, or whose time is.
+    /// Ends the locks on these keys whose transactions are over or have expired.
     pub(crate) async fn end_left_locks(&self, keys: impl IntoIterator<Item = Key>) {
-        // A read of hundreds of keys fails by one lock, and whoever looks has little time.
+        // A read of hundreds of keys fails by one lock, and the caller has little time.
         const AT_ONCE: usize = 32;
         let max_version = self.timestamp().await;
         let end = async |key: Key| {
-            let log = AttemptLog::default();
+            let session = Session::new(self, Options::new());
             let end_key = [&key[..], &[0]].concat();
             let start_key = key.clone();
             let scan =
                 ScanLockRequest { max_version, start_key, end_key, limit: 1, ..Default::default() };
-            for lock in self.ask(&key, &log, &scan).await.locks {
-                self.resolve(&lock, 0, &log).await;
-            }
+            let locks = unshared(session.ask(&key, &scan).await.locks);
+            let _ = session.resolve(&locks, Resolver::Writer(0)).await;
         };
         stream::iter(self.stored(keys)).for_each_concurrent(AT_ONCE, end).await;
     }
 
     /// Ends a transaction of another client that certainly does not take effect.
     pub(crate) async fn end_transaction(&self, start_ts: u64, keys: impl IntoIterator<Item = Key>) {
-        self.roll_back(start_ts, self.stored(keys)).await;
+        Session::new(self, Options::new()).roll_back(start_ts, &self.stored(keys)).await;
     }
 
     /// Commits the prewritten keys of another client's transaction. Returns true if all of them are
@@ -65,18 +95,8 @@ impl DirectTransactions {
             keys: part.to_vec(),
             ..Default::default()
         };
-        let answers = self.ask_all(self.stored(keys), &AttemptLog::default(), request).await;
-        answers.iter().all(|(_, answer)| answer.error.is_none())
-    }
-
-    /// Rolls a transaction back on these keys, so that none is locked, now or later.
-    pub(super) async fn roll_back(&self, start_version: u64, keys: Vec<Key>) {
-        let request = |part: &[Key]| BatchRollbackRequest {
-            start_version,
-            keys: part.to_vec(),
-            ..Default::default()
-        };
-        self.ask_all(keys, &AttemptLog::default(), request).await;
+        let (session, keys) = (Session::new(self, Options::new()), self.stored(keys));
+        session.ask_all(&keys, &request).await.iter().all(|(_, answer)| answer.error.is_none())
     }
 
     /// A client's keys as stores take them.
@@ -87,130 +107,203 @@ impl DirectTransactions {
         };
         keys.into_iter().map(stored).collect()
     }
+}
 
-    /// Finds out what became of a lock's transaction, and ends the lock if that is over.
-    /// `reader_ts` is the timestamp of a read that met it; 0 = a writer did.
-    pub(super) async fn resolve(&self, lock: &LockInfo, reader_ts: u64, log: &AttemptLog) -> Met {
-        // With a TTL of zero, a store asks for the lock to be removed at once.
-        self.resolve_lock(lock, reader_ts, lock.lock_ttl == 0, log).await
+impl Session {
+    /// Finds out what became of the transactions of locks, and ends the locks of those that are over.
+    pub(super) async fn resolve(
+        &self,
+        locks: &[LockInfo],
+        resolver: Resolver,
+    ) -> Result<Resolution, ClientError> {
+        let (Resolver::Reader(caller_ts) | Resolver::Writer(caller_ts)) = resolver;
+        let mut resolution = Resolution::default();
+        // The keys to resolve, by start and commit timestamp and by whether all of a region's are.
+        let mut ended: BTreeMap<(u64, u64, bool), Vec<Key>> = BTreeMap::new();
+        for lock in locks {
+            let start_ts = lock.lock_version;
+            let mut status = self.status(lock, caller_ts, false).await?;
+            if let Status::Expired(primary) = &status {
+                if let Some((commit_ts, keys)) = self.recover_async_commit(primary).await? {
+                    ended.entry((start_ts, commit_ts, false)).or_default().extend(keys);
+                    // client-go takes a recovered rollback as final only once the primary shows it.
+                    status = match commit_ts {
+                        0 if self.has(TransactionOption::ClientGo) => continue,
+                        _ => self.decide(start_ts, commit_ts),
+                    };
+                } else {
+                    status = self.status(lock, caller_ts, true).await?;
+                }
+            }
+            match status {
+                Status::Running { is_pushed: true } if resolver == Resolver::Reader(caller_ts) => {
+                    resolution.invisible.push(start_ts);
+                }
+                Status::Running { .. } | Status::Expired(_) => resolution.is_blocked = true,
+                Status::Abandoned => self.end_pessimistic_lock(lock, true).await?,
+                Status::Decided(_) if is_pessimistic(lock) => {
+                    self.end_pessimistic_lock(lock, true).await?;
+                }
+                Status::Decided(commit_ts) => {
+                    match commit_ts {
+                        1.. if commit_ts <= caller_ts => resolution.visible.push(start_ts),
+                        _ => resolution.invisible.push(start_ts),
+                    }
+                    let is_whole = lock.txn_size >= LARGE_TRANSACTION
+                        || self.uses(TransactionOption::RegionResolve);
+                    if is_whole || lock.key != lock.primary_lock {
+                        let keys = ended.entry((start_ts, commit_ts, is_whole)).or_default();
+                        keys.extend((!keys.contains(&lock.key)).then(|| lock.key.clone()));
+                    }
+                }
+            }
+        }
+        for (transaction, keys) in ended {
+            if resolver == Resolver::Writer(caller_ts) {
+                self.end_locks(&keys, transaction).await?;
+            } else {
+                self.in_background(move |it| async move { it.end_locks(&keys, transaction).await });
+            }
+        }
+        Ok(resolution)
     }
 
-    /// Like [`Self::resolve`]. With `force`, every lock counts as expired.
-    pub(super) async fn resolve_lock(
+    /// Asks for the state of a lock's transaction. With `is_sync` it counts as a two-phase commit.
+    async fn status(
         &self,
         lock: &LockInfo,
-        reader_ts: u64,
-        force: bool,
-        log: &AttemptLog,
-    ) -> Met {
-        let (mut rollback_if_not_exist, mut force_sync_commit) = (false, false);
+        caller_start_ts: u64,
+        is_sync: bool,
+    ) -> Result<Status, ClientError> {
+        if let Some(commit_ts) = self.decided(lock.lock_version) {
+            return Ok(Status::Decided(commit_ts));
+        }
+        // With a TTL of zero, a store asks for the lock to be removed at once.
+        let current_ts = if lock.lock_ttl == 0 { u64::MAX } else { self.client.timestamp().await };
+        let mut question = CheckTxnStatusRequest {
+            caller_start_ts,
+            current_ts,
+            force_sync_commit: is_sync,
+            ..status_request(lock)
+        };
         loop {
-            let current_ts = if force { u64::MAX } else { self.timestamp().await };
-            let question = CheckTxnStatusRequest {
-                primary_key: lock.primary_lock.clone(),
-                lock_ts: lock.lock_version,
-                caller_start_ts: reader_ts,
-                current_ts,
-                rollback_if_not_exist,
-                force_sync_commit,
-                resolving_pessimistic_lock: lock.lock_type() == Op::PessimisticLock,
-                ..Default::default()
+            let error = match self.ask_status(&question).await {
+                Ok(status) => return Ok(status),
+                Err(error) => error,
             };
-            let status = self.ask(&lock.primary_lock, log, &question).await;
-            if let Some(error) = &status.error {
-                // The primary lock may be on its way, until the time of this one is over.
-                let is_missing = error.txn_not_found.is_some() && !rollback_if_not_exist;
-                if !is_missing || !is_expired(lock, current_ts) {
-                    return Met::Alive;
-                }
-                rollback_if_not_exist = true;
-                continue;
+            if error.primary_mismatch.is_some() && is_pessimistic(lock) {
+                return Ok(Status::Abandoned);
             }
-            if status.lock_ttl == 0 {
-                return self.end_lock(lock, status.commit_version, log).await;
+            if error.txn_not_found.is_none() || question.rollback_if_not_exist {
+                return Err(refused(&error));
             }
-            let primary = status.lock_info.as_ref().filter(|primary| primary.use_async_commit);
-            if let Some(primary) = primary.filter(|it| is_expired(it, current_ts))
-                && !force_sync_commit
-            {
-                if self.end_async_commit(primary, log).await {
-                    return Met::Gone;
-                }
-                force_sync_commit = true;
-                continue;
+            // The primary lock may be on its way, until this one expires.
+            if !is_expired(lock, current_ts) {
+                return Ok(Status::Running { is_pushed: false });
             }
-            let is_pushed = status.action() == Action::MinCommitTsPushed;
-            return if is_pushed { Met::Passable } else { Met::Alive };
+            question.rollback_if_not_exist = true;
         }
     }
 
-    /// Ends one lock of a transaction that is over; it was rolled back if `commit_version` is 0.
-    async fn end_lock(&self, lock: &LockInfo, commit_version: u64, log: &AttemptLog) -> Met {
-        let (key, start_version) = (&lock.key, lock.lock_version);
-        if lock.lock_type() == Op::PessimisticLock {
-            // It protects no value, so it is removed whatever became of its transaction.
-            let request = PessimisticRollbackRequest {
-                start_version,
-                for_update_ts: lock.lock_for_update_ts,
-                keys: vec![key.clone()],
-                ..Default::default()
-            };
-            self.ask(key, log, &request).await;
-            return Met::Gone;
-        }
-        self.resolve_keys(vec![key.clone()], (start_version, commit_version), log).await
-    }
-
-    async fn resolve_keys(
+    pub(super) async fn ask_status(
         &self,
-        keys: Vec<Key>,
-        (start_version, commit_version): (u64, u64),
-        log: &AttemptLog,
-    ) -> Met {
+        question: &CheckTxnStatusRequest,
+    ) -> Result<Status, Box<KeyError>> {
+        let response = self.ask(&question.primary_key, question).await;
+        let action = response.action();
+        if let Some(error) = response.error {
+            return Err(Box::new(error));
+        }
+        let is_async = |it: &LockInfo| it.use_async_commit && !question.force_sync_commit;
+        Ok(match (response.lock_ttl, response.lock_info.filter(is_async), action) {
+            (0, _, Action::TtlExpirePessimisticRollback | Action::LockNotExistDoNothing) => {
+                Status::Abandoned
+            }
+            (0, ..) => self.decide(question.lock_ts, response.commit_version),
+            (_, Some(primary), _) if is_expired(&primary, question.current_ts) => {
+                Status::Expired(Box::new(primary))
+            }
+            _ => Status::Running { is_pushed: action == Action::MinCommitTsPushed },
+        })
+    }
+
+    pub(super) fn decided(&self, start_ts: u64) -> Option<u64> {
+        locked(&self.client.decided).get(&start_ts).copied()
+    }
+
+    fn decide(&self, start_ts: u64, commit_ts: u64) -> Status {
+        let mut decided = locked(&self.client.decided);
+        decided.insert(start_ts, commit_ts);
+        if decided.len() > DECIDED_MAX {
+            decided.pop_first();
+        }
+        Status::Decided(commit_ts)
+    }
+
+    /// Removes a pessimistic lock. It protects no value, whatever became of its transaction.
+    pub(super) async fn end_pessimistic_lock(
+        &self,
+        lock: &LockInfo,
+        may_clear_region: bool,
+    ) -> Result<(), ClientError> {
+        // client-go counts on the status check to have removed a primary lock.
+        if lock.key == lock.primary_lock && self.has(TransactionOption::ClientGo) {
+            return Ok(());
+        }
+        let clears_region = may_clear_region && self.uses(TransactionOption::RegionResolve);
+        let request = PessimisticRollbackRequest {
+            context: None,
+            start_version: lock.lock_version,
+            for_update_ts: Some(lock.lock_for_update_ts).filter(|ts| *ts != 0).unwrap_or(u64::MAX),
+            keys: if clears_region { Vec::new() } else { vec![lock.key.clone()] },
+        };
+        self.ask(&lock.key, &request).await.errors.first().map(refused).map_or(Ok(()), Err)
+    }
+
+    async fn end_locks(
+        &self,
+        keys: &[Key],
+        (start_version, commit_version, is_whole): (u64, u64, bool),
+    ) -> Result<(), ClientError> {
         let request = |part: &[Key]| ResolveLockRequest {
             start_version,
             commit_version,
-            keys: part.to_vec(),
+            keys: if is_whole { Vec::new() } else { part.to_vec() },
             ..Default::default()
         };
-        let responses = self.ask_all(keys, log, request).await;
-        let Some(error) = responses.into_iter().find_map(|(_, response)| response.error) else {
-            return Met::Gone;
-        };
-        // The lock may stay forever, so the history gets the store's reason.
-        let why = format!("the lock of {start_version} was not resolved: {}", refused(&error));
-        log.end(&log.begin(None, None), Some(why));
-        Met::Alive
-    }
-
-    /// Ends an asynchronous commit whose client is gone: it is committed if every key is locked.
-    /// Returns false if some lock is an ordinary one, so that the primary key alone decides.
-    async fn end_async_commit(&self, primary: &LockInfo, log: &AttemptLog) -> bool {
-        let start_version = primary.lock_version;
-        let question = |part: &[Key]| CheckSecondaryLocksRequest {
-            start_version,
-            keys: part.to_vec(),
-            ..Default::default()
-        };
-        let answers = self.ask_all(primary.secondaries.clone(), log, question).await;
-        let is_ordinary = |lock: &LockInfo| !lock.use_async_commit;
-        if answers.iter().any(|(_, answer)| answer.locks.iter().any(is_ordinary)) {
-            return false;
-        }
-        // A key without its lock is committed already, or was never locked and never will be.
-        let missing = answers.iter().filter(|(part, answer)| answer.locks.len() < part.len());
-        let decided = missing.map(|(_, answer)| answer.commit_ts).max();
-        let locks = answers.iter().flat_map(|(_, answer)| &answer.locks);
-        let latest = locks.map(|lock| lock.min_commit_ts).chain([primary.min_commit_ts]).max();
-        let commit_version = decided.or(latest).unwrap_or_default();
-        let mut keys = primary.secondaries.clone();
-        keys.push(primary.key.clone());
-        self.resolve_keys(keys, (start_version, commit_version), log).await;
-        true
+        let responses = self.ask_all(keys, &request).await;
+        responses.iter().find_map(|(_, it)| it.error.as_ref()).map(refused).map_or(Ok(()), Err)
     }
 }
 
-/// Returns true if the time of a lock is over.
+/// The question about a lock's transaction, without the caller's timestamps.
+pub(super) fn status_request(lock: &LockInfo) -> CheckTxnStatusRequest {
+    CheckTxnStatusRequest {
+        primary_key: lock.primary_lock.clone(),
+        lock_ts: lock.lock_version,
+        resolving_pessimistic_lock: is_pessimistic(lock),
+        verify_is_primary: true,
+        ..Default::default()
+    }
+}
+
+/// The locks that errors name.
+pub(super) fn locks_in<'a>(errors: impl IntoIterator<Item = &'a KeyError>) -> Vec<LockInfo> {
+    unshared(errors.into_iter().filter_map(|error| error.locked.clone()))
+}
+
+/// Replaces each shared lock by those of its holders.
+pub(super) fn unshared(locks: impl IntoIterator<Item = LockInfo>) -> Vec<LockInfo> {
+    let held = |it: LockInfo| {
+        if it.shared_lock_infos.is_empty() { vec![it] } else { it.shared_lock_infos }
+    };
+    locks.into_iter().flat_map(held).collect()
+}
+
+pub(super) fn is_pessimistic(lock: &LockInfo) -> bool {
+    matches!(lock.lock_type(), Op::PessimisticLock | Op::SharedPessimisticLock)
+}
+
 fn is_expired(lock: &LockInfo, current_ts: u64) -> bool {
     physical_ms(lock.lock_version).saturating_add(lock.lock_ttl) < physical_ms(current_ts)
 }

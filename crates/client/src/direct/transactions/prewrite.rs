@@ -4,18 +4,26 @@
 //! only if no other copy of the request can have succeeded, or can still.
 
 use super::{
-    Backoff, Change, Met, Open,
-    features::{Pace, TransactionEffect},
+    Backoff, DEFAULT_TTL, Open,
+    buffer::Entry,
+    calls::Tries,
+    commit::Cleanup,
+    features::{Pace, TransactionEffect, locked},
+    locks::{Resolver, locks_in},
     refused, span,
 };
 use crate::{Cause, ClientError};
+use futures::future::{BoxFuture, try_join_all};
 use histories::{Key, Mode};
-use proto::kvrpcpb::{
-    Context, KeyError, Mutation, Op, PrewriteRequest,
-    prewrite_request::{ForUpdateTsConstraint, PessimisticAction},
-    write_conflict::Reason,
+use proto::{
+    keys::physical_ms,
+    unreleased::kvrpcpb::{
+        AssertionLevel, KeyError, LockInfo, Op, PrewriteRequest, PrewriteResponse,
+        prewrite_request::ForUpdateTsConstraint, write_conflict::Reason,
+    },
 };
-use std::{collections::BTreeSet, time::Duration};
+use script::TransactionOption;
+use std::{sync::Mutex, time::Duration};
 
 /// The time by which stores may advance the commit timestamp; client-go's default.
 const COMMIT_WINDOW: Duration = Duration::from_secs(2);
@@ -30,127 +38,200 @@ pub(super) enum Locked {
     Done(u64),
 }
 
+/// What the concurrent prewrites of a transaction share.
+#[derive(Debug, Default)]
+struct Progress {
+    /// The common fields of the next request, which change as the commit falls back.
+    request: PrewriteRequest,
+    one_pc_commit_ts: u64,
+    /// True once one of several batches has failed.
+    is_cancelled: bool,
+}
+
+/// Why a batch failed.
+struct Refusal {
+    error: ClientError,
+    /// True if no copy of the request can have locked all its keys.
+    is_final: bool,
+}
+
 impl Open {
     pub(super) async fn prewrite_all(&mut self, primary: &Key) -> Result<Locked, ClientError> {
-        let mut common = self.common_prewrite(primary).await;
-        let locks_decide = common.use_async_commit || common.try_one_pc;
-        self.may_be_committed = locks_decide;
-        let mut waiting: Vec<Key> = self.changes.keys().cloned().collect();
-        let (mut is_async, mut commit_ts) = (common.use_async_commit, 0);
-        // The keys of requests that had no response.
-        let mut unanswered = BTreeSet::new();
-        // True if one of those requests may have committed in one phase.
-        let mut may_be_done = false;
+        let request = self.common_prewrite(primary).await;
+        let locks_decide = request.use_async_commit || request.try_one_pc;
+        self.set_may_be_committed(locks_decide && !self.session.has(TransactionOption::ClientGo));
+        self.cleanup = Cleanup::AllLocks;
+        let keys = self.keys(|entry| entry.op().is_some());
+        let progress = Mutex::new(Progress { request, ..Progress::default() });
+        let result = self.prewrite_regions(&keys, Tries::default(), &progress).await;
+        let Progress { request, one_pc_commit_ts, .. } = std::mem::take(&mut *locked(&progress));
+        if request.try_one_pc {
+            self.cleanup = Cleanup::PessimisticLocks;
+        }
+        result?;
+        Ok(match request {
+            _ if request.try_one_pc => Locked::Done(one_pc_commit_ts),
+            _ if request.use_async_commit => Locked::Decided(request.min_commit_ts),
+            _ => Locked::Ordinary,
+        })
+    }
+
+    /// Prewrites the regions of these keys concurrently. The first failure cancels the others,
+    /// whose requests may still arrive.
+    fn prewrite_regions<'a>(
+        &'a self,
+        keys: &'a [Key],
+        tries: Tries,
+        progress: &'a Mutex<Progress>,
+    ) -> BoxFuture<'a, Result<(), ClientError>> {
+        Box::pin(async move {
+            let batches = self.session.batches(keys).await;
+            let are_several = batches.len() > 1;
+            locked(progress).request.try_one_pc &= !are_several;
+            let batches =
+                batches.iter().map(|(_, keys)| self.prewrite_batch(keys, tries, progress));
+            let result = try_join_all(batches).await.map(drop);
+            locked(progress).is_cancelled |= result.is_err() && are_several;
+            result
+        })
+    }
+
+    async fn prewrite_batch(
+        &self,
+        keys: &[Key],
+        mut tries: Tries,
+        progress: &Mutex<Progress>,
+    ) -> Result<(), ClientError> {
+        let is_client_go = self.session.has(TransactionOption::ClientGo);
+        // client-go keeps the failures of a request with its batch, and a split makes new batches.
+        tries.has_timed_out = false;
+        let request = self.prewrite(&locked(progress).request, keys, tries.has_failed);
         let mut backoff = Backoff::default();
-        while !waiting.is_empty() {
-            let request = |part: &[Key]| self.prewrite(&common, part, !unanswered.is_empty());
-            let pending = std::mem::take(&mut waiting);
-            let responses = self.client.ask_once(&pending, &self.log, request).await;
-            common.try_one_pc &= responses.len() == 1;
-            if may_be_done && !common.try_one_pc {
-                let why = "the region was split during a one-phase commit";
-                return Err(ClientError::new(Cause::Undetermined, why));
+        let result = loop {
+            let response = self.session.ask_batch(keys, &mut tries, || request.clone()).await;
+            let Some(response) = response else {
+                if request.try_one_pc && tries.has_failed && !is_client_go {
+                    let why = "the region was split during a one-phase commit";
+                    return Err(ClientError::new(Cause::Undetermined, why));
+                }
+                break self.prewrite_regions(keys, tries, progress).await;
+            };
+            if response.errors.is_empty() {
+                self.note_prewritten(&response, &mut locked(progress));
+                return Ok(());
             }
-            let (mut locks, mut is_free) = (Vec::new(), true);
-            for (part, response) in responses {
-                let Some(response) = response else {
-                    may_be_done |= common.try_one_pc;
-                    is_free = false;
-                    unanswered.extend(part.iter().cloned());
-                    waiting.extend(part);
-                    continue;
-                };
-                if let Some(error) = response.errors.iter().find(|error| error.locked.is_none()) {
-                    let is_repeated = part.iter().any(|key| unanswered.contains(key));
-                    return Err(self.prewrite_refused(error, is_repeated));
+            // A lock of a newer transaction does not show that an earlier copy failed.
+            let may_yield = is_client_go || !tries.has_failed;
+            match self.pass_refusal(&response.errors, may_yield).await {
+                Ok(true) => {}
+                Ok(false) => backoff.wait().await,
+                Err(Refusal { error, is_final }) => {
+                    if !is_client_go && (is_final || !tries.has_failed) {
+                        self.set_may_be_committed(false);
+                    }
+                    break Err(error);
                 }
-                if self.yields(&response.errors) && part.iter().all(|it| !unanswered.contains(it)) {
-                    // These keys are not locked, and no request for them is in flight.
-                    self.may_be_committed = false;
-                    let why = "a newer transaction has locked one of its keys";
-                    return Err(ClientError::new(Cause::StoreMessage, why));
-                }
-                if !response.errors.is_empty() {
-                    waiting.extend(part);
-                    locks.extend(response.errors.into_iter().filter_map(|error| error.locked));
-                    continue;
-                }
-                if common.try_one_pc && response.one_pc_commit_ts != 0 {
-                    return Ok(Locked::Done(response.one_pc_commit_ts));
-                }
-                let falls_back = common.try_one_pc || is_async && response.min_commit_ts == 0;
-                if falls_back {
-                    self.client.features.count(TransactionEffect::Fallback);
-                    is_async = false;
-                }
-                commit_ts = commit_ts.max(response.min_commit_ts);
             }
-            for lock in locks {
-                is_free &= self.client.resolve(&lock, 0, &self.log).await != Met::Alive;
-            }
-            if !is_free {
-                backoff.wait().await;
-            }
+        };
+        let Progress { request, is_cancelled, .. } = &*locked(progress);
+        let locks_decide = request.use_async_commit || request.try_one_pc;
+        if is_client_go && result.is_err() && locks_decide && tries.has_timed_out && !is_cancelled {
+            self.set_may_be_committed(true);
         }
-        Ok(if is_async { Locked::Decided(commit_ts) } else { Locked::Ordinary })
+        result
     }
 
-    /// Returns true if an optimistic transaction met the lock of a newer one. It then fails, as in
-    /// client-go: two that each locked one region would otherwise wait for each other.
-    fn yields(&self, errors: &[KeyError]) -> bool {
-        let mut locks = errors.iter().filter_map(|error| error.locked.as_ref());
-        self.for_update_ts == 0 && locks.any(|lock| lock.lock_version > self.start_ts)
+    fn note_prewritten(&self, response: &PrewriteResponse, progress: &mut Progress) {
+        let request = &mut progress.request;
+        if request.try_one_pc && response.one_pc_commit_ts != 0 {
+            progress.one_pc_commit_ts = response.one_pc_commit_ts;
+        } else if request.try_one_pc || request.use_async_commit && response.min_commit_ts == 0 {
+            self.session.client.features.count(TransactionEffect::Fallback);
+            (request.try_one_pc, request.use_async_commit) = (false, false);
+        } else if request.use_async_commit {
+            request.min_commit_ts = request.min_commit_ts.max(response.min_commit_ts);
+        }
     }
 
-    /// Notes what a refused prewrite proves. `is_repeated` is true if an earlier request for one of
-    /// its keys had no response.
-    fn prewrite_refused(&mut self, error: &KeyError, is_repeated: bool) -> ClientError {
-        // A newer version stays, so no copy is granted that lock. But a key that is only checked
-        // has no record by which the store would recognise its own earlier commit.
-        let is_final = error.conflict.as_ref().is_some_and(|conflict| {
-            !matches!(self.changes.get(&conflict.key), Some(Change::AssertAbsent))
-        });
-        self.may_be_committed &= is_repeated && !is_final;
-        let is_rolled_back =
-            error.conflict.as_ref().is_some_and(|it| it.reason() == Reason::SelfRolledBack);
-        if is_rolled_back || error.abort.contains("PessimisticLockNotFound") {
-            self.client.features.count(TransactionEffect::RolledBackByOther);
+    /// Resolves the locks that refused a prewrite. Returns true if they are gone.
+    async fn pass_refusal(&self, errors: &[KeyError], may_yield: bool) -> Result<bool, Refusal> {
+        if let Some(error) = errors.iter().find(|error| error.locked.is_none()) {
+            // A newer version stays, so no copy is granted that lock. But a key that is only
+            // checked has no record by which the store would recognise its own earlier commit.
+            let conflicting = error.conflict.as_ref().and_then(|it| self.buffer.get(&it.key));
+            let is_final = conflicting.is_some_and(Entry::is_committed);
+            let reason = error.conflict.as_ref().map(|conflict| conflict.reason());
+            if reason == Some(Reason::SelfRolledBack)
+                || error.abort.contains("PessimisticLockNotFound")
+            {
+                self.session.client.features.count(TransactionEffect::RolledBackByOther);
+            }
+            return Err(Refusal { error: refused(error), is_final });
         }
-        refused(error)
+        let passed = self.pass_locks(&locks_in(errors), may_yield).await;
+        passed.map_err(|error| Refusal { error, is_final: false })
+    }
+
+    /// Resolves the locks that a prewrite or flush met. Returns true if they are gone.
+    pub(super) async fn pass_locks(
+        &self,
+        locks: &[LockInfo],
+        may_yield: bool,
+    ) -> Result<bool, ClientError> {
+        // Two optimistic transactions that each locked one region would wait for each other.
+        let is_newer = |lock: &LockInfo| lock.lock_version > self.start_ts;
+        if may_yield && self.for_update_ts == 0 && locks.iter().any(is_newer) {
+            let why = "a newer transaction has locked one of its keys";
+            return Err(ClientError::new(Cause::StoreMessage, why));
+        }
+        Ok(!self.session.resolve(locks, Resolver::Writer(self.start_ts)).await?.is_blocked)
     }
 
     /// Returns the fields that the requests to all regions share.
     async fn common_prewrite(&self, primary: &Key) -> PrewriteRequest {
-        let (options, locked) = (&self.client.options, self.locked_keys());
-        // Like client-go's large transactions, those with heartbeats take two phases.
-        let may_be_quick = self.pace != Pace::KeptAlive && !locked.is_empty();
-        // Locks alone cannot show that an existence check passed.
-        let all_are_locked = locked.len() == self.changes.len();
+        let session = &self.session;
+        let has = |op| self.buffer.values().any(|entry| entry.op() == Some(op));
+        let mut locked = self.keys(Entry::is_committed);
+        // Like client-go's large transactions, those with short heartbeats take two phases.
+        let may_be_quick = self.pace != Pace::KeptAlive && !has(Op::SharedLock);
+        // Locks alone cannot show that an existence check passed, but client-go relies on them.
+        let is_client_go = session.has(TransactionOption::ClientGo);
+        let may_be_async = is_client_go || !has(Op::CheckNotExists);
+        let may_be_quick = may_be_quick && (is_client_go || !locked.is_empty());
+        locked.retain(|key| key != primary);
         let mut request = PrewriteRequest {
             primary_lock: primary.clone(),
             start_version: self.start_ts,
-            lock_ttl: self.lock_ttl_ms(),
-            txn_size: self.changes.len() as u64,
+            lock_ttl: self.lock_ttl_ms(DEFAULT_TTL),
             for_update_ts: self.for_update_ts,
             min_commit_ts: self.start_ts.max(self.for_update_ts) + 1,
-            use_async_commit: options.async_commit && may_be_quick && all_are_locked,
-            try_one_pc: options.one_phase && may_be_quick,
+            use_async_commit: may_be_quick
+                && may_be_async
+                && session.uses(TransactionOption::AsyncCommit),
+            try_one_pc: may_be_quick && session.uses(TransactionOption::OnePc),
+            secondaries: locked,
             ..Default::default()
         };
-        if request.use_async_commit {
-            request.secondaries = locked.into_iter().filter(|key| key != primary).collect();
+        if session.uses(TransactionOption::Assertions) {
+            request.set_assertion_level(AssertionLevel::Strict);
         }
-        if request.use_async_commit || request.try_one_pc {
-            // The stores know of their own reads only. Whatever was acknowledged before this commit
-            // must have a smaller timestamp.
-            request.min_commit_ts = request.min_commit_ts.max(self.client.timestamp().await + 1);
-            // The locks of a pessimistic transaction must not expire while a repeated prewrite
-            // can still be part of an async commit (pingcap/tidb#33641).
-            let is_bounded = request.use_async_commit && self.mode == Mode::Pessimistic;
-            let window = self.client.features.short_commit_window().unwrap_or(COMMIT_WINDOW);
-            request.max_commit_ts = request.min_commit_ts - 1 + span(window);
-            if is_bounded {
-                let last_alive = self.start_ts + span(Duration::from_millis(request.lock_ttl - 1));
+        if !request.use_async_commit && !request.try_one_pc {
+            return request;
+        }
+        let window = session.client.features.short_commit_window().unwrap_or(COMMIT_WINDOW);
+        request.max_commit_ts = self.start_ts + span(self.began.elapsed() + window);
+        if !session.uses(TransactionOption::Causal) {
+            // A transaction that was acknowledged before must have a smaller timestamp.
+            request.min_commit_ts = request.min_commit_ts.max(session.client.timestamp().await + 1);
+        }
+        if request.use_async_commit && self.mode == Mode::Pessimistic {
+            // The locks must not expire while a repeated prewrite can still be part of an async
+            // commit (pingcap/tidb#33641).
+            let last_alive = self.start_ts + span(Duration::from_millis(request.lock_ttl - 1));
+            if self.pace == Pace::ClientGo {
+                let needed = physical_ms(request.max_commit_ts) - physical_ms(self.start_ts) + 1;
+                request.lock_ttl = request.lock_ttl.max(needed);
+            } else {
                 request.max_commit_ts = request.max_commit_ts.min(last_alive);
             }
         }
@@ -158,34 +239,21 @@ impl Open {
     }
 
     /// Returns the request that locks a region's part of the keys.
-    fn prewrite(&self, common: &PrewriteRequest, part: &[Key], is_retry: bool) -> PrewriteRequest {
+    fn prewrite(&self, common: &PrewriteRequest, part: &[Key], is_split: bool) -> PrewriteRequest {
         let mut request = common.clone();
-        request.context = Some(Context { is_retry_request: is_retry, ..Default::default() });
-        request.try_one_pc &= part.len() == self.changes.len();
-        if !part.contains(&common.primary_lock) {
+        // After a split the size is unknown, so that resolvers clear the whole region.
+        request.txn_size = if is_split { u64::MAX } else { part.len() as u64 };
+        if !request.use_async_commit || !part.contains(&common.primary_lock) {
             request.secondaries.clear();
         }
+        let asserts = self.session.has(TransactionOption::Assertions);
         for (index, key) in (0..).zip(part) {
-            let change = &self.changes[key];
-            let op = match change {
-                Change::Put(_) => Op::Put,
-                Change::Insert(_) => Op::Insert,
-                Change::Delete => Op::Del,
-                Change::Lock => Op::Lock,
-                Change::AssertAbsent => Op::CheckNotExists,
-            };
-            let value = change.value().cloned().unwrap_or_default();
-            let mutation =
-                Mutation { op: op.into(), key: key.clone(), value, ..Default::default() };
-            request.mutations.push(mutation);
+            let entry = &self.buffer[key];
+            request.mutations.push(entry.mutation(key, asserts));
             if self.for_update_ts != 0 {
-                request.push_pessimistic_actions(if self.unlocked.contains(key) {
-                    PessimisticAction::SkipPessimisticCheck
-                } else {
-                    PessimisticAction::DoPessimisticCheck
-                });
+                request.push_pessimistic_actions(entry.pessimistic_action());
             }
-            if let Some(&expected_for_update_ts) = self.fair_locks.get(key) {
+            if let Some(expected_for_update_ts) = entry.locked_at {
                 let constraint = ForUpdateTsConstraint { index, expected_for_update_ts };
                 request.for_update_ts_constraints.push(constraint);
             }

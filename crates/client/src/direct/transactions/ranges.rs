@@ -4,18 +4,24 @@
 //! them. Old versions stay until the cluster's own GC removes them. Requests are retried forever,
 //! so the caller sets a deadline.
 
-use super::{Backoff, DirectTransactions, calls::Call, refused};
-use crate::{ApiVersion, ClientError, Operation, RawKv, RequestOutcome, attempts::AttemptLog};
+use super::{
+    Backoff, DirectTransactions,
+    calls::{Call, Session},
+    locks::{Resolver, unshared},
+    refused,
+};
+use crate::{ApiVersion, ClientError, Operation, RawKv, RequestOutcome};
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, Mode, Step, Transaction};
 use proto::{
     keys::{KeyMode, decoded_bound, encoded},
-    kvrpcpb::{ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
+    unreleased::kvrpcpb::{ScanLockRequest, ScanLockResponse, ScanRequest, ScanResponse},
 };
+use script::Options;
 use std::{sync::Arc, time::Duration};
 
 /// The number of keys or locks in one request.
-const BATCH: u32 = 256;
+pub(super) const BATCH: u32 = 256;
 const DELETE_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl DirectTransactions {
@@ -62,7 +68,7 @@ impl DirectTransactions {
         end: &'a [u8],
     ) -> BoxFuture<'a, Result<Option<Key>, ClientError>> {
         async move {
-            self.resolve_range(start, end, None).await?;
+            self.resolve_range(start, end).await?;
             let keys = self.first_keys(start, end).await?;
             let Some(last) = keys.last().cloned() else { return Ok(None) };
             let steps = keys.into_iter().map(Step::Delete).collect();
@@ -76,20 +82,11 @@ impl DirectTransactions {
         .boxed()
     }
 
-    /// Waits until a range has no locks. With a safe point, removes those up to it by force and
-    /// ignores the others.
-    pub(super) async fn resolve_range(
-        &self,
-        start: &[u8],
-        end: &[u8],
-        safe_point: Option<u64>,
-    ) -> Result<(), ClientError> {
-        let mut backoff = Backoff::default();
+    /// Waits until a range has no locks.
+    async fn resolve_range(&self, start: &[u8], end: &[u8]) -> Result<(), ClientError> {
+        let (session, mut backoff) = (Session::new(self, Options::new()), Backoff::default());
         loop {
-            let max_version = match safe_point {
-                Some(safe_point) => safe_point,
-                None => self.timestamp().await,
-            };
+            let max_version = self.timestamp().await;
             let request = |start_key, end_key| ScanLockRequest {
                 start_key,
                 end_key,
@@ -105,9 +102,8 @@ impl DirectTransactions {
             if locks.is_empty() {
                 return Ok(());
             }
-            for lock in locks {
-                self.resolve_lock(&lock?, 0, safe_point.is_some(), &AttemptLog::default()).await;
-            }
+            let locks = unshared(locks.into_iter().collect::<Result<Vec<_>, _>>()?);
+            session.resolve(&locks, Resolver::Writer(0)).await?;
             backoff.wait().await;
         }
     }
@@ -120,7 +116,7 @@ impl DirectTransactions {
         items: impl Fn(C::Answer) -> Vec<T>,
     ) -> Vec<T> {
         let [mut start, end] = [start, end].map(|key| encoded(&[&self.keyspace(), key].concat()));
-        let (log, mut backoff) = (AttemptLog::default(), Backoff::default());
+        let (session, mut backoff) = (Session::new(self, Options::new()), Backoff::default());
         while start < end {
             let Ok(route) = self.client.route(&start).await else {
                 backoff.wait().await;
@@ -128,7 +124,7 @@ impl DirectTransactions {
             };
             let until = route.end().map_or(&end[..], |bound| bound.min(&end)).to_vec();
             let request = request(decoded_bound(&start), decoded_bound(&until));
-            match self.call(&route, &log, request).await.map(&items) {
+            match session.call(&route, request).await.ok().map(&items) {
                 Some(page) if page.is_empty() => start = until,
                 Some(page) => return page,
                 None => backoff.wait().await,

@@ -1,11 +1,18 @@
 //! Range reads of a transaction, forward and reverse, one region after the other.
 
-use super::{Backoff, Change, DirectTransactions, Open, reads::Snapshot, refused};
-use crate::{ClientError, attempts::AttemptLog};
+use super::{
+    Backoff, Open,
+    buffer::Change,
+    calls::Session,
+    locks::{Resolver, locks_in},
+    reads::Snapshot,
+    refused,
+};
+use crate::ClientError;
 use histories::{Key, Scan, Value};
 use proto::{
     keys::{decoded_bound, encoded},
-    kvrpcpb::ScanRequest,
+    unreleased::kvrpcpb::ScanRequest,
 };
 use std::collections::BTreeMap;
 
@@ -14,23 +21,23 @@ const PAGE: usize = 256;
 
 impl Open {
     /// Scans the snapshot, with the transaction's own writes on top of it.
-    pub(super) async fn scan(&self, scan: &Scan) -> Result<Vec<(Key, Value)>, ClientError> {
+    pub(super) async fn scan(&mut self, scan: &Scan) -> Result<Vec<(Key, Value)>, ClientError> {
         let limit = if scan.limit == 0 { usize::MAX } else { scan.limit as usize };
         let in_range = |(key, _): &(&Key, &Change)| (&scan.start..&scan.end).contains(key);
-        let own = self.changes.iter().filter(in_range);
+        let own = self.buffer.iter().filter_map(|(key, it)| Some((key, it.change.as_ref()?)));
+        let own = own.filter(in_range);
         // Each of the transaction's own deletes may hide a stored pair.
         let wanted = limit.saturating_add(own.clone().count());
-        let mut pairs = self.client.scan(scan, wanted, self.snapshot(), &self.log).await?;
+        let mut pairs = self.session.scan(scan, wanted, &mut self.snapshot).await?;
         for (key, change) in own {
             match change {
-                Change::Put(value) | Change::Insert(value) => {
+                Change::Put(value) => {
                     pairs.insert(key.clone(), value.clone());
                 }
                 Change::Delete => _ = pairs.remove(key),
-                Change::Lock | Change::AssertAbsent => {}
             }
         }
-        let keyspace = self.client.keyspace();
+        let keyspace = self.session.client.keyspace();
         let pairs = pairs
             .into_iter()
             .map(|(key, value)| (key.strip_prefix(&keyspace[..]).unwrap_or(&key).to_vec(), value));
@@ -42,14 +49,13 @@ impl Open {
     }
 }
 
-impl DirectTransactions {
+impl Session {
     /// Returns the first `wanted` stored pairs of a range, in the direction of the scan.
     async fn scan(
         &self,
         scan: &Scan,
         wanted: usize,
-        mut snapshot: Snapshot,
-        log: &AttemptLog,
+        snapshot: &mut Snapshot,
     ) -> Result<BTreeMap<Key, Value>, ClientError> {
         // The part of the range that is still to be read.
         let (mut low, mut high) = (scan.start.clone(), scan.end.clone());
@@ -57,9 +63,9 @@ impl DirectTransactions {
         let mut is_first_try = true;
         while low < high && found.len() < wanted {
             let route = if scan.reverse {
-                self.client.route_below(Some(&encoded(&high))).await
+                self.client.client.route_below(Some(&encoded(&high))).await
             } else {
-                self.client.route(&encoded(&low)).await
+                self.client.client.route(&encoded(&low)).await
             };
             let Ok(route) = route else {
                 backoff.wait().await;
@@ -79,20 +85,28 @@ impl DirectTransactions {
                 reverse: scan.reverse,
                 ..Default::default()
             };
-            let Some(mut response) = self.call(&route, log, request).await else {
+            let Ok(mut response) = self.call(&route, request).await else {
                 backoff.wait().await;
                 continue;
             };
-            let of_pairs = response.pairs.iter_mut().filter_map(|pair| pair.error.take());
-            let mut locks = Vec::new();
-            for mut error in response.error.into_iter().chain(of_pairs) {
-                locks.push(error.locked.take().ok_or_else(|| refused(&error))?);
-            }
-            if !locks.is_empty() {
-                if !self.pass_locks(&locks, &mut snapshot, log).await {
+            // A lock in memory fails the whole request.
+            if let Some(error) = &response.error {
+                let locks = locks_in([error]);
+                if locks.is_empty() {
+                    return Err(refused(error));
+                }
+                if self.resolve(&locks, Resolver::Writer(snapshot.ts)).await?.is_blocked {
                     backoff.wait().await;
                 }
                 continue;
+            }
+            for pair in &mut response.pairs {
+                let Some(error) = &pair.error else {
+                    found.insert(pair.key.clone(), std::mem::take(&mut pair.value));
+                    continue;
+                };
+                pair.key.clone_from(&error.locked.as_ref().ok_or_else(|| refused(error))?.key);
+                found.extend(self.read(std::slice::from_ref(&pair.key), snapshot).await?);
             }
             let last = response.pairs.last().filter(|_| response.pairs.len() >= limit);
             match (last, scan.reverse) {
@@ -101,7 +115,6 @@ impl DirectTransactions {
                 (None, true) => high = from,
                 (None, false) => low = until,
             }
-            found.extend(response.pairs.into_iter().map(|pair| (pair.key, pair.value)));
             is_first_try = true;
         }
         Ok(found)
