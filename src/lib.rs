@@ -108,7 +108,12 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             let options = args.test.run_options()?;
             commands::test::carry_out(&plan, &args.runs_dir(), options)
         }
-        cli::Command::Shrink(args) => ending(campaigns::shrink::command(&args.shrinking()?)),
+        cli::Command::Shrink(args) => match args.shrinking()? {
+            shrinking if shrinking.plan.interleave.is_some() => {
+                commands::test::shrink_episodes(shrinking)
+            }
+            shrinking => ending(campaigns::shrink::command(&shrinking)),
+        },
         cli::Command::Doctor(args) => commands::doctor::command(&args),
         cli::Command::Completions(args) => args.run(),
         cli::Command::Man(args) => args.run(),

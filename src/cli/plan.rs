@@ -34,7 +34,7 @@ impl PlanArgs {
     /// Runs the command: prints a file's contents, or one sentence.
     pub fn run(&self) -> Result<Exit, Failure> {
         let printed = match &self.command {
-            PlanCommand::Draw(test) => Plan::draw(surveyed(test.config()?)?)?.to_json()?,
+            PlanCommand::Draw(test) => test.plan(surveyed(test.config()?)?)?.to_json()?,
             PlanCommand::Schema => Plan::json_schema()?.into_bytes(),
             PlanCommand::Check { plan } => {
                 let file = super::replay::plan_file(plan);

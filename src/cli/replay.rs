@@ -61,6 +61,9 @@ pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
             "a scenario needs real processes and cannot be simulated: use test or scenario",
         ));
     }
+    if plan.interleave.is_some() {
+        return Err(Failure::usage("interleavings need real processes and cannot be simulated"));
+    }
     plan.config.target = TargetConfig::Simulated;
     plan.config.workload.client = ClientName::Direct;
     plan.config.workload.client_command = None;

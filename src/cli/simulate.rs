@@ -44,7 +44,7 @@ impl SimulateArgs {
                 }
                 config.target = TargetConfig::Simulated;
                 config.workload.check_transport(&config.target)?;
-                Plan::draw(config)?
+                self.test.plan(config)?
             }
             Some(path) => {
                 let mut plan = Plan::named(path)?;

@@ -15,6 +15,7 @@ use plan::config::{
     OperationName, OperationWeights, ReplicaRead, Transport, WorkloadConfig, WorkloadName,
     default_name, parse_weight,
 };
+use plan::{Interleave, Plan};
 use run::{HISTORY_SEGMENT_MIB, pace::Free};
 use std::path::PathBuf;
 
@@ -28,6 +29,7 @@ pub enum Switch {
 /// The flags of `test`.
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
+#[command(mut_arg("stores", |it| it.default_value_if("interleave", "true", "1")))]
 pub struct TestArgs {
     /// The cluster under test
     #[command(flatten)]
@@ -35,13 +37,20 @@ pub struct TestArgs {
     /// The cluster's shape
     #[command(flatten)]
     pub shape: ShapeArgs,
+    /// Run short episodes of a few transactions, with every request scheduled from the seed
+    ///
+    /// They replace the workload and the faults, and failures are shrunk to a few requests. The
+    /// cluster has one store unless --stores says otherwise.
+    #[arg(long, help_heading = "Workload")]
+    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys"])]
+    pub interleave: bool,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
     /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
     /// supports, overlapping.
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
-    #[arg(value_name = "FAULTS")]
+    #[arg(value_name = "FAULTS", default_value_if("interleave", "true", "none"))]
     pub nemesis: Vec<String>,
     /// Approximate time between faults [default: set by --profile]
     ///
@@ -58,7 +67,7 @@ pub struct TestArgs {
     pub pause_ms_max: Option<u64>,
     /// The workload
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
-    #[arg(value_name = "NAME")]
+    #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
     pub workload: WorkloadName,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
@@ -201,6 +210,15 @@ impl TestArgs {
         }
     }
 
+    /// Returns the checked plan of a configuration from [`Self::config`].
+    pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
+        let mut plan = Plan::draw(config)?;
+        plan.interleave = self.interleave.then(Interleave::default);
+        plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
+        plan.check_transactions()?;
+        Ok(plan)
+    }
+
     /// Returns the checked configuration, with a seed drawn if none was given.
     pub fn config(&self) -> Result<Config, Failure> {
         let times = FaultTimes::of_profile(self.shape.profile);
@@ -210,11 +228,16 @@ impl TestArgs {
         Faults::parse(&faults).map_err(Failure::usage)?;
         let target = self.target.target()?;
         let transactions = self.transactions.config(&target);
+        let mut shape = ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? };
+        let mut name = default_name(self.workload, &faults);
+        if self.interleave {
+            (name, shape.replicas) = ("interleave".into(), shape.stores);
+        }
         let config = Config {
-            name: self.name.clone().unwrap_or_else(|| default_name(self.workload, &faults)),
+            name: self.name.clone().unwrap_or(name),
             seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
             target,
-            cluster: ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? },
+            cluster: shape,
             workload: WorkloadConfig {
                 name: self.workload,
                 operations: OperationWeights::given(&self.operations),

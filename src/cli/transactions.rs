@@ -1,8 +1,12 @@
 //! The flags of workloads that use transactions.
 
 use super::parse_ms;
-use clap::{Args, ValueEnum, builder::PossibleValue};
+use clap::{
+    Args, ValueEnum,
+    builder::{PossibleValue, PossibleValuesParser},
+};
 use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, TransactionMode};
+use script::{Options, TransactionOption};
 
 /// The flags of workloads that use transactions.
 #[derive(Debug, Args)]
@@ -37,6 +41,12 @@ pub struct TransactionArgs {
         hide_short_help = true
     )]
     pub txn_features: Vec<FeatureChoice>,
+    /// Options of the transaction protocol, separated by commas; each transaction draws from them
+    ///
+    /// With --interleave the default is all of them.
+    #[arg(long, value_name = "OPTIONS", value_delimiter = ',', hide_short_help = true)]
+    #[arg(value_parser = option_names())]
+    pub txn_options: Vec<String>,
     /// Run garbage collection, with long-running snapshots that read across it
     ///
     /// Only on real clusters that the tester starts. Needs a --time of 40 seconds or more.
@@ -72,7 +82,26 @@ impl ValueEnum for FeatureChoice {
     }
 }
 
+fn option_names() -> PossibleValuesParser {
+    let names =
+        TransactionOption::ALL.iter().map(|it| PossibleValue::new(it.name()).help(it.help()));
+    PossibleValuesParser::new(
+        names.chain([PossibleValue::new("all").help("All that the target has")]),
+    )
+}
+
 impl TransactionArgs {
+    /// Returns the unchecked options of the protocol.
+    pub fn options(&self, target: &TargetConfig, interleaves: bool) -> Options {
+        let is_named = |name: &str| self.txn_options.iter().any(|it| it == name);
+        let is_real = !matches!(target, TargetConfig::Embedded | TargetConfig::Simulated);
+        let is_in_all = |it: &TransactionOption| {
+            (is_real || it.is_embedded()) && (interleaves || *it != TransactionOption::ClientGo)
+        };
+        let all = TransactionOption::ALL.iter().copied();
+        all.filter(|it| is_named(it.name()) || is_named("all") && is_in_all(it)).collect()
+    }
+
     /// Returns the unchecked settings.
     pub fn config(&self, target: &TargetConfig) -> TransactionConfig {
         let mut config = TransactionConfig {

@@ -72,7 +72,7 @@ fn numeric_flags() -> Vec<(Vec<String>, Arg)> {
 fn prepare(words: &[String]) -> Result<(), Failure> {
     use cli::Command::{BenchRecording, Fuzz, Load, Scenario, Simulate, Test, Ycsb};
     match cli::parse_from(words)?.command {
-        Test(args) | BenchRecording(args) => Ok(Plan::draw(args.config()?).map(drop)?),
+        Test(args) | BenchRecording(args) => args.plan(args.config()?).map(drop),
         Simulate(args) => args.plan().map(drop),
         Fuzz(args) => args.fuzzing().map(drop),
         Scenario(args) => {
@@ -80,7 +80,7 @@ fn prepare(words: &[String]) -> Result<(), Failure> {
             Ok(Plan::of_scenario(args.config()?, scenario).map(drop)?)
         }
         cli::Command::Plan(args) => match args.command {
-            cli::plan::PlanCommand::Draw(args) => Ok(Plan::draw(args.config()?).map(drop)?),
+            cli::plan::PlanCommand::Draw(args) => args.plan(args.config()?).map(drop),
             _ => Ok(()),
         },
         Load(args) => YcsbSettings::of(&Properties::of(&args)?, true).map(drop),

@@ -8,7 +8,7 @@ use crate::{
     cli::{CheckArgs, EngineName},
     failure::{Exit, Failure},
 };
-use judge::{Judgement, Judging, counterexamples, parts::kept::Kept};
+use judge::{Assessment, Judgement, Judging, counterexamples, parts::kept::Kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, larger_budget};
 use run_directory::{RunDirectory, write_whole};
@@ -21,7 +21,7 @@ use std::{
 use terminal::{complain, reading_progress};
 
 /// Each judged path with its judgement.
-type Judged = Vec<(PathBuf, Judgement)>;
+type Judged = Vec<(PathBuf, Assessment)>;
 
 /// Judges each of the paths that were named.
 pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
@@ -39,7 +39,7 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         let judged = history(path).and_then(|history| {
             let judging = Judging { named: !path.is_dir(), ..args.judging() };
             Ok(reading_progress::during(path, |watch| {
-                pool.install(|| judge::judge_watched(&history, &judging, watch))
+                pool.install(|| judge::assess(&history, &judging, watch))
             })?)
         });
         match judged {
@@ -64,7 +64,8 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
     } else if let ([(path, judgement)], []) = (judgements.as_slice(), refused.as_slice()) {
         let check_again = again(args, judgement, env::args_os());
         let around = RunContext { check_again, ..around(path) };
-        report::print(judgement, &around, Output { details: args.details, ..Output::default() });
+        let output = Output { details: args.details, ..Output::default() };
+        report::print_with(judgement, &judgement.details, &around, output);
     } else {
         print_table(&judgements, &refused);
     }
@@ -95,7 +96,7 @@ fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
     }
     let exit = Exit::from(judgement.verdict());
     if args.json {
-        print_json(&[(PathBuf::new(), judgement)])?;
+        print_json(&[(PathBuf::new(), judgement.into())])?;
     } else {
         let output = Output { details: args.details, ..Output::default() };
         report::print(&judgement, &RunContext::default(), output);
@@ -140,7 +141,7 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
             return Err(Failure::new(Exit::NoInput, sentence));
         }
         opened.extend(parts);
-        recorded.extend(verdict.map(|verdict| (path.clone(), verdict)));
+        recorded.extend(verdict.map(|verdict| (path.clone(), verdict.into())));
     }
     Ok((opened, recorded))
 }
@@ -191,7 +192,7 @@ fn again(
     Some(words.join(" "))
 }
 
-fn worst(judgements: &[(PathBuf, Judgement)]) -> Exit {
+fn worst(judgements: &[(PathBuf, Assessment)]) -> Exit {
     let exits: Vec<Exit> =
         judgements.iter().map(|(_, judgement)| Exit::from(judgement.verdict())).collect();
     let order = [Exit::Invalid, Exit::Stuck, Exit::Unknown];
@@ -263,7 +264,7 @@ fn shortest_name(path: &Path, all: &[&Path]) -> String {
     own[own.len() - length..].join("-")
 }
 
-fn print_json(judgements: &[(PathBuf, Judgement)]) -> Result<(), Failure> {
+fn print_json(judgements: &[(PathBuf, Assessment)]) -> Result<(), Failure> {
     let json = match judgements {
         [(_, judgement)] => serde_json::to_string_pretty(judgement),
         several => {
@@ -281,7 +282,7 @@ fn print_json(judgements: &[(PathBuf, Judgement)]) -> Result<(), Failure> {
     Ok(())
 }
 
-fn print_table(judgements: &[(PathBuf, Judgement)], refused: &[(PathBuf, Failure)]) {
+fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failure)]) {
     terminal::result(format_args!(
         "{:8} {:>10} {:>7} {:>11}  {:21} history",
         "verdict", "operations", "keys", "explored", "decided by"

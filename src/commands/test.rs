@@ -9,7 +9,7 @@ use crate::{
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
-use campaigns::{coverage, parts};
+use campaigns::{coverage, parts, shrink::Shrinking};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
@@ -18,18 +18,32 @@ use targets::{
     survey::{reject_bad_settings, surveyed},
 };
 
+/// The time limit for shrinking one episode, unless `--for` gives one.
+const SHRINK_MS: u64 = 600_000;
+
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
     let mut config = args.config()?;
     if let Some(part_ms) = args.rotate_keys {
         parts::prepare(&mut config, part_ms)?;
-        let plan = Plan::draw(surveyed(config)?)?;
+        let plan = args.plan(surveyed(config)?)?;
         consent::ask(&plan)?;
         reject_bad_settings(&plan.started())?;
         return ending(parts::test(&plan, part_ms, &args.runs_dir, args.free()));
     }
-    let plan = Plan::draw(surveyed(config)?)?;
+    let plan = args.plan(surveyed(config)?)?;
     carry_out(&plan, &args.runs_dir, args.run_options()?)
+}
+
+/// Shrinks the episodes of a plan. That is one run, because every attempt has fresh keys.
+pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
+    let mut plan = shrinking.plan.on(|config| surveyed(config.clone()))?;
+    let Some(interleave) = plan.interleave.as_mut().filter(|it| !it.episodes.is_empty()) else {
+        return Err(Failure::usage("this search has no finding to shrink"));
+    };
+    interleave.shrink = true;
+    plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
+    carry_out(&plan, &shrinking.runs_dir, RunOptions::default())
 }
 
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
@@ -49,14 +63,17 @@ pub fn carry_out_in(
 ) -> Result<Exit, Failure> {
     let (troubles, mut page) = record(plan, files, &options)?; // → history.jsonl
     let quits = begin_judging(files, &page)?;
-    let judged = judge::of_run(files, &options.judging());
+    let judged = judge::assess_run(files, &options.judging());
     if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {
         coverage::count(runs_dir, plan, &judgement.coverage);
     }
     let conclusion = Conclusion::of(&judged);
     // → verdict.json, report.html, the terminal
     let verdict =
-        report::conclude(files, judged, &troubles, &repeated_by(plan, files), options.output);
+        report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);
+    if plan.interleave.is_some() {
+        terminal::complain(campaigns::bug_report::write(files));
+    }
     drop(quits);
     page.end(conclusion, files);
     ending(verdict)

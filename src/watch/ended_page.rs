@@ -7,7 +7,7 @@ use crate::{
     failure::Failure,
     watch::live::{End, Live},
 };
-use judge::{JudgeError, Judgement};
+use judge::{Assessment, JudgeError};
 use run_directory::{RunDirectory, shown_path};
 use std::{
     thread::sleep,
@@ -33,7 +33,7 @@ pub struct Conclusion {
 
 impl Conclusion {
     /// The verdict, or the reason why there is none.
-    pub fn of(judged: &Result<Judgement, JudgeError>) -> Self {
+    pub fn of(judged: &Result<Assessment, JudgeError>) -> Self {
         match judged {
             Ok(judgement) => Self {
                 verdict: judgement.validity.to_string(),

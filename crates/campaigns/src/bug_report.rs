@@ -3,8 +3,13 @@
 //! All text from servers and plans stands in indented code blocks, where Markdown has no markup.
 
 use crate::CampaignError;
-use judge::{Judgement, anomalies::Anomalies};
-use plan::{Plan, config::TargetConfig};
+use cluster::profile::Profile;
+use episodes::Episode;
+use judge::{Details, Judgement, anomalies::Anomalies};
+use plan::{
+    Plan,
+    config::{ApiVersion, Config, TargetConfig},
+};
 use report::{Form, RunContext};
 use run_directory::{
     RunDirectory,
@@ -23,10 +28,8 @@ const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
 const LINE_CHARS_MAX: usize = 400;
-/// An error that every TiKV built without memory profiling logs when it starts.
-const AT_EVERY_START: &str = "failed to enable heap profiling";
 
-pub fn path(run: &RunDirectory) -> PathBuf {
+pub(crate) fn path(run: &RunDirectory) -> PathBuf {
     run.path().join(FILE)
 }
 
@@ -36,12 +39,16 @@ pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     let plan = Plan::read(&run.plan())?;
     let is_real =
         matches!(plan.config.target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
-    let Some(judgement) = judge::read_verdict(run).filter(|_| is_real) else { return Ok(()) };
-    Ok(write_whole(&path(run), text(&plan, &judgement, &log_lines(run)).as_bytes())?)
+    let has_failed = |it: &Judgement| is_real && it.validity == checker::Validity::Invalid;
+    let Some(judgement) = judge::read_verdict(run).filter(has_failed) else { return Ok(()) };
+    Ok(write_whole(
+        &path(run),
+        text(&plan, &judgement, &Details::read(run), &log_lines(run)).as_bytes(),
+    )?)
 }
 
 /// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
-pub fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
+pub(crate) fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
     if run.join(SMALLEST_PLAN).exists() {
         return Ok(());
     }
@@ -49,7 +56,7 @@ pub fn note_rate(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), Campaig
 }
 
 /// Puts a shrunk plan and its rate into a run's report, and the plan beside it.
-pub fn note_smallest(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
+pub(crate) fn note_smallest(run: &Path, plan: &Plan, rate: &[String]) -> Result<(), CampaignError> {
     if !run.join(FILE).is_file() {
         return Ok(());
     }
@@ -101,29 +108,71 @@ fn title(judgement: &Judgement) -> String {
     }
 }
 
-pub fn text(plan: &Plan, judgement: &Judgement, log_lines: &[String]) -> String {
-    let target = &plan.config.target;
+/// Every setting and flag that the run had beyond the tester's defaults.
+fn settings(plan: &Plan) -> Vec<String> {
+    let Config { target, cluster, workload, .. } = &plan.started();
+    let mut lines = vec![format!(
+        "stores {}, replicas {}, PD members {}",
+        cluster.stores, cluster.replicas, cluster.pds
+    )];
+    lines.extend((cluster.api_version == ApiVersion::V2).then(|| "storage.api-version=2".into()));
+    lines.extend(cluster.has_ttl().then(|| "storage.enable-ttl=true".into()));
     let stress = target.stress_groups().iter().flat_map(|group| &group.settings);
-    let settings = stress.chain(target.settings()).map(ToString::to_string);
-    let failpoints = target.failpoints().iter().map(|point| format!("failpoint {point}"));
-    let form = Form { width: 100, colour: false };
-    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
-    [
-        format!("# {}\n", title(judgement)),
-        section("Versions", "", &versions),
-        section(
-            "Settings",
-            "The tester's defaults (small caches, 100 ms Raft ticks), plus the following. `N:` is the N-th store.",
-            &settings.chain(failpoints).collect::<Vec<_>>(),
-        ),
-        steps("plan.json", plan, &[]),
-        section("What happened", "", &report::ending(judgement, &RunContext::default(), form)),
-        section("Logs", "The last errors of each server.", log_lines),
-    ]
-    .concat()
+    lines.extend(stress.chain(target.settings()).map(ToString::to_string));
+    lines.extend(target.failpoints().iter().map(|point| format!("failpoint {point}")));
+    let mut client = Config::default();
+    client.workload.clone_from(workload);
+    let flags = client.flags(&Config::default());
+    lines.extend(plan.interleave.is_none().then(|| format!("clients: {}", flags.join(" "))));
+    lines
 }
 
-/// Returns the last fatal and error lines of each server's log.
+fn text(plan: &Plan, judgement: &Judgement, details: &Details, log_lines: &[String]) -> String {
+    let form = Form { width: 100, colour: false };
+    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    let timing = match plan.config.cluster.profile {
+        Profile::Fast => "100 ms Raft ticks, no hibernation",
+        Profile::Tikv => "TiKV's own timing",
+    };
+    let defaults = format!(
+        "The tester's defaults (small caches, {timing}), plus the following. `N:` is the N-th store."
+    );
+    let findings = details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    let mut parts = vec![
+        format!(
+            "# {}\n",
+            findings
+                .first()
+                .map_or_else(|| title(judgement), |it| format!("Bug report: {}", it.symptom))
+        ),
+        section("Versions", "", &versions),
+        section("Settings", &defaults, &settings(plan)),
+    ];
+    if let Some(first) = findings.first() {
+        let episode = plan.with_episodes(vec![Episode::default()]);
+        parts.push(steps(&format!("episode-{}.json", first.number), &episode, &[]));
+    } else {
+        parts.push(steps("plan.json", plan, &[]));
+        parts.push(section(
+            "What happened",
+            "",
+            &report::ending(judgement, &RunContext::default(), form),
+        ));
+    }
+    for it in findings {
+        let heading = format!("Finding {}: {} ({})", it.number, it.symptom, it.severity.name());
+        let introduction = "Each request returned before the next was sent, unless its line says otherwise. \
+                            Timestamps are small numbers in the order of the real ones.";
+        parts.push(section(&heading, introduction, &report::finding_lines(it, form)));
+    }
+    if !log_lines.is_empty() {
+        parts.push(section("Logs", "The records of crashes.", log_lines));
+    }
+    parts.concat()
+}
+
+/// Returns the last fatal lines of each server's log. Errors are routine under faults and at
+/// shutdown; the summary quotes those that concern a finding.
 fn log_lines(run: &RunDirectory) -> Vec<String> {
     let logs = std::fs::read_dir(run.path().join("logs")).into_iter().flatten().flatten();
     // A link is the second name of a store's log.
@@ -136,8 +185,7 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
         let lines = BufReader::new(file).split(b'\n').map_while(Result::ok);
         let errors: Vec<String> = lines
             .map(|line| String::from_utf8_lossy(&line).into_owned())
-            .filter(|line| line.contains("] [FATAL] [") || line.contains("] [ERROR] ["))
-            .filter(|line| !line.contains(AT_EVERY_START))
+            .filter(|line| line.contains("] [FATAL] ["))
             .map(|line| format!("{}: {line:.LINE_CHARS_MAX$}", name.display()))
             .collect();
         quoted.extend_from_slice(&errors[errors.len().saturating_sub(LOG_LINES_MAX)..]);
@@ -154,7 +202,8 @@ mod tests {
     fn a_shrunk_plan_replaces_the_steps_and_keeps_the_users_edits() {
         let run = tempfile::tempdir().expect("a directory");
         let plan = Plan::draw(Config::default()).expect("a plan");
-        let edited = text(&plan, &Judgement::of_nothing("a reason"), &[]) + "\n## Mine\n";
+        let edited = text(&plan, &Judgement::of_nothing("a reason"), &Details::default(), &[])
+            + "\n## Mine\n";
         std::fs::write(run.path().join(FILE), &edited).expect("written");
         let read = || std::fs::read_to_string(run.path().join(FILE)).expect("readable");
 

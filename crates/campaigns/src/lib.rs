@@ -7,7 +7,7 @@
 
 pub mod attempts;
 pub mod bisect;
-mod bug_report;
+pub mod bug_report;
 mod command_end;
 pub mod coverage;
 mod error;

@@ -40,6 +40,8 @@ pub fn many(
         plan.config.target.described(),
         if virtual_time {
             "a run in virtual time is deterministic"
+        } else if plan.interleave.is_some() {
+            "each on a new cluster"
         } else {
             "real processes repeat the schedule, not the interleaving"
         }
@@ -97,7 +99,7 @@ pub fn seeds(
         let mut plan = plan.clone();
         plan.config.seed = plan.config.seed.wrapping_add(place);
         if is_drawn {
-            plan = Plan::draw(plan.config)?;
+            plan = plan.redrawn(plan.config.clone())?;
         }
         let attempt = attempts.make_apart(&plan, runs_dir)?;
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
@@ -139,6 +141,12 @@ pub struct Rate {
     failed: Vec<Anomalies>,
     /// Hashes of the histories, in virtual time, where they must be equal.
     histories: BTreeSet<u32>,
+}
+
+fn has_no_wrong_data(anomalies: &Anomalies) -> bool {
+    use judge::anomalies::AnomalyClass::{NotRecovered, ServerCrash};
+    let classes = &anomalies.classes;
+    !classes.is_empty() && classes.iter().all(|class| matches!(class, ServerCrash | NotRecovered))
 }
 
 /// A number of runs in words.
@@ -196,7 +204,7 @@ impl Rate {
     /// Returns the worst failure of any attempt; otherwise valid if any was valid.
     pub fn verdict(&self) -> RunVerdict {
         match (self.failed.is_empty(), self.valid) {
-            (false, _) if self.failed.iter().all(Anomalies::are_only_crashes) => RunVerdict::Stuck,
+            (false, _) if self.failed.iter().all(has_no_wrong_data) => RunVerdict::Stuck,
             (false, _) => RunVerdict::Invalid,
             (true, 0) => RunVerdict::Unknown,
             (true, _) => RunVerdict::Valid,

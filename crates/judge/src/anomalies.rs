@@ -5,8 +5,9 @@
 //! before or after. That depends on chance in the workload, so these are one class here, and the
 //! names are only printed.
 
-use crate::Judgement;
+use crate::{Judgement, interleavings};
 use checker::{FindingKind, Validity};
+use episodes::Severity;
 use histories::jsonl::Text;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
@@ -130,6 +131,16 @@ impl Anomalies {
                 let name = format!("server crash ({})", crash.signature);
                 anomalies.add(AnomalyClass::ServerCrash, None, name);
                 anomalies.crashes.insert(crash.signature.clone());
+            }
+        }
+        // A crash is among the judgement's own.
+        for (severity, name) in interleavings::failures(judgement) {
+            match severity {
+                Severity::WrongData => anomalies.add(AnomalyClass::Transactions, None, name.into()),
+                Severity::LostProgress => {
+                    anomalies.add(AnomalyClass::NotRecovered, None, name.into())
+                }
+                _ => {}
             }
         }
         let has_unnamed = anomalies.are_only_crashes() && !judgement.is_only_crashed();

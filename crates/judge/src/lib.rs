@@ -10,6 +10,7 @@
 //! may be added; existing ones keep their name and meaning.
 
 pub mod anomalies;
+mod assessment;
 mod bounded_numbers;
 pub mod chances;
 mod conclusion;
@@ -23,6 +24,7 @@ mod error;
 pub mod experiment;
 mod fault_effect;
 pub mod faults_seen;
+pub mod interleavings;
 mod internals;
 mod judgement;
 pub mod key_count;
@@ -45,7 +47,8 @@ pub mod transactions;
 mod vacuity;
 pub mod versions;
 
+pub use assessment::{Assessment, Details};
 pub use error::JudgeError;
 pub use fault_effect::FaultJudged;
 pub use judgement::{Judgement, KeysJudged, KeysListed, Places, RunVerdict, read_verdict};
-pub use reading::{Judging, judge, judge_watched, of_run, prove, unreadable};
+pub use reading::{Judging, assess, assess_run, judge, judge_watched, of_run, prove, unreadable};

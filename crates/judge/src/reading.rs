@@ -1,7 +1,7 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    JudgeError,
+    Assessment, Details, JudgeError,
     conclusion::{Found, conclude},
     coverage::{CoverageFinder, RunCoverage},
     ended_early::EarlyFinder,
@@ -10,6 +10,7 @@ use crate::{
     experiment::ExperimentFinder,
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
+    interleavings::InterleavingFinder,
     internals::InternalsFinder,
     judgement::{Judgement, Places},
     key_count::CountFinder,
@@ -58,12 +59,20 @@ pub fn of_run(
     run: &run_directory::RunDirectory,
     judging: &Judging,
 ) -> Result<Judgement, JudgeError> {
+    assess_run(run, judging).map(|assessment| assessment.judgement)
+}
+
+/// Like [`of_run`], with the details.
+pub fn assess_run(
+    run: &run_directory::RunDirectory,
+    judging: &Judging,
+) -> Result<Assessment, JudgeError> {
     if !run.history().exists() {
         return Err(JudgeError::HistoryLost(run.history()));
     }
-    let mut judgement = judge(&run.history(), judging)?;
-    judgement.servers = servers::read(run, &judgement);
-    Ok(judgement)
+    let mut assessment = assess(&run.history(), judging, &OnceLock::new())?;
+    assessment.judgement.servers = servers::read(run, &assessment);
+    Ok(assessment)
 }
 
 /// The reason why a history is not judged.
@@ -73,6 +82,8 @@ enum Refusal {
     Read(#[from] ReadError),
     #[error("{0}")]
     Event(MalformedReason),
+    #[error("{0}")]
+    Observation(String),
     #[error("event {event}: the model does not support {operation}")]
     Model { event: u64, operation: &'static str },
 }
@@ -88,6 +99,15 @@ pub fn judge_watched(
     judging: &Judging,
     watch: &OnceLock<Position>,
 ) -> Result<Judgement, JudgeError> {
+    assess(path, judging, watch).map(|assessment| assessment.judgement)
+}
+
+/// Like [`judge_watched`], with the details.
+pub fn assess(
+    path: &Path,
+    judging: &Judging,
+    watch: &OnceLock<Position>,
+) -> Result<Assessment, JudgeError> {
     let mut source = opened(path, judging)?;
     watch.get_or_init(|| source.position.clone());
     let header = with_target(source.header.clone(), path);
@@ -104,6 +124,7 @@ pub fn judge_watched(
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
+    let mut interleavings = InterleavingFinder::of(&header);
     let mut ended_ns = None;
     let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
@@ -131,6 +152,7 @@ pub fn judge_watched(
         not_whole.observe(event);
         internals.observe(event);
         timestamps.observe(event);
+        interleavings.observe(event).map_err(Refusal::Observation)?;
         let idle = event.observed(&FaultStep::IdleClients);
         idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
         if let Some(transactions) = &mut transactions {
@@ -183,7 +205,8 @@ pub fn judge_watched(
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
-    Ok(judgement)
+    let details = Details { interleavings: interleavings.finish(&mut judgement) };
+    Ok(Assessment { judgement, details })
 }
 
 /// Completes the name of the target in the header of an imported history.

@@ -12,6 +12,7 @@
 
 pub mod config;
 mod error;
+mod interleave;
 pub mod key_range;
 pub mod numbered;
 mod reading;
@@ -20,6 +21,7 @@ pub mod times;
 
 pub use config::stress;
 pub use error::PlanError;
+pub use interleave::Interleave;
 pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
@@ -34,6 +36,7 @@ use nemesis::{
     Action, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
     PlannedFault, Possible, Requests, ScheduleConfig, schedule,
 };
+use run_directory::RunDirectory;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -66,6 +69,12 @@ pub struct Plan {
     /// The point at which a simulated run continues with another seed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub branch: Option<Branch>,
+    /// The interleavings that replace the workload and the faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interleave: Option<Interleave>,
+    /// The options from which transactions draw. Interleavings draw from all if none is given.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub txn_options: script::Options,
 }
 
 /// A point at which a simulated run continues with another seed: delays, losses and disk latencies
@@ -123,7 +132,15 @@ impl Plan {
             schedule,
             scenario: None,
             branch: None,
+            interleave: None,
+            txn_options: BTreeSet::new(),
         })
+    }
+
+    /// Draws the schedule again for another configuration, and keeps the rest of the plan.
+    pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
+        let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
+        Ok(Self { interleave, txn_options, ..Self::draw(config)? })
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -142,7 +159,7 @@ impl Plan {
     /// The command that repeats the plan, without flags at their defaults.
     pub fn command_line(&self) -> Result<String, PlanError> {
         let Some(scenario) = &self.scenario else {
-            return Ok(self.config.command_line(&Config::default()));
+            return Ok(self.test_command());
         };
         let defaults = Config::of_scenario(scenario.name);
         let mut flags = scenario.flags(&ScenarioConfig::of(scenario.name));
@@ -159,7 +176,8 @@ impl Plan {
             Ok(Self::draw(self.config.clone())?.schedule != self.schedule
                 || stress::is_edited(&self.config)?)
         };
-        if self.branch.is_some() || self.scenario.is_none() && is_edited()? {
+        let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty());
+        if has_episodes || self.branch.is_some() || self.scenario.is_none() && is_edited()? {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
         }
         self.command_line()
@@ -196,6 +214,13 @@ impl Plan {
     /// The plan's size in words, for people who compare plans.
     pub fn describe(&self) -> String {
         let Config { cluster, workload, time_ms, .. } = &self.config;
+        if let Some(Interleave { episodes, .. }) = &self.interleave {
+            let what = match episodes.len() {
+                0 => format!("interleavings for {:.0} s", *time_ms as f64 / 1e3),
+                number => counted(number as u64, "episode"),
+            };
+            return format!("{what}, {}", counted(cluster.stores.into(), "store"));
+        }
         let kinds: BTreeSet<&str> = self.schedule.iter().map(|it| it.kind.name()).collect();
         let kinds: Vec<&str> = kinds.into_iter().collect();
         let faults = match (&self.scenario, kinds.as_slice()) {
@@ -266,7 +291,10 @@ impl Plan {
         config.cluster.wall_clocks =
             clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.consistency_check = replicas_stay_identical(&config.workload);
+            binaries.consistency_check =
+                self.interleave.is_none() && replicas_stay_identical(&config.workload);
+            let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
+            binaries.settings.splice(0..0, own.filter_map(|it| it.parse().ok()));
             if config.workload.transactions.gc && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.
                 binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
@@ -305,9 +333,11 @@ impl Plan {
         reading::read(path)
     }
 
-    /// Reads the plan at the path that the user gave: a run directory or a file.
+    /// Reads the plan at the path that the user gave: a run directory or a file. A run of
+    /// interleavings stands for its findings.
     pub fn named(path: &Path) -> Result<Self, PlanError> {
-        reading::named(path)
+        let plan = reading::named(path)?;
+        if path.is_dir() { plan.of_findings(&RunDirectory::at(path.to_owned())) } else { Ok(plan) }
     }
 
     /// Parses a plan. The error says what is wrong with the text.

@@ -9,15 +9,15 @@ use super::{
     faults::{summary, table},
     figures::{about, count, counted, listed},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
-    internals,
+    interleavings, internals,
     larger_budget::larger_budget,
     little, transactions,
 };
 use checker::{DecidedBy, Validity};
 use histories::fault::ModeEffect;
 use judge::{
-    Judgement, crashes::ServerCrash, ended_processes::EndedByItself, experiment::Weight,
-    not_whole::NotWhole,
+    Details, Judgement, crashes::ServerCrash, ended_processes::EndedByItself, experiment::Weight,
+    interleavings::failures, not_whole::NotWhole,
 };
 
 /// The columns of a drawing on a page.
@@ -48,13 +48,33 @@ pub struct RunContext {
 
 /// Returns the ending in lines.
 pub fn ending(judgement: &Judgement, around: &RunContext, form: Form) -> Vec<String> {
-    lines(&rows(judgement, around, Rooms { drawing: form.room(), columns: form.room() }), form)
+    ending_with(judgement, &Details::default(), around, form)
+}
+
+/// Like [`ending`], with the details of an assessment.
+pub fn ending_with(
+    judgement: &Judgement,
+    details: &Details,
+    around: &RunContext,
+    form: Form,
+) -> Vec<String> {
+    let rooms = Rooms { drawing: form.room(), columns: form.room() };
+    lines(&rows(judgement, details, around, rooms), form)
+}
+
+/// Returns the lines that describe one finding of interleavings in full.
+pub fn finding_lines(finding: &episodes::FindingReport, form: Form) -> Vec<String> {
+    lines(&interleavings::details(finding, form.room()), form)
 }
 
 /// Returns the ending as HTML: the reason behind the verdict's word, and the rows below it.
-pub fn html(judgement: &Judgement, around: &RunContext) -> (String, maud::Markup) {
+pub fn html(
+    judgement: &Judgement,
+    details: &Details,
+    around: &RunContext,
+) -> (String, maud::Markup) {
     // A page has no columns of letters to align a table with.
-    let mut rows = rows(judgement, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 });
+    let mut rows = rows(judgement, details, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 });
     let first = rows.remove(0);
     (first.text().replace(JOINT, " "), frame::html(&rows))
 }
@@ -81,18 +101,34 @@ struct Rooms {
     columns: usize,
 }
 
-fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRow> {
+fn rows(
+    judgement: &Judgement,
+    details: &Details,
+    around: &RunContext,
+    room: Rooms,
+) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judgement)];
+    if let Some(episodes) = &details.interleavings
+        && let Some(reason) =
+            interleavings::headline(episodes, judgement.validity == Validity::Valid)
+    {
+        let tone = if judgement.validity == Validity::Valid { Tone::Good } else { Tone::Bad };
+        rows = vec![EndingRow::verdict(word(judgement), tone, reason)];
+        // A page draws the sequences below.
+        rows.extend(interleavings::findings(episodes, around, room.columns));
+        if judgement.checked.validity == Validity::Invalid && episodes.findings.len() != 1 {
+            rows.extend(cause::rows(judgement, room.drawing));
+        }
+        rows.extend(context(judgement).chain(interleavings::totals(episodes)));
+        rows.extend(files(around));
+        return rows;
+    }
     // A wrong response matters more than a crash that accompanies it.
     let mut crashes = crashes::rows(judgement);
     if judgement.checked.validity != Validity::Invalid {
         rows.append(&mut crashes);
     }
-    rows.push(EndingRow::prose("target", target(judgement)));
-    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
-    if !versions.is_empty() {
-        rows.push(EndingRow::prose("versions", versions.join(" · ")));
-    }
+    rows.extend(context(judgement));
     if !judgement.shard.is_whole() {
         let shard = judgement.shard;
         let text = format!(
@@ -140,7 +176,21 @@ fn rows(judgement: &Judgement, around: &RunContext, room: Rooms) -> Vec<EndingRo
         rows.push(EndingRow::prose("note", text));
     }
     rows.extend(labelled("note", little(judgement).into_iter().collect()));
-    rows.extend(labelled("trouble", around.troubles.clone()));
+    rows.extend(files(around));
+    rows
+}
+
+/// Returns the target and its versions.
+fn context(judgement: &Judgement) -> impl Iterator<Item = EndingRow> {
+    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    let versions =
+        (!versions.is_empty()).then(|| EndingRow::prose("versions", versions.join(" · ")));
+    std::iter::once(EndingRow::prose("target", target(judgement))).chain(versions)
+}
+
+/// Returns the target's troubles, the run's files and the command that repeats it.
+fn files(around: &RunContext) -> Vec<EndingRow> {
+    let mut rows: Vec<EndingRow> = labelled("trouble", around.troubles.clone()).collect();
     match (&around.report, &around.run) {
         (Some(report), _) => rows.push(EndingRow::prose("report", report)),
         (None, Some(run)) => rows.push(EndingRow::prose("run", run)),
@@ -163,6 +213,9 @@ pub fn word(judgement: &Judgement) -> &'static str {
         Validity::Valid => "VALID",
         Validity::Unknown => "UNKNOWN",
         Validity::Invalid if judgement.is_only_crashed() => "CRASHED",
+        Validity::Invalid if judgement.is_only_stuck() && failures(judgement).next().is_some() => {
+            "STUCK"
+        }
         Validity::Invalid => "INVALID",
     }
 }

@@ -15,19 +15,20 @@ mod frame;
 #[cfg(test)]
 mod goldens;
 pub mod html;
+mod interleavings;
 mod internals;
 mod larger_budget;
 mod transactions;
 
 use ending::html as ending_html;
-pub use ending::{RunContext, ending, headline, in_short};
+pub use ending::{RunContext, ending, ending_with, finding_lines, headline, in_short};
 pub use error::ReportError;
 pub use frame::{Form, wrapped};
 pub use larger_budget::larger_budget;
 
 use checker::Validity;
 use judge::{
-    JudgeError, Judgement, KeysListed, RunVerdict, counterexamples,
+    Assessment, Details, JudgeError, Judgement, KeysListed, RunVerdict, counterexamples,
     experiment::{ExperimentResult, Weight},
 };
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
@@ -50,6 +51,11 @@ pub struct Output {
 
 /// Prints the ending to stdout, after everything else if that is wanted.
 pub fn print(judgement: &Judgement, around: &RunContext, output: Output) {
+    print_with(judgement, &Details::default(), around, output);
+}
+
+/// Like [`print()`], with the details of an assessment.
+pub fn print_with(judgement: &Judgement, more: &Details, around: &RunContext, output: Output) {
     if output.details {
         details::lines(judgement).into_iter().for_each(terminal::result);
     }
@@ -57,7 +63,7 @@ pub fn print(judgement: &Judgement, around: &RunContext, output: Output) {
     if std::io::stdout().is_terminal() {
         terminal::result("");
     }
-    for line in ending(judgement, around, Form::of_stdout()) {
+    for line in ending_with(judgement, more, around, Form::of_stdout()) {
         terminal::prepared(&line);
     }
 }
@@ -162,6 +168,17 @@ pub fn conclude(
     repeat: &str,
     output: Output,
 ) -> Result<RunVerdict, ReportError> {
+    conclude_with(run, judged.map(Assessment::from), troubles, repeat, output)
+}
+
+/// Like [`conclude`], for an assessment.
+pub fn conclude_with(
+    run: &RunDirectory,
+    judged: Result<Assessment, JudgeError>,
+    troubles: &[String],
+    repeat: &str,
+    output: Output,
+) -> Result<RunVerdict, ReportError> {
     let mut judgement = match judged {
         Ok(judgement) => judgement,
         Err(failure) => {
@@ -184,7 +201,7 @@ pub fn conclude(
             troubles: troubles.to_vec(),
             ..RunContext::default()
         };
-        print(&judgement, &around, output);
+        print_with(&judgement, &judgement.details, &around, output);
     }
     // An earlier judge may have refused the history.
     let _ = std::fs::remove_file(run.refusal());

@@ -102,6 +102,11 @@ impl RunDirectory {
         self.path.join("mvcc.jsonl")
     }
 
+    /// The path of the plan that repeats a finding of interleavings. They count from 1.
+    pub fn episode(&self, finding: u32) -> PathBuf {
+        self.path.join(format!("episode-{finding}.json"))
+    }
+
     /// The path of the chances of failing, by the moment of the run.
     pub fn chances(&self) -> PathBuf {
         self.path.join("chances.json")

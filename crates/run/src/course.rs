@@ -108,6 +108,9 @@ impl Course<'_> {
         let options =
             RecorderOptions { segment_bytes_max: self.options.history_segment_bytes, listener };
         let course = async |workers: &Workers, recorder: &Recorder| match purpose {
+            Purpose::Test if self.stage.plan.interleave.is_some() => {
+                self.interleave(&workers.recording, recorder, interrupt).await
+            }
             Purpose::Test => self.record(workers, recorder, looking, interrupt).await,
             Purpose::RecordingCost => Ok(recording_cost::measure(workers).await),
         };
@@ -402,7 +405,7 @@ impl Course<'_> {
     /// Starts looking for violations if the options ask for it. Also returns the sender of its
     /// events.
     fn looks_for_violations(&self) -> Result<(Option<FailFast>, Option<Sender<Event>>), RunError> {
-        if !self.options.fail_fast {
+        if !self.options.fail_fast || self.stage.plan.interleave.is_some() {
             return Ok((None, None));
         }
         let (looking, events) = FailFast::begin().map_err(RunError::System)?;

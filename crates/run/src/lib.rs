@@ -15,6 +15,7 @@ mod event_lines;
 mod fail_fast;
 mod gc;
 mod inspection;
+mod interleaving;
 pub mod interrupt;
 mod leaders;
 pub mod listener;
@@ -223,7 +224,13 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         serde_json::Value::Object(fields) => fields,
         _ => serde_json::Map::new(),
     };
-    if config.workload.name.is_transactional() {
+    if plan.interleave.is_some() {
+        // Episodes have their own keys, clients and final reads.
+        for name in ["workload", "concurrency", "op-timeout-ms", "keys", "atomic"] {
+            fields.shift_remove(name);
+        }
+        fields.insert(judge::interleavings::HEADER_FIELD.into(), true.into());
+    } else if config.workload.name.is_transactional() {
         fields.insert("transactions".into(), serde_json::json!(config.workload.transactions));
     } else {
         fields.insert("key-count".into(), serde_json::json!(range));

@@ -68,7 +68,7 @@ pub async fn paced(
     let mut config = plan.config.clone();
     config.nemesis = at_pace(&config.nemesis, free, pace, config.time_ms);
     progress.line(&describe(pace, &config.nemesis));
-    Ok(Plan::draw(config).map(Some)?)
+    Ok(plan.redrawn(config).map(Some)?)
 }
 
 async fn measure(target: &UnderTest, kills: bool) -> Result<Pace, RunError> {

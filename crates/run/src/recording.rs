@@ -204,6 +204,17 @@ impl Recording {
         now_ns
     }
 
+    /// Records an event of a client that kept its own history.
+    pub(crate) fn client_event(&self, event: histories::Event) {
+        if let What::Complete(_, outcome) = &event.what {
+            self.completed.fetch_add(1, Ordering::Relaxed);
+            self.succeeded
+                .fetch_add(u64::from(matches!(outcome, Outcome::Ok(_))), Ordering::Relaxed);
+        }
+        let recorded = RecordedEvent::new(event.time_ns, event.process, event.what);
+        self.recorder.record(RecordedEvent { error: event.error, ..recorded });
+    }
+
     /// The key of one of the last acknowledged writes. A store with old state answers wrongly about
     /// it.
     pub fn fresh_key(&self, draw: u64) -> Option<Key> {

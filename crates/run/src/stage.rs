@@ -119,7 +119,12 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         course: impl AsyncFnOnce(&Workers, &Recorder) -> Result<Vec<String>, RunError>,
     ) -> Result<Vec<String>, RunError> {
         let libraries = self.libraries();
-        let busy_clients = self.busy_clients() as usize;
+        for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
+            library.use_options(&self.plan.txn_options);
+        }
+        // Interleavings bring their own clients.
+        let busy_clients =
+            if self.plan.interleave.is_some() { 0 } else { self.busy_clients() as usize };
         libraries.prepare(busy_clients).await.map_err(RunError::Clients)?;
         let recorder =
             Recorder::create(history, &self.header(), options).map_err(RunError::NoRecorder)?;
@@ -165,7 +170,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             tries: Some(batched.requests()),
         });
         let count = |effect| all.clone().map(|library| library.transaction_effects(effect)).sum();
-        let features = transaction_features::effects(&self.plan.config, count);
+        let features =
+            transaction_features::effects(self.plan, &self.cluster.server_builds(), count);
         lie.into_iter().chain(reads).chain(transport).chain(features).collect()
     }
 

@@ -1,8 +1,15 @@
 //! Maps a plan's features of transactions to the direct client's, and their effects to the history.
 
-use client::direct::{TransactionEffect, TransactionFeatures};
+use client::{
+    direct::{TransactionEffect, TransactionFeatures},
+    pd_http::ServerBuild,
+};
 use histories::fault::ModeEffect;
-use plan::config::{Config, TransactionFeature, value_name};
+use plan::{
+    Plan,
+    config::{Config, TransactionFeature, value_name},
+};
+use script::{Release, TransactionOption};
 
 /// Returns the features of the plan's transactions.
 pub(crate) fn of(config: &Config) -> TransactionFeatures {
@@ -17,13 +24,22 @@ pub(crate) fn of(config: &Config) -> TransactionFeatures {
     }
 }
 
-/// Returns how often each feature of the plan took effect.
+/// Returns how often each feature of the plan took effect. Those that the stores are too old
+/// for are left out, unless the run then has none.
 pub(crate) fn effects(
-    config: &Config,
+    plan: &Plan,
+    builds: &[ServerBuild],
     count: impl Fn(TransactionEffect) -> u64,
 ) -> Vec<ModeEffect> {
-    let mut effects = Vec::new();
-    for feature in &config.workload.transactions.features {
+    let stores = builds.iter().filter(|build| build.component == "tikv");
+    let oldest = stores.filter_map(|build| Release::parse(&build.version)).min();
+    let is_too_new = |option: TransactionOption| oldest.is_some_and(|it| it < option.since());
+    let (features, mut effects) = (&plan.config.workload.transactions.features, Vec::new());
+    for feature in features {
+        let is_fair = *feature == TransactionFeature::FairLocking;
+        if is_fair && features.len() > 1 && is_too_new(TransactionOption::FairLocking) {
+            continue;
+        }
         let times = count(match feature {
             TransactionFeature::FairLocking => TransactionEffect::LockedWithConflict,
             TransactionFeature::Heartbeats => TransactionEffect::Heartbeat,
@@ -39,6 +55,18 @@ pub(crate) fn effects(
             let name = "the rollback of a running transaction".into();
             effects.push(ModeEffect { name, times, tries: None });
         }
+    }
+    // Which options apply depends on the workload, so they count together.
+    if !plan.txn_options.is_empty() && plan.interleave.is_none() {
+        let times = |option: &TransactionOption| count(TransactionEffect::Used(*option));
+        let used: Vec<&str> =
+            plan.txn_options.iter().filter(|it| times(it) > 0).map(|it| it.name()).collect();
+        let name = format!("--txn-options {}", used.join(",")).trim_end().to_owned();
+        effects.push(ModeEffect {
+            name,
+            times: plan.txn_options.iter().map(times).sum(),
+            tries: None,
+        });
     }
     effects
 }

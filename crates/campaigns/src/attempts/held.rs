@@ -18,7 +18,7 @@ use plan::{
     Plan,
     config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
 };
-use report::{Output, conclude};
+use report::{Output, conclude_with};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
     audience::Nobody,
@@ -240,7 +240,7 @@ async fn one(
     // The judge reads the events of the servers there.
     keep_logs(&cluster.home, files);
     let history = files.clone();
-    let judge = move || judge::of_run(&history, &Judging::default());
+    let judge = move || judge::assess_run(&history, &Judging::default());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
     // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
@@ -256,14 +256,15 @@ async fn one(
     let alters_cluster = plan.schedule.iter().any(
         |fault| matches!(fault.what, Action::Operate { operation, .. } if operation.is_lasting()),
     );
-    if is_whole && !hurts_disks && !alters_cluster {
+    // Interleavings leave PD's clock ahead and its balancing off.
+    if is_whole && !hurts_disks && !alters_cluster && plan.interleave.is_none() {
         delete_keys(&plan.config, &cluster.target, &progress).await;
         *held = Some(cluster);
     } else {
         end(Some(cluster), Some(files).filter(|_| !is_valid)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
-    Ok(conclude(files, judged, &troubles, &repeat, Output::default())?)
+    Ok(conclude_with(files, judged, &troubles, &repeat, Output::default())?)
 }
 
 /// Returns the cluster if the plan can run on it, and ends it otherwise.

@@ -82,7 +82,9 @@ impl Attempts {
         let plan = held.with_own_keys(plan);
         let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
-        let order = Order { fail_fast: held.fail_fast, ..Order::of(&run, run.output()) };
+        // Interleavings go on after a finding, because each episode stands alone.
+        let fail_fast = held.fail_fast && plan.interleave.is_none();
+        let order = Order { fail_fast, ..Order::of(&run, run.output()) };
         held.run(
             &self.children,
             &order,

@@ -256,7 +256,7 @@ fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), CampaignError>
         let repeat = format!("jepsen-tikv replay {} --times 10", plan.named_again(run.path()));
         let around =
             RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
-        report::print(judgement, &around, Output::default());
+        report::print_with(judgement, &judge::Details::read(run), &around, Output::default());
     }
     terminal::result(format_args!("shrink   jepsen-tikv shrink {}", plan.named_again(run.path())));
     Ok(())

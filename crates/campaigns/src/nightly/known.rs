@@ -127,6 +127,11 @@ pub fn explained(
     plan: &Plan,
     judgement: &Judgement,
 ) -> Option<BTreeSet<String>> {
+    if let Some(names) = judge::interleavings::only_known(judgement) {
+        return Some(names.into_iter().map(str::to_owned).collect());
+    } else if judge::interleavings::failures(judgement).next().is_some() {
+        return None;
+    }
     let client = plan.config.workload.client;
     let issue_of_crash = |crash| {
         let issue = issues.iter().find(|issue| issue.explains_crash(crash, client, judgement))?;
@@ -165,7 +170,8 @@ pub fn explained(
 /// the rest of the run was undecided.
 pub(super) fn outcome(judgement: &Judgement) -> RunOutcome {
     let has_other_reasons = judgement.reasons.len() > judgement.crashes.len();
-    if judgement.is_only_crashed() && has_other_reasons {
+    let is_interleaved = judge::interleavings::failures(judgement).next().is_some();
+    if judgement.is_only_crashed() && has_other_reasons && !is_interleaved {
         RunOutcome::Unknown
     } else {
         RunOutcome::Known
@@ -211,10 +217,14 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
     settings.issues().into_iter().filter_map(of_issue).collect()
 }
 
-/// Returns the names of the crashes of the track record, if they are all that is wrong in a run.
+/// Returns the names of the track record's crashes and bugs of interleavings, if they are all that
+/// is wrong in a run.
 pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
     let names = explained(&track_record(), "", plan, judgement);
-    Some(Vec::from_iter(names.filter(|_| judgement.is_only_crashed())?).join(", "))
+    Some(
+        Vec::from_iter(names.filter(|_| judgement.is_only_crashed() || plan.interleave.is_some())?)
+            .join(", "),
+    )
 }
 
 #[cfg(test)]

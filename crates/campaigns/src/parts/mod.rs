@@ -184,7 +184,7 @@ impl Parts<'_> {
         config.time_ms /= self.count();
         config.seed = config.seed.wrapping_add(number - 1);
         config.workload.prefix = format!("{}{number:06}/", config.workload.prefix);
-        Ok(Plan::draw(config)?)
+        Ok(self.plan.redrawn(config)?)
     }
 
     /// Runs one part, judges it and deletes it. Returns true if it was the last.

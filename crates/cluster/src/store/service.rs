@@ -13,6 +13,7 @@ use super::{
         effects::Input,
         region_errors,
         requests::{RequestKind, StoreRequest, StoreResponse},
+        transactions::inspection,
     },
 };
 use futures::{
@@ -25,6 +26,7 @@ use proto::{
         HealthCheckRequest, HealthCheckResponse, health_check_response::ServingStatus,
         health_server::Health,
     },
+    kvrpcpb::{MvccGetByKeyRequest, MvccGetByKeyResponse},
     raft_serverpb::{Done, RaftMessage, SnapshotChunk},
     tikvpb::{
         BatchCommandsEmptyResponse, BatchCommandsRequest, BatchCommandsResponse, BatchRaftMessage,
@@ -131,6 +133,10 @@ impl tower_service::Service<http::Request<Body>> for TikvCalls {
                     let codec = ProstCodec::<Done, SnapshotChunk>::default();
                     grpc(codec).client_streaming(service, request).await
                 }
+                Some("MvccGetByKey") => {
+                    let codec = ProstCodec::<MvccGetByKeyResponse, MvccGetByKeyRequest>::default();
+                    grpc(codec).unary(service, request).await
+                }
                 Some("BatchCommands") => {
                     let codec =
                         ProstCodec::<BatchCommandsResponse, BatchCommandsRequest>::default();
@@ -156,6 +162,22 @@ impl UnaryService<StoreRequest> for Service {
     fn call(&mut self, request: Request<StoreRequest>) -> Self::Future {
         let service = self.clone();
         async move { service.ask(request.into_inner()).await.map(Response::new) }.boxed()
+    }
+}
+
+impl UnaryService<MvccGetByKeyRequest> for Service {
+    type Response = MvccGetByKeyResponse;
+    type Future = Answered<MvccGetByKeyResponse>;
+
+    fn call(&mut self, request: Request<MvccGetByKeyRequest>) -> Self::Future {
+        let (service, read) = (self.clone(), inspection::as_read(request.into_inner()));
+        async move {
+            match service.ask(read.into()).await? {
+                StoreResponse::KvGet(answer) => Ok(Response::new(inspection::from_read(answer))),
+                other => unreachable!("the node answers in kind, not with {other:?}"),
+            }
+        }
+        .boxed()
     }
 }
 

@@ -21,6 +21,8 @@ pub struct PageContent<'a> {
     pub title: &'a str,
     /// The judgement of the run.
     pub judgement: &'a Judgement,
+    /// The details of the run's verdict.
+    pub details: &'a judge::Details,
     /// The reason why the history was refused, if it was.
     pub refused: Option<&'a str>,
     /// The facts of the history.
@@ -45,6 +47,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
         main {
             (parts::header(page.title, &html! { "jepsen-tikv report" }))
             (verdict(page))
+            @if let Some(it) = &page.details.interleavings { (super::episodes::html(it)) }
             (violations::html(page))
             (transactions::html(page.judgement, page.facts))
             (tried(page))
@@ -58,7 +61,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
                     "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
                 }
             }
-            @if !experiment.is_empty() {
+            @if !experiment.is_empty() && page.details.interleavings.is_none() {
                 h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
             }
@@ -82,7 +85,7 @@ fn verdict(page: &PageContent<'_>) -> Markup {
             @if let Some(why) = page.refused {
                 strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
-                @let (reason, ending) = crate::ending_html(judgement, &around);
+                @let (reason, ending) = crate::ending_html(judgement, page.details, &around);
                 strong { (crate::ending::word(judgement)) } " " (reason) (ending)
                 // The first line is the verdict, which stands above.
                 @let lines = crate::verdict(judgement);

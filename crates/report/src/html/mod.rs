@@ -6,6 +6,7 @@
 
 mod body;
 mod cluster_panels;
+mod episodes;
 mod errors;
 mod explanation;
 mod facts;
@@ -104,6 +105,7 @@ fn page(
     let body = body::body(&body::PageContent {
         title: &title,
         judgement,
+        details: &judge::Details::read(run),
         refused,
         facts: &facts,
         causes: &causes,

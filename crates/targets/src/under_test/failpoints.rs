@@ -78,6 +78,29 @@ impl UnderTest {
         .boxed()
     }
 
+    /// Returns true if the stores were built with failpoints.
+    pub async fn has_failpoints(&self) -> bool {
+        let Some(store) = lock(&self.places).keys().next().copied() else { return false };
+        self.await_failpoint_api(store).await.is_ok_and(|(_, exists)| exists)
+    }
+
+    /// Sets the actions of a failpoint in every store, or with `None` removes it.
+    pub async fn set_failpoint_everywhere(
+        &self,
+        name: &str,
+        actions: Option<&str>,
+    ) -> Result<(), TargetError> {
+        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let set = async |store| {
+            let api = self.failpoint_api(store)?;
+            match actions {
+                Some(actions) => api.set(name, actions.to_owned()).await.map_err(failed),
+                None => api.remove(name).await.map_err(failed),
+            }
+        };
+        join_all(stores.into_iter().map(set)).await.into_iter().collect()
+    }
+
     /// Keeps the user's failpoints set in every store until `stop`, then removes them. Returns for
     /// each how often it was set, and how often it was then hit.
     pub fn keep_failpoints<'a>(

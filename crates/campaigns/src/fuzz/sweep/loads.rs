@@ -31,7 +31,7 @@ pub struct Load {
     pub async_commit: bool,
     /// True for 1PC wherever async commit is used.
     pub one_phase: bool,
-    /// True for all of `--txn-features`.
+    /// True for all of `--txn-features` and `--txn-options`.
     pub features: bool,
     /// The most steps of a transaction; `None` for the default.
     pub length_max: Option<u32>,
@@ -39,6 +39,8 @@ pub struct Load {
     pub gc: bool,
     /// Failpoints that widen the races of this workload, if the build has failpoints.
     pub delays: &'static [&'static str],
+    /// True for scheduled interleavings, which ignore the other fields.
+    pub is_interleaved: bool,
 }
 
 /// Separates committing an entry from applying it, and lets apply batches grow.
@@ -65,6 +67,15 @@ pub const RAW_CONTENDED: Load = Load {
     read_staleness_ms: 0,
     gc: false,
     delays: &[],
+    is_interleaved: false,
+};
+
+pub const INTERLEAVED: Load = Load {
+    workload: WorkloadName::TxnRegister,
+    regions: 1,
+    batch: false,
+    is_interleaved: true,
+    ..RAW_CONTENDED
 };
 
 /// Scans and batches, which cross the boundaries of regions.

@@ -9,7 +9,7 @@ use super::{
 use crate::{CampaignError, fuzz::Space};
 use nemesis::{Action, Capability, Failpoint, FaultKind, PlannedFault, Shape, Whom};
 use plan::{
-    Plan, PlanError, can_suffer,
+    Interleave, Plan, PlanError, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
         OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig,
@@ -20,6 +20,7 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
+use script::TransactionOption;
 use targets::survey::surveyed;
 
 /// The number of random probes on one cluster, and the length of each.
@@ -31,6 +32,12 @@ const INTERVAL_MS: u64 = 700;
 const TRANSFER_INTERVAL_MS: u64 = 100;
 /// The lengths of faults lie around the election timeout of the profile `fast`.
 const PAUSE_MS: (u64, u64) = (1_200, 3_200);
+
+/// The options that a load chooses itself, or that only interleavings may have.
+const OWN_CHOICES: [TransactionOption; 4] = {
+    use TransactionOption::{AsyncCommit, ClientGo, FollowerReads, OnePc};
+    [AsyncCommit, OnePc, FollowerReads, ClientGo]
+};
 
 /// One probe in its place in the sweep.
 #[derive(Debug, Clone)]
@@ -53,10 +60,12 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
         // A cluster with more probes has more workloads to combine.
         let weighted = || FIRST_PASS.choose_weighted(&mut random, |it| it.probes.len()).ok();
         let like = fixed.or_else(weighted).unwrap_or(&FIRST_PASS[0]);
-        let is_stressed =
-            fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none());
+        // Stress changes regions and timestamps behind the scheduler's back.
+        let is_stressed = !like.probes[0].load.is_interleaved
+            && (fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none()));
         let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
-        let count = fixed.map_or(PROBES_PER_ROUND, |it| it.probes.len());
+        let is_whole = fixed.is_some() || like.probes[0].load.is_interleaved;
+        let count = if is_whole { like.probes.len() } else { PROBES_PER_ROUND };
         let step = |at: usize| {
             let probe = match fixed {
                 Some(fixed) => fixed.probes[at].clone(),
@@ -79,6 +88,9 @@ pub fn chosen_steps(seed: u64, space: &Space, names: &[String]) -> impl Iterator
 /// Draws a probe: one of these workloads, with up to three faults or with all of them overlapping.
 fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -> Probe {
     let like = &like[random.random_range(0..like.len())];
+    if like.load.is_interleaved {
+        return Probe { name: "random", ..like.clone() };
+    }
     let (shape, workload) = (shape(setup, &like.load, space), workload(&like.load, space));
     let fits = |kind: &FaultKind| {
         fits_cluster(&space.target, &shape, &[kind.name()]).is_ok()
@@ -192,6 +204,13 @@ impl Step {
     pub fn plan(&self, config: Config) -> Result<Plan, CampaignError> {
         config.check()?;
         let mut plan = Plan::draw(config)?;
+        plan.interleave = self.probe.load.is_interleaved.then(Interleave::default);
+        if self.probe.load.features {
+            let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
+            let fits =
+                |it: &TransactionOption| (is_real || it.is_embedded()) && !OWN_CHOICES.contains(it);
+            plan.txn_options = TransactionOption::ALL.iter().copied().filter(fits).collect();
+        }
         let faults = plan.schedule.iter_mut().filter(|it| it.kind.requires(Capability::Failpoints));
         for (fault, chosen) in faults.zip(self.probe.points.iter().cycle()) {
             let (name, ms) = chosen.split_once('=').unwrap_or((chosen, ""));
@@ -238,7 +257,7 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
         api_version,
         enable_ttl: needs_ttl && api_version == ApiVersion::V1,
         // Whatever the faults are, so that probes can share a cluster.
-        network: NetworkMode::Proxy,
+        network: if load.is_interleaved { NetworkMode::Auto } else { NetworkMode::Proxy },
         disk_faults: setup.disks,
         defects: space.defects.clone(),
         read: space.read.unwrap_or_default(),

@@ -114,6 +114,14 @@ const FAULTY_DISKS: Setup = Setup {
 
 pub const FIRST_PASS: &[Round] = &[
     Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("interleavings", 150, loads::INTERLEAVED, "")],
+    },
+    Round {
+        setup: Setup { stores: 2, stress: &[], ..SMALL },
+        probes: &[probe("interleaved-leaders", 75, loads::INTERLEAVED, "")],
+    },
+    Round {
         setup: ONE_STORE,
         probes: &[
             probe("raw-contention", 3, loads::RAW_CONTENDED, ""),

@@ -62,7 +62,12 @@ impl Summary {
             self.undecided.insert(probe);
         } else {
             self.decided.insert(probe);
-            self.workloads.insert(plan.config.workload.name.name());
+            let workload = plan.config.workload.name.name();
+            self.workloads.insert(if plan.interleave.is_some() {
+                "interleavings"
+            } else {
+                workload
+            });
         }
         let Ok(judgement) = &attempt.judged else { return };
         let worked_ms =
@@ -78,9 +83,28 @@ impl Summary {
 
     /// Adds a failed run to the finding with its signature.
     pub fn found(&mut self, attempt: &PlanAttempt, known: Option<String>, after: Duration) {
-        let anomalies = attempt.anomalies();
+        let Some(interleavings) = judge::Details::read(&attempt.run).interleavings else {
+            return self.add(attempt, attempt.anomalies(), known, after);
+        };
+        let began = after.saturating_sub(Duration::from_millis(interleavings.totals.elapsed_ms));
+        for it in interleavings.findings {
+            let names = [format!("{} ({})", it.symptom, it.severity.name())].into();
+            let after = began + Duration::from_millis(it.first_after_ms);
+            self.add(attempt, Anomalies { names, ..Anomalies::default() }, it.known, after);
+        }
+    }
+
+    fn add(
+        &mut self,
+        attempt: &PlanAttempt,
+        anomalies: Anomalies,
+        known: Option<String>,
+        after: Duration,
+    ) {
         let is_same = |it: &&mut Finding| {
-            it.anomalies.classes == anomalies.classes && it.anomalies.crashes == anomalies.crashes
+            let Anomalies { classes, crashes, names, .. } = &it.anomalies;
+            (classes, crashes, &it.known) == (&anomalies.classes, &anomalies.crashes, &known)
+                && (known.is_some() || !classes.is_empty() || *names == anomalies.names)
         };
         if let Some(finding) = self.findings.iter_mut().find(is_same) {
             finding.runs += 1;

@@ -197,6 +197,11 @@ impl Core {
         Ok(timestamp)
     }
 
+    /// Lets all later timestamps be at least in this one's millisecond.
+    pub fn reset_timestamp(&mut self, timestamp: u64) {
+        self.timestamps.advance_to(proto::keys::physical_ms(timestamp) as i64);
+    }
+
     /// The defect timestamps-go-back.
     pub fn forget_timestamps(&mut self) {
         self.timestamps.forget();

@@ -61,6 +61,13 @@ impl Timestamps {
         ))
     }
 
+    /// Moves on to a later millisecond. The next [`Self::take`] moves the bound if it must.
+    pub fn advance_to(&mut self, physical_ms: i64) {
+        if physical_ms > self.physical_ms {
+            (self.physical_ms, self.logical) = (physical_ms, 0);
+        }
+    }
+
     /// The bound to save: no timestamp at or after this millisecond was given.
     pub fn bound_ms(&self) -> i64 {
         self.bound_ms

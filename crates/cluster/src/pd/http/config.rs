@@ -1,4 +1,4 @@
-//! `/pd/api/v1/config…`: the settings.
+//! `/pd/api/v1/config…`: the settings, and `/admin/reset-ts`.
 
 use super::{
     Context,
@@ -6,7 +6,12 @@ use super::{
 };
 use crate::pd::{core::settings::Identity, member::CLUSTER_VERSION};
 use axum::{
-    Router, body::Bytes, extract::State, http::StatusCode, response::Response, routing::get,
+    Router,
+    body::Bytes,
+    extract::State,
+    http::StatusCode,
+    response::Response,
+    routing::{get, post},
 };
 use serde_json::{Map, Value, json};
 
@@ -19,6 +24,7 @@ pub fn routes() -> Router<Context> {
         .route("/config/pd-server", get(server))
         .route("/config/replication-mode", get(replication_mode))
         .route("/config/label-property", get(label_property))
+        .route("/admin/reset-ts", post(reset_ts))
 }
 
 fn filled(context: &Context) -> Value {
@@ -83,6 +89,18 @@ async fn change_cluster_version(State(context): State<Context>, body: Bytes) -> 
     let change = [("cluster-version".to_owned(), version.clone())].into_iter().collect();
     let result = context.shell.act(|core, _| core.change_settings(&change));
     outcome(result, "The cluster version is updated.")
+}
+
+async fn reset_ts(State(context): State<Context>, body: Bytes) -> Response {
+    let timestamp = object(&body).ok().and_then(|it| it.get("tso")?.as_str()?.parse::<i64>().ok());
+    let Some(timestamp) = timestamp.and_then(|it| u64::try_from(it).ok()) else {
+        return text(StatusCode::BAD_REQUEST, "invalid tso value");
+    };
+    let result = context.shell.act(|core, _| {
+        core.reset_timestamp(timestamp);
+        Ok(())
+    });
+    outcome(result, "Reset ts successfully.")
 }
 
 async fn replication(State(context): State<Context>) -> Response {

@@ -15,6 +15,7 @@ use super::{
     },
     errors::KeyRefusal,
     evaluation::Evaluation,
+    inspection,
     latches::Latches,
     records::Records,
     snapshots::{MemoryLocks, SnapshotReader},
@@ -99,7 +100,10 @@ impl Peer {
         let region = self.region();
         let bounds = (region.start_key.as_slice(), region.end_key.as_slice());
         Some(match request {
-            StoreRequest::KvGet(request) => StoreResponse::KvGet(reader.get(request)),
+            StoreRequest::KvGet(request) => {
+                let records = inspection::answer(reader.records, request);
+                StoreResponse::KvGet(records.unwrap_or_else(|| reader.get(request)))
+            }
             StoreRequest::KvBatchGet(request) => {
                 StoreResponse::KvBatchGet(reader.batch_get(request))
             }

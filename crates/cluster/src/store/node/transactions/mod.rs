@@ -15,6 +15,7 @@ pub mod commands;
 mod ending;
 mod errors;
 mod evaluation;
+pub mod inspection;
 mod latches;
 mod pessimistic;
 mod prewrite;

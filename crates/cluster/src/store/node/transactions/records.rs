@@ -92,6 +92,13 @@ impl<'a> Records<'a> {
         })
     }
 
+    /// The values that an encoded key has apart from its records, with their start timestamps.
+    pub fn long_values(self, key: &[u8]) -> impl Iterator<Item = (u64, Vec<u8>)> + 'a {
+        let range = (Included(keys::version(key, u64::MAX)), Included(keys::version(key, 0)));
+        let values = self.0.family(ColumnFamily::Default).range::<Vec<u8>, _>(range);
+        values.map(|(key, record)| (keys::timestamp(key), record.value.clone()))
+    }
+
     /// The value of an encoded key as of a timestamp.
     pub fn value(self, key: &[u8], ts: u64) -> Option<Vec<u8>> {
         let changes = |kind: Op| matches!(kind, Op::Put | Op::Del);

@@ -1,0 +1,140 @@
+//! Checks that transactions are atomic, end as their clients were told, and stay as they ended.
+
+use super::{Symptom, Versions, Violation, is_undecided, shown_value};
+use crate::{
+    episode::KeyName,
+    trace::{ClientRecord, End, Event, KeyOp, Method, Record, Records, Trace, Ts},
+};
+use std::collections::BTreeMap;
+
+pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violation> {
+    let mut found = Vec::new();
+    for (index, client) in trace.clients.iter().enumerate().filter(|(_, it)| it.start_ts != 0) {
+        let ended = trace.events.iter().position(|event| *event == Event::Ended(index));
+        found
+            .extend(of_outcome(trace, client, versions).map(|it| Violation { event: ended, ..it }));
+        found.extend(of_locks(trace, index, versions));
+    }
+    for (index, event) in trace.events.iter().enumerate() {
+        let violation = match event {
+            Event::SafeTs(safe_ts, then) => of_safe_ts(safe_ts, then, versions),
+            Event::Collected(before, after) => of_gc(before, after),
+            _ => None,
+        };
+        found.extend(violation.map(|it| Violation { event: Some(index), ..it }));
+    }
+    found
+}
+
+fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> Option<Violation> {
+    let name = &client.name;
+    let own = |key: KeyName| versions.of_key(key).filter(|it| it.start_ts == client.start_ts);
+    let mut committed = versions.0.keys().flat_map(|key| own(*key).map(move |it| (*key, it)));
+    let Some((first_key, first)) = committed.next() else {
+        let lost = client.writes.keys().find(|key| !is_undecided(trace, **key))?;
+        let End::Committed(commit_ts) = client.end else { return None };
+        let sentence =
+            format!("{name} was told that it committed at {commit_ts}, but {lost} lacks its write");
+        return Some(Symptom::LostCommit.because(sentence));
+    };
+    let at = first.commit_ts;
+    if let Some((key, other)) = committed.find(|(_, it)| it.commit_ts != at) {
+        let sentence =
+            format!("{name} committed {first_key} at {at}, and {key} at {}", other.commit_ts);
+        return Some(Symptom::TornCommit.because(sentence));
+    }
+    for (key, value) in client.writes.iter().filter(|(key, _)| !is_undecided(trace, **key)) {
+        let sentence = match own(*key).next() {
+            Some(version) if version.value == *value => continue,
+            Some(version) => format!(
+                "{name} left {} in {key}, but {} was committed",
+                shown_value(value.as_deref()),
+                shown_value(version.value.as_deref())
+            ),
+            None => format!("{name} committed {first_key} at {at}, but not {key}"),
+        };
+        return Some(Symptom::TornCommit.because(sentence));
+    }
+    match client.end {
+        End::Committed(told) if told != at => Some(Symptom::LostCommit.because(format!(
+            "{name} was told that it committed at {told}, but committed {first_key} at {at}"
+        ))),
+        End::Failed(_) => {
+            Some(Symptom::FailedCommit.because(format!(
+                "{name} was told that it failed, but committed {first_key} at {at}"
+            )))
+        }
+        _ => None,
+    }
+}
+
+/// Checks that no other version lies between a committed transaction's lock and its commit.
+fn of_locks(trace: &Trace, index: usize, versions: &Versions<'_>) -> Option<Violation> {
+    let client = &trace.clients[index];
+    let End::Committed(commit_ts @ 1..) = client.end else { return None };
+    let granted = trace.calls().filter(|(_, call)| call.client == index && call.is_ok());
+    // The timestamp from which on each key was locked.
+    let (mut pessimistic, mut locked) = (BTreeMap::new(), BTreeMap::new());
+    for (event, call) in granted {
+        let (Some(response), request) = (call.heard(), &call.request) else { continue };
+        for of_key in request.keys.iter().filter(|it| it.op != Some(KeyOp::CheckNotExists)) {
+            let since = match request.method {
+                Method::PessimisticLock => {
+                    let since = request.ts(Ts::ForUpdate).max(response.ts(Ts::ForUpdate));
+                    pessimistic.insert(of_key.key, since);
+                    continue;
+                }
+                Method::Prewrite | Method::Flush if request.ts(Ts::ForUpdate) == 0 => {
+                    client.start_ts
+                }
+                // An unlocked key is protected by the lock on its row.
+                Method::Prewrite => {
+                    *pessimistic.get(&of_key.key).unwrap_or(&request.ts(Ts::ForUpdate))
+                }
+                _ => continue,
+            };
+            locked.insert(of_key.key, (since, event));
+        }
+    }
+    locked.into_iter().find_map(|(key, (since, event))| {
+        let is_between = |it: &&Record| since < it.commit_ts && it.commit_ts < commit_ts;
+        let other = versions.of_key(key).filter(|it| it.start_ts != client.start_ts).find(is_between)?;
+        let sentence = format!(
+            "{} locked {key} as of {since} and committed at {commit_ts}, but {key} has a version at {}",
+            client.name, other.commit_ts
+        );
+        Some(Violation { event: Some(event), ..Symptom::BrokenLock.because(sentence) })
+    })
+}
+
+fn of_safe_ts(
+    safe_ts: &BTreeMap<KeyName, u64>,
+    then: &Records,
+    versions: &Versions<'_>,
+) -> Option<Violation> {
+    safe_ts.iter().find_map(|(key, safe_ts)| {
+        let was_there = |it: &&Record| {
+            then.get(key)
+                .into_iter()
+                .flatten()
+                .any(|old| old.commit_ts >= it.commit_ts && old.is_version())
+        };
+        let missed = versions.at(*key, *safe_ts).filter(|it| !was_there(it))?;
+        Some(Symptom::SafeTsTooNew.because(format!(
+            "the safe-ts of {key} reached {safe_ts} before its version at {} was written",
+            missed.commit_ts
+        )))
+    })
+}
+
+fn of_gc(before: &Records, after: &Records) -> Option<Violation> {
+    let newest = |records: &Records, key: &KeyName| {
+        records.get(key)?.iter().find(|record| record.is_version())?.value.clone()
+    };
+    let key = before.keys().find(|key| newest(before, key) != newest(after, key))?;
+    Some(Symptom::ChangedByGc.because(format!(
+        "{key} had {} before GC, and {} after it",
+        shown_value(newest(before, key).as_deref()),
+        shown_value(newest(after, key).as_deref())
+    )))
+}

@@ -1,0 +1,315 @@
+//! An episode as plans hold it: keys, clients and steps.
+//!
+//! Every episode within the bounds is legal. A statement that its client could not execute is
+//! adapted or dropped (`transactions`), and a step that does not apply is skipped. So parts can be
+//! removed freely, by the shrinker or by hand.
+
+use crate::trace::Method;
+use schemars::JsonSchema;
+use script::{Options, TransactionOption};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// The number of lanes, which are groups of keys with regions of their own.
+pub(crate) const LANES: u8 = 3;
+pub(crate) const KEYS_MAX: usize = 5;
+pub(crate) const CLIENTS_MAX: usize = 8;
+pub(crate) const STATEMENTS_MAX: usize = 12;
+const STEPS_MAX: usize = 1_000;
+const WAIT_MS_MAX: u32 = 600_000;
+
+/// A few transactions on fresh keys, and the order of their requests.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Episode {
+    /// The region of each key, from 0 to 2. The keys are named a, b, c, d and e.
+    pub(crate) regions: Vec<u8>,
+    /// A key that is written only together with key a, and without a pessimistic lock, as TiDB
+    /// writes a row's non-unique index.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) index: Option<KeyName>,
+    /// The clients T1, T2 and so on.
+    pub(crate) clients: Vec<Client>,
+    /// What happens first. Then the clients finish in turn, and delayed requests arrive.
+    #[serde(default)]
+    pub(crate) steps: Vec<Step>,
+    /// True if GC resolves the locks that are left at the end; otherwise a transaction does.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) ends_with_gc: bool,
+}
+
+/// A key of an episode: a letter.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
+)]
+pub(crate) struct KeyName(char);
+
+/// One transaction, or one round of GC's lock resolution.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[schemars(rename = "EpisodeClient")]
+pub(crate) struct Client {
+    pub(crate) kind: Kind,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) options: Options,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) statements: Vec<Statement>,
+    /// True if it rolls back instead of committing.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) rolls_back: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "ClientKind")]
+pub(crate) enum Kind {
+    Optimistic,
+    Pessimistic,
+    /// Reads its first statement's key at the maximum timestamp.
+    Latest,
+    Gc,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(crate) struct Statement {
+    pub(crate) op: Op,
+    pub(crate) key: KeyName,
+    /// True if the value is too long to be stored in its lock and commit record.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) long: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "StatementOp")]
+pub(crate) enum Op {
+    Read,
+    /// Scans the episode's keys in the key's region.
+    Scan,
+    ReverseScan,
+    ReadLocked,
+    Write,
+    Delete,
+    Insert,
+    AssertAbsent,
+    Lock,
+    SharedLock,
+    LockIfExists,
+    /// The first attempt of the next statement locks this key.
+    Attempt,
+    Flush,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "step", rename_all = "kebab-case", deny_unknown_fields)]
+#[schemars(rename = "EpisodeStep")]
+pub(crate) enum Step {
+    /// A client gets the timestamp that it waits for. Clients count from 1.
+    Timestamp { client: u8 },
+    /// A client runs until it sends this request, which then meets its fate.
+    Send {
+        client: u8,
+        request: Method,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<KeyName>,
+        #[serde(default, skip_serializing_if = "is_default")]
+        fate: Fate,
+    },
+    /// A delayed request reaches its store.
+    Arrive {
+        client: u8,
+        request: Method,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<KeyName>,
+    },
+    /// The held request continues.
+    Release,
+    /// Time passes.
+    Wait { ms: u32 },
+    /// Another application takes a timestamp.
+    SkipTimestamp,
+    /// The key's region is split at the key.
+    Split { key: KeyName },
+    /// The split at the key is undone.
+    Merge { key: KeyName },
+    /// The leader of the key's region moves away, or back.
+    Transfer { key: KeyName },
+    /// The store that leads the key's region is killed and started.
+    Restart { key: KeyName },
+    /// The stores advance safe-ts: always, or only if they have lost track of a lock.
+    SafeTs { always: bool },
+    /// A whole round of GC, with a compaction. It applies only between transactions.
+    Collect,
+}
+
+/// What happens to a request.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Fate {
+    #[default]
+    Delivered,
+    /// The store executes it, and the client times out.
+    ResponseLost,
+    /// The client times out, and the request arrives later.
+    Delayed,
+    /// The client times out, and the request never arrives.
+    Lost,
+    /// The client dies before it sends the request.
+    ClientDies,
+    /// The request stops at this failpoint while others run.
+    Held(HoldPoint),
+}
+
+/// A place inside TiKV.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum HoldPoint {
+    /// A command has its latches and its snapshot.
+    BeforeProcess,
+    /// An async prewrite has read `max_ts`, and its lock is not yet in memory.
+    BeforeMemoryLock,
+    /// The changes are computed, and not yet proposed.
+    BeforePropose,
+    /// The changes are committed in Raft, and not yet applied.
+    BeforeApply,
+    /// A read has raised `max_ts`, and not yet checked the locks in memory.
+    BeforeMemoryCheck,
+    /// A read has its snapshot.
+    AfterSnapshot,
+}
+
+impl HoldPoint {
+    pub(crate) const OF_WRITES: &[Self] =
+        &[Self::BeforeProcess, Self::BeforeMemoryLock, Self::BeforePropose, Self::BeforeApply];
+    pub(crate) const OF_READS: &[Self] = &[Self::BeforeMemoryCheck, Self::AfterSnapshot];
+
+    pub(crate) fn failpoint(self) -> &'static str {
+        match self {
+            Self::BeforeProcess => "txn_before_process_write",
+            Self::BeforeMemoryLock => "before-set-lock-in-memory",
+            Self::BeforePropose => "raftkv_async_write",
+            Self::BeforeApply => "on_handle_apply",
+            Self::BeforeMemoryCheck => "before-storage-check-memory-locks",
+            Self::AfterSnapshot => "after-snapshot",
+        }
+    }
+}
+
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl KeyName {
+    pub(crate) const FIRST: Self = Self('a');
+
+    pub(crate) fn at(index: usize) -> Self {
+        Self(char::from(b'a' + index as u8))
+    }
+
+    pub(crate) fn index(self) -> usize {
+        (self.0 as usize).wrapping_sub('a' as usize)
+    }
+}
+
+impl fmt::Display for KeyName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl Op {
+    /// The option that a statement of this kind needs.
+    pub(crate) fn option(self) -> Option<TransactionOption> {
+        match self {
+            Self::SharedLock => Some(TransactionOption::SharedLocks),
+            Self::LockIfExists => Some(TransactionOption::LockIfExists),
+            Self::Attempt => Some(TransactionOption::StatementRetries),
+            Self::Flush => Some(TransactionOption::Pipelined),
+            _ => None,
+        }
+    }
+}
+
+impl Step {
+    pub(crate) fn client_mut(&mut self) -> Option<&mut u8> {
+        match self {
+            Self::Timestamp { client }
+            | Self::Send { client, .. }
+            | Self::Arrive { client, .. } => Some(client),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn key_mut(&mut self) -> Option<&mut KeyName> {
+        match self {
+            Self::Send { key, .. } | Self::Arrive { key, .. } => key.as_mut(),
+            Self::Split { key }
+            | Self::Merge { key }
+            | Self::Transfer { key }
+            | Self::Restart { key } => Some(key),
+            _ => None,
+        }
+    }
+}
+
+impl Episode {
+    pub(crate) fn keys(&self) -> impl Iterator<Item = KeyName> + Clone + use<> {
+        (0..self.regions.len()).map(KeyName::at)
+    }
+
+    /// The options that a testbed needs for the episode.
+    pub fn options(&self) -> Options {
+        let of_client = |client: &Client| {
+            let implied = client.statements.iter().filter_map(|it| it.op.option());
+            client.options.iter().copied().chain(implied).collect::<Vec<_>>()
+        };
+        self.clients.iter().flat_map(of_client).collect()
+    }
+
+    /// Returns true if it moves leaders, which needs a second store.
+    pub fn moves_leaders(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::Transfer { .. }))
+    }
+
+    /// Returns true if it holds a request at a failpoint.
+    pub fn holds_requests(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::Send { fate: Fate::Held(_), .. }))
+    }
+
+    /// Checks the bounds. The error says what is wrong.
+    pub fn check(&self) -> Result<(), String> {
+        let within = |what: &str, count: usize, (min, max): (usize, usize)| {
+            let error = || format!("it has {count} {what}: use {min} to {max}");
+            (min..=max).contains(&count).then_some(()).ok_or_else(error)
+        };
+        within("keys in regions", self.regions.len(), (1, KEYS_MAX))?;
+        within("clients", self.clients.len(), (1, CLIENTS_MAX))?;
+        within("steps", self.steps.len(), (0, STEPS_MAX))?;
+        if let Some(region) = self.regions.iter().find(|region| **region >= LANES) {
+            return Err(format!("there is no region {region}: use 0 to {}", LANES - 1));
+        }
+        if self.index == Some(KeyName::FIRST) {
+            return Err("key a cannot be its own index".into());
+        }
+        let mut keys = Vec::from_iter(self.index);
+        for client in &self.clients {
+            within("statements in a client", client.statements.len(), (0, STATEMENTS_MAX))?;
+            keys.extend(client.statements.iter().map(|statement| statement.key));
+        }
+        for mut step in self.steps.iter().cloned() {
+            keys.extend(step.key_mut().copied());
+            let clients = 1..=self.clients.len() as u8;
+            if let Some(client) = step.client_mut().filter(|it| !clients.contains(it)) {
+                return Err(format!("there is no client {client}: use 1 to {}", clients.end()));
+            }
+            if matches!(step, Step::Wait { ms } if ms == 0 || ms > WAIT_MS_MAX) {
+                return Err(format!("a wait must last 1 to {WAIT_MS_MAX} ms"));
+            }
+        }
+        match keys.iter().find(|key| key.index() >= self.regions.len()) {
+            Some(key) => Err(format!("key {:?} has no entry in regions", key.0)),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! Interleavings of transactions in which the tester chooses every step.
+//!
+//! An [`Episode`] is a few transactions on fresh keys, and a list of steps: which request goes next,
+//! what the network does to it, who dies, and when time passes. The `scheduler` executes it on a
+//! [`Testbed`] and records a trace. `check` compares the trace with the keys' MVCC records, `known`
+//! names the cause of a violation, and `search` generates episodes and shrinks those that fail.
+//!
+//! All effects go through the testbed. This crate has no socket, clock or file.
+
+mod check;
+mod episode;
+mod finding;
+mod known;
+mod scheduler;
+mod search;
+mod sequence;
+mod shrink;
+mod testbed;
+mod trace;
+mod transactions;
+mod wire;
+
+pub use check::Severity;
+pub use episode::Episode;
+pub use finding::{Finding, FindingReport, Totals};
+pub use known::{KNOWN_BUGS, KnownBug};
+pub use search::{Goal, Observer, run};
+pub use sequence::SequenceRow;
+pub use testbed::{Abilities, CallId, ClusterEvent, Job, News, Patience, Testbed, Trouble};

@@ -1,0 +1,178 @@
+//! What episodes have reached: pairs of a key's state and a request, and the responses to them.
+//!
+//! A key's state is taken from the requests that changed it, so it costs no further request: the
+//! last change for the request's own transaction, and the last one for another transaction.
+
+use crate::{
+    episode::{Fate, KeyName},
+    trace::{Call, Event, Flag, KeyRequest, Method, Request, Trace, Ts},
+};
+use rustc_hash::FxHasher;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    hash::{Hash, Hasher},
+};
+
+/// The hash of a situation.
+pub(super) type Situation = u64;
+
+/// The number of episodes that reached each situation.
+#[derive(Debug, Default)]
+pub(super) struct Coverage(BTreeMap<Situation, u32>);
+
+impl Coverage {
+    pub(super) fn count(&self, situation: Situation) -> u32 {
+        self.0.get(&situation).copied().unwrap_or_default()
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(super) fn add(&mut self, situations: impl IntoIterator<Item = Situation>) {
+        for situation in BTreeSet::from_iter(situations) {
+            *self.0.entry(situation).or_default() += 1;
+        }
+    }
+}
+
+fn hash(value: impl Hash) -> u64 {
+    let mut hasher = FxHasher::default();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// The situations in which a request would find its keys after these events.
+pub(super) fn of_request(events: &[Event], request: &Request, is_late: bool) -> Vec<Situation> {
+    let subjects = request.transactions.iter().map(|it| it.0);
+    let subjects: Vec<u64> = subjects.chain(request.ts.get(&Ts::Start).copied()).collect();
+    let own_ts = subjects.first().copied().unwrap_or_else(|| request.ts(Ts::Read));
+    let is_own = |call: &Call| subjects.iter().any(|ts| call.request.is_about(*ts));
+    let changes = events.iter().enumerate().rev().filter_map(|(at, event)| match event {
+        Event::Call(call) if is_change(call) => Some((at, &**call)),
+        _ => None,
+    });
+    let mut keys: BTreeSet<KeyName> = request.keys.iter().map(|it| it.key).collect();
+    if keys.is_empty() {
+        let own = changes.clone().filter(|(_, call)| is_own(call));
+        keys.extend(own.flat_map(|(_, call)| &call.request.keys).map(|it| it.key));
+    }
+    let mut situations = Vec::new();
+    for key in keys {
+        let touches = |call: &Call| call.request.keys.is_empty() || call.request.on(key).is_some();
+        let on_key = changes.clone().filter(|(_, call)| touches(call));
+        let own = on_key.clone().find(|(_, call)| is_own(call));
+        let other = on_key.clone().find(|(_, call)| !is_own(call));
+        let since = own.map_or(0, |(at, _)| at);
+        let moved = events[since..]
+            .iter()
+            .rev()
+            .find(|it| is_cluster_event(it))
+            .map(std::mem::discriminant);
+        let order = other.map(|(at, call)| (at > since, last_ts(call).cmp(&own_ts)));
+        let [own, other] = [own, other].map(|it| it.map(|(_, call)| effect(call, key)));
+        // The number of transactions that one request ends on the key.
+        let holders = subjects.iter().filter(|ts| {
+            on_key
+                .clone()
+                .any(|(_, call)| call.request.on(key).is_some() && call.request.is_about(**ts))
+        });
+        let asked = (action(request, request.on(key)), is_late, holders.count().min(2));
+        situations.extend([hash((0, asked, own, moved)), hash((1, asked, other, order))]);
+    }
+    situations
+}
+
+/// Each situation of a trace, with the event that reached it.
+pub(super) fn of_trace(trace: &Trace) -> Vec<(usize, Situation)> {
+    let mut reached = Vec::new();
+    for (at, call) in trace.calls().filter(|(_, call)| call.response.is_some()) {
+        let before = of_request(&trace.events[..at], &call.request, call.is_late);
+        let held = if let Fate::Held(point) = call.fate { point.failpoint() } else { "" };
+        reached.push((at, hash((call.request.method, &call.request.flags, outcome(call), held))));
+        reached.extend(before.iter().flat_map(|it| [(at, *it), (at, hash((it, outcome(call))))]));
+    }
+    reached
+}
+
+/// The kinds of requests and faults in a trace, by which failures are compared.
+pub(super) fn ingredients(trace: &Trace) -> BTreeSet<Situation> {
+    let mut all = BTreeSet::new();
+    for event in &trace.events {
+        match event {
+            Event::Call(call) if call.response.is_some() || trace.crash.is_some() => {
+                all.extend(ingredients_of(&call.request));
+                all.extend(call.is_late.then(|| hash(("late", call.request.method))));
+            }
+            _ => all.extend(is_cluster_event(event).then(|| hash(std::mem::discriminant(event)))),
+        }
+    }
+    all
+}
+
+pub(super) fn ingredients_of(request: &Request) -> Vec<Situation> {
+    let method = request.method;
+    if method.is_read() {
+        return Vec::new();
+    }
+    let ops = request.keys.iter().flat_map(|key| {
+        let conditions = key.conditions.iter().map(move |condition| hash((method, condition)));
+        conditions.chain([hash((method, key.op))])
+    });
+    let flags = request.flags.iter().map(|flag| hash((method, flag)));
+    ops.chain(flags).chain([hash((method, request.transactions.len().min(2)))]).collect()
+}
+
+fn is_cluster_event(event: &Event) -> bool {
+    use Event::{Collected, Merge, Restart, Split, Transfer};
+    matches!(event, Split(_) | Merge(_) | Transfer(_) | Restart(_) | Collected(..))
+}
+
+/// Returns true if a call may have changed a key.
+fn is_change(call: &Call) -> bool {
+    let has_note = call.response.as_ref().is_some_and(|response| response.note.is_some());
+    call.is_ok()
+        && match call.request.method {
+            Method::CheckTxnStatus | Method::CheckSecondaryLocks => has_note,
+            Method::BroadcastTxnStatus => false,
+            method => !method.is_read(),
+        }
+}
+
+/// The commit timestamp that a call gave its transaction, or else the start timestamp.
+fn last_ts(call: &Call) -> u64 {
+    let of_response = call.response.as_ref().map_or(0, |response| response.ts(Ts::Commit));
+    of_response.max(call.request.ts(Ts::Commit)).max(call.request.ts(Ts::Start))
+}
+
+/// What a request asks for one key.
+fn action(request: &Request, key: Option<&KeyRequest>) -> u64 {
+    const MODES: [Flag; 7] = [
+        Flag::Async,
+        Flag::OnePc,
+        Flag::Retry,
+        Flag::Fair,
+        Flag::ForceSync,
+        Flag::OfPessimistic,
+        Flag::WholeRegion,
+    ];
+    let is_primary = key.is_some_and(|it| Some(it.key) == request.primary);
+    let commits = request.ts(Ts::Commit) != 0 || request.transactions.iter().any(|it| it.1 != 0);
+    let key = key.map(|it| (it.op, it.conditions.last()));
+    hash((request.method, key, MODES.map(|flag| request.has(flag)), is_primary, commits))
+}
+
+/// What a call did to one key.
+fn effect(call: &Call, key: KeyName) -> u64 {
+    let request = &call.request;
+    let (op, commits) = (request.on(key).map(|it| it.op), last_ts(call) != request.ts(Ts::Start));
+    hash((request.method, op, commits, outcome(call)))
+}
+
+fn outcome(call: &Call) -> u64 {
+    hash(call.response.as_ref().map(|response| {
+        let error = response.errors.first().map(|error| (&error.name, &error.reason));
+        let timestamps: Vec<&Ts> = response.ts.keys().collect();
+        (&response.region_error, error, &response.note, timestamps, response.locks.is_empty())
+    }))
+}

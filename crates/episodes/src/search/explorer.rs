@@ -1,0 +1,319 @@
+//! Chooses the steps of an episode while it runs.
+//!
+//! Each episode draws a few rules, such as "delay half of the prewrites", and the cluster events
+//! that it may have. Among the possible requests, those that would meet a rarely seen state of their
+//! key are preferred. That lets a stalled or delayed request arrive at the moment that matters.
+
+use super::coverage::{self, Coverage, Situation};
+use crate::{
+    episode::{Episode, Fate, HoldPoint, KeyName, Step},
+    scheduler::{Chooser, State, Waiting},
+    testbed::{Abilities, CallId},
+    trace::{Event, Method, Request},
+};
+use rand::{RngExt, seq::IndexedRandom};
+use rand_chacha::ChaCha8Rng;
+use std::collections::BTreeSet;
+
+const STEPS_MAX: usize = 90;
+const FAULTS_MAX: u32 = 4;
+/// Past the window of an async commit, past the TTL of a prewrite, and past that of any lock.
+const WAITS_MS: [u32; 5] = [2_500, 5_000, 30_000, 30_000, 30_000];
+
+/// The requests that rules are about, as often as they should be.
+const METHODS: [Method; 16] = {
+    use Method::{
+        BatchRollback, CheckSecondaryLocks, CheckTxnStatus, Commit, Flush, Get, PessimisticLock,
+        PessimisticRollback, Prewrite, ResolveLock,
+    };
+    [
+        Prewrite,
+        Prewrite,
+        Prewrite,
+        Prewrite,
+        Prewrite,
+        Commit,
+        Commit,
+        Commit,
+        PessimisticLock,
+        PessimisticRollback,
+        BatchRollback,
+        ResolveLock,
+        CheckTxnStatus,
+        CheckSecondaryLocks,
+        Flush,
+        Get,
+    ]
+};
+
+/// A cluster event that an episode may have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Extra {
+    Split,
+    Merge,
+    Transfer,
+    Restart,
+    SafeTs,
+    Collect,
+    Hold,
+}
+
+/// What happens to the requests of one kind.
+#[derive(Debug, Clone, Copy)]
+struct Rule {
+    method: Method,
+    chance: f64,
+    /// `None` if the request only stays at the gate while others pass it.
+    fate: Option<Fate>,
+}
+
+pub(super) struct Explorer<'a> {
+    rng: &'a mut ChaCha8Rng,
+    coverage: &'a Coverage,
+    /// The ingredients of crashes that must not all come together again.
+    avoided: &'a [BTreeSet<Situation>],
+    keys: usize,
+    clients: usize,
+    rules: Vec<Rule>,
+    extra: Option<Extra>,
+    inspects_locks: bool,
+    /// How much the client of the last step is preferred.
+    stickiness: f64,
+    last_client: usize,
+    /// The calls that the rules have been applied to, and those of them that stall.
+    seen: BTreeSet<CallId>,
+    stalled: BTreeSet<CallId>,
+    /// A step that follows from the last one.
+    queued: Option<Step>,
+    steps: usize,
+    faults: u32,
+    waits: u32,
+    extras: u32,
+}
+
+impl<'a> Explorer<'a> {
+    pub(super) fn new(
+        episode: &Episode,
+        (abilities, extra): (&Abilities, Option<Extra>),
+        (coverage, avoided): (&'a Coverage, &'a [BTreeSet<Situation>]),
+        rng: &'a mut ChaCha8Rng,
+    ) -> Self {
+        let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
+        // Requests time out when their region changes.
+        if matches!(extra, Some(Extra::Split | Extra::Merge | Extra::Transfer)) {
+            let fate = if rng.random_bool(0.7) { Fate::Delayed } else { Fate::ResponseLost };
+            rules.insert(0, Rule { fate: Some(fate), chance: 0.5, ..rule(rng) });
+        }
+        Self {
+            keys: episode.regions.len(),
+            clients: episode.clients.len(),
+            rules,
+            extra,
+            inspects_locks: abilities.is_tikv && rng.random_bool(0.1),
+            stickiness: pick(rng, &[2.0, 8.0, 40.0, 40.0]),
+            last_client: 0,
+            seen: BTreeSet::new(),
+            stalled: BTreeSet::new(),
+            queued: None,
+            steps: episode.steps.len(),
+            faults: 0,
+            waits: 0,
+            extras: 0,
+            rng,
+            coverage,
+            avoided,
+        }
+    }
+
+    /// How much more likely a request is because of the state in which it would find its keys.
+    fn novelty(&self, state: &State, request: &Request, is_late: bool) -> f64 {
+        let situations = coverage::of_request(&state.trace.events, request, is_late);
+        let rarest = situations.into_iter().map(|it| self.coverage.count(it)).min();
+        rarest.map_or(1.0, |count| 1.0 + 30.0 / f64::from(count + 1))
+    }
+
+    /// Returns the possible steps with their weights.
+    fn choices(&self, state: &State) -> Vec<(Step, f64)> {
+        let number = |client: usize| client as u8 + 1;
+        let of_client = |client: usize| match client {
+            _ if is_blocked(state, client) => 0.05,
+            _ if client == self.last_client => self.stickiness,
+            _ => 1.0,
+        };
+        let mut choices = Vec::new();
+        for Waiting { id, client, request } in &state.pending {
+            let (weight, client) = (of_client(*client), number(*client));
+            choices.push(match request {
+                None => (Step::Timestamp { client }, weight),
+                Some(it) => {
+                    let step = Step::Send {
+                        client,
+                        request: it.method,
+                        key: it.first_key(),
+                        fate: Fate::Delivered,
+                    };
+                    let weight = if self.stalled.contains(id) { 0.04 } else { weight };
+                    (step, weight * self.novelty(state, it, false))
+                }
+            });
+        }
+        for Waiting { client, request, .. } in &state.delayed {
+            let Some(it) = request else { continue };
+            let step =
+                Step::Arrive { client: number(*client), request: it.method, key: it.first_key() };
+            // It would only be rejected by a store that no longer leads.
+            let weight = if state.moved.is_empty() { 0.04 } else { 0.002 };
+            choices.push((step, weight * self.novelty(state, it, true)));
+        }
+        let unstarted = (0..self.clients).filter(|client| !state.started.contains(client));
+        let weights = std::iter::once(1.0).chain(std::iter::repeat(0.1));
+        choices.extend(unstarted.map(|it| Step::Timestamp { client: number(it) }).zip(weights));
+        choices
+    }
+
+    /// Applies the rules to a request that is about to be sent.
+    fn fate(&mut self, request: Method) -> Fate {
+        if self.extra == Some(Extra::Hold) && self.extras < 2 && self.rng.random_bool(0.25) {
+            self.extras += 1;
+            let points = if request.is_read() { HoldPoint::OF_READS } else { HoldPoint::OF_WRITES };
+            self.last_client = usize::MAX;
+            return Fate::Held(pick(self.rng, points));
+        }
+        let rules =
+            self.rules.iter().filter(|rule| rule.method == request && self.faults < FAULTS_MAX);
+        let mut fates =
+            rules.filter_map(|rule| rule.fate.filter(|_| self.rng.random_bool(rule.chance)));
+        let fate = fates.next().unwrap_or_default();
+        self.faults += u32::from(fate != Fate::Delivered);
+        fate
+    }
+
+    /// The episode's cluster event, on this key or on any.
+    fn cluster_event(&mut self, state: &State, key: Option<KeyName>) -> Option<Step> {
+        let key = key.unwrap_or_else(|| KeyName::at(self.rng.random_range(0..self.keys)));
+        let step = match (self.extra?, self.extras) {
+            (Extra::Split | Extra::Merge, 0) => Step::Split { key },
+            (Extra::Merge, 1) => Step::Merge { key: *state.splits.first()? },
+            (Extra::Transfer, 0..3) => Step::Transfer { key },
+            (Extra::Restart, 0) => Step::Restart { key },
+            (Extra::SafeTs, 0) => Step::SafeTs { always: true },
+            (Extra::Collect, 0) if state.is_quiet() => Step::Collect,
+            _ => return None,
+        };
+        self.extras += 1;
+        Some(step)
+    }
+
+    /// A step that is no client's, now and then.
+    fn interruption(&mut self, state: &State) -> Option<Step> {
+        let is_waiting = (0..self.clients).any(|client| is_blocked(state, client));
+        let has_begun = state.trace.calls().any(|(_, call)| !call.request.method.is_read());
+        let chance = if self.extra == Some(Extra::Collect) { 0.5 } else { 0.08 };
+        if self.waits < 3 && self.rng.random_bool(if is_waiting { 0.35 } else { 0.008 }) {
+            self.waits += 1;
+            Some(Step::Wait { ms: pick(self.rng, &WAITS_MS) })
+        } else if has_begun && self.rng.random_bool(chance) {
+            self.cluster_event(state, None)
+        } else if has_begun && self.inspects_locks && self.rng.random_bool(0.1) {
+            Some(Step::SafeTs { always: false })
+        } else {
+            self.rng.random_bool(0.015).then_some(Step::SkipTimestamp)
+        }
+    }
+}
+
+impl Chooser for Explorer<'_> {
+    fn next(&mut self, state: &State) -> Option<Step> {
+        self.steps += 1;
+        for Waiting { id, request, .. } in &state.pending {
+            let method =
+                request.as_ref().map(|request| request.method).filter(|_| self.seen.insert(*id));
+            let mut rules =
+                self.rules.iter().filter(|it| it.fate.is_none() && Some(it.method) == method);
+            if rules.any(|rule| self.rng.random_bool(rule.chance)) {
+                self.stalled.insert(*id);
+            }
+        }
+        let choices = self.choices(state);
+        if self.steps > STEPS_MAX
+            || choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. }))
+        {
+            return None;
+        }
+        if let Some(step) = self.queued.take().or_else(|| self.interruption(state)) {
+            return Some(step);
+        }
+        let mut step = choices.choose_weighted(self.rng, |(_, weight)| *weight).ok()?.0.clone();
+        if let Step::Timestamp { client } | Step::Send { client, .. } = step {
+            self.last_client = usize::from(client) - 1;
+        }
+        if let Step::Send { request, key, fate, .. } = &mut step {
+            *fate = self.fate(*request);
+            if matches!(fate, Fate::Delayed | Fate::ResponseLost) && self.rng.random_bool(0.7) {
+                self.queued = self.cluster_event(state, *key);
+            }
+        }
+        Some(step)
+    }
+
+    fn allows(&mut self, state: &State, request: &Request) -> bool {
+        if self.avoided.is_empty() {
+            return true;
+        }
+        let mut ingredients = coverage::ingredients(&state.trace);
+        let had = self.avoided.iter().any(|crash| crash.is_subset(&ingredients));
+        ingredients.extend(coverage::ingredients_of(request));
+        had || !self.avoided.iter().any(|crash| crash.is_subset(&ingredients))
+    }
+}
+
+fn pick<T: Copy>(rng: &mut ChaCha8Rng, all: &[T]) -> T {
+    all[rng.random_range(0..all.len())]
+}
+
+fn rule(rng: &mut ChaCha8Rng) -> Rule {
+    use Fate::{ClientDies, Delayed, Lost, ResponseLost};
+    let fates = [
+        None,
+        None,
+        None,
+        None,
+        Some(Delayed),
+        Some(Delayed),
+        Some(ClientDies),
+        Some(ClientDies),
+        Some(ResponseLost),
+        Some(Lost),
+    ];
+    Rule {
+        method: pick(rng, &METHODS),
+        chance: pick(rng, &[0.3, 0.5, 0.9]),
+        fate: pick(rng, &fates),
+    }
+}
+
+/// Returns true if a client last learned that a lock in its way is alive, and nothing has changed.
+fn is_blocked(state: &State, client: usize) -> bool {
+    for event in state.trace.events.iter().rev() {
+        let call = match event {
+            Event::Call(call) => call,
+            Event::Wait(_) => return false,
+            _ => continue,
+        };
+        let Some(response) = &call.response else { continue };
+        if call.client == client && call.request.method == Method::CheckTxnStatus {
+            let is_alive = !response.locks.is_empty() && response.note.is_none();
+            let has_expired = response.locks.iter().any(|lock| lock.is_async) && has_waited(state);
+            return state.is_running(client)
+                && (is_alive && !has_expired || !response.errors.is_empty());
+        }
+        if call.is_ok() && call.request.method != Method::CheckTxnStatus {
+            return false;
+        }
+    }
+    false
+}
+
+fn has_waited(state: &State) -> bool {
+    state.trace.events.iter().any(|event| matches!(event, Event::Wait(5_000..)))
+}

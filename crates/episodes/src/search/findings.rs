@@ -1,0 +1,166 @@
+//! Groups failed episodes into findings, and shrinks the first of each.
+//!
+//! An episode belongs to a known bug if its trace has that bug's cause. Otherwise it belongs to the
+//! finding with its symptom whose shrunk episode needs no kind of request that this one lacks.
+
+use super::{Observer, Runner, coverage};
+use crate::{
+    check::{Symptom, Violation},
+    finding::{Finding, distinct},
+    scheduler::{AsWritten, Executed},
+    shrink::EpisodeTree,
+    testbed::Trouble,
+    trace::Trace,
+};
+use proptest::strategy::ValueTree;
+use std::time::Duration;
+
+/// The time for shrinking a new finding during a search, and a known one after it.
+pub(super) const SHRINK_NEW: Duration = Duration::from_secs(8);
+const SHRINK_KNOWN: Duration = Duration::from_millis(1_500);
+/// A bug has many forms, and each costs the time to shrink it.
+const FORMS_PER_SYMPTOM_MAX: usize = 3;
+
+/// What makes two failures the same.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Signature {
+    Known(&'static str),
+    Unknown(Symptom, String),
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Findings(Vec<(Signature, Finding)>);
+
+fn signatures(trace: &Trace) -> Vec<(Signature, Symptom)> {
+    let signature = |(Violation { symptom, detail, .. }, known): (_, Option<&crate::KnownBug>)| {
+        (
+            known.map_or(Signature::Unknown(symptom, detail), |bug| Signature::Known(bug.name)),
+            symptom,
+        )
+    };
+    distinct(trace).into_iter().map(signature).collect()
+}
+
+fn size(trace: &Trace) -> usize {
+    trace.events.len()
+}
+
+impl Findings {
+    /// Counts the failures of an episode. Returns true if it has any.
+    pub(super) fn add(
+        &mut self,
+        runner: &mut Runner<'_>,
+        executed: &Executed,
+        shrink_for: Duration,
+    ) -> Result<bool, Trouble> {
+        let signatures = signatures(&executed.trace);
+        for (signature, symptom) in &signatures {
+            let (episode, trace) = (executed.episode.clone(), executed.trace.clone());
+            let (number, first_after_ms) =
+                (self.0.len() as u32 + 1, runner.elapsed().as_millis() as u64);
+            let mut new =
+                Finding { number, episodes: 1, first_after_ms, symptom: *symptom, episode, trace };
+            if self.merge(signature, &new) {
+                continue;
+            }
+            if matches!(signature, Signature::Unknown(..)) && !shrink_for.is_zero() {
+                let shrunk = shrink(runner, signature, &mut new, shrink_for);
+                if shrunk.is_ok() && self.merge(signature, &new) {
+                    continue;
+                }
+                runner.observer.found(&new, true);
+                self.0.push((signature.clone(), new));
+                shrunk?;
+            } else {
+                runner.observer.found(&new, true);
+                self.0.push((signature.clone(), new));
+            }
+        }
+        Ok(!signatures.is_empty())
+    }
+
+    /// Counts a failure for the finding that it repeats. Returns false if it is new.
+    fn merge(&mut self, signature: &Signature, new: &Finding) -> bool {
+        let ingredients = coverage::ingredients(&new.trace);
+        let mut forms: Vec<&mut Finding> =
+            self.0.iter_mut().filter(|it| it.0 == *signature).map(|it| &mut it.1).collect();
+        let has_one_form =
+            matches!(signature, Signature::Known(_)) || new.symptom == Symptom::Crash;
+        let is_full = has_one_form || forms.len() == FORMS_PER_SYMPTOM_MAX;
+        let same =
+            forms.iter().position(|it| coverage::ingredients(&it.trace).is_subset(&ingredients));
+        let Some(finding) = same.or(is_full.then_some(0)).and_then(|at| forms.get_mut(at)) else {
+            return false;
+        };
+        finding.episodes += 1;
+        if has_one_form && (new.symptom, size(&new.trace)) < (finding.symptom, size(&finding.trace))
+        {
+            (finding.symptom, finding.episode, finding.trace) =
+                (new.symptom, new.episode.clone(), new.trace.clone());
+        }
+        true
+    }
+
+    /// Shrinks the known bugs a little, after a search.
+    pub(super) fn finish(&mut self, runner: &mut Runner<'_>) -> Result<(), Trouble> {
+        let is_quick = |it: &&mut (Signature, Finding)| it.1.symptom != Symptom::Crash;
+        for (signature, finding) in self.0.iter_mut().filter(is_quick) {
+            if matches!(signature, Signature::Known(_)) {
+                shrink(runner, signature, finding, SHRINK_KNOWN)?;
+            }
+            confirm_safe_ts(runner, finding)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn shrink_all(
+        &mut self,
+        runner: &mut Runner<'_>,
+        time: Duration,
+    ) -> Result<(), Trouble> {
+        for (signature, finding) in self.0.iter_mut().filter(|_| !time.is_zero()) {
+            shrink(runner, signature, finding, time)?;
+            confirm_safe_ts(runner, finding)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn report(&self, observer: &mut dyn Observer) {
+        self.0.iter().for_each(|(_, finding)| observer.found(finding, false));
+    }
+}
+
+/// Replaces a finding's episode by the smallest one that fails in the same way.
+fn shrink(
+    runner: &mut Runner<'_>,
+    signature: &Signature,
+    finding: &mut Finding,
+    time: Duration,
+) -> Result<(), Trouble> {
+    let (until, wanted) = (runner.elapsed() + time, (signature.clone(), finding.symptom));
+    let mut tree = EpisodeTree::new(finding.episode.clone());
+    let mut has_more = tree.simplify();
+    while has_more && runner.elapsed() < until && !runner.observer.should_stop() {
+        let Executed { episode, trace, .. } =
+            runner.execute(&tree.current(), &mut AsWritten, false)?;
+        // Without a step, a client may spin while it waits.
+        has_more = if signatures(&trace).contains(&wanted) && size(&trace) <= size(&finding.trace) {
+            (finding.episode, finding.trace) = (episode, trace);
+            tree.simplify()
+        } else {
+            tree.complicate()
+        };
+    }
+    Ok(())
+}
+
+/// The search infers a stop of safe-ts from the store's count of locks. This observes it.
+fn confirm_safe_ts(runner: &mut Runner<'_>, finding: &mut Finding) -> Result<(), Trouble> {
+    if finding.symptom == Symptom::SafeTsStops && !runner.observer.should_stop() {
+        let Executed { trace, .. } = runner.execute(&finding.episode, &mut AsWritten, true)?;
+        if !trace.tracked.is_empty() {
+            finding.trace = trace;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,158 @@
+//! Runs episodes until a goal is met: a search for some time, or given episodes once.
+
+mod collection;
+mod coverage;
+mod explorer;
+mod findings;
+mod generate;
+mod guide;
+mod totals;
+
+use crate::{
+    check::{self, Severity},
+    episode::Episode,
+    finding::{Finding, Totals},
+    scheduler::{self, AsWritten, Chooser, Executed},
+    testbed::{Testbed, Trouble},
+};
+use collection::Collection;
+use findings::Findings;
+use guide::Guide;
+use std::time::Duration;
+
+/// A search gives up after this many incomplete episodes in a row.
+const TROUBLES_MAX: u32 = 5;
+
+/// What to run.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub enum Goal {
+    /// Generated episodes from a seed, for a time.
+    Search(u64, Duration),
+    /// These episodes, once each.
+    Replay(Vec<Episode>),
+    /// These episodes, and for a time smaller ones that fail in the same way.
+    Shrink(Vec<Episode>, Duration),
+}
+
+/// Follows a run.
+pub trait Observer {
+    /// A finding is new, or has its final episode and count.
+    fn found(&mut self, finding: &Finding, is_new: bool);
+
+    /// Returns true if the run should end now.
+    fn should_stop(&self) -> bool;
+}
+
+struct Runner<'a> {
+    bed: &'a mut dyn Testbed,
+    observer: &'a mut dyn Observer,
+    began_ns: u64,
+    /// The number of the next episode's keys.
+    number: u64,
+    totals: Totals,
+    /// True if episodes with wrong data go into the history, too.
+    records_all: bool,
+}
+
+/// Runs episodes on a testbed.
+pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> Totals {
+    let (began_ns, totals) = (bed.now_ns(), Totals::default());
+    let records_all = matches!(goal, Goal::Replay(_));
+    let mut runner = Runner { bed, observer, began_ns, number: 0, totals, records_all };
+    let mut findings = Findings::default();
+    let result = match goal {
+        Goal::Search(seed, time) => runner.search(*seed, *time, &mut findings),
+        Goal::Replay(episodes) => runner.replay(episodes, Duration::ZERO, &mut findings),
+        Goal::Shrink(episodes, time) => runner.replay(episodes, *time, &mut findings),
+    };
+    runner.totals.elapsed_ms = runner.elapsed().as_millis() as u64;
+    findings.report(runner.observer);
+    runner.totals.stopped_by = result.err().map(|trouble| trouble.to_string());
+    runner.totals
+}
+
+impl Runner<'_> {
+    fn elapsed(&self) -> Duration {
+        Duration::from_nanos(self.bed.now_ns() - self.began_ns)
+    }
+
+    fn search(
+        &mut self,
+        seed: u64,
+        time: Duration,
+        findings: &mut Findings,
+    ) -> Result<(), Trouble> {
+        self.totals.untested = totals::untested(self.bed.abilities());
+        let (mut guide, mut collection) =
+            (Guide::new(self.bed.abilities(), seed), Collection::default());
+        let mut troubles = 0;
+        while self.elapsed() < time && !self.observer.should_stop() {
+            let (episode, mut explorer) = guide.propose();
+            let executed = self.execute(&episode, &mut explorer, false)?;
+            troubles = if executed.trace.trouble.is_some() { troubles + 1 } else { 0 };
+            if let Some(trouble) =
+                executed.trace.trouble.clone().filter(|_| troubles == TROUBLES_MAX)
+            {
+                return Err(Trouble::Other(trouble));
+            }
+            let has_failed = findings.add(self, &executed, findings::SHRINK_NEW)?;
+            guide.learn(&executed, has_failed);
+            self.totals.situations = guide.situations() as u64;
+            for collected in collection.advance(self, (!has_failed).then_some(executed))? {
+                findings.add(self, &collected, Duration::ZERO)?;
+            }
+        }
+        findings.finish(self)
+    }
+
+    fn replay(
+        &mut self,
+        episodes: &[Episode],
+        shrink_for: Duration,
+        findings: &mut Findings,
+    ) -> Result<(), Trouble> {
+        for episode in episodes {
+            let executed = self.execute(episode, &mut AsWritten, true)?;
+            findings.add(self, &executed, Duration::ZERO)?;
+        }
+        findings.shrink_all(self, shrink_for)
+    }
+
+    /// Executes an episode, has the history checker check it, and adds it to the history.
+    fn execute(
+        &mut self,
+        episode: &Episode,
+        chooser: &mut dyn Chooser,
+        is_thorough: bool,
+    ) -> Result<Executed, Trouble> {
+        let mut executed =
+            scheduler::execute(self.bed, (episode, self.number), chooser, is_thorough)?;
+        self.number += 1;
+        totals::count(&mut self.totals, &executed.trace);
+        let history = std::mem::take(&mut executed.history);
+        let is_wrong = |it: &check::Violation| it.symptom.severity() == Severity::WrongData;
+        let has_wrong_data = check::violations(&executed.trace).iter().any(is_wrong);
+        if !has_wrong_data {
+            executed.trace.anomaly = anomaly(&history, &executed);
+        }
+        // The finding has the trace. In the history, the episode would hide later anomalies.
+        if self.records_all || !has_wrong_data && executed.trace.anomaly.is_none() {
+            self.bed.record(history);
+        }
+        Ok(executed)
+    }
+}
+
+/// What the history checker finds in an episode's operations.
+fn anomaly(history: &[histories::Event], executed: &Executed) -> Option<String> {
+    let mut collector = checker::Collector::new();
+    history.iter().try_for_each(|event| collector.observe(event.borrowed())).ok()?;
+    let verdict = checker::check(&collector.finish(), &checker::Options::default());
+    let anomaly = verdict.transactions?.anomalies.into_iter().next()?;
+    let mut sentence = format!("{}: {}", anomaly.kind, anomaly.counterexample.sentence);
+    for (key, name) in executed.keys.all().iter().zip(executed.episode.keys()) {
+        sentence = sentence.replace(&*String::from_utf8_lossy(key), &name.to_string());
+    }
+    Some(sentence)
+}

@@ -1,0 +1,144 @@
+//! Proposes smaller episodes, as a value tree of proptest.
+//!
+//! `simplify` accepts the last proposal and `complicate` rejects it; both then make the next one.
+//! The edits are tried in a cycle, large ones first, until a whole cycle has changed nothing.
+
+use crate::episode::{Episode, Fate, KeyName, Kind, Op, Step};
+use proptest::strategy::ValueTree;
+
+#[derive(Debug, Clone)]
+pub(crate) struct EpisodeTree {
+    accepted: Episode,
+    proposed: Episode,
+    /// The position in the cycle, and the number of proposals since one was accepted.
+    position: usize,
+    rejected: usize,
+}
+
+impl EpisodeTree {
+    pub(crate) fn new(episode: Episode) -> Self {
+        Self { accepted: episode.clone(), proposed: episode, position: 0, rejected: 0 }
+    }
+
+    fn propose(&mut self) -> bool {
+        let mut edits = smaller(&self.accepted);
+        let has_more = self.rejected < edits.len();
+        if self.position >= edits.len() {
+            self.position = 0;
+        }
+        self.proposed =
+            if has_more { edits.swap_remove(self.position) } else { self.accepted.clone() };
+        has_more
+    }
+}
+
+impl ValueTree for EpisodeTree {
+    type Value = Episode;
+
+    fn current(&self) -> Episode {
+        self.proposed.clone()
+    }
+
+    fn simplify(&mut self) -> bool {
+        (self.accepted, self.rejected) = (self.proposed.clone(), 0);
+        self.propose()
+    }
+
+    fn complicate(&mut self) -> bool {
+        (self.position, self.rejected) = (self.position + 1, self.rejected + 1);
+        self.propose()
+    }
+}
+
+/// All episodes that are one edit simpler.
+fn smaller(episode: &Episode) -> Vec<Episode> {
+    let mut all: Vec<Episode> = Vec::new();
+    let mut add = |edit: &dyn Fn(&mut Episode)| {
+        let mut edited = episode.clone();
+        edit(&mut edited);
+        if edited != *episode && edited.check().is_ok() && !all.contains(&edited) {
+            all.push(edited);
+        }
+    };
+    let clients = 0..episode.clients.len();
+    let statements = clients.clone().flat_map(|client| {
+        (0..episode.clients[client].statements.len()).map(move |statement| (client, statement))
+    });
+    clients.clone().for_each(|client| add(&|it| remove_client(it, client)));
+    let steps = episode.steps.len();
+    for length in std::iter::successors(Some(steps), |it| (*it > 4).then_some(it / 2)) {
+        for end in (1..=steps).rev().step_by(length.max(1)) {
+            add(&|it| _ = it.steps.drain(end.saturating_sub(length)..end));
+        }
+    }
+    statements
+        .clone()
+        .for_each(|(client, at)| add(&|it| _ = it.clients[client].statements.remove(at)));
+    for option in episode.options() {
+        add(&|it| it.clients.iter_mut().for_each(|client| _ = client.options.remove(&option)));
+    }
+    (0..steps).rev().for_each(|at| add(&|it| _ = it.steps.remove(at)));
+    (0..steps).for_each(|at| add(&|it| simplify_step(&mut it.steps[at])));
+    add(&|it| it.index = None);
+    add(&|it| it.ends_with_gc = false);
+    for client in clients {
+        for option in &episode.clients[client].options {
+            add(&|it| _ = it.clients[client].options.remove(option));
+        }
+        add(&|it| it.clients[client].rolls_back = false);
+        if episode.clients[client].kind == Kind::Pessimistic {
+            add(&|it| it.clients[client].kind = Kind::Optimistic);
+        }
+    }
+    for (client, at) in statements {
+        add(&|it| it.clients[client].statements[at].long = false);
+        add(&|it| {
+            let op = &mut it.clients[client].statements[at].op;
+            *op = if matches!(op, Op::Read | Op::Scan | Op::ReverseScan) {
+                Op::Read
+            } else {
+                Op::Write
+            };
+        });
+    }
+    for key in episode.keys() {
+        add(&|it| remove_key(it, key));
+        (0..episode.regions[key.index()])
+            .for_each(|lane| add(&|it| it.regions[key.index()] = lane));
+    }
+    all
+}
+
+fn simplify_step(step: &mut Step) {
+    match step {
+        Step::Send { fate: fate @ Fate::Delayed, .. } => *fate = Fate::Lost,
+        Step::Send { fate, .. } => *fate = Fate::Delivered,
+        _ => {}
+    }
+}
+
+fn remove_client(episode: &mut Episode, index: usize) {
+    episode.clients.remove(index);
+    let number = index as u8 + 1;
+    episode.steps.retain_mut(|step| {
+        let Some(client) = step.client_mut() else { return true };
+        let is_kept = *client != number;
+        *client -= u8::from(*client > number);
+        is_kept
+    });
+}
+
+/// Removes a key with its statements, and renames the later ones.
+fn remove_key(episode: &mut Episode, removed: KeyName) {
+    let keeps = |key: &mut KeyName| {
+        let is_kept = *key != removed;
+        *key = KeyName::at(key.index() - usize::from(*key > removed));
+        is_kept
+    };
+    episode.regions.remove(removed.index());
+    episode.index.take_if(|key| !keeps(key));
+    episode.steps.retain_mut(|step| step.key_mut().is_none_or(keeps));
+    for client in &mut episode.clients {
+        client.statements.retain_mut(|statement| keeps(&mut statement.key));
+    }
+}

@@ -1,0 +1,152 @@
+//! What the scheduler needs from the outside: clients whose calls wait at a gate, and a cluster.
+
+use bytes::Bytes;
+use histories::{Event, Key, Outcome};
+use proto::unreleased::kvrpcpb::MvccInfo;
+use script::{Options, Script};
+use std::time::Duration;
+
+/// Identifies a call of a client within an episode.
+pub type CallId = u64;
+
+/// What a testbed can do.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Abilities {
+    /// The options that clients and stores support, and that the plan allows.
+    pub options: Options,
+    /// Whether leaders can move to another store.
+    pub has_followers: bool,
+    /// Whether requests can be held inside a store.
+    pub has_failpoints: bool,
+    /// Whether the stores have GC, and show their resolved timestamps.
+    pub is_tikv: bool,
+}
+
+/// The work of one client.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub enum Job {
+    /// Executes a transaction.
+    Transaction(Script),
+    /// Resolves the locks in these ranges as GC does.
+    Gc(Vec<(Key, Key)>, Options),
+}
+
+/// Something that a client did.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub enum News {
+    /// It asks PD for a timestamp.
+    Timestamp {
+        /// The call.
+        id: CallId,
+        /// The client.
+        client: u8,
+    },
+    /// It sends a request to a store.
+    Request {
+        /// The call.
+        id: CallId,
+        /// The client.
+        client: u8,
+        /// The gRPC method, such as `KvGet`.
+        method: String,
+        /// The encoded request.
+        message: Bytes,
+    },
+    /// It no longer waits for a response.
+    Cancelled(CallId),
+    /// Its job is over, with this outcome and error. Background work may go on.
+    Finished(u8, Outcome, Option<String>),
+}
+
+/// How long to wait for a response.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Patience {
+    /// Until it comes.
+    Full,
+    /// Until the store lists the transaction with this start timestamp as waiting for a lock.
+    UntilQueued(u64),
+    /// For a few milliseconds, because a held request may block it.
+    Brief,
+}
+
+/// A change to the cluster. Each is complete when the testbed returns.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ClusterEvent {
+    /// PD's clock and the clients' jump forward.
+    Wait(Duration),
+    /// A region starts at this key.
+    Split(Key),
+    /// The region that starts at this key is merged with the one before it.
+    Merge(Key),
+    /// The leader of the key's region moves away from its usual store, or back to it.
+    Transfer(Key),
+    /// The store that leads the key's region is killed and started.
+    Restart(Key),
+    /// The next request that reaches this failpoint stops there.
+    Hold(String),
+    /// The held request continues.
+    Release,
+    /// The GC safe point moves to the present.
+    SafePoint,
+    /// The stores learn the safe point, and compact their data.
+    Compact,
+}
+
+/// Why an episode could not go on.
+#[derive(Debug, Clone, thiserror::Error)]
+#[non_exhaustive]
+pub enum Trouble {
+    /// A server crashed with this message.
+    #[error("{0}")]
+    Crash(String),
+    /// Something else failed, which may be the machine's fault.
+    #[error("{0}")]
+    Other(String),
+}
+
+/// Clients behind a gate, and their cluster.
+///
+/// Keys lie in a few *lanes*, each with its own regions. An episode uses keys beyond those of all
+/// earlier ones.
+pub trait Testbed {
+    /// What it can do.
+    fn abilities(&self) -> &Abilities;
+    /// The start of all keys of a lane.
+    fn lane(&self, lane: u8) -> Key;
+    /// Nanoseconds on the history's clock.
+    fn now_ns(&self) -> u64;
+    /// Adds an episode's operations to the history.
+    fn record(&mut self, events: Vec<Event>);
+
+    /// Starts a client.
+    fn start(&mut self, client: u8, job: Job) -> Result<(), Trouble>;
+    /// Lets the clients run until all wait at the gate, and returns what they did.
+    fn settle(&mut self) -> Vec<News>;
+    /// Stops a client. Its calls are never answered.
+    fn kill(&mut self, client: u8);
+    /// Gives a client the response to a call, or a timeout.
+    fn respond(&mut self, id: CallId, message: Option<Bytes>);
+    /// Takes a timestamp from PD, for a client's call if there is one.
+    fn timestamp(&mut self, id: Option<CallId>) -> Result<u64, Trouble>;
+    /// Lets a request through to its store.
+    fn send(&mut self, id: CallId);
+    /// Waits for the response to a request that was sent. Returns `None` if patience runs out.
+    fn receive(&mut self, id: CallId, patience: Patience) -> Result<Option<Bytes>, Trouble>;
+
+    /// Changes the cluster.
+    fn change(&mut self, event: ClusterEvent) -> Result<(), Trouble>;
+    /// Reads the MVCC records of keys.
+    fn records(&mut self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble>;
+    /// The number of locks that hold back the resolved timestamp of the key's region, if known.
+    fn tracked_locks(&mut self, key: &Key) -> Result<Option<u64>, Trouble>;
+    /// Has the stores advance their resolved timestamps. Returns the safe-ts of each key's region.
+    fn advance_safe_ts(&mut self, keys: &[Key]) -> Result<Vec<u64>, Trouble>;
+    /// Ends an episode: stops its clients and restores the cluster. The keys from each of `fresh`
+    /// on get a region that has no locks.
+    fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble>;
+}

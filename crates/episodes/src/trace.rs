@@ -1,0 +1,433 @@
+//! The record of one execution of an episode: every request and response, and the MVCC records.
+//!
+//! Requests and responses keep the fields that checks, coverage and reports need. A finished trace
+//! has small timestamps in the same order as the real ones, so that two executions can be compared.
+
+use crate::episode::{Fate, KeyName, Kind, is_default};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The maximum timestamp in a finished trace.
+pub(crate) const MAX_TS: u64 = 999_999_999;
+
+/// Declares an enum whose variants have a name in files and reports.
+macro_rules! named {
+    ($(#[$doc:meta])* $enum:ident { $($variant:ident = $name:literal,)* }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[derive(serde::Serialize, serde::Deserialize)]
+        pub(crate) enum $enum { $(#[serde(rename = $name)] $variant,)* }
+
+        impl $enum {
+            pub(crate) fn name(self) -> &'static str {
+                match self { $(Self::$variant => $name,)* }
+            }
+        }
+    };
+}
+pub(crate) use named;
+
+named! {
+    /// A kind of request.
+    #[derive(JsonSchema)]
+    Method {
+        Get = "Get",
+        BatchGet = "BatchGet",
+        Scan = "Scan",
+        BufferBatchGet = "BufferBatchGet",
+        PessimisticLock = "PessimisticLock",
+        PessimisticRollback = "PessimisticRollback",
+        Prewrite = "Prewrite",
+        Flush = "Flush",
+        Commit = "Commit",
+        BatchRollback = "BatchRollback",
+        TxnHeartBeat = "TxnHeartBeat",
+        CheckTxnStatus = "CheckTxnStatus",
+        CheckSecondaryLocks = "CheckSecondaryLocks",
+        ResolveLock = "ResolveLock",
+        ScanLock = "ScanLock",
+        BroadcastTxnStatus = "BroadcastTxnStatus",
+    }
+}
+
+named! {
+    /// A timestamp in a request or response.
+    Ts {
+        Start = "start_ts",
+        Read = "ts",
+        ForUpdate = "for_update_ts",
+        Commit = "commit_ts",
+        MinCommit = "min_commit_ts",
+        Caller = "caller_ts",
+        Current = "current_ts",
+    }
+}
+
+named! {
+    /// A boolean field or mode of a request or lock.
+    Flag {
+        Async = "async",
+        OnePc = "1pc",
+        Retry = "retry",
+        Fair = "force_lock",
+        Waits = "wait",
+        ReturnsValues = "return_values",
+        ChecksExistence = "check_existence",
+        IfExists = "only_if_exists",
+        RollbackIfMissing = "rollback_if_not_exist",
+        ForceSync = "force_sync_commit",
+        OfPessimistic = "resolving_pessimistic_lock",
+        WholeRegion = "whole_region",
+        Reverse = "reverse",
+        Follower = "replica_read",
+        CheckTs = "rc_check_ts",
+        NeedsCommitTs = "need_commit_ts",
+        PassesLocks = "resolved_locks",
+        ReadsThroughLocks = "committed_locks",
+        Tidb = "tidb",
+    }
+}
+
+named! {
+    /// What a request does to a key, or the type of a lock or write record.
+    KeyOp {
+        Put = "Put",
+        Delete = "Del",
+        Lock = "Lock",
+        Rollback = "Rollback",
+        Insert = "Insert",
+        CheckNotExists = "CheckNotExists",
+        SharedLock = "SharedLock",
+        PessimisticLock = "PessimisticLock",
+        SharedPessimisticLock = "SharedPessimisticLock",
+    }
+}
+
+named! {
+    /// A condition on a key in a request.
+    Condition {
+        Exists = "assert_exists",
+        Absent = "assert_absent",
+        Unlocked = "unlocked",
+        Constraint = "constraint_check",
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Trace {
+    /// The episode's clients, and then those that the scheduler added to end it.
+    pub(crate) clients: Vec<ClientRecord>,
+    pub(crate) events: Vec<Event>,
+    /// The records at the end, after all locks should have been resolved.
+    pub(crate) records: Records,
+    /// The keys whose regions track locks at the end that do not exist, and each one's safe-ts if
+    /// the stores were asked to advance it past `ended_ts`.
+    pub(crate) tracked: BTreeMap<KeyName, Option<u64>>,
+    pub(crate) ended_ts: u64,
+    /// What the history checker found in the episode's operations.
+    pub(crate) anomaly: Option<String>,
+    pub(crate) crash: Option<String>,
+    /// Why the episode did not end, if no server crashed.
+    pub(crate) trouble: Option<String>,
+}
+
+pub(crate) type Records = BTreeMap<KeyName, Vec<Record>>;
+
+/// A lock, a write record, or a long value that has neither.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Record {
+    /// `None` for a value alone.
+    pub(crate) op: Option<KeyOp>,
+    pub(crate) start_ts: u64,
+    /// 0 for a lock or a value alone.
+    pub(crate) commit_ts: u64,
+    pub(crate) value: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) has_overlapped_rollback: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ClientRecord {
+    pub(crate) name: String,
+    pub(crate) kind: Kind,
+    /// 0 if it never got one.
+    pub(crate) start_ts: u64,
+    /// What it leaves in each key if it commits.
+    pub(crate) writes: BTreeMap<KeyName, Option<String>>,
+    pub(crate) end: End,
+}
+
+/// What a client was told.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum End {
+    /// It did not finish, although nothing prevented that.
+    Unfinished,
+    Died,
+    /// With its commit timestamp, or 0.
+    Committed(u64),
+    Failed(String),
+    Unknown(String),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Event {
+    Call(Box<Call>),
+    /// The client with this index died or got its outcome.
+    Ended(usize),
+    /// The call that is the event with this index returned, after other events.
+    Returned(usize),
+    Wait(u32),
+    Split(KeyName),
+    Merge(KeyName),
+    Transfer(KeyName),
+    Restart(KeyName),
+    /// The safe-ts of each key's region, and the records at that time.
+    SafeTs(BTreeMap<KeyName, u64>, Records),
+    /// A round of GC, with the records before and after it.
+    Collected(Records, Records),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Call {
+    /// An index into the trace's clients.
+    pub(crate) client: usize,
+    pub(crate) request: Request,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) fate: Fate,
+    /// True for the arrival of a request that its client no longer waits for.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_late: bool,
+    /// `None` if the request did not reach a store at this point.
+    pub(crate) response: Option<Response>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Request {
+    pub(crate) method: Method,
+    pub(crate) keys: Vec<KeyRequest>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) primary: Option<KeyName>,
+    pub(crate) ts: BTreeMap<Ts, u64>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) flags: BTreeSet<Flag>,
+    /// The start and commit timestamps of the transactions that GC resolves at once.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) transactions: Vec<(u64, u64)>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) generation: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct KeyRequest {
+    pub(crate) key: KeyName,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) op: Option<KeyOp>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) value: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) conditions: BTreeSet<Condition>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Response {
+    /// The kind of a region error, in which case nothing else is set.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) region_error: Option<String>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) errors: Vec<KeyError>,
+    /// What it says about the values of keys.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) reads: Vec<Read>,
+    /// The locks that it lists.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) locks: Vec<Lock>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) ts: BTreeMap<Ts, u64>,
+    /// The action of a status check, or the mode of a granted lock.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) note: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Read {
+    pub(crate) key: KeyName,
+    pub(crate) exists: bool,
+    /// `None` if the key is absent or only its existence was returned.
+    pub(crate) value: Option<String>,
+    /// 0 if it was not returned.
+    pub(crate) commit_ts: u64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Lock {
+    pub(crate) key: Option<KeyName>,
+    pub(crate) op: KeyOp,
+    pub(crate) start_ts: u64,
+    pub(crate) is_async: bool,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct KeyError {
+    /// TiKV's name of the error, such as `WriteConflict`.
+    pub(crate) name: String,
+    pub(crate) reason: Option<String>,
+    pub(crate) key: Option<KeyName>,
+    /// The other transaction's timestamps, or those that the store demands.
+    pub(crate) ts: BTreeMap<Ts, u64>,
+}
+
+impl Method {
+    /// Returns true if it is sent about another transaction's lock.
+    pub(crate) fn resolves(self) -> bool {
+        matches!(self, Self::CheckTxnStatus | Self::CheckSecondaryLocks | Self::ResolveLock)
+    }
+
+    pub(crate) fn is_read(self) -> bool {
+        matches!(
+            self,
+            Self::Get | Self::BatchGet | Self::Scan | Self::BufferBatchGet | Self::ScanLock
+        )
+    }
+}
+
+impl Request {
+    /// A timestamp, or 0.
+    pub(crate) fn ts(&self, name: Ts) -> u64 {
+        self.ts.get(&name).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn has(&self, flag: Flag) -> bool {
+        self.flags.contains(&flag)
+    }
+
+    pub(crate) fn first_key(&self) -> Option<KeyName> {
+        self.keys.first().map(|it| it.key)
+    }
+
+    pub(crate) fn on(&self, key: KeyName) -> Option<&KeyRequest> {
+        self.keys.iter().find(|it| it.key == key)
+    }
+
+    /// Returns true if it is about the transaction with this start timestamp.
+    pub(crate) fn is_about(&self, start_ts: u64) -> bool {
+        self.ts(Ts::Start) == start_ts || self.transactions.iter().any(|it| it.0 == start_ts)
+    }
+}
+
+impl Response {
+    pub(crate) fn is_ok(&self) -> bool {
+        self.region_error.is_none() && self.errors.is_empty()
+    }
+
+    pub(crate) fn ts(&self, name: Ts) -> u64 {
+        self.ts.get(&name).copied().unwrap_or_default()
+    }
+}
+
+impl Call {
+    pub(crate) fn is_ok(&self) -> bool {
+        self.response.as_ref().is_some_and(Response::is_ok)
+    }
+
+    /// The response, if its client got it.
+    pub(crate) fn heard(&self) -> Option<&Response> {
+        self.response.as_ref().filter(|_| !self.is_late && self.fate != Fate::ResponseLost)
+    }
+
+    pub(crate) fn errors(&self) -> impl Iterator<Item = &KeyError> {
+        self.response.iter().flat_map(|response| &response.errors)
+    }
+}
+
+impl Record {
+    pub(crate) fn is_lock(&self) -> bool {
+        self.op.is_some() && self.commit_ts == 0
+    }
+
+    /// Returns true if it is a committed put or delete.
+    pub(crate) fn is_version(&self) -> bool {
+        self.commit_ts != 0 && matches!(self.op, Some(KeyOp::Put | KeyOp::Delete))
+    }
+}
+
+impl Trace {
+    /// The calls, each with its index among the events.
+    pub(crate) fn calls(&self) -> impl DoubleEndedIterator<Item = (usize, &Call)> + Clone {
+        self.events.iter().enumerate().filter_map(|(index, event)| match event {
+            Event::Call(call) => Some((index, &**call)),
+            _ => None,
+        })
+    }
+
+    /// Returns true if all its indexes are valid, which a trace from a file must show.
+    pub(crate) fn is_well_formed(&self) -> bool {
+        self.events.iter().all(|event| match event {
+            Event::Call(call) => call.client < self.clients.len(),
+            Event::Ended(client) => *client < self.clients.len(),
+            Event::Returned(call) => matches!(self.events.get(*call), Some(Event::Call(_))),
+            _ => true,
+        })
+    }
+
+    /// Replaces the timestamps by their ranks.
+    pub(crate) fn shorten_timestamps(&mut self) {
+        let mut all = BTreeSet::new();
+        self.each_timestamp(&mut |ts| _ = all.insert(*ts));
+        let mut ranks: BTreeMap<u64, u64> =
+            all.into_iter().filter(|ts| *ts != 0).zip(1..).collect();
+        ranks.extend([(0, 0), (u64::MAX, MAX_TS)]);
+        self.each_timestamp(&mut |ts| *ts = ranks[ts]);
+    }
+
+    fn each_timestamp(&mut self, visit: &mut dyn FnMut(&mut u64)) {
+        let of_records = |records: &mut Records, visit: &mut dyn FnMut(&mut u64)| {
+            for record in records.values_mut().flatten() {
+                visit(&mut record.start_ts);
+                visit(&mut record.commit_ts);
+            }
+        };
+        of_records(&mut self.records, visit);
+        self.tracked.values_mut().flatten().for_each(&mut *visit);
+        visit(&mut self.ended_ts);
+        for client in &mut self.clients {
+            visit(&mut client.start_ts);
+            if let End::Committed(commit_ts) = &mut client.end {
+                visit(commit_ts);
+            }
+        }
+        for event in &mut self.events {
+            match event {
+                Event::Call(call) => {
+                    let Call { request, response, .. } = &mut **call;
+                    request.ts.values_mut().for_each(&mut *visit);
+                    request
+                        .transactions
+                        .iter_mut()
+                        .flat_map(|it| [&mut it.0, &mut it.1])
+                        .for_each(&mut *visit);
+                    let Some(Response { errors, reads, locks, ts, .. }) = response else {
+                        continue;
+                    };
+                    let of_errors = errors.iter_mut().flat_map(|error| error.ts.values_mut());
+                    ts.values_mut().chain(of_errors).for_each(&mut *visit);
+                    reads.iter_mut().for_each(|read| visit(&mut read.commit_ts));
+                    locks.iter_mut().for_each(|lock| visit(&mut lock.start_ts));
+                }
+                Event::SafeTs(safe_ts, records) => {
+                    safe_ts.values_mut().for_each(&mut *visit);
+                    of_records(records, visit);
+                }
+                Event::Collected(before, after) => {
+                    of_records(before, visit);
+                    of_records(after, visit);
+                }
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Turns an episode's clients into jobs on real keys.
+//!
+//! Statements that client-go would reject, or for which TiKV guarantees nothing, are adapted here.
+
+use crate::{
+    episode::{Client, Episode, KeyName, Kind, Op},
+    testbed::{Job, Testbed},
+};
+use histories::{Key, Mode, Scan, Step, Transaction, Value};
+use script::{Script, Statement, TransactionOption};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// TiKV stores values of more than 255 bytes apart from their lock and commit record.
+const LONG_VALUE_BYTES: usize = 300;
+const PADDING: u8 = b'.';
+
+/// The real keys of one execution of an episode.
+#[derive(Debug, Clone)]
+pub(crate) struct Keys {
+    /// For each key, the prefix of the episode's keys in its lane.
+    prefixes: Vec<Key>,
+}
+
+impl Keys {
+    pub(crate) fn new(bed: &dyn Testbed, episode: &Episode, number: u64) -> Self {
+        let prefix = |lane: &u8| Self::prefix(bed, *lane, number);
+        Self { prefixes: episode.regions.iter().map(prefix).collect() }
+    }
+
+    pub(crate) fn prefix(bed: &dyn Testbed, lane: u8, number: u64) -> Key {
+        [bed.lane(lane), format!("{number:09}/").into_bytes()].concat()
+    }
+
+    pub(crate) fn key(&self, name: KeyName) -> Key {
+        [self.prefixes[name.index()].clone(), name.to_string().into_bytes()].concat()
+    }
+
+    pub(crate) fn all(&self) -> Vec<Key> {
+        (0..self.prefixes.len()).map(|index| self.key(KeyName::at(index))).collect()
+    }
+
+    /// The name of a key, which may have the prefix of a keyspace.
+    pub(crate) fn name(&self, key: &[u8]) -> Option<KeyName> {
+        self.all().iter().position(|own| key.ends_with(own)).map(KeyName::at)
+    }
+
+    /// The keys in a range whose bounds have no keyspace or the same one. The end is exclusive.
+    pub(crate) fn between(&self, start: &[u8], end: &[u8]) -> Vec<KeyName> {
+        let keyspace = proto::keys::KeyMode::Transactional.prefix();
+        let [start, end] = [start, end].map(|it| it.strip_prefix(&keyspace).unwrap_or(it));
+        let keys = self.all().into_iter().enumerate();
+        let inside = keys.filter(|(_, key)| (start..end).contains(&&key[..]));
+        inside.map(|(index, _)| KeyName::at(index)).collect()
+    }
+
+    /// The range of the episode's keys in a key's lane.
+    fn range(&self, name: KeyName) -> (Key, Key) {
+        let prefix = &self.prefixes[name.index()];
+        (prefix.clone(), [prefix, &b"z"[..]].concat())
+    }
+}
+
+/// A value without its padding.
+pub(crate) fn label(value: &[u8]) -> String {
+    let unpadded = value.iter().rposition(|byte| *byte != PADDING).map_or(0, |last| last + 1);
+    String::from_utf8_lossy(&value[..unpadded.min(40)]).into_owned()
+}
+
+/// The job of the client with this number.
+pub(crate) fn job(episode: &Episode, client: &Client, number: u8, keys: &Keys) -> Job {
+    let mut script = Script::default();
+    script.mode = match client.kind {
+        Kind::Optimistic => Mode::Optimistic,
+        Kind::Pessimistic => Mode::Pessimistic,
+        Kind::Latest => Mode::Latest,
+        Kind::Gc => {
+            let ranges: BTreeSet<_> = episode.keys().map(|key| keys.range(key)).collect();
+            return Job::Gc(Vec::from_iter(ranges), client.options.clone());
+        }
+    };
+    script.options.clone_from(&client.options);
+    if client.kind == Kind::Latest {
+        let key = client.statements.first().map_or(KeyName::FIRST, |it| it.key);
+        script.statements.push(Statement::Step(Step::Read(keys.key(key))));
+        script.options.remove(&TransactionOption::CheckTsReads);
+        return Job::Transaction(script);
+    }
+    script.rolls_back = client.rolls_back;
+    let is_pessimistic = client.kind == Kind::Pessimistic;
+    if is_pessimistic {
+        script.options.remove(&TransactionOption::Pipelined);
+    }
+    let is_pipelined = script.options.contains(&TransactionOption::Pipelined);
+    let mut done: Vec<(Op, KeyName)> = Vec::new();
+    for (position, statement) in client.statements.iter().enumerate() {
+        let (name, key) = (statement.key, keys.key(statement.key));
+        let is_index = episode.index == Some(name);
+        let had = |ops: &[Op]| done.iter().any(|(op, key)| ops.contains(op) && *key == name);
+        let op = match statement.op {
+            Op::Scan | Op::ReverseScan if is_pipelined => Op::Read,
+            op @ (Op::Read | Op::Scan | Op::ReverseScan | Op::Flush) => op,
+            _ if is_index => Op::Write,
+            _ if had(&[Op::SharedLock]) || had(&[Op::AssertAbsent]) => continue,
+            Op::Delete if had(&[Op::Insert]) && !is_pessimistic => continue,
+            Op::AssertAbsent if is_pessimistic => Op::Insert,
+            Op::AssertAbsent if done.iter().any(|(_, key)| *key == name) => continue,
+            // Writing the index would have to upgrade the lock.
+            Op::SharedLock if name == KeyName::FIRST && episode.index.is_some() => Op::Lock,
+            op => op,
+        };
+        let mut value: Value = format!("T{number}.{}", position + 1).into_bytes();
+        if statement.long {
+            value.resize(LONG_VALUE_BYTES, PADDING);
+        }
+        let has_row = done.iter().any(|it| matches!(it, (Op::Write | Op::Insert, KeyName::FIRST)));
+        if is_index && op == Op::Write && !has_row {
+            let row = Step::Write(keys.key(KeyName::FIRST), value.clone());
+            script.statements.push(Statement::Step(row));
+            done.push((Op::Write, KeyName::FIRST));
+        }
+        done.push((op, name));
+        let step = match op {
+            Op::Read => Step::Read(key),
+            Op::Scan | Op::ReverseScan => {
+                let (start, end) = keys.range(name);
+                Step::Scan(Box::new(Scan { start, end, limit: 0, reverse: op == Op::ReverseScan }))
+            }
+            Op::ReadLocked => Step::ReadLocked(key),
+            Op::Write if is_index && is_pessimistic => Step::WriteUnlocked(key, value),
+            Op::Write => Step::Write(key, value),
+            Op::Delete => Step::Delete(key),
+            Op::Insert => Step::Insert(key, value),
+            Op::AssertAbsent => Step::AssertAbsent(key),
+            Op::Lock => Step::Lock(key),
+            Op::SharedLock | Op::LockIfExists | Op::Attempt | Op::Flush => {
+                add_hidden(&mut script.statements, op, key);
+                continue;
+            }
+        };
+        script.statements.push(Statement::Step(step));
+    }
+    Job::Transaction(script)
+}
+
+/// Adds a statement that is no step of a history. Consecutive attempts become one.
+fn add_hidden(statements: &mut Vec<Statement>, op: Op, key: Key) {
+    match (op, statements.last_mut()) {
+        (Op::Attempt, Some(Statement::Attempt(keys))) => keys.push(key),
+        (Op::Attempt, _) => statements.push(Statement::Attempt(vec![key])),
+        (Op::SharedLock, _) => statements.push(Statement::SharedLock(key)),
+        (Op::LockIfExists, _) => statements.push(Statement::LockIfExists(key)),
+        _ => statements.push(Statement::Flush),
+    }
+}
+
+/// A script as a history shows it.
+pub(crate) fn in_history(script: &Script) -> Transaction {
+    let step = |statement: &Statement| match statement {
+        Statement::Step(step) => Some(step.clone()),
+        Statement::SharedLock(key) => Some(Step::Lock(key.clone())),
+        _ => None,
+    };
+    let steps = script.statements.iter().filter_map(step).collect();
+    Transaction { mode: script.mode, steps, ..Transaction::default() }
+}
+
+/// What a transaction leaves in each key that it writes, if it commits.
+pub(crate) fn writes(transaction: &Transaction, keys: &Keys) -> BTreeMap<KeyName, Option<String>> {
+    let writes = transaction.steps.iter().filter(|step| step.is_write());
+    let named = |step: &Step| Some((keys.name(step.key())?, step.value().map(|it| label(it))));
+    writes.filter_map(named).collect()
+}

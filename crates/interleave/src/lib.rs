@@ -1,0 +1,88 @@
+//! The testbed of episodes: clients whose calls wait at a gate, and a cluster that the tester started.
+//!
+//! `clients` run the direct client in virtual time, so that they wait only for the `gate`. `stores`
+//! forwards what the scheduler lets through, and `cluster` changes regions, clocks and processes.
+//! Everything blocks: the scheduler takes one step at a time, on a thread of its own.
+//!
+//! Locks expire because PD's clock is moved forward (`reset-ts`). While it is ahead of the wall
+//! clock it stands still and counts up by one, so equal timestamps are as repeatable as any step.
+//! All timestamps come from PD, and no store ever sees one from the future.
+
+mod clients;
+mod cluster;
+mod gate;
+mod stores;
+mod testbed;
+
+use episodes::{Abilities, Goal, Observer, Totals};
+use plan::Plan;
+use script::{Release, TransactionOption};
+use std::{sync::Arc, time::Duration};
+use targets::under_test::UnderTest;
+use tokio::runtime::Handle;
+
+/// The history of a run.
+pub trait History {
+    /// Nanoseconds on its clock.
+    fn now_ns(&self) -> u64;
+    /// Appends operations.
+    fn record(&self, events: Vec<histories::Event>);
+}
+
+/// Runs a plan's episodes on a healthy cluster. It must not be called on a thread of `runtime`.
+/// The error says why it could not begin.
+pub fn run(
+    plan: &Plan,
+    (target, runtime): (&Arc<UnderTest>, &Handle),
+    history: &dyn History,
+    observer: &mut dyn Observer,
+) -> Result<Totals, String> {
+    let episodes = plan.interleave.as_ref().map(|it| it.episodes.clone()).unwrap_or_default();
+    let mut abilities = abilities(plan, target, runtime);
+    for episode in &episodes {
+        require(episode, &abilities)?;
+    }
+    if !plan.txn_options.is_empty() {
+        abilities.options.retain(|option| plan.txn_options.contains(option));
+    }
+    let time = Duration::from_millis(plan.config.time_ms);
+    let goal = match &plan.interleave {
+        _ if episodes.is_empty() => Goal::Search(plan.config.seed, time),
+        Some(interleave) if interleave.shrink => Goal::Shrink(episodes, time),
+        _ => Goal::Replay(episodes),
+    };
+    let cluster = cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
+    let clients = Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()));
+    let mut bed = testbed::GatedTestbed::new(abilities, cluster, clients, history);
+    Ok(episodes::run(&goal, &mut bed, observer))
+}
+
+fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
+    let mut abilities = Abilities::default();
+    abilities.is_tikv = !target.offers().defects;
+    abilities.has_followers = plan.config.cluster.stores > 1;
+    abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
+    let builds = target.builds().into_iter().filter(|build| build.component == "tikv");
+    let version = builds.map(|build| Release::parse(&build.version)).min().flatten();
+    let is_possible = |option: &TransactionOption| match option {
+        TransactionOption::FollowerReads if !abilities.has_followers => false,
+        _ if abilities.is_tikv => version >= Some(option.since()),
+        _ => option.is_embedded(),
+    };
+    abilities.options = TransactionOption::ALL.iter().copied().filter(is_possible).collect();
+    abilities
+}
+
+/// Rejects an episode that would silently be another one on this cluster.
+fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), String> {
+    let lacks = match episode.options().difference(&abilities.options).next() {
+        Some(TransactionOption::FollowerReads) => "a second store".to_owned(),
+        Some(option) => {
+            format!("the option {}, of TiKV {} or later", option.name(), option.since())
+        }
+        None if episode.moves_leaders() && !abilities.has_followers => "a second store".into(),
+        None if episode.holds_requests() && !abilities.has_failpoints => "failpoints".into(),
+        None => return Ok(()),
+    };
+    Err(format!("an episode of this plan needs {lacks}"))
+}

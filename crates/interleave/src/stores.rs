@@ -1,0 +1,264 @@
+//! Calls to the real PD and stores, with a cache of the regions.
+//!
+//! Clients' lookups are answered from this cache, so that what they learn does not depend on timing.
+
+use crate::gate::Call;
+use bytes::{Buf, BufMut, Bytes};
+use client::direct::{Connection, Connector, Tcp, unary};
+use prost::Message;
+use proto::{
+    errorpb,
+    keys::{self, composed},
+    metapb,
+    pdpb::{self, GetRegionResponse, RequestHeader},
+};
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::time::{Instant, sleep, timeout};
+use tonic::{
+    Request, Status,
+    client::Grpc,
+    codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder},
+};
+
+const CONNECT_WITHIN: Duration = Duration::from_secs(5);
+/// A store that panics can take this long to write its backtrace and exit.
+pub(crate) const RESPONSE_WITHIN: Duration = Duration::from_secs(40);
+/// The time for which a request is repeated while its region is not ready.
+const READY_WITHIN: Duration = Duration::from_secs(5);
+pub(crate) const POLL: Duration = Duration::from_millis(3);
+pub(crate) const TSO: &str = "/pdpb.PD/Tso";
+const GET_REGION: &str = "/pdpb.PD/GetRegion";
+
+#[derive(Debug)]
+pub(crate) struct Stores {
+    pd: String,
+    header: Option<RequestHeader>,
+    addresses: BTreeMap<u64, String>,
+    connections: Mutex<BTreeMap<String, Connection>>,
+    regions: Mutex<Vec<GetRegionResponse>>,
+    /// PD's responses that never change, by path and request.
+    constant: Mutex<BTreeMap<(String, Bytes), Bytes>>,
+}
+
+/// The field that all responses of stores have.
+#[derive(Clone, PartialEq, Message)]
+struct RegionErrorOnly {
+    #[prost(message, optional, tag = "1")]
+    region_error: Option<errorpb::Error>,
+}
+
+/// A region and its leader.
+#[derive(Debug, Clone)]
+pub(crate) struct Route {
+    pub(crate) region: metapb::Region,
+    pub(crate) leader: metapb::Peer,
+}
+
+pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+pub(crate) fn region_error(response: &[u8]) -> Option<errorpb::Error> {
+    RegionErrorOnly::decode(response).ok()?.region_error
+}
+
+pub(crate) fn decoded<T: Message + Default>(message: Bytes) -> Result<T, Status> {
+    T::decode(message).map_err(|error| Status::internal(error.to_string()))
+}
+
+impl Stores {
+    pub(crate) fn new(pd: String, cluster_id: u64, addresses: BTreeMap<u64, String>) -> Self {
+        let header = Some(RequestHeader { cluster_id, sender_id: 0 });
+        let (connections, regions, constant) = Default::default();
+        Self { pd, header, addresses, connections, regions, constant }
+    }
+
+    /// The addresses of the stores by their ids.
+    pub(crate) fn addresses(&self) -> &BTreeMap<u64, String> {
+        &self.addresses
+    }
+
+    pub(crate) fn address(&self, route: &Route) -> &str {
+        self.addresses.get(&route.leader.store_id).map_or("", String::as_str)
+    }
+
+    fn connection(&self, address: &str) -> Result<Connection, Status> {
+        let mut connections = locked(&self.connections);
+        if let Some(connection) = connections.get(address) {
+            return Ok(connection.clone());
+        }
+        let connection = Tcp.connect(address, CONNECT_WITHIN).map_err(Status::unavailable)?;
+        connections.insert(address.to_owned(), connection.clone());
+        Ok(connection)
+    }
+
+    /// Forgets the regions, and with `connections` also those.
+    pub(crate) fn forget(&self, connections: bool) {
+        locked(&self.regions).clear();
+        locked(&self.connections).retain(|_, _| !connections);
+    }
+
+    pub(crate) async fn call<Q: Message + 'static, R: Message + Default + 'static>(
+        &self,
+        address: &str,
+        path: &'static str,
+        request: Q,
+    ) -> Result<R, Status> {
+        in_time(unary::call(self.connection(address)?, path, request)).await
+    }
+
+    /// Sends an encoded request once.
+    pub(crate) async fn send(
+        &self,
+        Call { address, path, message }: &Call,
+    ) -> Result<Bytes, Status> {
+        let mut grpc = Grpc::new(self.connection(address)?);
+        let path = path.parse().map_err(|_| Status::unimplemented(path.clone()))?;
+        in_time(async {
+            grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
+            Ok(grpc.unary(Request::new(message.clone()), path, Encoded).await?.into_inner())
+        })
+        .await
+    }
+
+    /// Forwards a client's request. A rejection that only says "not yet" is retried here, because
+    /// whether it comes depends on timing.
+    pub(crate) async fn forward(&self, call: &Call) -> Result<Bytes, Status> {
+        let deadline = Instant::now() + READY_WITHIN;
+        loop {
+            let response = self.send(call).await?;
+            let Some(error) = region_error(&response) else { return Ok(response) };
+            let is_early = error.max_timestamp_not_synced.is_some()
+                || error.server_is_busy.is_some()
+                || error.read_index_not_ready.is_some()
+                || error.region_not_initialized.is_some()
+                || error.not_leader.is_some_and(|it| it.leader.is_none());
+            if !is_early || Instant::now() > deadline {
+                self.forget(false);
+                return Ok(response);
+            }
+            sleep(POLL).await;
+        }
+    }
+
+    /// Answers a client's call to PD, other than for a timestamp.
+    pub(crate) async fn look_up(&self, call: &Call) -> Result<Bytes, Status> {
+        if call.path == GET_REGION {
+            let request: pdpb::GetRegionRequest = decoded(call.message.clone())?;
+            return Ok(self.region(&request.region_key).await?.encode_to_vec().into());
+        }
+        let key = (call.path.clone(), call.message.clone());
+        if let Some(response) = locked(&self.constant).get(&key) {
+            return Ok(response.clone());
+        }
+        let response = self.send(&Call { address: self.pd.clone(), ..call.clone() }).await?;
+        if call.path.ends_with("/GetMembers") || call.path.ends_with("/GetStore") {
+            locked(&self.constant).insert(key, response.clone());
+        }
+        Ok(response)
+    }
+
+    /// Takes timestamps from PD. Returns the encoded response and the last timestamp.
+    pub(crate) async fn timestamp(&self, request: Option<Bytes>) -> Result<(Bytes, u64), Status> {
+        let one = || pdpb::TsoRequest { header: self.header, count: 1, ..Default::default() };
+        let message = request.unwrap_or_else(|| one().encode_to_vec().into());
+        let response =
+            self.send(&Call { address: self.pd.clone(), path: TSO.into(), message }).await?;
+        let timestamp = decoded::<pdpb::TsoResponse>(response.clone())?.timestamp;
+        Ok((
+            response,
+            composed(&timestamp.ok_or_else(|| Status::internal("PD gave no timestamp"))?),
+        ))
+    }
+
+    pub(crate) async fn set_safe_point(&self, safe_point: u64) -> Result<(), Status> {
+        let request = pdpb::UpdateGcSafePointRequest { header: self.header, safe_point };
+        let response: pdpb::UpdateGcSafePointResponse =
+            self.call(&self.pd, "/pdpb.PD/UpdateGCSafePoint", request).await?;
+        let error = response.header.and_then(|header| header.error);
+        error.map_or(Ok(()), |error| Err(Status::internal(error.message)))
+    }
+
+    /// The route of a key as stores take it.
+    pub(crate) async fn route(&self, key: &[u8]) -> Result<Route, Status> {
+        let GetRegionResponse { region, leader, .. } = self.region(&keys::encoded(key)).await?;
+        Ok(Route { region: region.unwrap_or_default(), leader: leader.unwrap_or_default() })
+    }
+
+    /// The region of an encoded key, as soon as PD knows it and its leader.
+    async fn region(&self, key: &[u8]) -> Result<GetRegionResponse, Status> {
+        let has_key = |it: &GetRegionResponse| {
+            let region = it.region.as_ref().filter(|_| it.leader.is_some_and(|peer| peer.id != 0));
+            region.is_some_and(|it| {
+                *it.start_key <= *key && (it.end_key.is_empty() || *key < *it.end_key)
+            })
+        };
+        if let Some(region) = locked(&self.regions).iter().find(|it| has_key(it)) {
+            return Ok(region.clone());
+        }
+        in_time(async {
+            loop {
+                let request = pdpb::GetRegionRequest {
+                    header: self.header,
+                    region_key: key.to_vec(),
+                    need_buckets: false,
+                };
+                let response = self.call(&self.pd, GET_REGION, request).await?;
+                if has_key(&response) {
+                    locked(&self.regions).push(response.clone());
+                    return Ok(response);
+                }
+                sleep(POLL).await;
+            }
+        })
+        .await
+    }
+}
+
+async fn in_time<T>(call: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
+    let late =
+        || Status::deadline_exceeded(format!("no response in {} s", RESPONSE_WITHIN.as_secs()));
+    timeout(RESPONSE_WITHIN, call).await.unwrap_or_else(|_| Err(late()))
+}
+
+/// The codec of messages that are encoded already, so that a request reaches its store unchanged.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Encoded;
+
+impl Codec for Encoded {
+    type Encode = Bytes;
+    type Decode = Bytes;
+    type Encoder = Self;
+    type Decoder = Self;
+
+    fn encoder(&mut self) -> Self {
+        Self
+    }
+
+    fn decoder(&mut self) -> Self {
+        Self
+    }
+}
+
+impl Encoder for Encoded {
+    type Item = Bytes;
+    type Error = Status;
+
+    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.put(message);
+        Ok(())
+    }
+}
+
+impl Decoder for Encoded {
+    type Item = Bytes;
+    type Error = Status;
+
+    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
+        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
+    }
+}

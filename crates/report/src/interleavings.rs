@@ -1,0 +1,136 @@
+//! The findings of interleavings in the summary: each as a numbered sequence of requests.
+
+use crate::{
+    RunContext,
+    figures::{count, counted},
+    frame::{EndingRow, MARK, wrapped},
+};
+use episodes::{FindingReport, Severity};
+use judge::interleavings::Interleavings;
+
+/// The most findings that are shown with their sequence, and the most rows of one.
+const SEQUENCES_MAX: usize = 3;
+const ROWS_MAX: usize = 40;
+
+/// The reason behind the verdict, if the episodes give it.
+pub(crate) fn headline(it: &Interleavings, is_valid: bool) -> Option<String> {
+    let episodes = counted(it.totals.episodes, "episode");
+    let failures: Vec<_> = it.findings.iter().filter(|it| it.severity != Severity::Leak).collect();
+    let known = failures.iter().filter(|it| it.known.is_some()).count();
+    Some(match failures[..] {
+        [] if is_valid => format!("no guarantee was violated in {episodes}"),
+        [] => return None,
+        [only] => format!("{}{}", only.symptom, if known == 1 { ", a known bug" } else { "" }),
+        _ if known == failures.len() => {
+            format!("{known} known bugs in {episodes}, and nothing new")
+        }
+        _ => format!("{} findings in {episodes}, {known} of them known bugs", failures.len()),
+    })
+}
+
+/// The rows of all findings. Known bugs take one row each, unless there is only one finding.
+/// Without room for a sequence, all do.
+pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> Vec<EndingRow> {
+    let mut rows = Vec::new();
+    for (index, finding) in it.findings.iter().enumerate() {
+        let is_new = finding.known.is_none() && finding.severity != Severity::Leak;
+        let label = match finding.known {
+            _ if is_new => "finding",
+            Some(_) => "known",
+            None => "note",
+        };
+        let name = finding.known.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
+        let FindingReport { number, symptom, severity, episodes, .. } = finding;
+        let title = format!(
+            "{number}. {name}{symptom} ({}), in {}",
+            severity.name(),
+            counted(*episodes, "episode")
+        );
+        rows.push(EndingRow::prose(label, title));
+        if room > 0 && (is_new && index < SEQUENCES_MAX || it.findings.len() == 1) {
+            rows.extend(details(finding, room));
+        }
+    }
+    if let (Some(run), Some(first)) = (&around.run, it.findings.first()) {
+        rows.push(EndingRow::command(
+            "replay",
+            format!("jepsen-tikv replay {run}/episode-{}.json", first.number),
+        ));
+    }
+    rows
+}
+
+/// What happened, the sequence, and the records.
+pub(crate) fn details(finding: &FindingReport, room: usize) -> Vec<EndingRow> {
+    let mut rows = vec![
+        EndingRow::prose("what", &finding.sentence),
+        EndingRow::prose("violates", &finding.guarantee),
+    ];
+    rows.extend(finding.cause.iter().map(|cause| EndingRow::prose("cause", cause)));
+    rows.push(EndingRow::prose("keys", regions(finding)));
+    let width = finding.sequence.iter().map(|row| row.client.len()).max().unwrap_or_default();
+    for (number, row) in (1..).zip(finding.sequence.iter().take(ROWS_MAX)) {
+        let head = format!(
+            "{number:>2} {:<width$} {} ",
+            row.client,
+            if row.is_marked { MARK } else { ' ' }
+        );
+        let indent = head.chars().count();
+        let heads = std::iter::once(head).chain(std::iter::repeat(" ".repeat(indent + 2)));
+        let lines = wrapped(&row.text(), room.saturating_sub(indent + 2));
+        rows.extend(heads.zip(lines).map(|(head, line)| EndingRow::drawn(head + &line)));
+    }
+    if finding.sequence.len() > ROWS_MAX {
+        rows.push(EndingRow::prose("", "and more, in the report; jepsen-tikv shrink shortens it"));
+    }
+    let labels = std::iter::once("mvcc").chain(std::iter::repeat(""));
+    let records = labels.zip(&finding.records);
+    rows.extend(
+        records.map(|(label, (key, records))| EndingRow::prose(label, format!("{key}: {records}"))),
+    );
+    rows
+}
+
+/// Which keys share a region.
+pub(crate) fn regions(finding: &FindingReport) -> String {
+    let mut groups = std::collections::BTreeMap::<u8, Vec<&str>>::new();
+    finding.regions.iter().for_each(|(key, region)| groups.entry(*region).or_default().push(key));
+    let groups: Vec<String> = groups.values().map(|keys| keys.join(", ")).collect();
+    match &groups[..] {
+        [only] => format!("{only} in one region"),
+        _ => format!("{} regions: {}", groups.len(), groups.join(" | ")),
+    }
+}
+
+/// What the episodes did, and what they could not.
+pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
+    let totals = &it.totals;
+    let mut text = format!(
+        "{} with {}",
+        counted(totals.episodes, "episode"),
+        counted(totals.requests, "request")
+    );
+    if totals.situations > 0 {
+        let per_minute = count(totals.episodes * 60_000 / totals.elapsed_ms.max(1));
+        text = format!(
+            "{text}, {per_minute} a minute; {} reached",
+            counted(totals.situations, "situation")
+        );
+    }
+    let mut rows = vec![EndingRow::prose("episodes", text)];
+    let events: Vec<String> =
+        totals.events.iter().map(|(name, times)| format!("{name} {}", count(*times))).collect();
+    rows.extend((!events.is_empty()).then(|| EndingRow::prose("events", events.join(", "))));
+    rows.extend(
+        (!totals.untested.is_empty())
+            .then(|| EndingRow::prose("untested", totals.untested.join(", "))),
+    );
+    let incomplete = counted(totals.incomplete, "episode");
+    rows.extend(
+        totals
+            .trouble
+            .iter()
+            .map(|why| EndingRow::prose("note", format!("{incomplete} did not end: {why}"))),
+    );
+    rows
+}

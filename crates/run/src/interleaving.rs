@@ -1,0 +1,143 @@
+//! The course of a run whose transactions are interleaved by a scheduler.
+//!
+//! The scheduler blocks, so it has a thread of its own. Meanwhile this watches for interrupts and
+//! for servers that exit. Each finding goes into the history, and gets a plan that repeats it.
+
+use crate::{
+    RunError,
+    course::Course,
+    interrupt::Interrupt,
+    recording::Recording,
+    watcher::{Watcher, note_ended},
+};
+use episodes::{Finding, Observer};
+use histories::Recorder;
+use judge::{
+    ended_early::{EndedEarly, Why},
+    interleavings::{finding_events, totals_events},
+};
+use plan::Plan;
+use run_directory::{RunDirectory, write_whole};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+use terminal::progress::Progress;
+use tokio::time::Instant;
+
+/// Records and announces findings.
+struct Findings {
+    plan: Plan,
+    run: RunDirectory,
+    recording: Arc<Recording>,
+    progress: Progress,
+    stop: Arc<AtomicBool>,
+    stops_at_first: bool,
+}
+
+/// Stops the scheduler however its caller ends.
+struct StopOnDrop(Arc<AtomicBool>);
+
+impl Course<'_> {
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
+    pub(crate) async fn interleave(
+        &self,
+        recording: &Arc<Recording>,
+        recorder: &Recorder,
+        interrupt: &Interrupt,
+    ) -> Result<Vec<String>, RunError> {
+        let (plan, target) = (self.stage.plan, &self.stage.cluster);
+        let is_search = plan.interleave.as_ref().is_some_and(|it| it.episodes.is_empty());
+        let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
+        self.progress.phase("interleaving transactions", time);
+        let stop = StopOnDrop(Arc::default());
+        let mut findings = Findings {
+            plan: plan.clone(),
+            run: self.run.clone(),
+            recording: Arc::clone(recording),
+            progress: self.progress.clone(),
+            stop: Arc::clone(&stop.0),
+            stops_at_first: self.options.fail_fast,
+        };
+        let (cluster, runtime) = (Arc::clone(target), tokio::runtime::Handle::current());
+        let mut scheduler = tokio::task::spawn_blocking(move || {
+            let (plan, history) = (findings.plan.clone(), Arc::clone(&findings.recording));
+            interleave::run(&plan, (&cluster, &runtime), &*history, &mut findings)
+        });
+        let (run, progress, began) = (self.run, self.progress, Instant::now());
+        let watcher =
+            Watcher { recording, recorder, target, run, progress, in_force: Arc::default() };
+        let (ended, is_interrupted) = tokio::select! {
+            ended = &mut scheduler => (ended, false),
+            interrupted = watcher.watch(None, interrupt) => {
+                interrupted?;
+                stop.0.store(true, Ordering::Relaxed);
+                (scheduler.await, true)
+            }
+        };
+        note_ended(target, recording, self.progress);
+        let totals = ended.map_err(|error| RunError::Loading(error.to_string()))?;
+        let totals = totals.map_err(targets::UnderTestError::Unsuited)?;
+        totals_events(&totals).into_iter().for_each(|what| _ = recording.nemesis(what));
+        if stop.0.load(Ordering::Relaxed) {
+            let why = if is_interrupted { Why::Interrupted } else { Why::BrokenPromise };
+            recording.ended_early(EndedEarly::now(
+                began.elapsed(),
+                time.map(|it| it.as_millis() as u64),
+                why,
+            ));
+        }
+        Ok(Vec::new())
+    }
+}
+
+impl Observer for Findings {
+    fn found(&mut self, finding: &Finding, is_new: bool) {
+        finding_events(finding).into_iter().for_each(|what| _ = self.recording.nemesis(what));
+        let (path, plan) = (
+            self.run.episode(finding.number()),
+            self.plan.with_episodes(vec![finding.episode().clone()]),
+        );
+        terminal::complain(
+            plan.to_json().map_err(RunError::from).and_then(|it| Ok(write_whole(&path, &it)?)),
+        );
+        let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
+        let known =
+            report.known.as_ref().map(|name| format!(" (known: {name})")).unwrap_or_default();
+        let at_s = self.recording.now_ns() as f64 / 1e9;
+        self.progress.line(&format!(
+            "{at_s:.1} s  {}: {}{known}",
+            report.severity.name(),
+            report.symptom
+        ));
+        if self.stops_at_first
+            && report.known.is_none()
+            && report.severity != episodes::Severity::Leak
+        {
+            self.stop.store(true, Ordering::Relaxed);
+        }
+    }
+
+    fn should_stop(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+}
+
+impl interleave::History for Recording {
+    fn now_ns(&self) -> u64 {
+        Self::now_ns(self)
+    }
+
+    fn record(&self, events: Vec<histories::Event>) {
+        events.into_iter().for_each(|event| self.client_event(event));
+    }
+}
+
+impl Drop for StopOnDrop {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}
