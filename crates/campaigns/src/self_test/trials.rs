@@ -126,6 +126,8 @@ const BANK: TrialPlan = plan(
     "--workload bank --client tikv-client --nemesis none --stores 3 --concurrency 8 --time 8",
     20,
 );
+/// A scheduler chooses the order of requests, and compares responses with the MVCC records.
+const INTERLEAVED: TrialPlan = plan("--interleave --time 10", 15);
 /// Only these two commits choose their timestamps without PD.
 const QUICK_COMMITS: TrialPlan = plan(
     "--workload txn-register --client tikv-client --async-commit --1pc --nemesis none --stores 3 --concurrency 8 --time 8",
@@ -195,9 +197,9 @@ pub fn of(defect: Defect) -> DefectTrial {
         Defect::PutReportsFailureButApplies => (REGIONS, false),
         Defect::TimestampsGoBack => (KILL_PD, false),
         Defect::ReadSkipsLock => (BANK, true),
-        Defect::SecondaryCommitsEarly | Defect::CommittedRolledBack | Defect::GarbageTooEarly => {
-            (BANK, false)
-        }
+        Defect::SecondaryCommitsEarly => (INTERLEAVED, true),
+        Defect::CommittedRolledBack => (INTERLEAVED, false),
+        Defect::GarbageTooEarly => (BANK, false),
         Defect::CommitInThePast => (QUICK_COMMITS, false),
         Defect::ConflictUnchecked => (COUNTER, false),
         Defect::RollbackCommits => (ABANDONED, false),
@@ -216,6 +218,6 @@ mod tests {
     #[test]
     fn the_quick_half_is_about_a_half() {
         let quick = Defect::every().filter(|defect| of(*defect).quick).count();
-        assert_eq!(quick, 10);
+        assert_eq!(quick, 11);
     }
 }

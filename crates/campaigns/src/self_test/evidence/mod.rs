@@ -156,14 +156,13 @@ fn of_transactions(defect: Defect) -> Accepted {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
         Defect::SecondaryCommitsEarly => (
-            "read skew: a transaction saw one write of another and missed a second one, without a fault",
-            |it| anomaly(it, &[AnomalyKind::ReadSkew]),
+            "a torn commit in an interleaving: one transaction has two commit timestamps",
+            |it| interleaved(it, "torn commit"),
         ),
-        Defect::CommittedRolledBack => {
-            ("a lost update or a lock violation among transactions, without a fault", |it| {
-                anomaly(it, &[AnomalyKind::LostUpdate, AnomalyKind::BrokenLock])
-            })
-        }
+        Defect::CommittedRolledBack => (
+            "a lost commit in an interleaving: an acknowledged transaction has no commit record",
+            |it| interleaved(it, "lost commit"),
+        ),
         Defect::CommitInThePast => (
             "a lost update or read skew among transactions with asynchronous or one-phase commit, without a fault",
             lost_or_skewed,
@@ -196,6 +195,11 @@ fn of_transactions(defect: Defect) -> Accepted {
         _ => unreachable!("it is no defect of transactions"),
     };
     Accepted { evidence, reason: ALONE, shown }
+}
+
+fn interleaved(judgement: &JudgedTask, symptom: &str) -> Option<String> {
+    let mut wrong = judgement.reasons.iter().filter_map(|it| it.strip_prefix("wrong data: "));
+    wrong.find(|reason| reason.starts_with(symptom)).map(str::to_owned)
 }
 
 fn lost_or_skewed(judgement: &JudgedTask) -> Option<String> {
