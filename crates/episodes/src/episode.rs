@@ -14,6 +14,7 @@ use std::fmt;
 pub(crate) const LANES: u8 = 3;
 pub(crate) const KEYS_MAX: usize = 5;
 pub(crate) const CLIENTS_MAX: usize = 8;
+pub(crate) const EARLIER_MAX: usize = 12;
 pub(crate) const STATEMENTS_MAX: usize = 12;
 const STEPS_MAX: usize = 1_000;
 const WAIT_MS_MAX: u32 = 600_000;
@@ -28,6 +29,9 @@ pub struct Episode {
     /// writes a row's non-unique index.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) index: Option<KeyName>,
+    /// The clients S1, S2 and so on, which run one after the other before the first step.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) earlier: Vec<Client>,
     /// The clients T1, T2 and so on.
     pub(crate) clients: Vec<Client>,
     /// What happens first. Then the clients finish in turn, and delayed requests arrive.
@@ -123,6 +127,8 @@ pub(crate) enum Step {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         key: Option<KeyName>,
     },
+    /// All clients that have begun die, as when their process ends. The others never begin.
+    AllDie,
     /// The held request continues.
     Release,
     /// Time passes.
@@ -219,6 +225,10 @@ impl fmt::Display for KeyName {
 }
 
 impl Op {
+    pub(crate) fn is_read(self) -> bool {
+        matches!(self, Self::Read | Self::Scan | Self::ReverseScan)
+    }
+
     /// The option that a statement of this kind needs.
     pub(crate) fn option(self) -> Option<TransactionOption> {
         match self {
@@ -258,13 +268,38 @@ impl Episode {
         (0..self.regions.len()).map(KeyName::at)
     }
 
+    /// Removes a key with its statements, and renames the later ones.
+    pub(crate) fn remove_key(&mut self, removed: KeyName) {
+        let keeps = |key: &mut KeyName| {
+            let is_kept = *key != removed;
+            *key = KeyName::at(key.index() - usize::from(*key > removed));
+            is_kept
+        };
+        self.regions.remove(removed.index());
+        self.index.take_if(|key| !keeps(key));
+        self.steps.retain_mut(|step| step.key_mut().is_none_or(keeps));
+        for client in self.earlier.iter_mut().chain(&mut self.clients) {
+            client.statements.retain_mut(|statement| keeps(&mut statement.key));
+        }
+    }
+
+    /// Removes the keys after the first that only earlier clients use, or none.
+    pub(crate) fn remove_unused_keys(&mut self) {
+        for key in (1..self.regions.len()).rev().map(KeyName::at) {
+            if self.clients.iter().flat_map(|it| &it.statements).all(|it| it.key != key) {
+                self.remove_key(key);
+            }
+        }
+        self.earlier.retain(|client| !client.statements.is_empty());
+    }
+
     /// The options that a testbed needs for the episode.
     pub fn options(&self) -> Options {
         let of_client = |client: &Client| {
             let implied = client.statements.iter().filter_map(|it| it.op.option());
             client.options.iter().copied().chain(implied).collect::<Vec<_>>()
         };
-        self.clients.iter().flat_map(of_client).collect()
+        self.earlier.iter().chain(&self.clients).flat_map(of_client).collect()
     }
 
     /// Returns true if it moves leaders, which needs a second store.
@@ -293,7 +328,8 @@ impl Episode {
             return Err("key a cannot be its own index".into());
         }
         let mut keys = Vec::from_iter(self.index);
-        for client in &self.clients {
+        within("earlier clients", self.earlier.len(), (0, EARLIER_MAX))?;
+        for client in self.earlier.iter().chain(&self.clients) {
             within("statements in a client", client.statements.len(), (0, STATEMENTS_MAX))?;
             keys.extend(client.statements.iter().map(|statement| statement.key));
         }

@@ -50,7 +50,7 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
     let is_needed = |client: usize| {
         let name = &trace.clients[client].name;
         let mut calls = trace.calls().filter(|(_, call)| call.client == client);
-        name.starts_with('T')
+        name.starts_with(['S', 'T'])
             || calls.any(|(event, call)| {
                 Some(event) == marked || !call.is_ok() || call.request.method.resolves()
             })
@@ -85,6 +85,8 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
             Event::Restart(key) => {
                 remark(format!("the store that leads {key} is killed and started"))
             }
+            Event::AllDied => remark("all clients die".into()),
+            Event::Untracked(..) => remark("the store tracks no lock for safe-ts".into()),
             Event::SafeTs(safe_ts, _) => {
                 let of_keys: Vec<String> =
                     safe_ts.iter().map(|(key, ts)| format!("{key} {ts}")).collect();

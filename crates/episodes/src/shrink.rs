@@ -3,7 +3,7 @@
 //! `simplify` accepts the last proposal and `complicate` rejects it; both then make the next one.
 //! The edits are tried in a cycle, large ones first, until a whole cycle has changed nothing.
 
-use crate::episode::{Episode, Fate, KeyName, Kind, Op, Step};
+use crate::episode::{Episode, Fate, Kind, Op, Step};
 use proptest::strategy::ValueTree;
 
 #[derive(Debug, Clone)]
@@ -65,6 +65,8 @@ fn smaller(episode: &Episode) -> Vec<Episode> {
         (0..episode.clients[client].statements.len()).map(move |statement| (client, statement))
     });
     clients.clone().for_each(|client| add(&|it| remove_client(it, client)));
+    add(&|it| it.earlier.clear());
+    (0..episode.earlier.len()).for_each(|at| add(&|it| _ = it.earlier.remove(at)));
     let steps = episode.steps.len();
     for length in std::iter::successors(Some(steps), |it| (*it > 4).then_some(it / 2)) {
         for end in (1..=steps).rev().step_by(length.max(1)) {
@@ -94,15 +96,11 @@ fn smaller(episode: &Episode) -> Vec<Episode> {
         add(&|it| it.clients[client].statements[at].long = false);
         add(&|it| {
             let op = &mut it.clients[client].statements[at].op;
-            *op = if matches!(op, Op::Read | Op::Scan | Op::ReverseScan) {
-                Op::Read
-            } else {
-                Op::Write
-            };
+            *op = if op.is_read() { Op::Read } else { Op::Write };
         });
     }
     for key in episode.keys() {
-        add(&|it| remove_key(it, key));
+        add(&|it| it.remove_key(key));
         (0..episode.regions[key.index()])
             .for_each(|lane| add(&|it| it.regions[key.index()] = lane));
     }
@@ -126,19 +124,4 @@ fn remove_client(episode: &mut Episode, index: usize) {
         *client -= u8::from(*client > number);
         is_kept
     });
-}
-
-/// Removes a key with its statements, and renames the later ones.
-fn remove_key(episode: &mut Episode, removed: KeyName) {
-    let keeps = |key: &mut KeyName| {
-        let is_kept = *key != removed;
-        *key = KeyName::at(key.index() - usize::from(*key > removed));
-        is_kept
-    };
-    episode.regions.remove(removed.index());
-    episode.index.take_if(|key| !keeps(key));
-    episode.steps.retain_mut(|step| step.key_mut().is_none_or(keeps));
-    for client in &mut episode.clients {
-        client.statements.retain_mut(|statement| keeps(&mut statement.key));
-    }
 }

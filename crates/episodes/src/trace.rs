@@ -187,6 +187,9 @@ pub(crate) enum Event {
     Restart(KeyName),
     /// The safe-ts of each key's region, and the records at that time.
     SafeTs(BTreeMap<KeyName, u64>, Records),
+    /// Like `SafeTs`, but inferred: the keys' regions track no lock, so nothing holds safe-ts back.
+    Untracked(BTreeMap<KeyName, u64>, Records),
+    AllDied,
     /// A round of GC, with the records before and after it.
     Collected(Records, Records),
 }
@@ -364,6 +367,12 @@ impl Trace {
         })
     }
 
+    /// Returns true if what it says about safe-ts is inferred from the stores' counts of locks.
+    pub(crate) fn is_inferred(&self) -> bool {
+        self.tracked.values().any(Option::is_none)
+            || self.events.iter().any(|it| matches!(it, Event::Untracked(..)))
+    }
+
     /// Returns true if all its indexes are valid, which a trace from a file must show.
     pub(crate) fn is_well_formed(&self) -> bool {
         self.events.iter().all(|event| match event {
@@ -418,7 +427,7 @@ impl Trace {
                     reads.iter_mut().for_each(|read| visit(&mut read.commit_ts));
                     locks.iter_mut().for_each(|lock| visit(&mut lock.start_ts));
                 }
-                Event::SafeTs(safe_ts, records) => {
+                Event::SafeTs(safe_ts, records) | Event::Untracked(safe_ts, records) => {
                     safe_ts.values_mut().for_each(&mut *visit);
                     of_records(records, visit);
                 }

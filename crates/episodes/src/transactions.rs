@@ -66,8 +66,8 @@ pub(crate) fn label(value: &[u8]) -> String {
     String::from_utf8_lossy(&value[..unpadded.min(40)]).into_owned()
 }
 
-/// The job of the client with this number.
-pub(crate) fn job(episode: &Episode, client: &Client, number: u8, keys: &Keys) -> Job {
+/// The job of the client with this name.
+pub(crate) fn job(episode: &Episode, client: &Client, client_name: &str, keys: &Keys) -> Job {
     let mut script = Script::default();
     script.mode = match client.kind {
         Kind::Optimistic => Mode::Optimistic,
@@ -108,7 +108,7 @@ pub(crate) fn job(episode: &Episode, client: &Client, number: u8, keys: &Keys) -
             Op::SharedLock if name == KeyName::FIRST && episode.index.is_some() => Op::Lock,
             op => op,
         };
-        let mut value: Value = format!("T{number}.{}", position + 1).into_bytes();
+        let mut value: Value = format!("{client_name}.{}", position + 1).into_bytes();
         if statement.long {
             value.resize(LONG_VALUE_BYTES, PADDING);
         }

@@ -125,6 +125,8 @@ pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
         (!totals.untested.is_empty())
             .then(|| EndingRow::prose("untested", totals.untested.join(", "))),
     );
+    let stopped = totals.stopped_by.iter().map(|why| format!("the run stopped early: {why}"));
+    rows.extend(stopped.map(|text| EndingRow::prose("warning", text)));
     let incomplete = counted(totals.incomplete, "episode");
     rows.extend(
         totals

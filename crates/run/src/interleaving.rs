@@ -10,7 +10,7 @@ use crate::{
     recording::Recording,
     watcher::{Watcher, note_ended},
 };
-use episodes::{Finding, Observer};
+use episodes::{Finding, Observer, SequenceRow};
 use histories::Recorder;
 use judge::{
     ended_early::{EndedEarly, Why},
@@ -118,6 +118,12 @@ impl Observer for Findings {
             && report.severity != episodes::Severity::Leak
         {
             self.stop.store(true, Ordering::Relaxed);
+        }
+    }
+
+    fn replayed(&mut self, sequence: &[SequenceRow]) {
+        for (number, row) in (1..).zip(sequence).filter(|_| terminal::is_verbose()) {
+            self.progress.line(&format!("{number:>2} {:<7} {}", row.client, row.text()));
         }
     }
 

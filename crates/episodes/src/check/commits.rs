@@ -17,7 +17,9 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
     }
     for (index, event) in trace.events.iter().enumerate() {
         let violation = match event {
-            Event::SafeTs(safe_ts, then) => of_safe_ts(safe_ts, then, versions),
+            Event::SafeTs(safe_ts, then) | Event::Untracked(safe_ts, then) => {
+                of_safe_ts(safe_ts, then, versions)
+            }
             Event::Collected(before, after) => of_gc(before, after),
             _ => None,
         };

@@ -82,7 +82,11 @@ fn is_expected(call: &Call, error: &KeyError) -> bool {
         Method::Get | Method::BatchGet | Method::Scan if request.has(Flag::CheckTs) => {
             &["KeyIsLocked", "WriteConflict"]
         }
-        Method::Get | Method::BatchGet | Method::Scan | Method::ScanLock => &["KeyIsLocked"],
+        Method::Get
+        | Method::BatchGet
+        | Method::Scan
+        | Method::ScanLock
+        | Method::BufferBatchGet => &["KeyIsLocked"],
         Method::PessimisticLock => &[
             "KeyIsLocked",
             "WriteConflict",

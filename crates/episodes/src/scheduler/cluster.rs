@@ -71,12 +71,21 @@ impl Scheduler<'_> {
             |it: &Record| it.is_lock() && matches!(it.op, Some(KeyOp::Put | KeyOp::Delete));
         let locked = records.iter().filter(|(_, records)| records.iter().any(changes));
         let locked: Vec<KeyName> = locked.map(|(key, _)| self.first_in_region(*key)).collect();
-        let mut is_due = always;
-        for region in BTreeSet::from_iter(&locked) {
-            let locks = locked.iter().filter(|it| *it == region).count() as u64;
-            is_due |= self.bed.tracked_locks(&self.keys.key(*region))?.is_some_and(|it| it < locks);
+        let mut untracked = Vec::new();
+        for region in BTreeSet::from_iter(locked) {
+            untracked.extend(
+                (self.bed.tracked_locks(&self.keys.key(region))? == Some(0)).then_some(region),
+            );
         }
-        if is_due {
+        if !always && !untracked.is_empty() && !self.is_thorough {
+            let now = self.bed.timestamp(None)?;
+            let keys =
+                self.episode.keys().filter(|key| untracked.contains(&self.first_in_region(*key)));
+            self.state
+                .trace
+                .events
+                .push(Event::Untracked(keys.map(|key| (key, now)).collect(), records));
+        } else if always || !untracked.is_empty() {
             self.receive_all(true)?;
             let safe_ts = self.bed.advance_safe_ts(&self.keys.all())?;
             let event = Event::SafeTs(self.episode.keys().zip(safe_ts).collect(), self.records()?);

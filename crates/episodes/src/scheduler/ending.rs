@@ -19,7 +19,7 @@ const REPEATS_MAX: usize = 2;
 const EXPIRIES_MAX: usize = 6;
 
 impl Scheduler<'_> {
-    pub(super) fn end(&mut self, is_thorough: bool) -> Result<(), Trouble> {
+    pub(super) fn end(&mut self) -> Result<(), Trouble> {
         self.release()?;
         self.finish_clients()?;
         while let Some(key) = self.state.moved.first().copied() {
@@ -32,8 +32,10 @@ impl Scheduler<'_> {
 
         let mut records = self.records()?;
         // The records do not show the pessimistic locks in a leader's memory.
-        let is_left =
-            |it: &Event| matches!(it, Event::Call(it) if it.is_late || it.fate == Fate::ClientDies);
+        let is_left = |it: &Event| {
+            *it == Event::AllDied
+                || matches!(it, Event::Call(it) if it.is_late || it.fate == Fate::ClientDies)
+        };
         if self.state.trace.events.iter().any(is_left)
             || records.values().flatten().any(Record::is_lock)
         {
@@ -50,7 +52,7 @@ impl Scheduler<'_> {
         self.state.trace.records = records;
         if !has_locks {
             self.run_alone("reader", Kind::Optimistic, Op::Read)?;
-            self.inspect_safe_ts(is_thorough)?;
+            self.inspect_safe_ts()?;
         }
         Ok(())
     }
@@ -92,7 +94,7 @@ impl Scheduler<'_> {
     }
 
     /// Runs a client until it has no calls, or repeats itself.
-    fn take_turn(&mut self, client: usize) -> Result<(), Trouble> {
+    pub(super) fn take_turn(&mut self, client: usize) -> Result<(), Trouble> {
         self.start(client)?;
         let mut sent = Vec::new();
         while let Some(at) = self.next_call(client) {
@@ -136,7 +138,7 @@ impl Scheduler<'_> {
     }
 
     /// Looks for regions whose resolved timestamp is held back although no key is locked.
-    fn inspect_safe_ts(&mut self, is_thorough: bool) -> Result<(), Trouble> {
+    fn inspect_safe_ts(&mut self) -> Result<(), Trouble> {
         if !self.bed.abilities().is_tikv {
             return Ok(());
         }
@@ -149,7 +151,7 @@ impl Scheduler<'_> {
                 self.state.trace.tracked.insert(key, None);
             }
         }
-        if is_thorough && !self.state.trace.tracked.is_empty() {
+        if self.is_thorough && !self.state.trace.tracked.is_empty() {
             self.state.trace.ended_ts = self.bed.timestamp(None)?;
             let safe_ts = self.bed.advance_safe_ts(&self.keys.all())?;
             for (key, reached) in &mut self.state.trace.tracked {

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A step is skipped if its request has not come after this many others of its client.
 const CALLS_PER_STEP_MAX: usize = 12;
 /// More than the clients of an episode and those that end it.
-const PROCESSES_PER_EPISODE: u64 = 32;
+const PROCESSES_PER_EPISODE: u64 = 64;
 
 /// Chooses the steps that follow those of the episode.
 pub(crate) trait Chooser {
@@ -90,10 +90,11 @@ struct Scheduler<'a> {
     jobs: Vec<Job>,
     state: State,
     history: Vec<histories::Event>,
+    is_thorough: bool,
 }
 
 /// Executes an episode on the keys of this number. With `is_thorough` the stores must really
-/// advance safe-ts at the end, which can take seconds. Fails if the cluster cannot be restored.
+/// advance safe-ts wherever their count of locks is wrong, which takes seconds. Fails if the cluster cannot be restored.
 pub(crate) fn execute(
     bed: &mut dyn Testbed,
     (episode, number): (&Episode, u64),
@@ -102,13 +103,23 @@ pub(crate) fn execute(
 ) -> Result<Executed, Trouble> {
     let keys = Keys::new(bed, episode, number);
     let (jobs, state, history) = Default::default();
-    let mut scheduler =
-        Scheduler { bed, chooser, episode: episode.clone(), number, keys, jobs, state, history };
+    let mut scheduler = Scheduler {
+        bed,
+        chooser,
+        episode: episode.clone(),
+        number,
+        keys,
+        jobs,
+        state,
+        history,
+        is_thorough,
+    };
     for (client, number) in episode.clients.iter().zip(1..) {
         scheduler.add_client(format!("T{number}"), client);
     }
     let mut positions = Vec::new();
-    let ended = scheduler.take_steps(&mut positions).and_then(|()| scheduler.end(is_thorough));
+    let ended = scheduler.run_earlier().and_then(|()| scheduler.take_steps(&mut positions));
+    let ended = ended.and_then(|()| scheduler.end());
     match &ended {
         Err(Trouble::Crash(message)) => scheduler.state.trace.crash = Some(message.clone()),
         Err(Trouble::Other(message)) => scheduler.state.trace.trouble = Some(message.clone()),
@@ -136,7 +147,7 @@ impl State {
 
 impl Scheduler<'_> {
     fn add_client(&mut self, name: String, client: &Client) -> usize {
-        let job = transactions::job(&self.episode, client, self.jobs.len() as u8 + 1, &self.keys);
+        let job = transactions::job(&self.episode, client, &name, &self.keys);
         let writes = match &job {
             Job::Transaction(script) => {
                 transactions::writes(&transactions::in_history(script), &self.keys)
@@ -153,6 +164,14 @@ impl Scheduler<'_> {
         });
         self.jobs.push(job);
         self.jobs.len() - 1
+    }
+
+    fn run_earlier(&mut self) -> Result<(), Trouble> {
+        for (client, number) in self.episode.earlier.clone().iter().zip(1..) {
+            let client = self.add_client(format!("S{number}"), client);
+            self.take_turn(client)?;
+        }
+        Ok(())
     }
 
     fn take_steps(&mut self, positions: &mut Vec<usize>) -> Result<(), Trouble> {
@@ -196,6 +215,18 @@ impl Scheduler<'_> {
             }
             Step::Arrive { client, request, key } => {
                 find(&self.state.delayed, client, request, key).map_or(Ok(()), |at| self.arrive(at))
+            }
+            Step::AllDie => {
+                self.release()?;
+                self.receive_all(true)?;
+                self.state.trace.events.push(Event::AllDied);
+                for client in 0..self.jobs.len() {
+                    self.kill(client);
+                    if self.state.started.insert(client) {
+                        self.state.trace.clients[client].end = End::Died;
+                    }
+                }
+                Ok(())
             }
             _ => self.change_cluster(step),
         }

@@ -5,6 +5,7 @@
 
 use crate::{
     episode::{Fate, KeyName},
+    scheduler::State,
     trace::{Call, Event, Flag, KeyRequest, Method, Request, Trace, Ts},
 };
 use rustc_hash::FxHasher;
@@ -81,6 +82,45 @@ pub(super) fn of_request(events: &[Event], request: &Request, is_late: bool) -> 
         situations.extend([hash((0, asked, own, moved)), hash((1, asked, other, order))]);
     }
     situations
+}
+
+/// The situations in which a step that is no request would find the keys: for each key, what every
+/// transaction has left there, and what is still under way.
+pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situation)> {
+    let mut left: BTreeMap<KeyName, BTreeMap<u64, u64>> = BTreeMap::new();
+    for (_, call) in state.trace.calls().filter(|(_, call)| is_change(call)) {
+        let (request, client) = (&call.request, &state.trace.clients[call.client]);
+        let start_ts = request.ts(Ts::Start);
+        let locks =
+            matches!(request.method, Method::PessimisticLock | Method::Prewrite | Method::Flush);
+        if locks && last_ts(call) == start_ts {
+            let mut later = state.trace.calls().map(|(_, it)| &it.request).rev();
+            let primary = later.find(|it| it.ts(Ts::Start) == start_ts && it.primary.is_some());
+            let is_stale = primary.is_some_and(|it| it.primary != request.primary);
+            for key in &request.keys {
+                let role = (request.primary == Some(key.key), is_stale, request.has(Flag::Async));
+                let lock =
+                    hash((key.op, &key.conditions, role, std::mem::discriminant(&client.end)));
+                left.entry(key.key).or_default().insert(start_ts, lock);
+            }
+        } else if !matches!(request.method, Method::TxnHeartBeat | Method::CheckTxnStatus) {
+            let keys = left
+                .iter_mut()
+                .filter(|(key, _)| request.keys.is_empty() || request.on(**key).is_some());
+            keys.for_each(|(_, locks)| locks.retain(|start_ts, _| !request.is_about(*start_ts)));
+        }
+    }
+    for request in state.delayed.iter().filter_map(|it| it.request.as_ref()) {
+        for key in &request.keys {
+            left.entry(key.key).or_default().insert(u64::MAX, action(request, Some(key)));
+        }
+    }
+    let situation = |(key, locks): (KeyName, BTreeMap<u64, u64>)| {
+        let mut locks = Vec::from_iter(locks.into_values());
+        locks.sort_unstable();
+        (key, hash((2, &what, locks)))
+    };
+    left.into_iter().filter(|(_, locks)| !locks.is_empty()).map(situation).collect()
 }
 
 /// Each situation of a trace, with the event that reached it.

@@ -13,7 +13,7 @@ use crate::{
 };
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, hash::Hash};
 
 const STEPS_MAX: usize = 90;
 const FAULTS_MAX: u32 = 4;
@@ -70,6 +70,9 @@ struct Rule {
 pub(super) struct Explorer<'a> {
     rng: &'a mut ChaCha8Rng,
     coverage: &'a Coverage,
+    /// The states that deaths and cluster events have met, and those that this episode let pass.
+    moments: &'a mut Coverage,
+    passed: BTreeSet<Situation>,
     /// The ingredients of crashes that must not all come together again.
     avoided: &'a [BTreeSet<Situation>],
     keys: usize,
@@ -77,6 +80,10 @@ pub(super) struct Explorer<'a> {
     rules: Vec<Rule>,
     extra: Option<Extra>,
     inspects_locks: bool,
+    /// The number of events at the last inspection.
+    inspected: usize,
+    may_all_die: bool,
+    ends_with_gc: bool,
     /// How much the client of the last step is preferred.
     stickiness: f64,
     last_client: usize,
@@ -95,21 +102,27 @@ impl<'a> Explorer<'a> {
     pub(super) fn new(
         episode: &Episode,
         (abilities, extra): (&Abilities, Option<Extra>),
-        (coverage, avoided): (&'a Coverage, &'a [BTreeSet<Situation>]),
+        (coverage, moments, avoided): (&'a Coverage, &'a mut Coverage, &'a [BTreeSet<Situation>]),
         rng: &'a mut ChaCha8Rng,
     ) -> Self {
         let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
         // Requests time out when their region changes.
         if matches!(extra, Some(Extra::Split | Extra::Merge | Extra::Transfer)) {
             let fate = if rng.random_bool(0.7) { Fate::Delayed } else { Fate::ResponseLost };
-            rules.insert(0, Rule { fate: Some(fate), chance: 0.5, ..rule(rng) });
+            let method = if rng.random_bool(0.5) { Method::Prewrite } else { pick(rng, &METHODS) };
+            rules.insert(0, Rule { method, chance: 0.6, fate: Some(fate) });
         }
         Self {
             keys: episode.regions.len(),
             clients: episode.clients.len(),
             rules,
             extra,
-            inspects_locks: abilities.is_tikv && rng.random_bool(0.1),
+            inspects_locks: abilities.is_tikv,
+            inspected: 0,
+            may_all_die: rng.random_bool(0.6),
+            ends_with_gc: episode.ends_with_gc,
+            moments,
+            passed: BTreeSet::new(),
             stickiness: pick(rng, &[2.0, 8.0, 40.0, 40.0]),
             last_client: 0,
             seen: BTreeSet::new(),
@@ -204,21 +217,51 @@ impl<'a> Explorer<'a> {
         Some(step)
     }
 
+    /// Returns a key if this is the moment for something, which is likelier the less often it has
+    /// met the state of that key. Notes the states that it then meets.
+    fn moment(&mut self, state: &State, what: impl Hash, usual: f64) -> Option<KeyName> {
+        let situations = coverage::of_moment(state, what);
+        let (key, rarest) = *situations.iter().min_by_key(|(_, it)| self.moments.count(*it))?;
+        let chance = usual + 0.7 / f64::from(self.moments.count(rarest) / 3 + 1).powi(2);
+        // A state lasts for several steps, and gets one chance.
+        (self.passed.insert(rarest) && self.rng.random_bool(chance)).then(|| {
+            self.moments.add(situations.into_iter().map(|(_, it)| it));
+            key
+        })
+    }
+
     /// A step that is no client's, now and then.
     fn interruption(&mut self, state: &State) -> Option<Step> {
         let is_waiting = (0..self.clients).any(|client| is_blocked(state, client));
-        let has_begun = state.trace.calls().any(|(_, call)| !call.request.method.is_read());
-        let chance = if self.extra == Some(Extra::Collect) { 0.5 } else { 0.08 };
         if self.waits < 3 && self.rng.random_bool(if is_waiting { 0.35 } else { 0.008 }) {
             self.waits += 1;
-            Some(Step::Wait { ms: pick(self.rng, &WAITS_MS) })
-        } else if has_begun && self.rng.random_bool(chance) {
-            self.cluster_event(state, None)
-        } else if has_begun && self.inspects_locks && self.rng.random_bool(0.1) {
-            Some(Step::SafeTs { always: false })
-        } else {
-            self.rng.random_bool(0.015).then_some(Step::SkipTimestamp)
+            return Some(Step::Wait { ms: pick(self.rng, &WAITS_MS) });
         }
+        let last = state.trace.calls().next_back().map(|(_, call)| &call.request);
+        let has_rolled_back = last.is_some_and(|it| !it.method.is_read() && it.primary.is_none());
+        if self.inspects_locks && has_rolled_back && self.inspected < state.trace.events.len() {
+            // The last request may have made a store forget a lock that is still there.
+            self.inspected = state.trace.events.len() + 1;
+            if self.moment(state, ("inspect", last.map(|it| it.method)), 0.15).is_some() {
+                return Some(Step::SafeTs { always: false });
+            }
+        }
+        let event = match self.extra {
+            Some(Extra::Collect) => {
+                self.rng.random_bool(0.5).then(|| self.cluster_event(state, None)).flatten()
+            }
+            Some(Extra::Hold) | None => None,
+            Some(extra) => self
+                .moment(state, (extra as u8, self.extras), 0.12)
+                .and_then(|key| self.cluster_event(state, Some(key))),
+        };
+        if event.is_none()
+            && self.may_all_die
+            && self.moment(state, self.ends_with_gc, 0.04).is_some()
+        {
+            return Some(Step::AllDie);
+        }
+        event.or_else(|| self.rng.random_bool(0.015).then_some(Step::SkipTimestamp))
     }
 }
 
@@ -292,8 +335,9 @@ fn rule(rng: &mut ChaCha8Rng) -> Rule {
     }
 }
 
-/// Returns true if a client last learned that a lock in its way is alive, and nothing has changed.
+/// Returns true if a client has learned that a lock in its way is alive, and nothing has changed.
 fn is_blocked(state: &State, client: usize) -> bool {
+    let (mut is_alive, mut is_pushed) = (false, false);
     for event in state.trace.events.iter().rev() {
         let call = match event {
             Event::Call(call) => call,
@@ -301,13 +345,14 @@ fn is_blocked(state: &State, client: usize) -> bool {
             _ => continue,
         };
         let Some(response) = &call.response else { continue };
-        if call.client == client && call.request.method == Method::CheckTxnStatus {
-            let is_alive = !response.locks.is_empty() && response.note.is_none();
+        let (method, is_own) = (call.request.method, call.client == client);
+        if method == Method::CheckTxnStatus && is_own {
             let has_expired = response.locks.iter().any(|lock| lock.is_async) && has_waited(state);
-            return state.is_running(client)
-                && (is_alive && !has_expired || !response.errors.is_empty());
-        }
-        if call.is_ok() && call.request.method != Method::CheckTxnStatus {
+            is_alive |= !response.locks.is_empty() && !has_expired || !response.errors.is_empty();
+            is_pushed |= response.note.is_some();
+        } else if is_own && is_alive && call.errors().any(|it| it.name == "KeyIsLocked") {
+            return state.is_running(client) && !(is_pushed && method.is_read());
+        } else if call.is_ok() && !method.is_read() && !is_own && method != Method::CheckTxnStatus {
             return false;
         }
     }

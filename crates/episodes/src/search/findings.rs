@@ -63,18 +63,22 @@ impl Findings {
             if self.merge(signature, &new) {
                 continue;
             }
-            if matches!(signature, Signature::Unknown(..)) && !shrink_for.is_zero() {
-                let shrunk = shrink(runner, signature, &mut new, shrink_for);
-                if shrunk.is_ok() && self.merge(signature, &new) {
-                    continue;
-                }
-                runner.observer.found(&new, true);
-                self.0.push((signature.clone(), new));
-                shrunk?;
-            } else {
-                runner.observer.found(&new, true);
-                self.0.push((signature.clone(), new));
+            let time = match signature {
+                // Each attempt that crashes takes seconds.
+                Signature::Unknown(Symptom::Crash, _) => shrink_for * 4,
+                Signature::Unknown(..) => shrink_for,
+                Signature::Known(_) if is_of_safe_ts(*symptom) => shrink_for.min(SHRINK_KNOWN),
+                Signature::Known(_) => Duration::ZERO,
+            };
+            let shrunk = shrink(runner, signature, &mut new, time);
+            if shrunk.is_ok()
+                && (self.merge(signature, &new) || !confirm(runner, signature, &mut new)?)
+            {
+                continue;
             }
+            runner.observer.found(&new, true);
+            self.0.push((signature.clone(), new));
+            shrunk?;
         }
         Ok(!signatures.is_empty())
     }
@@ -93,7 +97,9 @@ impl Findings {
             return false;
         };
         finding.episodes += 1;
-        if has_one_form && (new.symptom, size(&new.trace)) < (finding.symptom, size(&finding.trace))
+        if has_one_form
+            && !new.trace.is_inferred()
+            && (new.symptom, size(&new.trace)) < (finding.symptom, size(&finding.trace))
         {
             (finding.symptom, finding.episode, finding.trace) =
                 (new.symptom, new.episode.clone(), new.trace.clone());
@@ -103,14 +109,11 @@ impl Findings {
 
     /// Shrinks the known bugs a little, after a search.
     pub(super) fn finish(&mut self, runner: &mut Runner<'_>) -> Result<(), Trouble> {
-        let is_quick = |it: &&mut (Signature, Finding)| it.1.symptom != Symptom::Crash;
-        for (signature, finding) in self.0.iter_mut().filter(is_quick) {
-            if matches!(signature, Signature::Known(_)) {
-                shrink(runner, signature, finding, SHRINK_KNOWN)?;
-            }
-            confirm_safe_ts(runner, finding)?;
-        }
-        Ok(())
+        // A crash and an advance of safe-ts take seconds.
+        let is_quick = |it: &Finding| it.symptom != Symptom::Crash && !is_of_safe_ts(it.symptom);
+        let mut known =
+            self.0.iter_mut().filter(|it| matches!(it.0, Signature::Known(_)) && is_quick(&it.1));
+        known.try_for_each(|(signature, finding)| shrink(runner, signature, finding, SHRINK_KNOWN))
     }
 
     pub(super) fn shrink_all(
@@ -119,8 +122,11 @@ impl Findings {
         time: Duration,
     ) -> Result<(), Trouble> {
         for (signature, finding) in self.0.iter_mut().filter(|_| !time.is_zero()) {
-            shrink(runner, signature, finding, time)?;
-            confirm_safe_ts(runner, finding)?;
+            let mut smaller = finding.clone();
+            shrink(runner, signature, &mut smaller, time)?;
+            if confirm(runner, signature, &mut smaller)? {
+                *finding = smaller;
+            }
         }
         Ok(())
     }
@@ -154,13 +160,20 @@ fn shrink(
     Ok(())
 }
 
-/// The search infers a stop of safe-ts from the store's count of locks. This observes it.
-fn confirm_safe_ts(runner: &mut Runner<'_>, finding: &mut Finding) -> Result<(), Trouble> {
-    if finding.symptom == Symptom::SafeTsStops && !runner.observer.should_stop() {
-        let Executed { trace, .. } = runner.execute(&finding.episode, &mut AsWritten, true)?;
-        if !trace.tracked.is_empty() {
-            finding.trace = trace;
-        }
+fn is_of_safe_ts(symptom: Symptom) -> bool {
+    matches!(symptom, Symptom::SafeTsStops | Symptom::SafeTsTooNew)
+}
+
+/// The search infers safe-ts from the stores' counts of locks. This observes it, and returns false
+/// if the finding does not stand.
+fn confirm(
+    runner: &mut Runner<'_>,
+    signature: &Signature,
+    finding: &mut Finding,
+) -> Result<bool, Trouble> {
+    if !is_of_safe_ts(finding.symptom) || !finding.trace.is_inferred() {
+        return Ok(true);
     }
-    Ok(())
+    finding.trace = runner.execute(&finding.episode, &mut AsWritten, true)?.trace;
+    Ok(signatures(&finding.trace).contains(&(signature.clone(), finding.symptom)))
 }

@@ -1,21 +1,32 @@
 //! Generates the clients of an episode, and mutates them. `explorer` then chooses its steps.
 //!
 //! Each episode first draws the few operations and options that it may use (swarm testing), so that
-//! rare combinations are not drowned out by all the others.
+//! rare combinations are not drowned out by all the others. Its clients meet on one or two shared
+//! keys, and may have a key of their own, which becomes their primary.
 
 use crate::{
-    episode::{CLIENTS_MAX, Client, Episode, KeyName, Kind, LANES, Op, STATEMENTS_MAX, Statement},
+    episode::{
+        CLIENTS_MAX, Client, EARLIER_MAX, Episode, KEYS_MAX, KeyName, Kind, LANES, Op,
+        STATEMENTS_MAX, Statement, Step,
+    },
     testbed::Abilities,
 };
 use proptest::{
     bool::weighted,
     collection::vec,
     prelude::{Just, Strategy, prop_oneof},
-    sample::select,
+    sample::{select, subsequence},
 };
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 use script::{Options, TransactionOption};
+
+/// What an episode is about, besides plain writes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Focus {
+    Op(Op),
+    Index,
+}
 
 const OPS: [Op; 12] = [
     Op::Read,
@@ -35,29 +46,45 @@ const OPS: [Op; 12] = [
 /// What the clients of one episode may use.
 #[derive(Debug, Clone)]
 struct Swarm {
-    keys: usize,
+    shared_keys: usize,
+    has_index: bool,
+    /// The chance that a client has a key of its own.
+    own_keys: f64,
     ops: Vec<Op>,
     options: Vec<TransactionOption>,
     kinds: Vec<Kind>,
 }
 
-/// Episodes without steps.
+/// A client whose own key and index are yet to be named.
+#[derive(Debug, Clone)]
+struct Draft {
+    client: Client,
+    has_own_key: bool,
+    writes_index: bool,
+    /// True if it does what the client before it does, as sessions of one application do.
+    is_twin: bool,
+}
+
+/// Episodes without steps, except that they may skip a timestamp.
 pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> + use<> {
     swarms(abilities).prop_flat_map(|swarm| {
-        let lanes = select(vec![1, 2, LANES, LANES]);
-        let regions = lanes.prop_flat_map(move |lanes| vec(0..lanes, swarm.keys));
-        let clients = vec((clients(&swarm), weighted(0.25)), 2..=4);
-        (regions, clients, weighted(0.3), weighted(0.5)).prop_map(
-            |(regions, clients, has_index, ends_with_gc)| {
-                let keys = regions.len();
-                let index = (has_index && keys > 1).then(|| KeyName::at(keys - 1));
-                Episode {
-                    regions,
-                    index,
-                    clients: with_twins(clients, keys),
-                    steps: Vec::new(),
-                    ends_with_gc,
-                }
+        let regions =
+            select(vec![1, 2, LANES, LANES]).prop_flat_map(|lanes| vec(0..lanes, KEYS_MAX));
+        let drafts = select(vec![1, 2, 2, 2, 2, 3, 3, 4]).prop_flat_map({
+            let swarm = swarm.clone();
+            move |count| vec(drafts(&swarm), count)
+        });
+        (regions, drafts, pasts(&swarm), weighted(0.8), weighted(0.5)).prop_map(
+            move |(regions, drafts, past, skips, ends_with_gc)| {
+                let mut episode = Episode { regions, ends_with_gc, ..Episode::default() };
+                name_keys(&mut episode, &swarm, drafts);
+                add_past(&mut episode, past);
+                // Otherwise the first client starts at the timestamp of the last commit.
+                episode
+                    .steps
+                    .extend((skips && !episode.earlier.is_empty()).then_some(Step::SkipTimestamp));
+                episode.remove_unused_keys();
+                episode
             },
         )
     })
@@ -65,28 +92,42 @@ pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> 
 
 fn swarms(abilities: &Abilities) -> impl Strategy<Value = Swarm> + use<> {
     let is_possible = |op: &Op| op.option().is_none_or(|it| abilities.options.contains(&it));
-    let ops = subset(OPS.into_iter().filter(is_possible).collect(), |_| 0.22);
+    let all = OPS.into_iter().filter(is_possible).map(Focus::Op).chain([Focus::Index; 3]);
     // Statements bring these options with them.
     let is_free = |it: &TransactionOption| OPS.iter().all(|op| op.option() != Some(*it));
-    let options = subset(abilities.options.iter().copied().filter(is_free).collect(), |option| {
-        match option {
-            TransactionOption::ClientGo => 1.0,
-            TransactionOption::AsyncCommit => 0.6,
-            // A wait that times out takes as long as three episodes.
-            TransactionOption::LockWaits => 0.08,
-            _ => 0.3,
-        }
+    let options = abilities.options.iter().copied().filter(is_free).collect();
+    let options = subset(options, |option| match option {
+        TransactionOption::ClientGo => 1.0,
+        TransactionOption::AsyncCommit => 0.7,
+        // A wait that times out takes as long as three episodes.
+        TransactionOption::LockWaits => 0.08,
+        _ => 0.3,
     });
-    let kinds = select(vec![
-        vec![Kind::Optimistic],
-        vec![Kind::Pessimistic],
-        vec![Kind::Optimistic, Kind::Pessimistic],
-    ]);
-    (select(vec![1, 2, 2, 2, 3, 3, 3, 4]), ops, options, kinds).prop_map(
-        |(keys, mut ops, mut options, kinds)| {
-            ops.extend(vec![Op::Write; 1 + ops.len() / 2]);
+    let (optimistic, pessimistic) = (Kind::Optimistic, Kind::Pessimistic);
+    let kinds = select(vec![vec![optimistic], vec![pessimistic], vec![optimistic, pessimistic]]);
+    let shapes = select(vec![(1, 0.0), (1, 0.8), (1, 0.8), (2, 0.0), (2, 0.0), (2, 0.6), (3, 0.0)]);
+    (subsequence(Vec::from_iter(all), 1..=3), shapes, options, kinds).prop_map(
+        move |(focus, (shared_keys, own_keys), mut options, mut kinds)| {
+            let mut ops: Vec<Op> =
+                OPS.into_iter().filter(|op| focus.contains(&Focus::Op(*op))).collect();
+            ops.extend(ops.clone().into_iter().chain(vec![Op::Write; 1 + ops.len() / 2]));
             options.extend(ops.contains(&Op::Flush).then_some(TransactionOption::Pipelined));
-            Swarm { keys, ops, options, kinds }
+            // A kind of transaction that lacks a feature would waste the episode.
+            kinds.extend(focus.iter().flat_map(|it| match it {
+                Focus::Index | Focus::Op(Op::SharedLock | Op::LockIfExists | Op::Attempt) => {
+                    vec![pessimistic; 6]
+                }
+                Focus::Op(Op::AssertAbsent | Op::Flush) => vec![optimistic; 6],
+                Focus::Op(_) => Vec::new(),
+            }));
+            Swarm {
+                shared_keys,
+                has_index: focus.contains(&Focus::Index),
+                own_keys,
+                ops,
+                options,
+                kinds,
+            }
         },
     )
 }
@@ -99,51 +140,92 @@ fn subset<T: Copy + std::fmt::Debug>(
     draws.prop_map(move |draws| all.iter().zip(draws).filter(|it| it.1).map(|it| *it.0).collect())
 }
 
-fn clients(swarm: &Swarm) -> impl Strategy<Value = Client> + use<> {
-    let statements = |ops: Vec<Op>, count| {
-        let statement = |(op, key, long)| Statement { op, key: KeyName::at(key), long };
-        vec((select(ops), 0..swarm.keys, weighted(0.25)).prop_map(statement), count)
-    };
-    let reads = vec![Op::Read, Op::Read, Op::Read, Op::Scan, Op::ReverseScan];
+fn statements(ops: Vec<Op>, keys: usize) -> impl Strategy<Value = Statement> + Clone + use<> {
+    let statement = |(op, key, long)| Statement { op, key: KeyName::at(key), long };
+    (select(ops), 0..keys, weighted(0.25)).prop_map(statement)
+}
+
+fn drafts(swarm: &Swarm) -> impl Strategy<Value = Draft> + use<> {
+    let writes = statements(swarm.ops.clone(), swarm.shared_keys);
+    let writes =
+        select(vec![1, 1, 1, 2, 2, 3, 4, 6]).prop_flat_map(move |count| vec(writes.clone(), count));
+    let reads = statements(
+        vec![Op::Read, Op::Read, Op::Read, Op::Scan, Op::ReverseScan],
+        swarm.shared_keys,
+    );
     let work = prop_oneof![
-        20 => (select(swarm.kinds.clone()), statements(swarm.ops.clone(), 1..=4)),
-        5 => (Just(Kind::Optimistic), statements(reads, 1..=2)),
-        1 => (Just(Kind::Latest), statements(vec![Op::Read], 1..=1)),
+        24 => (select(swarm.kinds.clone()), writes),
+        4 => (Just(Kind::Optimistic), vec(reads.clone(), 1..=2)),
+        1 => (Just(Kind::Latest), vec(reads, 1)),
         1 => (Just(Kind::Gc), Just(Vec::new())),
     ];
     let options =
         subset(
             swarm.options.clone(),
-            |it| if it == TransactionOption::ClientGo { 1.0 } else { 0.8 },
+            |it| if it == TransactionOption::ClientGo { 1.0 } else { 0.85 },
         );
-    (work, options, weighted(0.04)).prop_map(|((kind, statements), options, rolls_back)| Client {
-        kind,
-        options: Options::from_iter(options),
-        statements,
-        rolls_back,
-    })
+    let flags = [0.04, swarm.own_keys, if swarm.has_index { 0.7 } else { 0.0 }, 0.3].map(weighted);
+    (work, options, flags).prop_map(
+        |((kind, statements), options, [rolls_back, has_own_key, writes_index, is_twin])| {
+            let is_writer = statements.iter().any(|it| !it.op.is_read());
+            let client =
+                Client { kind, options: Options::from_iter(options), statements, rolls_back };
+            let is_writer = is_writer && kind != Kind::Latest;
+            Draft {
+                client,
+                has_own_key: has_own_key && is_writer,
+                writes_index: writes_index && is_writer,
+                is_twin,
+            }
+        },
+    )
 }
 
-/// Replaces the marked clients by a twin of the one before: applications run one transaction from
-/// many sessions, on partly different rows.
-fn with_twins(clients: Vec<(Client, bool)>, keys: usize) -> Vec<Client> {
-    let mut all: Vec<Client> = Vec::new();
-    for (client, is_twin) in clients {
-        all.push(all.last().filter(|_| is_twin).map_or(client, |it| twin(it, keys)));
+fn name_keys(episode: &mut Episode, swarm: &Swarm, drafts: Vec<Draft>) {
+    let write = |key| Statement { op: Op::Write, key, long: false };
+    episode.index = swarm.has_index.then(|| KeyName::at(KEYS_MAX - 1));
+    let mut own_keys =
+        (swarm.shared_keys..KEYS_MAX - usize::from(swarm.has_index)).map(KeyName::at);
+    let mut last: Option<Draft> = None;
+    for draft in drafts {
+        let draft = last.take().filter(|_| draft.is_twin).unwrap_or(draft);
+        let mut client = draft.client.clone();
+        let long = client.statements.first().is_some_and(|it| it.long);
+        let own = draft.has_own_key.then(|| own_keys.next()).flatten();
+        client.statements.splice(0..0, own.map(write));
+        let index = episode.index.filter(|_| draft.writes_index);
+        client.statements.extend(index.map(|key| Statement { long, ..write(key) }));
+        episode.clients.push(client);
+        last = Some(draft);
     }
-    all
 }
 
-/// A copy whose first statement has a key that the original does not use, if there is one.
-fn twin(original: &Client, keys: usize) -> Client {
-    let mut twin = original.clone();
-    let is_unused = |key: &KeyName| original.statements.iter().all(|it| it.key != *key);
-    if let (Some(first), Some(key)) =
-        (twin.statements.first_mut(), (0..keys).map(KeyName::at).find(is_unused))
-    {
-        first.key = key;
-    }
-    twin
+/// The writes before an episode: none, a value for some keys, or a long history of one key, which
+/// TiKV reads in another way.
+fn pasts(swarm: &Swarm) -> impl Strategy<Value = Vec<Statement>> + use<> {
+    let values = statements(
+        vec![Op::Write; 5].into_iter().chain([Op::Delete, Op::Lock]).collect(),
+        swarm.shared_keys,
+    );
+    let long = select(vec![vec![Op::Lock], vec![Op::Write], vec![Op::Write, Op::Delete, Op::Lock]])
+        .prop_flat_map(|ops| {
+            (statements(vec![Op::Write], 1), vec(statements(ops, 1), 8..EARLIER_MAX))
+        });
+    prop_oneof![
+        9 => Just(Vec::new()),
+        10 => vec(values, 1..=swarm.shared_keys + 1),
+        1 => long.prop_map(|(first, rest)| [vec![first], rest].concat()),
+    ]
+}
+
+fn add_past(episode: &mut Episode, past: Vec<Statement>) {
+    let quick = [TransactionOption::OnePc, TransactionOption::Causal];
+    episode.earlier.extend(past.into_iter().map(|statement| Client {
+        kind: Kind::Optimistic,
+        options: quick.into(),
+        statements: vec![statement],
+        rolls_back: false,
+    }));
 }
 
 /// Changes an episode a little, with parts of another one.
@@ -157,19 +239,23 @@ pub(super) fn mutate(episode: &mut Episode, other: &Episode, rng: &mut ChaCha8Rn
     for statement in &mut donor.statements {
         statement.key = KeyName::at(rng.random_range(0..keys));
     }
-    let has_room = episode.clients.len() < CLIENTS_MAX - 2;
+    let has_room = episode.clients.len() < CLIENTS_MAX - 3;
     let client = &mut episode.clients[at];
     match rng.random_range(0..8) {
         0..=2 if has_room => episode.clients.push(donor),
         3 if has_room => {
-            let twin = twin(client, keys);
+            // A twin on another primary key.
+            let mut twin = client.clone();
+            if let Some(first) = twin.statements.first_mut().filter(|_| keys < KEYS_MAX) {
+                first.key = KeyName::at(keys);
+                episode.regions.push(rng.random_range(0..LANES));
+            }
             episode.clients.push(twin);
         }
-        4 if client.statements.len() < STATEMENTS_MAX / 2 => {
-            client.statements.extend(donor.statements.first());
+        4 | 5 if client.statements.len() < STATEMENTS_MAX - 2 => {
+            client.statements.extend(donor.statements.last());
         }
-        5 => client.options.extend(donor.options),
-        6 => episode.regions[rng.random_range(0..keys)] = rng.random_range(0..LANES),
+        6 => client.options.extend(donor.options),
         _ => episode.ends_with_gc ^= true,
     }
 }

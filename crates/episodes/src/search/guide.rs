@@ -58,6 +58,7 @@ pub(super) struct Guide {
     runner: TestRunner,
     rng: ChaCha8Rng,
     coverage: Coverage,
+    moments: Coverage,
     parents: Vec<Parent>,
     /// The unspent budget of each of `BUDGETS`, and that of crashes.
     credits: [f64; BUDGETS.len()],
@@ -79,6 +80,7 @@ impl Guide {
             runner: TestRunner::new_with_rng(config, of_runner),
             rng,
             coverage: Coverage::default(),
+            moments: Coverage::default(),
             parents: Vec::new(),
             credits: [0.0; BUDGETS.len()],
             crash_credit: 0.0,
@@ -114,7 +116,7 @@ impl Guide {
         let explorer = Explorer::new(
             &episode,
             (&self.abilities, extra),
-            (&self.coverage, avoided),
+            (&self.coverage, &mut self.moments, avoided),
             &mut self.rng,
         );
         (episode, explorer)
@@ -167,6 +169,7 @@ impl Guide {
         if let Some((event, situation)) = new.filter(|_| !has_failed && trace.trouble.is_none()) {
             let mut episode = episode.clone();
             episode.steps.truncate(positions.partition_point(|position| position <= event));
+            episode.steps.retain(|step| *step != Step::SafeTs { always: false });
             if self.parents.len() == PARENTS_MAX {
                 self.parents.swap_remove(self.rng.random_range(0..PARENTS_MAX));
             }

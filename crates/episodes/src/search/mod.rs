@@ -13,6 +13,7 @@ use crate::{
     episode::Episode,
     finding::{Finding, Totals},
     scheduler::{self, AsWritten, Chooser, Executed},
+    sequence::{self, SequenceRow},
     testbed::{Testbed, Trouble},
 };
 use collection::Collection;
@@ -39,6 +40,9 @@ pub enum Goal {
 pub trait Observer {
     /// A finding is new, or has its final episode and count.
     fn found(&mut self, finding: &Finding, is_new: bool);
+
+    /// A given episode has run, with these requests and responses.
+    fn replayed(&mut self, _sequence: &[SequenceRow]) {}
 
     /// Returns true if the run should end now.
     fn should_stop(&self) -> bool;
@@ -113,7 +117,11 @@ impl Runner<'_> {
         findings: &mut Findings,
     ) -> Result<(), Trouble> {
         for episode in episodes {
+            if self.observer.should_stop() {
+                return Err(Trouble::Other("it was interrupted".into()));
+            }
             let executed = self.execute(episode, &mut AsWritten, true)?;
+            self.observer.replayed(&sequence::rows(&executed.trace, None));
             findings.add(self, &executed, Duration::ZERO)?;
         }
         findings.shrink_all(self, shrink_for)

@@ -49,7 +49,8 @@ pub(super) fn count_event(totals: &mut Totals, event: &Event) {
         Event::Collected(before, after) => {
             ("records collected", size(before).saturating_sub(size(after)))
         }
-        Event::Ended(_) | Event::Wait(_) => return,
+        Event::AllDied => ("deaths of all clients", 1),
+        Event::Ended(_) | Event::Wait(_) | Event::Untracked(..) => return,
     };
     if count > 0 {
         *totals.events.entry(name.into()).or_default() += count as u64;

@@ -13,8 +13,10 @@ use histories::Key;
 use nemesis::Target;
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
-use std::{fmt::Display, sync::Arc, time::Duration};
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
+use targets::{
+    EndedProcess, observed_cluster::ObservedCluster, under_test::UnderTest,
+};
 use tokio::{
     runtime::Handle,
     time::{Instant, sleep},
@@ -43,6 +45,8 @@ pub(crate) struct Cluster {
     safe_point_at: Option<Instant>,
     /// True if leaders may be away from their usual stores, or unused regions may be left.
     needs_tidying: bool,
+    /// For each store, the number of its exits that it was restarted after.
+    exits: BTreeMap<Option<u64>, usize>,
 }
 
 pub(crate) fn other(error: impl Display) -> Trouble {
@@ -75,6 +79,7 @@ impl Cluster {
                 held_at: None,
                 safe_point_at: None,
                 needs_tidying: true,
+                exits: BTreeMap::new(),
             };
             cluster.timestamp(None).await?;
             cluster.advance_clock(CLOCK_LEAD).await?;
@@ -156,6 +161,9 @@ impl Cluster {
 
     /// Starts the stores that do not run, and waits until all regions serve.
     async fn recover(&mut self) -> Result<(), Trouble> {
+        for lost in self.target.lost_processes() {
+            self.exits.insert(lost.store, self.exits_of(lost.store).len());
+        }
         let stores = self.stores.addresses().keys().copied().collect();
         let started = self.target.start(stores).await;
         self.checked(started).await?;
@@ -166,6 +174,11 @@ impl Cluster {
         self.tidy().await
     }
 
+    /// All exits of a store, or of PD, if it does not run now.
+    fn exits_of(&self, store: Option<u64>) -> Vec<EndedProcess> {
+        self.target.lost_processes().into_iter().filter(|it| it.store == store).collect()
+    }
+
     /// Turns the failure of a call into a crash if a server has crashed.
     pub(crate) async fn checked<T>(&self, result: Result<T, impl Display>) -> Result<T, Trouble> {
         let error = match result {
@@ -174,7 +187,12 @@ impl Cluster {
         };
         let deadline = Instant::now() + EXIT_WITHIN;
         while Instant::now() < deadline {
-            if let Some(lost) = self.target.lost_processes().pop() {
+            // A process is seen to be gone a moment before its exit is recorded.
+            let stores = self.target.lost_processes().into_iter().map(|it| it.store);
+            let mut new = stores.flat_map(|it| {
+                self.exits_of(it).into_iter().skip(self.exits.get(&it).copied().unwrap_or(0))
+            });
+            if let Some(lost) = new.next() {
                 let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
                 let quote = diagnosis.filter(|it| it.kind.is_finding()).and_then(|it| it.quote());
                 return Err(quote.map_or_else(|| other(&lost), Trouble::Crash));

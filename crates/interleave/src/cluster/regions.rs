@@ -60,7 +60,9 @@ impl Cluster {
         self.needs_tidying = true;
         let lane = (0..LANES).find(|lane| key.starts_with(&self.lane(*lane))).unwrap_or_default();
         let is_away = self.route(key).await?.leader.store_id != self.store_of(lane, 0);
-        self.lead(key, self.store_of(lane, usize::from(!is_away))).await
+        self.lead(key, self.store_of(lane, usize::from(!is_away))).await?;
+        // A request that arrives before the new leader serves would get a stale command.
+        self.records(&[key.to_vec()]).await.map(drop)
     }
 
     /// The usual store of a lane, or one that follows it. The last lane has another than the others.

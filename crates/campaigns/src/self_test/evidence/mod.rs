@@ -155,10 +155,11 @@ fn of_transactions(defect: Defect) -> Accepted {
         Defect::ReadSkipsLock => {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
-        Defect::SecondaryCommitsEarly => (
-            "a torn commit in an interleaving: one transaction has two commit timestamps",
-            |it| interleaved(it, "torn commit"),
-        ),
+        Defect::SecondaryCommitsEarly => {
+            ("a torn commit in an interleaving: one transaction has two commit timestamps", |it| {
+                interleaved(it, "torn commit")
+            })
+        }
         Defect::CommittedRolledBack => (
             "a lost commit in an interleaving: an acknowledged transaction has no commit record",
             |it| interleaved(it, "lost commit"),

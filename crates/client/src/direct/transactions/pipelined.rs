@@ -9,7 +9,7 @@ use super::{
     buffer::{Change, Entry},
     calls::{Session, Tries},
     features::Pace,
-    locks::locks_in,
+    locks::{Resolver, locks_in},
     refused,
 };
 use crate::{Cause, ClientError, direct::unary};
@@ -123,11 +123,25 @@ impl Open {
         let version = self.start_ts;
         let request =
             |part: &[Key]| BufferBatchGetRequest { context: None, keys: part.to_vec(), version };
-        for (_, response) in self.session.ask_all(keys, &request).await {
-            let of_pairs = response.pairs.iter().filter_map(|pair| pair.error.as_ref());
-            if let Some(error) = response.error.iter().chain(of_pairs).next() {
-                return Err(refused(error));
-            }
+        let mut backoff = Backoff::default();
+        let responses = loop {
+            let responses = self.session.ask_all(keys, &request).await;
+            let errors = responses.iter().flat_map(|(_, response)| {
+                response
+                    .error
+                    .iter()
+                    .chain(response.pairs.iter().filter_map(|it| it.error.as_ref()))
+            });
+            let errors: Vec<_> = errors.collect();
+            match errors.iter().find(|error| error.locked.is_none()) {
+                Some(error) => return Err(refused(error)),
+                None if errors.is_empty() => break responses,
+                // A prewrite of another transaction holds a key in memory.
+                None => self.session.resolve(&locks_in(errors), Resolver::Reader(version)).await?,
+            };
+            backoff.wait().await;
+        };
+        for (_, response) in responses {
             for pair in response.pairs {
                 let is_delete = pair.value.is_empty();
                 changes.insert(
@@ -163,7 +177,10 @@ impl Open {
                 commit_version: commit_ts,
                 ..Default::default()
             };
-            session.ask_all(&keys, &request).await;
+            // client-go resolves the range up to the last key, which is empty for a single one.
+            if keys.len() > 1 || commit_ts == 0 {
+                session.ask_all(&keys, &request).await;
+            }
             sleep(GRACE_PERIOD).await;
             session.broadcast(&primary, TxnStatus { is_completed: true, ..status }).await;
         });

@@ -69,6 +69,8 @@ impl Session {
             let mut context = snapshot.context(is_first_try);
             let checks_ts = std::mem::take(&mut is_first_try)
                 && !snapshot.is_stale
+                // A follower does not make this check on the leader's in-memory locks.
+                && !snapshot.is_from_replicas
                 && self.uses(TransactionOption::CheckTsReads);
             if checks_ts {
                 context.set_isolation_level(IsolationLevel::RcCheckTs);

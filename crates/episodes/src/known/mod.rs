@@ -1,0 +1,123 @@
+//! The bugs that this search has found in TiKV and client-go. docs/track-record.md describes them.
+//!
+//! Each is recognised by its cause in a trace, and explains only the symptoms that follow from that
+//! cause. Nothing here steers the search.
+
+mod causes;
+
+use crate::{
+    check::{
+        Symptom::{
+            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, GcFails, LostCommit,
+            OrphanValue, SafeTsStops, SafeTsTooNew, StuckClient, TornCommit, UnexpectedError,
+            UnresolvableLock, WrongRead,
+        },
+        Violation,
+    },
+    trace::Trace,
+};
+
+/// A known bug.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct KnownBug {
+    /// Its name in results and in the track record.
+    pub name: &'static str,
+    /// Its cause, in one sentence.
+    pub cause: &'static str,
+    symptoms: &'static [Symptom],
+    is_in: fn(&Trace) -> bool,
+}
+
+/// What follows once the keys of a transaction have ended differently.
+const OF_A_TORN_COMMIT: &[Symptom] = &[
+    TornCommit,
+    LostCommit,
+    FailedCommit,
+    WrongRead,
+    FalseRejection,
+    BrokenLock,
+    Anomaly,
+    UnresolvableLock,
+    GcFails,
+    StuckClient,
+    UnexpectedError,
+];
+
+/// All known bugs.
+pub const KNOWN_BUGS: &[KnownBug] = &[
+    KnownBug {
+        name: "shared-locks-panic",
+        cause: "One ResolveLock ends two shared locks of a key, and the resolved-ts observer \
+                asserts that a command writes one record per key",
+        symptoms: &[Crash],
+        is_in: causes::resolves_two_shared_locks,
+    },
+    KnownBug {
+        name: "prewrite-after-rollback",
+        cause: "The first prewrite of a key without a pessimistic lock does not look for its \
+                transaction's rollback record",
+        symptoms: OF_A_TORN_COMMIT,
+        is_in: causes::prewrites_after_rollback,
+    },
+    KnownBug {
+        name: "value-after-rollback",
+        cause: "A rollback that finds its own record removes a later lock of its transaction, but \
+                not the lock's long value",
+        symptoms: &[OrphanValue],
+        is_in: causes::prewrites_after_rollback,
+    },
+    KnownBug {
+        name: "prewrite-after-commit",
+        cause: "A late prewrite of a key without a pessimistic lock reaches a store that has not \
+                cached the commit (tikv#11187)",
+        symptoms: OF_A_TORN_COMMIT,
+        is_in: causes::prewrites_after_commit,
+    },
+    KnownBug {
+        name: "overlapped-rollback",
+        cause: "The resolved-ts observer ignores a rollback that is folded into a commit record, \
+                and keeps its lock (tikv#16634)",
+        symptoms: &[SafeTsStops],
+        is_in: causes::overlaps_rollback,
+    },
+    KnownBug {
+        name: "foreign-rollback",
+        cause: "The resolved-ts observer forgets a key's lock when another transaction writes a \
+                rollback record on that key",
+        symptoms: &[SafeTsTooNew],
+        is_in: causes::rolls_back_under_a_lock,
+    },
+    KnownBug {
+        name: "flushed-lock-over-write",
+        cause: "A pipelined transaction locks a key after flushing its write, and the next flush \
+                replaces the write",
+        symptoms: &[TornCommit, LostCommit, WrongRead, Anomaly, OrphanValue],
+        is_in: causes::flushes_lock_over_write,
+    },
+    KnownBug {
+        name: "flushed-lock-panic",
+        cause: "A pipelined transaction reads back a key that it has only locked, which \
+                BufferBatchGet takes for unreachable",
+        symptoms: &[Crash],
+        is_in: causes::reads_flushed_lock,
+    },
+    KnownBug {
+        name: "unchecked-async-commit",
+        cause: "client-go uses async commit although a key is only checked for absence, so the \
+                locks commit a transaction whose check failed",
+        symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
+        is_in: causes::checks_in_async_commit,
+    },
+    KnownBug {
+        name: "reflushed-value",
+        cause: "A flush replaces its transaction's earlier lock, but leaves that lock's long value",
+        symptoms: &[OrphanValue],
+        is_in: causes::flushes_key_again,
+    },
+];
+
+/// Returns the bug that explains a violation.
+pub(crate) fn cause(trace: &Trace, violation: &Violation) -> Option<&'static KnownBug> {
+    KNOWN_BUGS.iter().find(|bug| bug.symptoms.contains(&violation.symptom) && (bug.is_in)(trace))
+}
