@@ -3,7 +3,7 @@
 use super::{Symptom, Violation};
 use crate::{
     episode::Kind,
-    trace::{Call, End, Flag, KeyError, Method, Trace},
+    trace::{Call, End, Event, Flag, KeyError, Method, Trace, Ts},
 };
 
 pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
@@ -16,7 +16,8 @@ pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
                 && matches!(client.end, End::Failed(_))
                 && it.name == "PrimaryMismatch"
         };
-        for error in errors.filter(|error| !is_expected(call, error) || is_of_gc(error)).take(1) {
+        let is_unexpected = |error: &&KeyError| !is_expected(trace, event, call, error);
+        for error in errors.filter(|error| is_unexpected(error) || is_of_gc(error)).take(1) {
             let symptom =
                 if client.kind == Kind::Gc { Symptom::GcFails } else { Symptom::UnexpectedError };
             let reason = error.reason.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
@@ -75,9 +76,15 @@ pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
 
 /// Returns true if client-go retries the request after this error, or takes it as an ordinary
 /// failure of the transaction.
-fn is_expected(call: &Call, error: &KeyError) -> bool {
+fn is_expected(trace: &Trace, event: usize, call: &Call, error: &KeyError) -> bool {
     let request = &call.request;
-    let is_primary = request.primary.is_some_and(|primary| request.on(primary).is_some());
+    // The commits of TiDB 8.5's client-go name neither their primary key nor an async commit.
+    let own = trace.calls().filter(|(at, it)| *at <= event && it.client == call.client);
+    let own = own.filter(|(_, it)| it.request.ts(Ts::Start) == request.ts(Ts::Start));
+    let primary = own.filter_map(|(_, it)| it.request.primary).next_back();
+    let is_primary = primary.is_some_and(|primary| request.on(primary).is_some());
+    let has_ended = |it: &Event| matches!(it, Event::Ended(client) if *client == call.client);
+    let is_async = request.has(Flag::Async) || trace.events[..event].iter().any(has_ended);
     let expected: &[&str] = match request.method {
         Method::Get | Method::BatchGet | Method::Scan if request.has(Flag::CheckTs) => {
             &["KeyIsLocked", "WriteConflict"]
@@ -102,8 +109,8 @@ fn is_expected(call: &Call, error: &KeyError) -> bool {
             "AssertionFailed",
             "PessimisticLockNotFound",
         ],
-        Method::Commit if is_primary && !request.has(Flag::Async) => {
-            let is_pushed = error.name == "CommitTsExpired" && error.key == request.primary;
+        Method::Commit if is_primary && !is_async => {
+            let is_pushed = error.name == "CommitTsExpired" && error.key == primary;
             return is_pushed || error.name == "TxnLockNotFound";
         }
         Method::CheckTxnStatus if request.has(Flag::OfPessimistic) => {
