@@ -37,7 +37,10 @@ pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, Re
 pub use histories::{Answer, Operation};
 pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
-pub use program::{Program, ProgramClient, ProgramOptions, StartProgram};
+pub use program::{
+    Program, ProgramClient, ProgramNeeds, ProgramOptions, ProgramTransactions, ScheduledProgram,
+    StartProgram,
+};
 pub use proto::kvrpcpb::ApiVersion;
 pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
 pub use scripts::ScriptClient;

@@ -14,7 +14,7 @@ use super::{
     event_lines::EventLines,
     fail_fast::{self, FailFast},
     leaders::LeadersWatched,
-    transaction_features,
+    program_transactions, transaction_features,
     watcher::{self, Ending, RunObserver, Watcher},
 };
 use crate::{
@@ -457,8 +457,8 @@ impl ClusterUnderTest for UnderTest {
     fn library(&self, config: &Config, rpc_timeout: Duration) -> Arc<dyn RawKv> {
         let workload = &config.workload;
         let endpoints = self.client_endpoints();
-        let program = |words| {
-            let (start, log) = self.client_program(words);
+        let program = || {
+            let (start, log) = self.client_program(workload.client_words());
             let options = ProgramOptions {
                 pd_endpoints: endpoints.clone(),
                 atomic: workload.atomic == AtomicMode::On,
@@ -467,10 +467,18 @@ impl ClusterUnderTest for UnderTest {
                 api_version: config.cluster.api_version.into(),
                 log,
             };
-            ProgramClient::new(start, &options)
+            (start, options)
         };
         if workload.name.is_transactional() {
             let options = transactional_options(config, rpc_timeout);
+            if workload.client == ClientName::Command {
+                return Arc::new(program_transactions::of(
+                    config,
+                    program(),
+                    &options,
+                    &self.builds(),
+                ));
+            }
             let direct = |abandoning| {
                 let client = direct_options(config).with_security(self.security());
                 let client =
@@ -487,7 +495,10 @@ impl ClusterUnderTest for UnderTest {
             return Arc::new(TransactionalClient::new(endpoints, security, options, remover));
         }
         match workload.client {
-            ClientName::Command => Arc::new(program(workload.client_words())),
+            ClientName::Command => {
+                let (start, options) = program();
+                Arc::new(ProgramClient::new(start, &options))
+            }
             ClientName::Direct => {
                 let options = direct_options(config).with_security(self.security());
                 Arc::new(DirectClient::new(endpoints, with_transport(self, config, options)))

@@ -23,6 +23,7 @@ pub mod measurement;
 mod mvcc_dump;
 pub mod open_files;
 pub mod pace;
+mod program_transactions;
 mod reading_again;
 pub mod recording;
 mod recording_cost;

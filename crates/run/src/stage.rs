@@ -123,9 +123,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             library.use_options(&self.plan.txn_options);
         }
         // Interleavings bring their own clients.
-        let busy_clients =
-            if self.plan.interleave.is_some() { 0 } else { self.busy_clients() as usize };
-        libraries.prepare(busy_clients).await.map_err(RunError::Clients)?;
+        if self.plan.interleave.is_none() {
+            libraries.prepare(self.busy_clients() as usize).await.map_err(RunError::Clients)?;
+        }
         let recorder =
             Recorder::create(history, &self.header(), options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());

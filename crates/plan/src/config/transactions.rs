@@ -150,6 +150,8 @@ impl WorkloadConfig {
         let obstacle =
             transactions.features.iter().find_map(|it| transactions.obstacle(*it, target));
         let is_direct = self.client == ClientName::Direct;
+        // A program reports in its handshake what it supports.
+        let may_have_all_steps = is_direct || self.client == ClientName::Command;
         let instead = match target {
             TargetConfig::Attach(_) if transactions.gc => {
                 "--gc moves the safe point of the whole cluster, so it is not allowed on an attached one"
@@ -162,16 +164,15 @@ impl WorkloadConfig {
             {
                 "an attached cluster's GC may remove old versions: use --read-staleness up to 60"
             }
-            _ if self.client_command.is_some() => "--client-command does not support them: omit it",
-            _ if !matches!(self.client, ClientName::TikvClient | ClientName::Direct) => {
-                "only --client tikv-client and direct support them: use one of these clients"
+            _ if self.client == ClientName::TikvClientStock => {
+                "only --client tikv-client and direct, and --client-command, support them: use one of these clients"
             }
-            _ if self.transactions.read_staleness_ms > 0 && self.client != ClientName::Direct => {
+            _ if self.transactions.read_staleness_ms > 0 && !may_have_all_steps => {
                 "tikv-client has no stale reads for --read-staleness: use --client direct"
             }
             _ if self.lie.is_some() => "--lie applies only to raw operations: omit it",
-            _ if self.name.spec().needs_direct_client && !is_direct => {
-                "only --client direct supports all of their steps"
+            _ if self.name.spec().needs_direct_client && !may_have_all_steps => {
+                "only --client direct and --client-command support all of their steps"
             }
             _ if !transactions.features.is_empty() && !is_direct => {
                 "--txn-features needs --client direct"

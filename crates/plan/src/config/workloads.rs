@@ -49,7 +49,7 @@ pub struct WorkloadSpec {
     pub loads: bool,
     /// True if values are lists that transactions append to.
     pub lists: bool,
-    /// True if only the direct client has its operations.
+    /// True if tikv-client lacks some of its operations.
     pub needs_direct_client: bool,
     /// The default of `--keys`.
     pub keys_default: u64,

@@ -1,0 +1,140 @@
+//! What a client program supports, by its handshake, and what a run needs from it.
+
+use crate::TransactionalOptions;
+use script::{Options, TransactionOption};
+use serde::Deserialize;
+use std::collections::BTreeSet;
+
+/// The statements and modes without which a run cannot use a program's transactions.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct ProgramNeeds {
+    modes: Vec<&'static str>,
+    statements: Vec<&'static str>,
+    options: Options,
+    is_scheduled: bool,
+}
+
+/// A response to the handshake. Names that this release does not know are ignored.
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct Abilities {
+    modes: BTreeSet<String>,
+    statements: BTreeSet<String>,
+    #[serde(default)]
+    options: BTreeSet<String>,
+    #[serde(default)]
+    scheduled: bool,
+}
+
+impl ProgramNeeds {
+    /// The needs of a workload that reads and writes single keys or lists.
+    pub fn of_workload(options: &TransactionalOptions) -> Self {
+        let chosen = [
+            options.async_commit.then_some(TransactionOption::AsyncCommit),
+            options.one_phase.then_some(TransactionOption::OnePc),
+        ];
+        Self {
+            // Keys are loaded and read again in this mode.
+            modes: vec!["optimistic"],
+            statements: vec!["r", if options.lists { "append" } else { "w" }],
+            options: chosen.into_iter().flatten().collect(),
+            is_scheduled: false,
+        }
+    }
+
+    /// The needs of interleavings.
+    pub(super) fn of_scheduler() -> Self {
+        let (modes, statements) = (vec!["optimistic"], vec!["r", "w"]);
+        let needs = Self { modes, statements, options: Options::new(), is_scheduled: true };
+        needs.with_pessimistic().with_all_steps()
+    }
+
+    /// Adds pessimistic transactions.
+    #[must_use]
+    pub fn with_pessimistic(mut self) -> Self {
+        self.modes.push("pessimistic");
+        self.statements.push("r-locked");
+        self
+    }
+
+    /// Adds stale reads.
+    #[must_use]
+    pub fn with_stale_reads(mut self) -> Self {
+        self.modes.push("stale");
+        self
+    }
+
+    /// Adds the steps of the workload `table`.
+    #[must_use]
+    pub fn with_all_steps(mut self) -> Self {
+        self.modes.push("latest");
+        let more = ["r-locked", "delete", "scan", "insert", "assert-absent", "w-unlocked", "lock"];
+        self.statements.extend(more);
+        self
+    }
+
+    pub(super) fn is_scheduled(&self) -> bool {
+        self.is_scheduled
+    }
+
+    /// The options that every transaction has.
+    pub(super) fn options(&self) -> &Options {
+        &self.options
+    }
+
+    /// The error names all that a program lacks.
+    pub(super) fn check(&self, abilities: &Abilities) -> Result<(), String> {
+        let options: Vec<&str> = self.options.iter().map(|option| option.name()).collect();
+        let mut missing = BTreeSet::new();
+        for (kind, needed, offered) in [
+            ("mode", &self.modes, &abilities.modes),
+            ("statement", &self.statements, &abilities.statements),
+            ("option", &options, &abilities.options),
+        ] {
+            let lacking = needed.iter().filter(|name| !offered.contains(**name));
+            missing.extend(lacking.map(|name| format!("{kind} {name}")));
+        }
+        if self.is_scheduled && !abilities.scheduled {
+            missing.insert("a scheduled mode".to_owned());
+        }
+        if missing.is_empty() {
+            return Ok(());
+        }
+        let missing = Vec::from_iter(missing).join(", ");
+        Err(format!("the client program lacks what this run needs: {missing}"))
+    }
+}
+
+impl Abilities {
+    /// The options that the program supports, together with the statements that they bring.
+    pub(super) fn options(&self) -> Options {
+        let is_supported = |option: &TransactionOption| {
+            let statement = match option {
+                TransactionOption::SharedLocks => Some("shared-lock"),
+                TransactionOption::LockIfExists => Some("lock-if-exists"),
+                TransactionOption::StatementRetries => Some("attempt"),
+                TransactionOption::Pipelined => Some("flush"),
+                _ => None,
+            };
+            self.options.contains(option.name())
+                && statement.is_none_or(|name| self.statements.contains(name))
+        };
+        TransactionOption::ALL.iter().copied().filter(is_supported).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_option_counts_only_with_its_statement() {
+        let response = r#"{"protocol":2,"modes":["optimistic"],"statements":["r","w","flush"],
+            "options":["pipelined","shared-locks","one-pc","of-a-later-release"]}"#;
+        let abilities: Abilities = serde_json::from_str(response).expect("a response");
+        let options = [TransactionOption::OnePc, TransactionOption::Pipelined];
+        assert_eq!(abilities.options(), options.into());
+        let error = ProgramNeeds::of_scheduler().check(&abilities).expect_err("it lacks much");
+        assert!(error.contains("a scheduled mode, mode latest, mode pessimistic"), "{error}");
+    }
+}

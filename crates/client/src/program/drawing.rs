@@ -1,0 +1,69 @@
+//! Chooses the options of a workload's transaction, and the statements that they add to its steps.
+
+use histories::{Mode, Step};
+use rand::{RngExt, SeedableRng};
+use rand_chacha::ChaCha8Rng;
+use script::{Options, Release, Statement, TransactionOption};
+
+pub(super) struct Drawing {
+    rng: ChaCha8Rng,
+    /// The options of every transaction, and those that each may have.
+    always: Options,
+    pub(super) allowed: Options,
+    /// The release of the oldest store, if it is real TiKV.
+    oldest: Option<Release>,
+}
+
+impl Drawing {
+    pub(super) fn new(seed: u64, always: Options, oldest: Option<Release>) -> Self {
+        Self { rng: ChaCha8Rng::seed_from_u64(seed), always, allowed: Options::new(), oldest }
+    }
+
+    /// Draws from the options that the program and the stores support.
+    pub(super) fn options(&mut self, supported: &Options, mode: Mode, steps: &[Step]) -> Options {
+        let mut options = &self.allowed & supported;
+        options.retain(|option| self.oldest.is_none_or(|oldest| oldest >= option.since()));
+        options.retain(|_| self.rng.random_bool(0.4));
+        // A scan would miss the flushed writes.
+        if mode != Mode::Optimistic || steps.iter().any(|step| matches!(step, Step::Scan(_))) {
+            options.remove(&TransactionOption::Pipelined);
+        }
+        &options | &self.always
+    }
+
+    pub(super) fn statements(
+        &mut self,
+        (mode, options): (Mode, &Options),
+        steps: &[Step],
+    ) -> Vec<Statement> {
+        let mut draws = |option| options.contains(&option) && self.rng.random_bool(0.5);
+        let mut statements = Vec::new();
+        for (index, step) in steps.iter().enumerate() {
+            let (so_far, later) = steps.split_at(index + 1);
+            // An extra lock on a key that is written later changes nothing that a history shows.
+            let written = later.iter().find(|it| matches!(it, Step::Write(..) | Step::Delete(_)));
+            let is_new = |it: &&Step| so_far.iter().all(|step| step.key() != it.key());
+            if let Some(other) = written.filter(is_new).filter(|_| mode == Mode::Pessimistic) {
+                if draws(TransactionOption::StatementRetries) {
+                    statements.push(Statement::Attempt(vec![other.key().clone()]));
+                } else if draws(TransactionOption::LockIfExists) {
+                    statements.push(Statement::LockIfExists(other.key().clone()));
+                }
+            }
+            statements.push(match step {
+                // A shared lock cannot be upgraded.
+                Step::Lock(key)
+                    if options.contains(&TransactionOption::SharedLocks)
+                        && later.iter().all(|it| it.key() != key) =>
+                {
+                    Statement::SharedLock(key.clone())
+                }
+                step => Statement::Step(step.clone()),
+            });
+            if step.is_write() && draws(TransactionOption::Pipelined) {
+                statements.push(Statement::Flush);
+            }
+        }
+        statements
+    }
+}

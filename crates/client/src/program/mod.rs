@@ -1,0 +1,141 @@
+//! A client in another program, in any language: its library is judged together with the cluster.
+//!
+//! In: an operation. Out: the program's word for it. The program reads a line for each operation
+//! and answers with a line; `docs/clients.md` specifies both. A process has one operation at a
+//! time, so there are as many processes as operations overlap. One that misses a deadline, ends or
+//! answers with something else is ended, and its operation is unknown: nobody knows what its
+//! library still sends. *Fail* is taken at its word: if the operation took effect all the same, the
+//! library broke its promise, and the judge finds that.
+//!
+//! This file has version 1 of the protocol, for raw operations. Version 2 has transactions: those of
+//! workloads (`transactions`), and those that a scheduler drives (`scheduled`).
+
+mod abilities;
+mod drawing;
+mod messages;
+mod pool;
+mod process;
+mod scheduled;
+mod transactions;
+
+use crate::attempts::AttemptLog;
+use crate::fate::{Sent, fate};
+use crate::{Cause, ClientError, Operation, RawKv, Reply, RequestOutcome, Security};
+pub use abilities::ProgramNeeds;
+use futures::future::BoxFuture;
+use histories::{Outcome, jsonl::exchange};
+use pool::Pool;
+use process::{Handshake, Process, not_understood};
+use proto::kvrpcpb::ApiVersion;
+pub use scheduled::ScheduledProgram;
+use std::any::Any;
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::time::{Instant, timeout_at};
+pub use transactions::ProgramTransactions;
+
+/// The part of an operation's deadline that the library gets, so that its own error arrives in
+/// time.
+const LIBRARY_SHARE: f64 = 0.8;
+
+/// A started process of the program.
+pub struct Program {
+    /// Its stdin.
+    pub requests: Box<dyn AsyncWrite + Send + Unpin>,
+    /// Its stdout.
+    pub replies: Box<dyn AsyncRead + Send + Unpin>,
+    /// The process, which ends when this is dropped.
+    pub process: Box<dyn Any + Send>,
+}
+
+/// Starts a process of the program.
+pub type StartProgram = Arc<dyn Fn() -> io::Result<Program> + Send + Sync>;
+
+/// The cluster and the mode that a program is told of at its start.
+#[derive(Debug, Clone)]
+pub struct ProgramOptions {
+    /// PD's members, `host:port`.
+    pub pd_endpoints: Vec<String>,
+    /// Make all writes in TiKV's atomic mode, as CAS demands.
+    pub atomic: bool,
+    /// The deadline of an operation.
+    pub op_timeout: Duration,
+    /// The certificates of a cluster with TLS.
+    pub security: Option<Security>,
+    /// The version of TiKV's API that the stores speak.
+    pub api_version: ApiVersion,
+    /// The file that its stderr goes to, for sentences about a program that cannot be used.
+    pub log: PathBuf,
+}
+
+/// A client whose operations are carried out by processes of another program.
+pub struct ProgramClient {
+    pool: Arc<Pool>,
+}
+
+impl ProgramClient {
+    /// A client that starts a process for each operation that overlaps with others.
+    pub fn new(start: StartProgram, options: &ProgramOptions) -> Self {
+        Self { pool: Pool::new(start, Handshake::new(options, None)) }
+    }
+
+    async fn perform(&self, operation: &Operation, timeout: Duration) -> Reply {
+        let (deadline, log) = (Instant::now() + timeout, AttemptLog::default());
+        let mut process = match self.pool.take_by(deadline).await {
+            Ok(process) => process,
+            Err(error) => return crate::transactions::not_applied(error, log),
+        };
+        let sent = if operation.is_read() { Sent::Read } else { Sent::WritePerhapsOften };
+        let attempt = log.begin(None, None);
+        let answered = timeout_at(deadline, ask(&mut process, operation)).await;
+        let outcome = match answered {
+            Ok(Ok(outcome)) => {
+                self.pool.put_back(process);
+                outcome
+            }
+            Ok(Err(why)) => fate(Cause::Other, sent).outcome(ClientError::new(Cause::Other, why)),
+            Err(_) => {
+                let why = format!("no response within {} ms", timeout.as_millis());
+                fate(Cause::Deadline, sent).outcome(ClientError::new(Cause::Deadline, why))
+            }
+        };
+        let error = match &outcome {
+            RequestOutcome::Ok(_) => None,
+            RequestOutcome::NotApplied(error) | RequestOutcome::Unknown(error) => {
+                Some(error.message.clone())
+            }
+        };
+        log.end(&attempt, error);
+        Reply { outcome, attempts: log.finish() }
+    }
+}
+
+impl RawKv for ProgramClient {
+    fn execute<'a>(&'a self, operation: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
+        Box::pin(self.perform(operation, timeout))
+    }
+
+    /// Starts a process for each of so many clients, so that none waits for one in the run.
+    fn prepare(&self, clients: usize) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(self.pool.prepare(clients))
+    }
+}
+
+async fn ask(process: &mut Process, operation: &Operation) -> Result<RequestOutcome, String> {
+    let line = process.ask(&exchange::request(operation)).await?;
+    let (outcome, error) = exchange::reply(operation, &line)
+        .map_err(|reason| format!("{}: {reason}", not_understood(&line)))?;
+    Ok(match outcome {
+        Outcome::Ok(answer) => RequestOutcome::Ok(answer),
+        Outcome::Fail => RequestOutcome::NotApplied(reported(error)),
+        Outcome::Info => RequestOutcome::Unknown(reported(error)),
+    })
+}
+
+/// The error that a program gave for an outcome other than *ok*.
+fn reported(error: Option<String>) -> ClientError {
+    ClientError::new(Cause::Other, error.unwrap_or_else(|| "the client gave no reason".to_owned()))
+}

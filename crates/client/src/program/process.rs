@@ -1,0 +1,146 @@
+//! One process of a client program: its handshake, and the lines to and from it.
+
+use super::{
+    LIBRARY_SHARE, Program, ProgramOptions,
+    abilities::{Abilities, ProgramNeeds},
+};
+use proto::kvrpcpb::ApiVersion;
+use serde::Deserialize;
+use serde_json::json;
+use std::{any::Any, io, path::PathBuf, time::Duration};
+use tokio::{
+    io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader},
+    time::timeout,
+};
+
+/// The keyspace of clients that name none; every cluster with API V2 has it.
+const KEYSPACE: &str = "DEFAULT";
+/// The time in which a process must be ready: a virtual machine starts slowly on a busy computer.
+const READY_WITHIN: Duration = Duration::from_mins(1);
+/// The largest reply that is taken, bytes.
+const REPLY_BYTES_MAX: u64 = 64 << 20;
+
+/// The first line to a process, and what its response must offer.
+pub(super) struct Handshake {
+    line: Vec<u8>,
+    /// `None` for raw operations.
+    needs: Option<ProgramNeeds>,
+    log: PathBuf,
+}
+
+pub(super) struct Process {
+    pub(super) requests: Requests,
+    pub(super) replies: Replies,
+    pub(super) abilities: Abilities,
+    pub(super) running: Box<dyn Any + Send>,
+}
+
+/// A process's stdin.
+pub(super) struct Requests(Box<dyn AsyncWrite + Send + Unpin>);
+
+/// A process's stdout.
+pub(super) struct Replies(BufReader<Box<dyn AsyncRead + Send + Unpin>>);
+
+/// The program's response to its first line.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Ready {
+    Serves { protocol: u64 },
+    Refuses { error: String },
+}
+
+impl Handshake {
+    /// Version 2 keeps all fields of version 1, so that older programs get as far as their response.
+    pub(super) fn new(options: &ProgramOptions, needs: Option<ProgramNeeds>) -> Self {
+        let tls = options.security.as_ref();
+        let tls = tls.map(|it| json!({ "ca": it.ca, "cert": it.cert, "key": it.key }));
+        let is_v2 = options.api_version == ApiVersion::V2;
+        let mut line = json!({
+            "protocol": 1, "pd": options.pd_endpoints, "atomic": options.atomic, "tls": tls,
+            "timeout_ms": options.op_timeout.mul_f64(LIBRARY_SHARE).as_millis() as u64,
+            "api_version": if is_v2 { 2 } else { 1 }, "keyspace": is_v2.then_some(KEYSPACE),
+        });
+        if let Some(needs) = &needs {
+            (line["protocol"], line["scheduled"]) = (2.into(), needs.is_scheduled().into());
+        }
+        Self { line: line.to_string().into_bytes(), needs, log: options.log.clone() }
+    }
+
+    fn check(&self, response: &[u8]) -> Result<Abilities, String> {
+        let protocol = match serde_json::from_slice(response) {
+            Ok(Ready::Serves { protocol }) => protocol,
+            Ok(Ready::Refuses { error }) => {
+                return Err(format!("the client program reported an error: {error}"));
+            }
+            Err(_) => return Err(not_understood(response)),
+        };
+        match (protocol, &self.needs) {
+            (1, None) => Ok(Abilities::default()),
+            (2, Some(needs)) => {
+                let abilities = serde_json::from_slice(response);
+                let abilities =
+                    abilities.map_err(|it| format!("{}: {it}", not_understood(response)))?;
+                needs.check(&abilities).map(|()| abilities)
+            }
+            (_, None) => Err(format!("the client program uses protocol version {protocol}, not 1")),
+            (_, Some(_)) => Err(format!(
+                "the client program uses protocol version {protocol}, and transactions need version 2"
+            )),
+        }
+    }
+}
+
+impl Process {
+    /// Shakes hands with a new process. The error is a sentence that names its log.
+    pub(super) async fn start(
+        program: io::Result<Program>,
+        handshake: &Handshake,
+    ) -> Result<Self, String> {
+        let started = async {
+            let refused = |error: io::Error| format!("cannot start the client program: {error}");
+            let Program { requests, replies, process } = program.map_err(refused)?;
+            let (mut requests, mut replies) =
+                (Requests(requests), Replies(BufReader::new(replies)));
+            // A program that exits at once may not take the line. What it printed says more.
+            let greet = async { (requests.send(&handshake.line).await, replies.receive().await) };
+            let late = |_| format!("the client program was not ready within {READY_WITHIN:?}");
+            let (sent, response) = timeout(READY_WITHIN, greet).await.map_err(late)?;
+            let abilities = handshake.check(&response?)?;
+            sent.map(|()| Self { requests, replies, abilities, running: process })
+        };
+        started.await.map_err(|why| format!("{why}; its log is {}", handshake.log.display()))
+    }
+
+    pub(super) async fn ask(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
+        self.requests.send(line).await?;
+        self.replies.receive().await
+    }
+}
+
+impl Requests {
+    pub(super) async fn send(&mut self, line: &[u8]) -> Result<(), String> {
+        let broken = |error: io::Error| format!("cannot write to the client program: {error}");
+        self.0.write_all(&[line, b"\n"].concat()).await.map_err(broken)?;
+        self.0.flush().await.map_err(broken)
+    }
+}
+
+impl Replies {
+    pub(super) async fn receive(&mut self) -> Result<Vec<u8>, String> {
+        let mut reply = Vec::new();
+        let read = (&mut self.0).take(REPLY_BYTES_MAX).read_until(b'\n', &mut reply).await;
+        read.map_err(|error| format!("cannot read from the client program: {error}"))?;
+        match reply.pop() {
+            Some(b'\n') => Ok(reply),
+            _ => Err("the client program exited".to_owned()),
+        }
+    }
+}
+
+pub(super) fn not_understood(line: &[u8]) -> String {
+    let line = String::from_utf8_lossy(line);
+    format!(
+        "the client program sent an invalid response: {:?}",
+        line.chars().take(80).collect::<String>()
+    )
+}
