@@ -108,6 +108,12 @@ impl NamedArgs {
             }
             TargetConfig::Attach(attach) => self.attached(attach)?,
         };
+        // Any episode can be confirmed with a program, whichever client found it.
+        if plan.interleave.is_some() && self.client_command.is_some() {
+            let workload = &mut plan.config.workload;
+            workload.client = plan::config::ClientName::Command;
+            workload.client_command.clone_from(&self.client_command);
+        }
         missing.extend(self.client(&mut plan.config.workload)?);
         if missing.is_empty() {
             return Ok(());

@@ -2,6 +2,7 @@
 //!
 //! `clients` run the direct client in virtual time, so that they wait only for the `gate`. `stores`
 //! forwards what the scheduler lets through, and `cluster` changes regions, clocks and processes.
+//! `programs` replaces the direct client by the processes of a client program.
 //! Everything blocks: the scheduler takes one step at a time, on a thread of its own.
 //!
 //! Locks expire because PD's clock is moved forward (`reset-ts`). While it is ahead of the wall
@@ -11,11 +12,12 @@
 mod clients;
 mod cluster;
 mod gate;
+mod programs;
 mod stores;
 mod testbed;
 
 use episodes::{Abilities, Goal, Observer, Totals};
-use plan::Plan;
+use plan::{Plan, config::ClientName};
 use script::{Release, TransactionOption};
 use std::{sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
@@ -51,8 +53,13 @@ pub fn run(
         Some(interleave) if interleave.shrink => Goal::Shrink(episodes, time),
         _ => Goal::Replay(episodes),
     };
-    let cluster = cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
-    let clients = Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()));
+    let mut cluster =
+        cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
+    let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
+        Box::new(programs::ProgramClients::new(plan, target, &mut cluster, &mut abilities)?)
+    } else {
+        Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()))
+    };
     let mut bed = testbed::GatedTestbed::new(abilities, cluster, clients, history);
     Ok(episodes::run(&goal, &mut bed, observer))
 }

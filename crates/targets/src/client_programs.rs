@@ -39,6 +39,11 @@ pub fn starter(words: Vec<String>, log: PathBuf) -> StartProgram {
     })
 }
 
+/// The process ID of a client program that a target started.
+pub fn client_process_id(program: &Program) -> Option<u32> {
+    program.process.downcast_ref::<Ended>().map(|process| process.0.id())
+}
+
 /// A process that is ended and reaped when this is dropped, with its children.
 struct Ended(Child);
 

@@ -44,6 +44,7 @@ pub mod undo;
 mod user_commands;
 pub mod wholeness;
 
+pub use client_programs::client_process_id;
 pub use cluster_processes::ClusterProcesses;
 pub use error::UnderTestError;
 
