@@ -1,6 +1,9 @@
 //! Clients in other programs, on the built binary: a good one is as good as ours, a lying one is
 //! caught, and one that cannot be used is told of in a sentence.
 
+mod interleavings;
+mod transactions;
+
 use crate::{
     excerpt,
     place::{BINARY, Place},
@@ -15,7 +18,12 @@ const UNAVAILABLE: i32 = 74;
 
 /// Runs a small test whose clients are this program.
 fn run(place: &Place, program: &str, more: &str) -> (Option<i32>, String) {
-    let mut command = place.command(&format!("test {SMALL} {more}"));
+    with_program(place, &format!("test {SMALL} {more}"), program)
+}
+
+/// Runs a command whose clients are this program. Returns its exit code and output.
+fn with_program(place: &Place, arguments: &str, program: &str) -> (Option<i32>, String) {
+    let mut command = place.command(arguments);
     let output = command.args(["--client-command", program]).output().expect("it runs");
     let said = [output.stdout, output.stderr].concat();
     (output.status.code(), String::from_utf8_lossy(&said).into_owned())

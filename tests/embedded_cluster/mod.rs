@@ -6,3 +6,5 @@ mod down_store;
 mod durability;
 mod full_disk;
 mod stock_clients;
+
+pub use stock_clients::go_worker;

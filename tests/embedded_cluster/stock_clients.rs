@@ -83,12 +83,19 @@ fn go(source: &Path) -> PathBuf {
     let name = if source.starts_with(workers()) { "worker" } else { "stock-client" };
     let program = folder("go").join(name);
     let mut go = Command::new("go");
-    // Go uses no other toolchain, and does not change go.mod.
-    go.env("GOTOOLCHAIN", "local").env("GOFLAGS", "-mod=readonly").current_dir(source);
+    // A Go that is older than go.mod says fetches that toolchain. It does not change go.mod.
+    go.env("GOTOOLCHAIN", "auto").env("GOFLAGS", "-mod=readonly").current_dir(source);
     // Without optimisation and debug information, which cost more than these short runs.
     go.args(["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-w", "-o"]);
     must(go.arg(&program).arg("."));
     program
+}
+
+/// Builds the Go program for `--client-command` once, and returns its command.
+pub fn go_worker() -> &'static str {
+    static WORKER: LazyLock<String> =
+        LazyLock::new(|| go(&workers().join("go")).display().to_string());
+    &WORKER
 }
 
 /// Builds the Java program, and returns its command.
@@ -230,9 +237,8 @@ fn python_clients_execute_a_run_in_which_a_leader_is_paused() {
 #[test]
 #[ignore = "needs Go and its module proxy"]
 fn client_go_executes_a_run_in_which_a_leader_is_paused() {
-    let command = go(&workers().join("go")).display().to_string();
-    assert_valid(PAUSED_LEADER, &command);
-    assert_valid(API_V2, &command);
+    assert_valid(PAUSED_LEADER, go_worker());
+    assert_valid(API_V2, go_worker());
 }
 
 #[test]

@@ -1,0 +1,144 @@
+// Version 1 of the protocol: raw operations, with client-go's rawkv.
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/pingcap/kvproto/pkg/kvrpcpb"
+	"github.com/tikv/client-go/v2/config"
+	"github.com/tikv/client-go/v2/rawkv"
+)
+
+type operation struct {
+	F     string          `json:"f"`
+	Key   string          `json:"key"`
+	Value json.RawMessage `json:"value"`
+}
+
+type rawResponse struct {
+	Type  string `json:"type"`
+	Value any    `json:"value,omitempty"`
+	Error string `json:"error,omitempty"`
+}
+
+type bounds struct {
+	Start   string  `json:"start"`
+	End     *string `json:"end"`
+	Limit   int     `json:"limit"`
+	Reverse bool    `json:"reverse"`
+}
+
+func serveRaw(hello handshake) {
+	options := []rawkv.ClientOpt{rawkv.WithSecurity(config.GetGlobalConfig().Security)}
+	if hello.APIVersion == 2 {
+		options = append(options, rawkv.WithAPIVersion(kvrpcpb.APIVersion_V2), rawkv.WithKeyspace(hello.Keyspace))
+	}
+	client, err := rawkv.NewClientWithOpts(context.Background(), hello.PD, options...)
+	if err != nil {
+		reject(err)
+	}
+	client.SetAtomicForCAS(hello.Atomic)
+	respond(map[string]int{"protocol": 1})
+	for {
+		asked := receive[operation]()
+		ctx, cancel := context.WithTimeout(context.Background(), time.Duration(hello.TimeoutMs)*time.Millisecond)
+		value, err := executeRaw(ctx, client, asked)
+		cancel()
+		switch {
+		case err == nil:
+			respond(rawResponse{Type: "ok", Value: value})
+		case asked.F == "get" || asked.F == "batch-get" || asked.F == "scan":
+			respond(rawResponse{Type: "fail", Error: err.Error()})
+		default:
+			// client-go does not say if a write that failed was applied.
+			respond(rawResponse{Type: "info", Error: err.Error()})
+		}
+	}
+}
+
+// executeRaw returns the value of the response ok.
+func executeRaw(ctx context.Context, client *rawkv.Client, asked operation) (any, error) {
+	key := []byte(asked.Key)
+	switch asked.F {
+	case "get":
+		value, err := client.Get(ctx, key)
+		return nullable(value), err
+	case "put":
+		return nil, client.Put(ctx, key, []byte(read[string](asked.Value)))
+	case "delete":
+		return nil, client.Delete(ctx, key)
+	case "cas":
+		wanted := read[struct {
+			Expected *string `json:"expected"`
+			New      string  `json:"new"`
+		}](asked.Value)
+		var expected []byte
+		if wanted.Expected != nil {
+			expected = []byte(*wanted.Expected)
+		}
+		previous, swapped, err := client.CompareAndSwap(ctx, key, expected, []byte(wanted.New))
+		return map[string]any{"swapped": swapped, "previous": nullable(previous)}, err
+	case "batch-get":
+		keys := read[[]string](asked.Value)
+		values, err := client.BatchGet(ctx, byteStrings(keys))
+		return pairs(byteStrings(keys), values), err
+	case "batch-put":
+		var keys, values []string
+		for _, pair := range read[[][2]string](asked.Value) {
+			keys, values = append(keys, pair[0]), append(values, pair[1])
+		}
+		return nil, client.BatchPut(ctx, byteStrings(keys), byteStrings(values))
+	case "batch-delete":
+		return nil, client.BatchDelete(ctx, byteStrings(read[[]string](asked.Value)))
+	case "scan":
+		within := read[bounds](asked.Value)
+		if within.Reverse {
+			keys, values, err := client.ReverseScan(ctx, within.end(), []byte(within.Start), within.Limit)
+			return pairs(keys, values), err
+		}
+		keys, values, err := client.Scan(ctx, []byte(within.Start), within.end(), within.Limit)
+		return pairs(keys, values), err
+	case "delete-range":
+		within := read[bounds](asked.Value)
+		return nil, client.DeleteRange(ctx, []byte(within.Start), within.end())
+	}
+	return nil, fmt.Errorf("there is no operation %q", asked.F)
+}
+
+func (within bounds) end() []byte {
+	if within.End == nil {
+		return nil
+	}
+	return []byte(*within.End)
+}
+
+func nullable(value []byte) *string {
+	if value == nil {
+		return nil
+	}
+	text := string(value)
+	return &text
+}
+
+func byteStrings(texts []string) [][]byte {
+	all := make([][]byte, len(texts))
+	for i, text := range texts {
+		all[i] = []byte(text)
+	}
+	return all
+}
+
+func pairs(keys, values [][]byte) [][2]*string {
+	pairs := make([][2]*string, len(keys))
+	for i, key := range keys {
+		pairs[i] = [2]*string{nullable(key)}
+		if i < len(values) {
+			pairs[i][1] = nullable(values[i])
+		}
+	}
+	return pairs
+}

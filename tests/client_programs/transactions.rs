@@ -1,0 +1,81 @@
+//! Transactional workloads through version 2 of the client protocol.
+
+use super::{UNAVAILABLE, with_program};
+use crate::{
+    embedded_cluster::go_worker,
+    place::{BINARY, Place},
+};
+
+const TEST: &str = "test --stores 3 --rate 200 --concurrency 4 --seed 1";
+
+#[test]
+#[ignore = "needs Go and its module proxy"]
+fn client_go_executes_every_transactional_workload() {
+    let quick = "--nemesis none --time 3";
+    for flags in [
+        "--workload table --txn-options all --nemesis pause-leader --nemesis-interval 2 --time 12",
+        &format!("--workload table --async-commit --1pc --api-version 2 --regions 3 {quick}"),
+        &format!("--workload append --async-commit {quick}"),
+        &format!("--workload bank --read-staleness 1 {quick}"),
+        &format!("--workload txn-register {quick}"),
+        &format!("--workload counter {quick}"),
+        &format!("--workload set {quick}"),
+    ] {
+        let place = Place::new();
+        let (code, said) = with_program(&place, &format!("{TEST} {flags}"), go_worker());
+        assert_eq!(code, Some(0), "{flags}: {said}");
+        assert_eq!(place.servers(), Vec::<String>::new());
+    }
+}
+
+#[test]
+#[ignore = "needs Go and its module proxy"]
+fn a_failure_that_was_committed_is_caught() {
+    let lie = r#"0~5{/commit_ts/s/\"ok\"/\"fail\"/}"#;
+    let program = format!("sh -c \"{} | sed -u '{lie}'\"", go_worker());
+    let flags = "--workload append --nemesis none --time 60 --fail-fast";
+    let (code, said) = with_program(&Place::new(), &format!("{TEST} {flags}"), &program);
+    assert_eq!(code, Some(1), "{said}");
+}
+
+#[test]
+#[ignore = "needs Go and its module proxy"]
+fn a_program_that_exits_leaves_only_its_commits_unknown() {
+    // Each process responds to its handshake, five transactions, and perhaps a `begin`.
+    for (lines, has_unknown) in [(11, false), (12, true)] {
+        let place = Place::new();
+        let program = format!("bash -c 'exec sed -u {lines}q < <({} <&0)'", go_worker());
+        let flags = "--workload set --txn-mode optimistic --nemesis none --time 3";
+        let (code, said) = with_program(&place, &format!("{TEST} {flags}"), &program);
+        assert_ne!(code, Some(1), "{said}");
+        let counts = &place.judgement().operations["txn"];
+        assert!(counts.ok > 0 && (has_unknown || counts.fail > 0), "{said}");
+        assert_eq!(counts.info > 0, has_unknown, "{said}");
+    }
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn a_program_without_what_a_run_needs_is_rejected_before_it() {
+    let place = Place::new();
+    let abilities = r#"{"protocol":2,"modes":["optimistic"],"statements":["r","w"]}"#;
+    let file = place.0.path().join("abilities.json");
+    std::fs::write(&file, format!("{abilities}\n")).expect("a file");
+    let (old, small) = (format!("{BINARY} internal-client"), format!("cat {} -", file.display()));
+    let old_version = "uses protocol version 1, and transactions need version 2";
+    for (program, flags, why) in [
+        (&old, "--workload bank --nemesis none", old_version),
+        (&old, "--interleave", old_version),
+        (&small, "--workload bank --nemesis none", "needs: mode pessimistic, statement r-locked;"),
+        (&small, "--workload set --txn-mode optimistic --1pc --nemesis none", "option one-pc;"),
+        (&small, "--workload table --nemesis none", "statement scan"),
+        (&small, "--interleave", "a scheduled mode"),
+    ] {
+        let (code, said) = with_program(&place, &format!("test --stores 3 {flags}"), program);
+        // Interleavings report everything that does not suit their plan as a usage error.
+        let expected = if flags == "--interleave" { 64 } else { UNAVAILABLE };
+        assert_eq!(code, Some(expected), "{flags}: {said}");
+        let words: Vec<&str> = said.split_whitespace().collect();
+        assert!(words.join(" ").contains(why), "{flags}: {said}");
+    }
+}
