@@ -13,7 +13,8 @@ import (
 
 // read returns the value of each key, or nil.
 func (t *transaction) read(keys ...[]byte) ([]text, error) {
-	checksTS := t.mode != "stale" && t.uses("check-ts-reads")
+	// TiDB never combines it with follower reads, for which the leader would not check its locks in memory.
+	checksTS := t.mode != "stale" && !t.has("follower-reads") && t.uses("check-ts-reads")
 	if checksTS {
 		t.GetSnapshot().SetIsolationLevel(txnsnapshot.RCCheckTS)
 	}
