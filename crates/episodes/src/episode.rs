@@ -58,6 +58,9 @@ pub(crate) struct Client {
     pub(crate) options: Options,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) statements: Vec<Statement>,
+    /// True if it begins only if a step names it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_spare: bool,
     /// True if it rolls back instead of committing.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) rolls_back: bool,

@@ -126,6 +126,9 @@ pub(crate) struct Trace {
     /// the stores were asked to advance it past `ended_ts`.
     pub(crate) tracked: BTreeMap<KeyName, Option<u64>>,
     pub(crate) ended_ts: u64,
+    /// The locks that a successful round of GC left at the end, before a transaction resolved them.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) left_by_gc: Records,
     /// What the history checker found in the episode's operations.
     pub(crate) anomaly: Option<String>,
     pub(crate) crash: Option<String>,
@@ -401,6 +404,7 @@ impl Trace {
             }
         };
         of_records(&mut self.records, visit);
+        of_records(&mut self.left_by_gc, visit);
         self.tracked.values_mut().flatten().for_each(&mut *visit);
         visit(&mut self.ended_ts);
         for client in &mut self.clients {

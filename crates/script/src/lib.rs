@@ -36,3 +36,40 @@ pub enum Statement {
     /// Writes the buffered changes of a pipelined transaction to the stores.
     Flush,
 }
+
+/// Turns a workload's steps into statements, as the options allow. `tosses` is a fair coin.
+pub fn statements(
+    steps: &[Step],
+    (mode, options): (Mode, &Options),
+    mut tosses: impl FnMut() -> bool,
+) -> Vec<Statement> {
+    let mut draws = |option| options.contains(&option) && tosses();
+    let mut statements = Vec::new();
+    for (index, step) in steps.iter().enumerate() {
+        let (so_far, later) = steps.split_at(index + 1);
+        // An extra lock on a key that is written later changes nothing that a history shows.
+        let written = later.iter().find(|it| matches!(it, Step::Write(..) | Step::Delete(_)));
+        let is_new = |it: &&Step| so_far.iter().all(|step| step.key() != it.key());
+        if let Some(other) = written.filter(is_new).filter(|_| mode == Mode::Pessimistic) {
+            if draws(TransactionOption::StatementRetries) {
+                statements.push(Statement::Attempt(vec![other.key().clone()]));
+            } else if draws(TransactionOption::LockIfExists) {
+                statements.push(Statement::LockIfExists(other.key().clone()));
+            }
+        }
+        statements.push(match step {
+            // A shared lock cannot be upgraded.
+            Step::Lock(key)
+                if options.contains(&TransactionOption::SharedLocks)
+                    && later.iter().all(|it| it.key() != key) =>
+            {
+                Statement::SharedLock(key.clone())
+            }
+            step => Statement::Step(step.clone()),
+        });
+        if step.is_write() && draws(TransactionOption::Pipelined) {
+            statements.push(Statement::Flush);
+        }
+    }
+    statements
+}

@@ -9,8 +9,16 @@ use super::{
     settings::NightSettings,
 };
 use checker::{Finding, FindingKind, Validity};
-use judge::{Judgement, crashes::ServerCrash, experiment::Weight};
-use plan::{Plan, config::ClientName};
+use judge::{
+    Judgement,
+    anomalies::{Anomalies, AnomalyClass},
+    crashes::ServerCrash,
+    experiment::Weight,
+};
+use plan::{
+    Plan,
+    config::{ClientName, TargetConfig, Transport},
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -37,6 +45,10 @@ pub struct KnownIssue {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shown_by: Option<String>,
 }
+
+/// The name of the bug in docs/reports/batched-reads.md, and the clients that it takes to show it.
+const MERGED_GETS: &str = "merged-gets";
+const MERGING_CLIENTS_MIN: u32 = 64;
 
 /// The beginning of the labels of runs that show a known issue.
 const LABEL: &str = "known.";
@@ -119,6 +131,19 @@ pub fn track_record() -> Vec<KnownIssue> {
     ]
 }
 
+/// Returns true if a run was made to have TiKV merge gets beside async commits, and shows only
+/// anomalies of transactions. A history cannot show which gets were merged, so other plans that
+/// fail in this way are not explained.
+fn misses_async_commits(plan: &Plan, judgement: &Judgement) -> bool {
+    let (workload, how) = (&plan.config.workload, &plan.config.workload.transactions);
+    let is_made_for_it = matches!(plan.config.target, TargetConfig::Binaries(_))
+        && workload.transport == Transport::Batch
+        && (how.async_commit || how.one_pc)
+        && workload.concurrency >= MERGING_CLIENTS_MIN
+        && plan.schedule.is_empty();
+    is_made_for_it && Anomalies::of(judgement).classes.iter().eq([&AnomalyClass::Transactions])
+}
+
 /// Returns the names of the issues that explain all that is wrong in a run; `None` if something
 /// else is wrong too. `label` is the run's.
 pub fn explained(
@@ -131,6 +156,9 @@ pub fn explained(
         return Some(names.into_iter().map(str::to_owned).collect());
     } else if judge::interleavings::failures(judgement).next().is_some() {
         return None;
+    }
+    if misses_async_commits(plan, judgement) {
+        return Some([MERGED_GETS.to_owned()].into());
     }
     let client = plan.config.workload.client;
     let issue_of_crash = |crash| {
@@ -222,8 +250,12 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
 pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
     let names = explained(&track_record(), "", plan, judgement);
     Some(
-        Vec::from_iter(names.filter(|_| judgement.is_only_crashed() || plan.interleave.is_some())?)
-            .join(", "),
+        Vec::from_iter(names.filter(|_| {
+            judgement.is_only_crashed()
+                || plan.interleave.is_some()
+                || misses_async_commits(plan, judgement)
+        })?)
+        .join(", "),
     )
 }
 

@@ -18,7 +18,7 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
     for (index, event) in trace.events.iter().enumerate() {
         let violation = match event {
             Event::SafeTs(safe_ts, then) | Event::Untracked(safe_ts, then) => {
-                of_safe_ts(safe_ts, then, versions)
+                of_safe_ts(trace, (safe_ts, then), versions)
             }
             Event::Collected(before, after) => of_gc(before, after),
             _ => None,
@@ -110,10 +110,19 @@ fn of_locks(trace: &Trace, index: usize, versions: &Versions<'_>) -> Option<Viol
 }
 
 fn of_safe_ts(
-    safe_ts: &BTreeMap<KeyName, u64>,
-    then: &Records,
+    trace: &Trace,
+    (safe_ts, then): (&BTreeMap<KeyName, u64>, &Records),
     versions: &Versions<'_>,
 ) -> Option<Violation> {
+    // By design, a pipelined transaction holds safe-ts back only until its primary key commits.
+    let is_exempt = |version: &&Record| {
+        let mut flushes = trace.calls().filter(|(_, call)| call.request.method == Method::Flush);
+        flushes.any(|(_, call)| call.request.is_about(version.start_ts))
+            && then
+                .values()
+                .flatten()
+                .any(|it| it.start_ts == version.start_ts && it.commit_ts != 0)
+    };
     safe_ts.iter().find_map(|(key, safe_ts)| {
         let was_there = |it: &&Record| {
             then.get(key)
@@ -121,7 +130,7 @@ fn of_safe_ts(
                 .flatten()
                 .any(|old| old.commit_ts >= it.commit_ts && old.is_version())
         };
-        let missed = versions.at(*key, *safe_ts).filter(|it| !was_there(it))?;
+        let missed = versions.at(*key, *safe_ts).filter(|it| !was_there(it) && !is_exempt(it))?;
         Some(Symptom::SafeTsTooNew.because(format!(
             "the safe-ts of {key} reached {safe_ts} before its version at {} was written",
             missed.commit_ts

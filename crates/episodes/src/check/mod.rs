@@ -49,6 +49,7 @@ named! {
         UnexpectedError = "unexpected error",
         SafeTsStops = "safe-ts stops",
         OrphanValue = "orphaned value",
+        PessimisticLockAfterGc = "pessimistic lock left by GC",
         TrackedLock = "leaked resolver entry",
     }
 }
@@ -122,7 +123,7 @@ impl Symptom {
             Self::Anomaly => "transactions satisfy snapshot isolation",
             Self::Crash => "no legal request crashes a server",
             Self::UnresolvableLock => "every expired lock can be resolved",
-            Self::GcFails => "GC resolves all old locks",
+            Self::GcFails | Self::PessimisticLockAfterGc => "GC resolves all old locks",
             Self::StuckClient => "a transaction ends once all other locks have expired",
             Self::UnexpectedError => "a legal request gets no error that client-go does not expect",
             Self::SafeTsStops => "safe-ts advances once no lock holds it",

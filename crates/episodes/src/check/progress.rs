@@ -3,7 +3,7 @@
 use super::{Symptom, Violation};
 use crate::{
     episode::Kind,
-    trace::{Call, End, Event, Flag, KeyError, Method, Trace, Ts},
+    trace::{Call, End, Event, Flag, KeyError, KeyOp, Method, Trace, Ts},
 };
 
 pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
@@ -58,6 +58,16 @@ pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
                 format!("{key} keeps a value of transaction {start_ts} that no record refers to");
             found.push(Symptom::OrphanValue.because(sentence));
         }
+    }
+    for (key, lock) in
+        trace.left_by_gc.iter().filter_map(|(key, locks)| Some((key, locks.first()?)))
+    {
+        let is_harmless =
+            matches!(lock.op, Some(KeyOp::PessimisticLock | KeyOp::SharedPessimisticLock));
+        let symptom = if is_harmless { Symptom::PessimisticLockAfterGc } else { Symptom::GcFails };
+        found.push(
+            symptom.because(format!("GC left the lock of transaction {} on {key}", lock.start_ts)),
+        );
     }
     found.extend(trace.tracked.iter().map(|(key, safe_ts)| {
         match safe_ts {

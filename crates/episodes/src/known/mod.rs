@@ -9,8 +9,8 @@ use crate::{
     check::{
         Symptom::{
             self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, GcFails, LostCommit,
-            OrphanValue, SafeTsStops, SafeTsTooNew, StuckClient, TornCommit, UnexpectedError,
-            UnresolvableLock, WrongRead,
+            OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew, StuckClient,
+            TornCommit, UnexpectedError, UnresolvableLock, WrongRead,
         },
         Violation,
     },
@@ -108,6 +108,12 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
                 locks commit a transaction whose check failed",
         symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
         is_in: causes::checks_in_async_commit,
+    },
+    KnownBug {
+        name: "memory-lock-after-gc",
+        cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those on disk",
+        symptoms: &[PessimisticLockAfterGc],
+        is_in: causes::resolves_locks_in_memory,
     },
     KnownBug {
         name: "reflushed-value",

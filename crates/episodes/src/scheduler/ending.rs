@@ -41,12 +41,14 @@ impl Scheduler<'_> {
         {
             let kind = if self.episode.ends_with_gc { Kind::Gc } else { Kind::Pessimistic };
             let client = self.resolve_locks(kind)?;
-            if kind == Kind::Gc
-                && !matches!(self.state.trace.clients[client].end, End::Committed(_))
-            {
-                self.resolve_locks(Kind::Pessimistic)?;
-            }
             records = self.records()?;
+            let is_done = matches!(self.state.trace.clients[client].end, End::Committed(_));
+            if kind == Kind::Gc && (!is_done || records.values().flatten().any(Record::is_lock)) {
+                records.values_mut().for_each(|it| it.retain(|record| is_done && record.is_lock()));
+                self.state.trace.left_by_gc = records;
+                self.resolve_locks(Kind::Pessimistic)?;
+                records = self.records()?;
+            }
         }
         let has_locks = records.values().flatten().any(Record::is_lock);
         self.state.trace.records = records;
@@ -59,6 +61,11 @@ impl Scheduler<'_> {
 
     /// Lets the clients take turns, and time pass whenever all of them wait.
     fn finish_clients(&mut self) -> Result<(), Trouble> {
+        for (client, _) in self.episode.clients.iter().enumerate().filter(|(_, it)| it.is_spare) {
+            if self.state.started.insert(client) {
+                self.state.trace.clients[client].end = End::Died;
+            }
+        }
         let mut expiries = 0;
         loop {
             let running = |it: &Self| {
@@ -122,7 +129,8 @@ impl Scheduler<'_> {
         options.retain(|option| *option == TransactionOption::ClientGo);
         let statements =
             self.episode.keys().map(|key| Statement { op, key, long: false }).collect();
-        let client = Client { kind, options, statements, rolls_back: op == Op::Lock };
+        let client =
+            Client { kind, options, statements, is_spare: false, rolls_back: op == Op::Lock };
         // It locks the index like any other key, and writes nothing.
         let index = self.episode.index.take();
         let client = self.add_client(name.into(), &client);

@@ -168,8 +168,13 @@ fn drafts(swarm: &Swarm) -> impl Strategy<Value = Draft> + use<> {
     (work, options, flags).prop_map(
         |((kind, statements), options, [rolls_back, has_own_key, writes_index, is_twin])| {
             let is_writer = statements.iter().any(|it| !it.op.is_read());
-            let client =
-                Client { kind, options: Options::from_iter(options), statements, rolls_back };
+            let client = Client {
+                kind,
+                options: Options::from_iter(options),
+                statements,
+                is_spare: false,
+                rolls_back,
+            };
             let is_writer = is_writer && kind != Kind::Latest;
             Draft {
                 client,
@@ -224,8 +229,34 @@ fn add_past(episode: &mut Episode, past: Vec<Statement>) {
         kind: Kind::Optimistic,
         options: quick.into(),
         statements: vec![statement],
+        is_spare: false,
         rolls_back: false,
     }));
+}
+
+/// Adds a client that does nothing but resolve locks: GC, a reader or a writer. It stays out of the
+/// episode unless the explorer calls on it.
+pub(super) fn add_resolver(episode: &mut Episode, rng: &mut ChaCha8Rng) {
+    let (kind, op) = [
+        (Kind::Gc, Op::Read),
+        (Kind::Optimistic, Op::Read),
+        (Kind::Optimistic, Op::Write),
+        (Kind::Pessimistic, Op::Write),
+    ][rng.random_range(0..4)];
+    let key = KeyName::at(rng.random_range(0..episode.regions.len()));
+    let statements =
+        Vec::from_iter((kind != Kind::Gc).then_some(Statement { op, key, long: false }));
+    let mut options = episode.clients[0].options.clone();
+    options.remove(&TransactionOption::Pipelined);
+    if episode.clients.len() < CLIENTS_MAX {
+        episode.clients.push(Client {
+            kind,
+            options,
+            statements,
+            is_spare: true,
+            rolls_back: false,
+        });
+    }
 }
 
 /// Changes an episode a little, with parts of another one.

@@ -23,7 +23,9 @@ use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeSet;
 
 /// The share of episodes that are variations.
-const VARIATIONS: f64 = 0.55;
+const VARIATIONS: f64 = 0.3;
+/// The share of episodes in which a resolver may take over from stalled clients.
+const WITH_RESOLVER: f64 = 0.5;
 /// The number of parents that are kept, and the number that compete for each variation.
 const PARENTS_MAX: usize = 20_000;
 const TOURNAMENT: usize = 6;
@@ -109,6 +111,9 @@ impl Guide {
             }
             episode = variation;
         }
+        if self.rng.random_bool(WITH_RESOLVER) {
+            generate::add_resolver(&mut episode, &mut self.rng);
+        }
         let is_due =
             |at: &usize| self.credits[*at] >= BUDGETS[*at].1 && self.allows(BUDGETS[*at].0);
         let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
@@ -170,6 +175,14 @@ impl Guide {
             let mut episode = episode.clone();
             episode.steps.truncate(positions.partition_point(|position| position <= event));
             episode.steps.retain(|step| *step != Step::SafeTs { always: false });
+            if episode.clients.last().is_some_and(|it| it.is_spare)
+                && !episode.steps.iter().cloned().any(|mut it| {
+                    it.client_mut().is_some_and(|it| usize::from(*it) == episode.clients.len())
+                })
+            {
+                episode.clients.pop();
+            }
+            episode.clients.iter_mut().for_each(|client| client.is_spare = false);
             if self.parents.len() == PARENTS_MAX {
                 self.parents.swap_remove(self.rng.random_range(0..PARENTS_MAX));
             }

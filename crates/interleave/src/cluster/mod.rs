@@ -14,9 +14,7 @@ use nemesis::Target;
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
 use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
-use targets::{
-    EndedProcess, observed_cluster::ObservedCluster, under_test::UnderTest,
-};
+use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
     time::{Instant, sleep},
@@ -162,7 +160,7 @@ impl Cluster {
     /// Starts the stores that do not run, and waits until all regions serve.
     async fn recover(&mut self) -> Result<(), Trouble> {
         for lost in self.target.lost_processes() {
-            self.exits.insert(lost.store, self.exits_of(lost.store).len());
+            self.exits.insert(lost.store, self.exits_of(lost.store));
         }
         let stores = self.stores.addresses().keys().copied().collect();
         let started = self.target.start(stores).await;
@@ -174,9 +172,9 @@ impl Cluster {
         self.tidy().await
     }
 
-    /// All exits of a store, or of PD, if it does not run now.
-    fn exits_of(&self, store: Option<u64>) -> Vec<EndedProcess> {
-        self.target.lost_processes().into_iter().filter(|it| it.store == store).collect()
+    /// The number of exits of a store, or of PD, if it does not run now.
+    fn exits_of(&self, store: Option<u64>) -> usize {
+        self.target.lost_processes().iter().filter(|it| it.store == store).count()
     }
 
     /// Turns the failure of a call into a crash if a server has crashed.
@@ -188,11 +186,11 @@ impl Cluster {
         let deadline = Instant::now() + EXIT_WITHIN;
         while Instant::now() < deadline {
             // A process is seen to be gone a moment before its exit is recorded.
-            let stores = self.target.lost_processes().into_iter().map(|it| it.store);
-            let mut new = stores.flat_map(|it| {
-                self.exits_of(it).into_iter().skip(self.exits.get(&it).copied().unwrap_or(0))
-            });
-            if let Some(lost) = new.next() {
+            let is_new =
+                |store| self.exits_of(store) > self.exits.get(&store).copied().unwrap_or(0);
+            if let Some(lost) =
+                self.target.lost_processes().into_iter().rfind(|it| is_new(it.store))
+            {
                 let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
                 let quote = diagnosis.filter(|it| it.kind.is_finding()).and_then(|it| it.quote());
                 return Err(quote.map_or_else(|| other(&lost), Trouble::Crash));

@@ -248,11 +248,19 @@ pub const QUEUED_READS: Load = Load {
     regions: 1,
     busy_clients: 30,
     length_max: Some(1),
-    async_commit: true,
     op_timeout_ms: 8_000,
     features: false,
     delays: &["localreader_on_find_delegate=50%sleep(10)"],
     ..TWO_PHASE
+};
+
+/// The same beside async commits, which merged reads are known to miss.
+pub const QUEUED_ASYNC_READS: Load = Load {
+    keys: 16,
+    busy_clients: 64,
+    async_commit: true,
+    delays: &["before-storage-check-memory-locks=sleep(5)", "on_handle_apply=sleep(100)"],
+    ..QUEUED_READS
 };
 
 /// Many rows, most of which stay untouched for a while.

@@ -86,6 +86,7 @@ const ONE_STORE: Setup = Setup {
     settings: &[
         "readpool.unified.min-thread-count=1",
         "readpool.unified.max-thread-count=1",
+        "cdc.min-ts-interval=20s",
         RARE_RESOLVED_TS,
     ],
     ..SMALL
@@ -133,6 +134,7 @@ pub const FIRST_PASS: &[Round] = &[
             probe("late-async-commit", 15, loads::ASYNC_LATE, ""),
             probe("async-recovery", 12, loads::ASYNC_RECOVERY, ""),
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
+            probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, ""),
         ],
     },
     // TTL and range deletes need clusters without TiKV's consistency check.

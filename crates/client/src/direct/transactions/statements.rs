@@ -19,37 +19,7 @@ impl Open {
     /// Turns a workload's steps into statements, as the transaction's options allow.
     pub(super) fn drawn_statements(&self, steps: &[Step]) -> Vec<Statement> {
         let features = &self.session.client.features;
-        let draws = |option| self.session.has(option) && features.chance(50);
-        let mut statements = Vec::new();
-        for (index, step) in steps.iter().enumerate() {
-            let is_plain_write = |it: &&Step| matches!(it, Step::Write(..) | Step::Delete(_));
-            let later = &steps[index + 1..];
-            // An extra lock on a key that is written later changes nothing that a history shows.
-            let is_first = |it: &&Step| !steps[..=index].iter().any(|step| step.key() == it.key());
-            if let Some(other) = later.iter().find(is_plain_write).filter(is_first)
-                && self.mode == Mode::Pessimistic
-            {
-                if draws(TransactionOption::StatementRetries) {
-                    statements.push(Statement::Attempt(vec![other.key().clone()]));
-                } else if draws(TransactionOption::LockIfExists) {
-                    statements.push(Statement::LockIfExists(other.key().clone()));
-                }
-            }
-            statements.push(match step {
-                // A shared lock cannot be upgraded.
-                Step::Lock(key)
-                    if self.session.has(TransactionOption::SharedLocks)
-                        && later.iter().all(|it| it.key() != key) =>
-                {
-                    Statement::SharedLock(key.clone())
-                }
-                step => Statement::Step(step.clone()),
-            });
-            if step.is_write() && draws(TransactionOption::Pipelined) {
-                statements.push(Statement::Flush);
-            }
-        }
-        statements
+        script::statements(steps, (self.mode, &self.session.options), || features.chance(50))
     }
 
     pub(super) async fn execute(&mut self, statements: Vec<Statement>) -> Result<(), ClientError> {
