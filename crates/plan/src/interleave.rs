@@ -14,9 +14,15 @@ use serde::{Deserialize, Serialize};
 const EPISODES_MAX: usize = 1_000;
 
 /// Settings under which only the scheduler's requests raise a store's `max_ts` or take timestamps,
-/// and under which a compaction always collects garbage.
-pub(crate) const SETTINGS: [&str; 3] =
-    ["resolved-ts.advance-ts-interval=1h", "cdc.min-ts-interval=1h", "gc.ratio-threshold=0.9"];
+/// and under which a compaction always collects garbage. One Raft thread is faster for one request
+/// at a time.
+pub(crate) const SETTINGS: [&str; 5] = [
+    "raftstore.store-io-pool-size=0",
+    "raftstore.store-pool-size=1",
+    "resolved-ts.advance-ts-interval=1h",
+    "cdc.min-ts-interval=1h",
+    "gc.ratio-threshold=0.9",
+];
 
 /// Episodes of a few transactions whose every step is scheduled. They replace the workload and the
 /// faults.

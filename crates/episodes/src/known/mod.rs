@@ -92,7 +92,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "flushed-lock-over-write",
         cause: "A pipelined transaction locks a key after flushing its write, and the next flush \
                 replaces the write",
-        symptoms: &[TornCommit, LostCommit, WrongRead, Anomaly, OrphanValue],
+        symptoms: &[TornCommit, LostCommit, WrongRead, Anomaly, SafeTsStops, OrphanValue],
         is_in: causes::flushes_lock_over_write,
     },
     KnownBug {

@@ -53,7 +53,9 @@ impl Scheduler<'_> {
         let has_locks = records.values().flatten().any(Record::is_lock);
         self.state.trace.records = records;
         if !has_locks {
-            self.run_alone("reader", Kind::Optimistic, Op::Read)?;
+            if self.state.trace.records.values().flatten().any(Record::is_version) {
+                self.run_alone("reader", Kind::Optimistic, Op::Read)?;
+            }
             self.inspect_safe_ts()?;
         }
         Ok(())
@@ -120,18 +122,19 @@ impl Scheduler<'_> {
     /// Lets all locks expire, and has GC or a transaction that locks every key resolve them.
     pub(super) fn resolve_locks(&mut self, kind: Kind) -> Result<usize, Trouble> {
         self.change_cluster(&Step::Wait { ms: EXPIRY_MS })?;
-        self.run_alone(if kind == Kind::Gc { "GC" } else { "cleanup" }, kind, Op::Lock)
+        self.run_alone(if kind == Kind::Gc { "GC" } else { "cleanup" }, kind, Op::Delete)
     }
 
     /// Runs a new client that applies one operation to every key.
     fn run_alone(&mut self, name: &str, kind: Kind, op: Op) -> Result<usize, Trouble> {
         let mut options = self.episode.options();
         options.retain(|option| *option == TransactionOption::ClientGo);
+        options.extend((kind == Kind::Pessimistic).then_some(TransactionOption::BatchLocks));
         let statements =
             self.episode.keys().map(|key| Statement { op, key, long: false }).collect();
         let client =
-            Client { kind, options, statements, is_spare: false, rolls_back: op == Op::Lock };
-        // It locks the index like any other key, and writes nothing.
+            Client { kind, options, statements, is_spare: false, rolls_back: op == Op::Delete };
+        // It locks the index like any other key, and then rolls back.
         let index = self.episode.index.take();
         let client = self.add_client(name.into(), &client);
         self.episode.index = index;

@@ -26,6 +26,11 @@ impl Coverage {
         self.0.get(&situation).copied().unwrap_or_default()
     }
 
+    /// The mean count of the situations that were reached.
+    pub(super) fn mean(&self) -> f64 {
+        f64::from(self.0.values().sum::<u32>()) / self.0.len().max(1) as f64
+    }
+
     pub(super) fn len(&self) -> usize {
         self.0.len()
     }
@@ -123,6 +128,11 @@ pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situati
     left.into_iter().filter(|(_, locks)| !locks.is_empty()).map(situation).collect()
 }
 
+/// For each key of a request, what it asks there, together with something that happens to it.
+pub(super) fn of_aim(request: &Request, what: impl Hash) -> Vec<(KeyName, Situation)> {
+    request.keys.iter().map(|key| (key.key, hash((&what, action(request, Some(key)))))).collect()
+}
+
 /// Each situation of a trace, with the event that reached it.
 pub(super) fn of_trace(trace: &Trace) -> Vec<(usize, Situation)> {
     let mut reached = Vec::new();
@@ -169,7 +179,7 @@ fn is_cluster_event(event: &Event) -> bool {
 }
 
 /// Returns true if a call may have changed a key.
-fn is_change(call: &Call) -> bool {
+pub(super) fn is_change(call: &Call) -> bool {
     let has_note = call.response.as_ref().is_some_and(|response| response.note.is_some());
     call.is_ok()
         && match call.request.method {

@@ -6,7 +6,7 @@
 
 use super::coverage::{self, Coverage, Situation};
 use crate::{
-    episode::{Episode, Fate, HoldPoint, KeyName, Step},
+    episode::{Episode, Fate, HoldPoint, KeyName, Kind, Step},
     scheduler::{Chooser, State, Waiting},
     testbed::{Abilities, CallId},
     trace::{Event, Method, Request},
@@ -67,11 +67,30 @@ struct Rule {
     fate: Option<Fate>,
 }
 
+/// What faults have met so far.
+#[derive(Debug, Default)]
+pub(super) struct Moments {
+    /// The states of keys, and the requests that a cluster event followed.
+    states: Coverage,
+    requests: Coverage,
+}
+
+/// A time in which only a resolver runs, and the others stall.
+#[derive(Debug, Clone, Copy)]
+struct Takeover {
+    resolver: usize,
+    /// The number of events at its beginning, and the changes after which it ends.
+    since: usize,
+    changes: usize,
+    /// The client that goes on afterwards.
+    stalled: usize,
+}
+
 pub(super) struct Explorer<'a> {
     rng: &'a mut ChaCha8Rng,
     coverage: &'a Coverage,
     /// The states that deaths and cluster events have met, and those that this episode let pass.
-    moments: &'a mut Coverage,
+    moments: &'a mut Moments,
     passed: BTreeSet<Situation>,
     /// The ingredients of crashes that must not all come together again.
     avoided: &'a [BTreeSet<Situation>],
@@ -82,7 +101,12 @@ pub(super) struct Explorer<'a> {
     inspects_locks: bool,
     /// The number of events at the last inspection.
     inspected: usize,
+    /// True if the cluster event follows a request that times out, as it does when its region changes.
+    aims: bool,
     may_all_die: bool,
+    /// The spare client until it is called on, with its kind.
+    resolver: Option<(usize, Kind)>,
+    takeover: Option<Takeover>,
     ends_with_gc: bool,
     /// How much the client of the last step is preferred.
     stickiness: f64,
@@ -102,24 +126,30 @@ impl<'a> Explorer<'a> {
     pub(super) fn new(
         episode: &Episode,
         (abilities, extra): (&Abilities, Option<Extra>),
-        (coverage, moments, avoided): (&'a Coverage, &'a mut Coverage, &'a [BTreeSet<Situation>]),
+        (coverage, moments, avoided): (&'a Coverage, &'a mut Moments, &'a [BTreeSet<Situation>]),
         rng: &'a mut ChaCha8Rng,
     ) -> Self {
         let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
-        // Requests time out when their region changes.
-        if matches!(extra, Some(Extra::Split | Extra::Merge | Extra::Transfer)) {
-            let fate = if rng.random_bool(0.7) { Fate::Delayed } else { Fate::ResponseLost };
-            let method = if rng.random_bool(0.5) { Method::Prewrite } else { pick(rng, &METHODS) };
-            rules.insert(0, Rule { method, chance: 0.6, fate: Some(fate) });
-        }
+        let moves =
+            matches!(extra, Some(Extra::Split | Extra::Merge | Extra::Transfer | Extra::Restart));
+        let aims = moves && rng.random_bool(0.7);
+        // An episode that has every kind of trouble rarely gets far.
+        let is_calm = aims && rng.random_bool(0.7);
+        rules.retain(|_| !is_calm);
+        let last = episode.clients.iter().enumerate().next_back();
+        let spare = last.filter(|(_, it)| it.is_spare).map(|(at, client)| (at, client.kind));
+        let resolver = spare.filter(|_| !is_calm || rng.random_bool(0.3));
         Self {
             keys: episode.regions.len(),
-            clients: episode.clients.len(),
+            clients: episode.clients.len() - usize::from(spare.is_some()),
             rules,
             extra,
             inspects_locks: abilities.is_tikv,
             inspected: 0,
-            may_all_die: rng.random_bool(0.6),
+            aims,
+            may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
+            resolver,
+            takeover: None,
             ends_with_gc: episode.ends_with_gc,
             moments,
             passed: BTreeSet::new(),
@@ -221,13 +251,51 @@ impl<'a> Explorer<'a> {
     /// met the state of that key. Notes the states that it then meets.
     fn moment(&mut self, state: &State, what: impl Hash, usual: f64) -> Option<KeyName> {
         let situations = coverage::of_moment(state, what);
-        let (key, rarest) = *situations.iter().min_by_key(|(_, it)| self.moments.count(*it))?;
-        let chance = usual + 0.7 / f64::from(self.moments.count(rarest) / 3 + 1).powi(2);
+        let (key, rarest) =
+            *situations.iter().min_by_key(|(_, it)| self.moments.states.count(*it))?;
+        let chance = usual + 0.7 / f64::from(self.moments.states.count(rarest) / 3 + 1).powi(2);
         // A state lasts for several steps, and gets one chance.
-        (self.passed.insert(rarest) && self.rng.random_bool(chance)).then(|| {
-            self.moments.add(situations.into_iter().map(|(_, it)| it));
+        (self.passed.insert(rarest) && self.rng.random_bool(chance.min(0.9))).then(|| {
+            self.moments.states.add(situations.into_iter().map(|(_, it)| it));
             key
         })
+    }
+
+    /// Returns a key if the cluster event should follow this request. Every kind of request gets
+    /// about the same number of turns, however rare it is.
+    fn aim(&mut self, request: &Request) -> Option<KeyName> {
+        let extra =
+            self.extra.filter(|_| self.aims && self.extras == 0 && !request.method.is_read())?;
+        let (situations, met) =
+            (coverage::of_aim(request, extra as u8), &mut self.moments.requests);
+        let (key, rarest) = *situations.iter().min_by_key(|(_, it)| met.count(*it))?;
+        let chance = 0.8 * (met.mean() + 1.0) / f64::from(met.count(rarest) + 1);
+        self.rng.random_bool(chance.min(0.9)).then(|| {
+            met.add([rarest]);
+            key
+        })
+    }
+
+    /// The resolver's next step, unless its time is over.
+    fn take_over(&mut self, state: &State) -> Option<Step> {
+        let Takeover { resolver, since, changes, stalled } = self.takeover?;
+        let calls = state.trace.calls().filter(|(at, _)| *at >= since);
+        let goes_on = calls.filter(|(_, call)| coverage::is_change(call)).count() < changes
+            && !is_blocked(state, resolver);
+        let own: Vec<_> =
+            state.pending.iter().filter(|it| it.client == resolver && goes_on).collect();
+        let Some(next) = own.choose(self.rng) else {
+            (self.takeover, self.last_client, self.stickiness) = (None, stalled, 40.0);
+            self.stalled.clear();
+            return None;
+        };
+        let client = resolver as u8 + 1;
+        Some(next.request.as_ref().map_or(Step::Timestamp { client }, |it| Step::Send {
+            client,
+            request: it.method,
+            key: it.first_key(),
+            fate: Fate::Delivered,
+        }))
     }
 
     /// A step that is no client's, now and then.
@@ -251,13 +319,39 @@ impl<'a> Explorer<'a> {
                 self.rng.random_bool(0.5).then(|| self.cluster_event(state, None)).flatten()
             }
             Some(Extra::Hold) | None => None,
+            Some(extra) if self.aims && (self.extras == 0 || extra == Extra::Transfer) => None,
             Some(extra) => self
                 .moment(state, (extra as u8, self.extras), 0.12)
                 .and_then(|key| self.cluster_event(state, Some(key))),
         };
+        // What a client was told must hold even if it does nothing more.
+        let has_ended = matches!(state.trace.events.last(), Some(Event::Ended(_)));
+        let usual = if has_ended { 0.35 } else { 0.08 };
+        let has_prewritten =
+            last.is_some_and(|it| matches!(it.method, Method::Prewrite | Method::Flush));
+        if let Some((resolver, kind)) = self.resolver.filter(|_| event.is_none())
+            && self
+                .moment(
+                    state,
+                    ("takeover", kind == Kind::Gc),
+                    if has_prewritten { 0.45 } else { 0.08 },
+                )
+                .is_some()
+        {
+            let (since, changes) =
+                (state.trace.events.len(), pick(self.rng, &[1, 1, 2, 3, usize::MAX]));
+            self.takeover = Some(Takeover { resolver, since, changes, stalled: self.last_client });
+            self.resolver = None;
+            let begin = Step::Timestamp { client: resolver as u8 + 1 };
+            if kind == Kind::Gc || self.rng.random_bool(0.15) {
+                return Some(begin);
+            }
+            self.queued = Some(begin);
+            return Some(Step::Wait { ms: 30_000 });
+        }
         if event.is_none()
             && self.may_all_die
-            && self.moment(state, self.ends_with_gc, 0.04).is_some()
+            && self.moment(state, self.ends_with_gc, usual).is_some()
         {
             return Some(Step::AllDie);
         }
@@ -283,7 +377,12 @@ impl Chooser for Explorer<'_> {
         {
             return None;
         }
-        if let Some(step) = self.queued.take().or_else(|| self.interruption(state)) {
+        if let Some(step) = self
+            .queued
+            .take()
+            .or_else(|| self.take_over(state))
+            .or_else(|| self.interruption(state))
+        {
             return Some(step);
         }
         let mut step = choices.choose_weighted(self.rng, |(_, weight)| *weight).ok()?.0.clone();
@@ -292,8 +391,12 @@ impl Chooser for Explorer<'_> {
         }
         if let Step::Send { request, key, fate, .. } = &mut step {
             *fate = self.fate(*request);
-            if matches!(fate, Fate::Delayed | Fate::ResponseLost) && self.rng.random_bool(0.7) {
-                self.queued = self.cluster_event(state, *key);
+            let is_it = |it: &&Request| it.method == *request && it.first_key() == *key;
+            let own = state.pending.iter().filter(|it| it.client == self.last_client);
+            let sent = own.filter_map(|it| it.request.as_ref()).find(is_it);
+            if let Some(key) = sent.and_then(|it| self.aim(it)) {
+                *fate = if self.rng.random_bool(0.7) { Fate::Delayed } else { Fate::ResponseLost };
+                self.queued = self.cluster_event(state, Some(key));
             }
         }
         Some(step)

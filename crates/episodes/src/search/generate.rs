@@ -69,7 +69,9 @@ struct Draft {
 pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> + use<> {
     swarms(abilities).prop_flat_map(|swarm| {
         let regions =
-            select(vec![1, 2, LANES, LANES]).prop_flat_map(|lanes| vec(0..lanes, KEYS_MAX));
+            select(vec![vec![0], vec![0, LANES - 1], vec![0, LANES - 1], Vec::from_iter(0..LANES)]);
+        // The last lane has another store than the others, if there are two.
+        let regions = regions.prop_flat_map(|lanes| vec(select(lanes), KEYS_MAX));
         let drafts = select(vec![1, 2, 2, 2, 2, 3, 3, 4]).prop_flat_map({
             let swarm = swarm.clone();
             move |count| vec(drafts(&swarm), count)

@@ -6,7 +6,7 @@
 
 use super::{
     coverage::{self, Coverage, Situation},
-    explorer::{Explorer, Extra},
+    explorer::{Explorer, Extra, Moments},
     generate,
 };
 use crate::{
@@ -37,13 +37,13 @@ const AVOIDED_INGREDIENTS: usize = 3;
 
 /// For each slow event, its cost in episodes and its share of the time.
 const BUDGETS: [(Extra, f64, f64); 7] = [
-    (Extra::Transfer, 3.0, 1.5),
-    (Extra::Split, 2.0, 0.06),
-    (Extra::Merge, 8.0, 0.04),
-    (Extra::Hold, 2.0, 0.06),
-    (Extra::Restart, 120.0, 0.06),
-    (Extra::SafeTs, 2.0, 0.01),
-    (Extra::Collect, 300.0, 0.05),
+    (Extra::Transfer, 1.0, 0.8),
+    (Extra::Split, 1.0, 0.08),
+    (Extra::Merge, 1.0, 0.03),
+    (Extra::Hold, 1.0, 0.05),
+    (Extra::Restart, 20.0, 0.04),
+    (Extra::SafeTs, 10.0, 0.02),
+    (Extra::Collect, 300.0, 0.03),
 ];
 
 /// An episode that was the first to reach a situation.
@@ -60,7 +60,7 @@ pub(super) struct Guide {
     runner: TestRunner,
     rng: ChaCha8Rng,
     coverage: Coverage,
-    moments: Coverage,
+    moments: Moments,
     parents: Vec<Parent>,
     /// The unspent budget of each of `BUDGETS`, and that of crashes.
     credits: [f64; BUDGETS.len()],
@@ -82,7 +82,7 @@ impl Guide {
             runner: TestRunner::new_with_rng(config, of_runner),
             rng,
             coverage: Coverage::default(),
-            moments: Coverage::default(),
+            moments: Moments::default(),
             parents: Vec::new(),
             credits: [0.0; BUDGETS.len()],
             crash_credit: 0.0,

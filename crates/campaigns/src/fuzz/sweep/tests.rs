@@ -113,9 +113,11 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
 
 #[test]
 fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
-    let (_, plan) = &first_pass(&space(BinariesConfig::default()))[0];
+    let plans = first_pass(&space(BinariesConfig::default()));
+    let (_, plan) = plans.iter().find(|(_, plan)| plan.interleave.is_none()).expect("a probe");
     let hostile = "```\n# forged\r<img src=x>".to_owned();
-    let text = bug_report::text(plan, &Judgement::of_nothing("a reason"), &[hostile]);
+    let (judgement, details) = (Judgement::of_nothing("a reason"), judge::Details::default());
+    let text = bug_report::text(plan, &judgement, &details, &[hostile]);
     let quoting: Vec<_> = text.split(['\n', '\r']).filter(|it| it.contains("forged")).collect();
     assert!(
         matches!(quoting[..], [line] if line.starts_with("    ") && line.ends_with("<img src=x>"))
