@@ -28,6 +28,7 @@ mod home;
 mod hostile;
 mod import_reports;
 mod imports;
+mod interleavings;
 mod left_behind;
 mod lies;
 mod long_runs;

@@ -65,10 +65,11 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             } else if !given("--time") {
                 add("--time 2");
             }
-            if !given("--keys") {
+            let has_workload = !given("--interleave");
+            if has_workload && !given("--keys") {
                 add("--keys 50");
             }
-            if !given("--rate") {
+            if has_workload && !given("--rate") {
                 add("--rate 200");
             }
             if given("attach") {

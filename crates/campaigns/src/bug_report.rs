@@ -127,7 +127,12 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines
 }
 
-pub(crate) fn text(plan: &Plan, judgement: &Judgement, details: &Details, log_lines: &[String]) -> String {
+pub(crate) fn text(
+    plan: &Plan,
+    judgement: &Judgement,
+    details: &Details,
+    log_lines: &[String],
+) -> String {
     let form = Form { width: 100, colour: false };
     let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
     let timing = match plan.config.cluster.profile {

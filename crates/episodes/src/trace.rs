@@ -428,8 +428,8 @@ impl Trace {
                     };
                     let of_errors = errors.iter_mut().flat_map(|error| error.ts.values_mut());
                     ts.values_mut().chain(of_errors).for_each(&mut *visit);
-                    reads.iter_mut().for_each(|read| visit(&mut read.commit_ts));
-                    locks.iter_mut().for_each(|lock| visit(&mut lock.start_ts));
+                    reads.iter_mut().map(|read| &mut read.commit_ts).for_each(&mut *visit);
+                    locks.iter_mut().map(|lock| &mut lock.start_ts).for_each(&mut *visit);
                 }
                 Event::SafeTs(safe_ts, records) | Event::Untracked(safe_ts, records) => {
                     safe_ts.values_mut().for_each(&mut *visit);

@@ -158,7 +158,9 @@ impl Testbed for GatedTestbed<'_> {
         let request = id.map(|id| self.gated(id).call.message.clone());
         let runtime = self.cluster.runtime.clone();
         let (response, timestamp) = runtime.block_on(self.cluster.timestamp(request))?;
-        id.into_iter().for_each(|id| self.respond(id, Some(response.clone())));
+        if let Some(id) = id {
+            self.respond(id, Some(response.clone()));
+        }
         Ok(timestamp)
     }
 

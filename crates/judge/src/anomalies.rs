@@ -138,7 +138,7 @@ impl Anomalies {
             match severity {
                 Severity::WrongData => anomalies.add(AnomalyClass::Transactions, None, name.into()),
                 Severity::LostProgress => {
-                    anomalies.add(AnomalyClass::NotRecovered, None, name.into())
+                    anomalies.add(AnomalyClass::NotRecovered, None, name.into());
                 }
                 _ => {}
             }

@@ -94,7 +94,7 @@ impl InterleavingFinder {
         match it.step.name() {
             RUN => {
                 self.totals =
-                    Some(Totals::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?)
+                    Some(Totals::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?);
             }
             FAILED => {
                 let finding =

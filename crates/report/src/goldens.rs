@@ -116,7 +116,7 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
         let judgement = serde_json::from_str(&text).expect("a verdict");
         assert_eq!(crate::in_short(&judgement), reason, "{name}");
         let (headline, maud::PreEscaped(html)) =
-            crate::ending_html(&judgement, &RunContext::default());
+            crate::ending_html(&judgement, &judge::Details::default(), &RunContext::default());
         assert_eq!(headline, crate::headline(&judgement));
         let terminal =
             ending(&judgement, &RunContext::default(), Form { width: 120, colour: false });

@@ -81,7 +81,9 @@ impl Course<'_> {
         note_ended(target, recording, self.progress);
         let totals = ended.map_err(|error| RunError::Loading(error.to_string()))?;
         let totals = totals.map_err(targets::UnderTestError::Unsuited)?;
-        totals_events(&totals).into_iter().for_each(|what| _ = recording.nemesis(what));
+        for what in totals_events(&totals) {
+            recording.nemesis(what);
+        }
         if stop.0.load(Ordering::Relaxed) {
             let why = if is_interrupted { Why::Interrupted } else { Why::BrokenPromise };
             recording.ended_early(EndedEarly::now(
@@ -96,7 +98,9 @@ impl Course<'_> {
 
 impl Observer for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
-        finding_events(finding).into_iter().for_each(|what| _ = self.recording.nemesis(what));
+        for what in finding_events(finding) {
+            self.recording.nemesis(what);
+        }
         let (path, plan) = (
             self.run.episode(finding.number()),
             self.plan.with_episodes(vec![finding.episode().clone()]),
@@ -138,7 +142,9 @@ impl interleave::History for Recording {
     }
 
     fn record(&self, events: Vec<histories::Event>) {
-        events.into_iter().for_each(|event| self.client_event(event));
+        for event in events {
+            self.client_event(event);
+        }
     }
 }
 

@@ -146,7 +146,7 @@ impl Look {
         let latency_us = (self.latency_us - before.latency_us) as f64 / succeeded.max(1) as f64;
         Pace {
             operations_per_s: (self.completed - before.completed) as f64 / apart_s,
-            latency_ms: (succeeded > 0).then_some(latency_us / 1e3),
+            latency_ms: (succeeded > 0 && latency_us > 0.0).then_some(latency_us / 1e3),
         }
     }
 }

@@ -66,7 +66,7 @@ options! {
     Pipelined = "pipelined", [8, 1, 0], false: "Optimistic transactions flush writes and read them back";
     Assertions = "assertions", [6, 0, 0], false: "Writes assert whether their key exists";
     RegionResolve = "region-resolve", [7, 6, 0], false: "A transaction's locks are resolved region by region";
-    CheckTsReads = "check-ts-reads", [6, 0, 0], false: "Reads first try the isolation level RCCheckTS";
+    CheckTsReads = "check-ts-reads", [6, 0, 0], false: "Reads first try to reuse an old timestamp, and fail on newer versions";
     CommitTsReads = "commit-ts-reads", [8, 5, 6], false: "Reads ask for each value's commit timestamp";
     FollowerReads = "follower-reads", [5, 0, 0], true: "The first attempt of a read goes to a follower";
     Tidb = "tidb", [3, 0, 0], false: "Requests name TiDB as their origin";

@@ -7,6 +7,8 @@
 mod commits;
 mod progress;
 mod responses;
+#[cfg(test)]
+mod tests;
 
 use crate::{
     episode::KeyName,

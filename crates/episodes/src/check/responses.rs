@@ -25,13 +25,16 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
                 _ if call.request.ts(Ts::Read) == MAX_TS => of_latest(trace, call, read, versions),
                 _ => of_read(call, response, read, versions),
             };
-            sentence.into_iter().for_each(|it| add(Symptom::WrongRead, "", it));
+            if let Some(sentence) = sentence {
+                add(Symptom::WrongRead, "", sentence);
+            }
         }
         for error in
             response.errors.iter().filter(|it| it.key.is_some_and(|key| !is_undecided(trace, key)))
         {
-            let sentence = of_rejection(call, error, versions);
-            sentence.into_iter().for_each(|it| add(Symptom::FalseRejection, &error.name, it));
+            if let Some(sentence) = of_rejection(call, error, versions) {
+                add(Symptom::FalseRejection, &error.name, sentence);
+            }
         }
     }
     found

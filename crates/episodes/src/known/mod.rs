@@ -127,3 +127,42 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
 pub(crate) fn cause(trace: &Trace, violation: &Violation) -> Option<&'static KnownBug> {
     KNOWN_BUGS.iter().find(|bug| bug.symptoms.contains(&violation.symptom) && (bug.is_in)(trace))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Finding, finding::distinct};
+    use std::path::Path;
+
+    fn json(path: &str) -> serde_json::Value {
+        let text = std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect(path);
+        serde_json::from_slice(&text).expect(path)
+    }
+
+    /// The finding of a bug's published plan on unaltered TiKV.
+    fn recorded(bug: &KnownBug) -> Finding {
+        serde_json::from_value(json(&format!("recorded/{}.json", bug.name))).expect(bug.name)
+    }
+
+    #[test]
+    fn each_bug_is_recognised_in_the_recording_of_its_plan() {
+        for bug in KNOWN_BUGS {
+            let (finding, plan) =
+                (recorded(bug), json(&format!("../../docs/plans/{}.json", bug.name)));
+            let report = finding.report().expect(bug.name).expect(bug.name);
+            assert_eq!(report.known.as_deref(), Some(bug.name));
+            let episode = serde_json::to_value(finding.episode()).expect("JSON");
+            assert_eq!(plan["interleave"]["episodes"][0], episode, "{}", bug.name);
+        }
+    }
+
+    #[test]
+    fn a_symptom_without_its_cause_is_not_known() {
+        for bug in KNOWN_BUGS.iter().filter(|bug| bug.name != "foreign-rollback") {
+            let mut trace = recorded(bug).trace;
+            trace.events.clear();
+            let found = distinct(&trace);
+            assert!(!found.is_empty() && found.iter().all(|it| it.1.is_none()), "{}", bug.name);
+        }
+    }
+}

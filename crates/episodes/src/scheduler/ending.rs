@@ -44,7 +44,9 @@ impl Scheduler<'_> {
             records = self.records()?;
             let is_done = matches!(self.state.trace.clients[client].end, End::Committed(_));
             if kind == Kind::Gc && (!is_done || records.values().flatten().any(Record::is_lock)) {
-                records.values_mut().for_each(|it| it.retain(|record| is_done && record.is_lock()));
+                for of_key in records.values_mut() {
+                    of_key.retain(|record| is_done && record.is_lock());
+                }
                 self.state.trace.left_by_gc = records;
                 self.resolve_locks(Kind::Pessimistic)?;
                 records = self.records()?;

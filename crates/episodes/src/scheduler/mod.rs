@@ -263,7 +263,7 @@ impl Scheduler<'_> {
                 }
                 News::Cancelled(id) => cancelled.push(id),
                 News::Finished(client, outcome, error) => {
-                    self.finish(client.into(), outcome, error)
+                    self.finish(client.into(), outcome, error);
                 }
             }
         }

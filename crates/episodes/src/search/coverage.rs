@@ -6,7 +6,7 @@
 use crate::{
     episode::{Fate, KeyName},
     scheduler::State,
-    trace::{Call, Event, Flag, KeyRequest, Method, Request, Trace, Ts},
+    trace::{Call, Condition, Event, Flag, KeyOp, KeyRequest, Method, Request, Trace, Ts},
 };
 use rustc_hash::FxHasher;
 use std::{
@@ -24,11 +24,6 @@ pub(super) struct Coverage(BTreeMap<Situation, u32>);
 impl Coverage {
     pub(super) fn count(&self, situation: Situation) -> u32 {
         self.0.get(&situation).copied().unwrap_or_default()
-    }
-
-    /// The mean count of the situations that were reached.
-    pub(super) fn mean(&self) -> f64 {
-        f64::from(self.0.values().sum::<u32>()) / self.0.len().max(1) as f64
     }
 
     pub(super) fn len(&self) -> usize {
@@ -121,16 +116,26 @@ pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situati
         }
     }
     let situation = |(key, locks): (KeyName, BTreeMap<u64, u64>)| {
-        let mut locks = Vec::from_iter(locks.into_values());
+        let mut locks: Vec<u64> = locks.into_values().collect();
         locks.sort_unstable();
         (key, hash((2, &what, locks)))
     };
     left.into_iter().filter(|(_, locks)| !locks.is_empty()).map(situation).collect()
 }
 
-/// For each key of a request, what it asks there, together with something that happens to it.
-pub(super) fn of_aim(request: &Request, what: impl Hash) -> Vec<(KeyName, Situation)> {
-    request.keys.iter().map(|key| (key.key, hash((&what, action(request, Some(key)))))).collect()
+/// The kind of a request: its method and mode, and what it does to its keys.
+pub(super) fn kind(request: &Request) -> Situation {
+    let of_key = |key: &KeyRequest| {
+        let op = key.op.filter(|op| !matches!(op, KeyOp::Put | KeyOp::Delete | KeyOp::Insert));
+        let checks =
+            [Condition::Unlocked, Condition::Constraint].map(|it| key.conditions.contains(&it));
+        (op, checks)
+    };
+    let keys: BTreeSet<_> = request.keys.iter().map(of_key).collect();
+    let modes = [Flag::Async, Flag::OnePc, Flag::Fair].map(|flag| request.has(flag));
+    let has = [Ts::ForUpdate, Ts::Commit].map(|ts| request.ts(ts) != 0);
+    let has_primary = request.primary.is_some_and(|it| request.on(it).is_some());
+    hash((request.method, keys.first(), keys.len().min(2), modes, has, has_primary))
 }
 
 /// Each situation of a trace, with the event that reached it.
@@ -173,7 +178,7 @@ pub(super) fn ingredients_of(request: &Request) -> Vec<Situation> {
     ops.chain(flags).chain([hash((method, request.transactions.len().min(2)))]).collect()
 }
 
-fn is_cluster_event(event: &Event) -> bool {
+pub(super) fn is_cluster_event(event: &Event) -> bool {
     use Event::{Collected, Merge, Restart, Split, Transfer};
     matches!(event, Split(_) | Merge(_) | Transfer(_) | Restart(_) | Collected(..))
 }

@@ -69,7 +69,7 @@ struct Draft {
 pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> + use<> {
     swarms(abilities).prop_flat_map(|swarm| {
         let regions =
-            select(vec![vec![0], vec![0, LANES - 1], vec![0, LANES - 1], Vec::from_iter(0..LANES)]);
+            select(vec![vec![0], vec![0, LANES - 1], vec![0, LANES - 1], (0..LANES).collect()]);
         // The last lane has another store than the others, if there are two.
         let regions = regions.prop_flat_map(|lanes| vec(select(lanes), KEYS_MAX));
         let drafts = select(vec![1, 2, 2, 2, 2, 3, 3, 4]).prop_flat_map({
@@ -108,7 +108,7 @@ fn swarms(abilities: &Abilities) -> impl Strategy<Value = Swarm> + use<> {
     let (optimistic, pessimistic) = (Kind::Optimistic, Kind::Pessimistic);
     let kinds = select(vec![vec![optimistic], vec![pessimistic], vec![optimistic, pessimistic]]);
     let shapes = select(vec![(1, 0.0), (1, 0.8), (1, 0.8), (2, 0.0), (2, 0.0), (2, 0.6), (3, 0.0)]);
-    (subsequence(Vec::from_iter(all), 1..=3), shapes, options, kinds).prop_map(
+    (subsequence(all.collect::<Vec<_>>(), 1..=3), shapes, options, kinds).prop_map(
         move |(focus, (shared_keys, own_keys), mut options, mut kinds)| {
             let mut ops: Vec<Op> =
                 OPS.into_iter().filter(|op| focus.contains(&Focus::Op(*op))).collect();
@@ -290,5 +290,53 @@ pub(super) fn mutate(episode: &mut Episode, other: &Episode, rng: &mut ChaCha8Rn
         }
         6 => client.options.extend(donor.options),
         _ => episode.ends_with_gc ^= true,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::shrink::EpisodeTree;
+    use proptest::{strategy::ValueTree, test_runner::TestRunner};
+
+    fn generated(options: &[TransactionOption]) -> impl Iterator<Item = Episode> {
+        let options = options.iter().copied().collect();
+        let strategy = episodes(&Abilities { options, is_tikv: true, ..Abilities::default() });
+        let mut runner = TestRunner::deterministic();
+        (0..200).map(move |_| strategy.new_tree(&mut runner).expect("a tree").current())
+    }
+
+    #[test]
+    fn episodes_are_within_the_bounds_and_use_exactly_the_given_options() {
+        for options in [TransactionOption::ALL, &TransactionOption::ALL[..2]] {
+            assert!(generated(options).all(|episode| episode.check().is_ok()));
+            let used: script::Options = generated(options).flat_map(|it| it.options()).collect();
+            assert_eq!(used, options.iter().copied().collect());
+        }
+    }
+
+    #[test]
+    fn shrinking_leaves_only_what_the_failure_needs() {
+        let fails = |episode: &Episode| {
+            episode.clients.iter().flat_map(|it| &it.statements).any(|it| it.op == Op::Delete)
+        };
+        let failing: Vec<Episode> = generated(TransactionOption::ALL).filter(fails).collect();
+        assert!(failing.len() > 10);
+        for mut smallest in failing {
+            let mut tree = EpisodeTree::new(smallest.clone());
+            let mut has_more = tree.simplify();
+            while has_more {
+                assert_eq!(tree.current().check(), Ok(()));
+                has_more = if fails(&tree.current()) {
+                    smallest = tree.current();
+                    tree.simplify()
+                } else {
+                    tree.complicate()
+                };
+            }
+            let statements: Vec<usize> =
+                smallest.clients.iter().map(|it| it.statements.len()).collect();
+            assert_eq!((statements, smallest.earlier.len()), (vec![1], 0), "{smallest:?}");
+        }
     }
 }

@@ -5,8 +5,9 @@
 //! clock, so that a seed gives the same search on a faster machine.
 
 use super::{
+    aims::Aims,
     coverage::{self, Coverage, Situation},
-    explorer::{Explorer, Extra, Moments},
+    explorer::{Explorer, Extra},
     generate,
 };
 use crate::{
@@ -24,6 +25,8 @@ use std::collections::BTreeSet;
 
 /// The share of episodes that are variations.
 const VARIATIONS: f64 = 0.3;
+/// The share of changes of regions that are aimed at a request.
+const AIMED: f64 = 0.7;
 /// The share of episodes in which a resolver may take over from stalled clients.
 const WITH_RESOLVER: f64 = 0.5;
 /// The number of parents that are kept, and the number that compete for each variation.
@@ -60,7 +63,8 @@ pub(super) struct Guide {
     runner: TestRunner,
     rng: ChaCha8Rng,
     coverage: Coverage,
-    moments: Moments,
+    moments: Coverage,
+    aims: Aims,
     parents: Vec<Parent>,
     /// The unspent budget of each of `BUDGETS`, and that of crashes.
     credits: [f64; BUDGETS.len()],
@@ -82,7 +86,8 @@ impl Guide {
             runner: TestRunner::new_with_rng(config, of_runner),
             rng,
             coverage: Coverage::default(),
-            moments: Moments::default(),
+            moments: Coverage::default(),
+            aims: Aims::default(),
             parents: Vec::new(),
             credits: [0.0; BUDGETS.len()],
             crash_credit: 0.0,
@@ -117,10 +122,13 @@ impl Guide {
         let is_due =
             |at: &usize| self.credits[*at] >= BUDGETS[*at].1 && self.allows(BUDGETS[*at].0);
         let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
+        let aimed = extra.filter(|_| self.rng.random_bool(AIMED));
+        let aimed = aimed.and_then(|extra| self.aims.next(extra, &mut self.rng));
+        let (is_aimed, episode) = (aimed.is_some(), aimed.unwrap_or(episode));
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,
-            (&self.abilities, extra),
+            (&self.abilities, extra, is_aimed),
             (&self.coverage, &mut self.moments, avoided),
             &mut self.rng,
         );
@@ -169,6 +177,9 @@ impl Guide {
             return self.learn_crash(message, &ingredients);
         }
         self.ingredients.add(ingredients);
+        if !has_failed && trace.trouble.is_none() {
+            self.aims.learn(executed);
+        }
         let reached = coverage::of_trace(trace);
         let new = reached.iter().rfind(|(_, situation)| self.coverage.count(*situation) == 0);
         if let Some((event, situation)) = new.filter(|_| !has_failed && trace.trouble.is_none()) {
@@ -198,7 +209,7 @@ impl Guide {
             None => self.crashes.push((message.to_owned(), ingredients.clone())),
         }
         let rarest = |(_, common): &(String, BTreeSet<Situation>)| {
-            let mut common = Vec::from_iter(common.iter().copied());
+            let mut common: Vec<Situation> = common.iter().copied().collect();
             common.sort_by_key(|it| self.ingredients.count(*it));
             common.into_iter().take(AVOIDED_INGREDIENTS).collect()
         };

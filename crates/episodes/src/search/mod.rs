@@ -1,5 +1,6 @@
 //! Runs episodes until a goal is met: a search for some time, or given episodes once.
 
+mod aims;
 mod collection;
 mod coverage;
 mod explorer;

@@ -45,7 +45,8 @@ impl Cluster {
 
     /// Waits until every lane's leader serves.
     pub(super) async fn await_lanes(&self) -> Result<(), Trouble> {
-        self.records(&Vec::from_iter((0..LANES).map(|lane| self.end_of_lane(lane)))).await.map(drop)
+        let ends: Vec<_> = (0..LANES).map(|lane| self.end_of_lane(lane)).collect();
+        self.records(&ends).await.map(drop)
     }
 
     pub(crate) async fn records(&self, keys: &[Key]) -> Result<Vec<MvccInfo>, Trouble> {

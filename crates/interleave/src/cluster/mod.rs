@@ -43,6 +43,8 @@ pub(crate) struct Cluster {
     safe_point_at: Option<Instant>,
     /// True if leaders may be away from their usual stores, or unused regions may be left.
     needs_tidying: bool,
+    /// The transfers away from a usual store, less those back to it.
+    leaders_away: i32,
     /// For each store, the number of its exits that it was restarted after.
     exits: BTreeMap<Option<u64>, usize>,
 }
@@ -77,6 +79,7 @@ impl Cluster {
                 held_at: None,
                 safe_point_at: None,
                 needs_tidying: true,
+                leaders_away: 0,
                 exits: BTreeMap::new(),
             };
             cluster.timestamp(None).await?;
@@ -192,7 +195,9 @@ impl Cluster {
                 self.target.lost_processes().into_iter().rfind(|it| is_new(it.store))
             {
                 let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
-                let quote = diagnosis.filter(|it| it.kind.is_finding()).and_then(|it| it.quote());
+                let quote = diagnosis
+                    .filter(|it| it.kind.is_finding())
+                    .and_then(histories::fault::ExitDiagnosis::quote);
                 return Err(quote.map_or_else(|| other(&lost), Trouble::Crash));
             }
             sleep(Duration::from_millis(50)).await;

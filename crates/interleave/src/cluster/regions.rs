@@ -57,10 +57,12 @@ impl Cluster {
     }
 
     pub(super) async fn transfer(&mut self, key: &[u8]) -> Result<(), Trouble> {
-        self.needs_tidying = true;
+        let had_to_tidy = std::mem::replace(&mut self.needs_tidying, true);
         let lane = (0..LANES).find(|lane| key.starts_with(&self.lane(*lane))).unwrap_or_default();
         let is_away = self.route(key).await?.leader.store_id != self.store_of(lane, 0);
         self.lead(key, self.store_of(lane, usize::from(!is_away))).await?;
+        self.leaders_away += if is_away { -1 } else { 1 };
+        self.needs_tidying = had_to_tidy;
         // A request that arrives before the new leader serves would get a stale command.
         self.records(&[key.to_vec()]).await.map(drop)
     }
@@ -79,7 +81,7 @@ impl Cluster {
 
     /// Moves the leaders back, and asks for the merge of unused regions.
     pub(super) async fn tidy(&mut self) -> Result<(), Trouble> {
-        for lane in (0..LANES).filter(|_| self.needs_tidying) {
+        for lane in (0..LANES).filter(|_| self.needs_tidying || self.leaders_away != 0) {
             let end = self.end_of_lane(lane);
             self.lead(&end, self.store_of(lane, 0)).await?;
             let [start, end] = [self.lane(lane), end].map(|key| encoded(&self.stored(&key)));
@@ -91,7 +93,7 @@ impl Cluster {
                 let _ = self.target.pd().merge_regions(pair[1].id, pair[0].id).await;
             }
         }
-        self.needs_tidying = false;
+        (self.needs_tidying, self.leaders_away) = (false, 0);
         Ok(())
     }
 

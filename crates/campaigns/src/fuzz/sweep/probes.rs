@@ -120,7 +120,7 @@ pub const FIRST_PASS: &[Round] = &[
     },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
-        probes: &[probe("interleaved-leaders", 75, loads::INTERLEAVED, "")],
+        probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
     },
     Round {
         setup: ONE_STORE,

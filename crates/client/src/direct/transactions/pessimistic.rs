@@ -91,9 +91,8 @@ impl Open {
             let error = match self.attempt(keys, purpose).await {
                 Ok(granted) => {
                     self.finish_statement();
-                    let known = |(key, it): (Key, Granted)| match it.exists? {
-                        true => Some((key, Some(it.value?))),
-                        false => Some((key, None)),
+                    let known = |(key, it): (Key, Granted)| {
+                        Some((key, if it.exists? { Some(it.value?) } else { None }))
                     };
                     return Ok(granted.into_iter().filter_map(known).collect());
                 }

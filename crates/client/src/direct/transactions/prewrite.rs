@@ -160,7 +160,8 @@ impl Open {
             // checked has no record by which the store would recognise its own earlier commit.
             let conflicting = error.conflict.as_ref().and_then(|it| self.buffer.get(&it.key));
             let is_final = conflicting.is_some_and(Entry::is_committed);
-            let reason = error.conflict.as_ref().map(|conflict| conflict.reason());
+            let reason =
+                error.conflict.as_ref().map(proto::unreleased::kvrpcpb::WriteConflict::reason);
             if reason == Some(Reason::SelfRolledBack)
                 || error.abort.contains("PessimisticLockNotFound")
             {

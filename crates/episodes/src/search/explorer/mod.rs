@@ -4,47 +4,24 @@
 //! that it may have. Among the possible requests, those that would meet a rarely seen state of their
 //! key are preferred. That lets a stalled or delayed request arrive at the moment that matters.
 
+mod interruptions;
+mod rules;
+
 use super::coverage::{self, Coverage, Situation};
 use crate::{
-    episode::{Episode, Fate, HoldPoint, KeyName, Kind, Step},
+    episode::{Episode, Fate, HoldPoint, Kind, Step},
     scheduler::{Chooser, State, Waiting},
     testbed::{Abilities, CallId},
     trace::{Event, Method, Request},
 };
+use interruptions::Takeover;
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use std::{collections::BTreeSet, hash::Hash};
+use rules::{Rule, rule};
+use std::collections::BTreeSet;
 
 const STEPS_MAX: usize = 90;
 const FAULTS_MAX: u32 = 4;
-/// Past the window of an async commit, past the TTL of a prewrite, and past that of any lock.
-const WAITS_MS: [u32; 5] = [2_500, 5_000, 30_000, 30_000, 30_000];
-
-/// The requests that rules are about, as often as they should be.
-const METHODS: [Method; 16] = {
-    use Method::{
-        BatchRollback, CheckSecondaryLocks, CheckTxnStatus, Commit, Flush, Get, PessimisticLock,
-        PessimisticRollback, Prewrite, ResolveLock,
-    };
-    [
-        Prewrite,
-        Prewrite,
-        Prewrite,
-        Prewrite,
-        Prewrite,
-        Commit,
-        Commit,
-        Commit,
-        PessimisticLock,
-        PessimisticRollback,
-        BatchRollback,
-        ResolveLock,
-        CheckTxnStatus,
-        CheckSecondaryLocks,
-        Flush,
-        Get,
-    ]
-};
 
 /// A cluster event that an episode may have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,39 +35,12 @@ pub(super) enum Extra {
     Hold,
 }
 
-/// What happens to the requests of one kind.
-#[derive(Debug, Clone, Copy)]
-struct Rule {
-    method: Method,
-    chance: f64,
-    /// `None` if the request only stays at the gate while others pass it.
-    fate: Option<Fate>,
-}
-
-/// What faults have met so far.
-#[derive(Debug, Default)]
-pub(super) struct Moments {
-    /// The states of keys, and the requests that a cluster event followed.
-    states: Coverage,
-    requests: Coverage,
-}
-
-/// A time in which only a resolver runs, and the others stall.
-#[derive(Debug, Clone, Copy)]
-struct Takeover {
-    resolver: usize,
-    /// The number of events at its beginning, and the changes after which it ends.
-    since: usize,
-    changes: usize,
-    /// The client that goes on afterwards.
-    stalled: usize,
-}
-
+#[expect(clippy::struct_excessive_bools, reason = "independent choices of one episode")]
 pub(super) struct Explorer<'a> {
     rng: &'a mut ChaCha8Rng,
     coverage: &'a Coverage,
     /// The states that deaths and cluster events have met, and those that this episode let pass.
-    moments: &'a mut Moments,
+    moments: &'a mut Coverage,
     passed: BTreeSet<Situation>,
     /// The ingredients of crashes that must not all come together again.
     avoided: &'a [BTreeSet<Situation>],
@@ -101,8 +51,8 @@ pub(super) struct Explorer<'a> {
     inspects_locks: bool,
     /// The number of events at the last inspection.
     inspected: usize,
-    /// True if the cluster event follows a request that times out, as it does when its region changes.
-    aims: bool,
+    /// True if the given steps end with the cluster event.
+    is_aimed: bool,
     may_all_die: bool,
     /// The spare client until it is called on, with its kind.
     resolver: Option<(usize, Kind)>,
@@ -125,16 +75,13 @@ pub(super) struct Explorer<'a> {
 impl<'a> Explorer<'a> {
     pub(super) fn new(
         episode: &Episode,
-        (abilities, extra): (&Abilities, Option<Extra>),
-        (coverage, moments, avoided): (&'a Coverage, &'a mut Moments, &'a [BTreeSet<Situation>]),
+        (abilities, extra, is_aimed): (&Abilities, Option<Extra>, bool),
+        (coverage, moments, avoided): (&'a Coverage, &'a mut Coverage, &'a [BTreeSet<Situation>]),
         rng: &'a mut ChaCha8Rng,
     ) -> Self {
         let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
-        let moves =
-            matches!(extra, Some(Extra::Split | Extra::Merge | Extra::Transfer | Extra::Restart));
-        let aims = moves && rng.random_bool(0.7);
         // An episode that has every kind of trouble rarely gets far.
-        let is_calm = aims && rng.random_bool(0.7);
+        let is_calm = is_aimed && rng.random_bool(0.7);
         rules.retain(|_| !is_calm);
         let last = episode.clients.iter().enumerate().next_back();
         let spare = last.filter(|(_, it)| it.is_spare).map(|(at, client)| (at, client.kind));
@@ -146,7 +93,7 @@ impl<'a> Explorer<'a> {
             extra,
             inspects_locks: abilities.is_tikv,
             inspected: 0,
-            aims,
+            is_aimed,
             may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
             resolver,
             takeover: None,
@@ -161,7 +108,7 @@ impl<'a> Explorer<'a> {
             steps: episode.steps.len(),
             faults: 0,
             waits: 0,
-            extras: 0,
+            extras: u32::from(is_aimed),
             rng,
             coverage,
             avoided,
@@ -230,133 +177,6 @@ impl<'a> Explorer<'a> {
         self.faults += u32::from(fate != Fate::Delivered);
         fate
     }
-
-    /// The episode's cluster event, on this key or on any.
-    fn cluster_event(&mut self, state: &State, key: Option<KeyName>) -> Option<Step> {
-        let key = key.unwrap_or_else(|| KeyName::at(self.rng.random_range(0..self.keys)));
-        let step = match (self.extra?, self.extras) {
-            (Extra::Split | Extra::Merge, 0) => Step::Split { key },
-            (Extra::Merge, 1) => Step::Merge { key: *state.splits.first()? },
-            (Extra::Transfer, 0..3) => Step::Transfer { key },
-            (Extra::Restart, 0) => Step::Restart { key },
-            (Extra::SafeTs, 0) => Step::SafeTs { always: true },
-            (Extra::Collect, 0) if state.is_quiet() => Step::Collect,
-            _ => return None,
-        };
-        self.extras += 1;
-        Some(step)
-    }
-
-    /// Returns a key if this is the moment for something, which is likelier the less often it has
-    /// met the state of that key. Notes the states that it then meets.
-    fn moment(&mut self, state: &State, what: impl Hash, usual: f64) -> Option<KeyName> {
-        let situations = coverage::of_moment(state, what);
-        let (key, rarest) =
-            *situations.iter().min_by_key(|(_, it)| self.moments.states.count(*it))?;
-        let chance = usual + 0.7 / f64::from(self.moments.states.count(rarest) / 3 + 1).powi(2);
-        // A state lasts for several steps, and gets one chance.
-        (self.passed.insert(rarest) && self.rng.random_bool(chance.min(0.9))).then(|| {
-            self.moments.states.add(situations.into_iter().map(|(_, it)| it));
-            key
-        })
-    }
-
-    /// Returns a key if the cluster event should follow this request. Every kind of request gets
-    /// about the same number of turns, however rare it is.
-    fn aim(&mut self, request: &Request) -> Option<KeyName> {
-        let extra =
-            self.extra.filter(|_| self.aims && self.extras == 0 && !request.method.is_read())?;
-        let (situations, met) =
-            (coverage::of_aim(request, extra as u8), &mut self.moments.requests);
-        let (key, rarest) = *situations.iter().min_by_key(|(_, it)| met.count(*it))?;
-        let chance = 0.8 * (met.mean() + 1.0) / f64::from(met.count(rarest) + 1);
-        self.rng.random_bool(chance.min(0.9)).then(|| {
-            met.add([rarest]);
-            key
-        })
-    }
-
-    /// The resolver's next step, unless its time is over.
-    fn take_over(&mut self, state: &State) -> Option<Step> {
-        let Takeover { resolver, since, changes, stalled } = self.takeover?;
-        let calls = state.trace.calls().filter(|(at, _)| *at >= since);
-        let goes_on = calls.filter(|(_, call)| coverage::is_change(call)).count() < changes
-            && !is_blocked(state, resolver);
-        let own: Vec<_> =
-            state.pending.iter().filter(|it| it.client == resolver && goes_on).collect();
-        let Some(next) = own.choose(self.rng) else {
-            (self.takeover, self.last_client, self.stickiness) = (None, stalled, 40.0);
-            self.stalled.clear();
-            return None;
-        };
-        let client = resolver as u8 + 1;
-        Some(next.request.as_ref().map_or(Step::Timestamp { client }, |it| Step::Send {
-            client,
-            request: it.method,
-            key: it.first_key(),
-            fate: Fate::Delivered,
-        }))
-    }
-
-    /// A step that is no client's, now and then.
-    fn interruption(&mut self, state: &State) -> Option<Step> {
-        let is_waiting = (0..self.clients).any(|client| is_blocked(state, client));
-        if self.waits < 3 && self.rng.random_bool(if is_waiting { 0.35 } else { 0.008 }) {
-            self.waits += 1;
-            return Some(Step::Wait { ms: pick(self.rng, &WAITS_MS) });
-        }
-        let last = state.trace.calls().next_back().map(|(_, call)| &call.request);
-        let has_rolled_back = last.is_some_and(|it| !it.method.is_read() && it.primary.is_none());
-        if self.inspects_locks && has_rolled_back && self.inspected < state.trace.events.len() {
-            // The last request may have made a store forget a lock that is still there.
-            self.inspected = state.trace.events.len() + 1;
-            if self.moment(state, ("inspect", last.map(|it| it.method)), 0.15).is_some() {
-                return Some(Step::SafeTs { always: false });
-            }
-        }
-        let event = match self.extra {
-            Some(Extra::Collect) => {
-                self.rng.random_bool(0.5).then(|| self.cluster_event(state, None)).flatten()
-            }
-            Some(Extra::Hold) | None => None,
-            Some(extra) if self.aims && (self.extras == 0 || extra == Extra::Transfer) => None,
-            Some(extra) => self
-                .moment(state, (extra as u8, self.extras), 0.12)
-                .and_then(|key| self.cluster_event(state, Some(key))),
-        };
-        // What a client was told must hold even if it does nothing more.
-        let has_ended = matches!(state.trace.events.last(), Some(Event::Ended(_)));
-        let usual = if has_ended { 0.35 } else { 0.08 };
-        let has_prewritten =
-            last.is_some_and(|it| matches!(it.method, Method::Prewrite | Method::Flush));
-        if let Some((resolver, kind)) = self.resolver.filter(|_| event.is_none())
-            && self
-                .moment(
-                    state,
-                    ("takeover", kind == Kind::Gc),
-                    if has_prewritten { 0.45 } else { 0.08 },
-                )
-                .is_some()
-        {
-            let (since, changes) =
-                (state.trace.events.len(), pick(self.rng, &[1, 1, 2, 3, usize::MAX]));
-            self.takeover = Some(Takeover { resolver, since, changes, stalled: self.last_client });
-            self.resolver = None;
-            let begin = Step::Timestamp { client: resolver as u8 + 1 };
-            if kind == Kind::Gc || self.rng.random_bool(0.15) {
-                return Some(begin);
-            }
-            self.queued = Some(begin);
-            return Some(Step::Wait { ms: 30_000 });
-        }
-        if event.is_none()
-            && self.may_all_die
-            && self.moment(state, self.ends_with_gc, usual).is_some()
-        {
-            return Some(Step::AllDie);
-        }
-        event.or_else(|| self.rng.random_bool(0.015).then_some(Step::SkipTimestamp))
-    }
 }
 
 impl Chooser for Explorer<'_> {
@@ -389,15 +209,8 @@ impl Chooser for Explorer<'_> {
         if let Step::Timestamp { client } | Step::Send { client, .. } = step {
             self.last_client = usize::from(client) - 1;
         }
-        if let Step::Send { request, key, fate, .. } = &mut step {
+        if let Step::Send { request, fate, .. } = &mut step {
             *fate = self.fate(*request);
-            let is_it = |it: &&Request| it.method == *request && it.first_key() == *key;
-            let own = state.pending.iter().filter(|it| it.client == self.last_client);
-            let sent = own.filter_map(|it| it.request.as_ref()).find(is_it);
-            if let Some(key) = sent.and_then(|it| self.aim(it)) {
-                *fate = if self.rng.random_bool(0.7) { Fate::Delayed } else { Fate::ResponseLost };
-                self.queued = self.cluster_event(state, Some(key));
-            }
         }
         Some(step)
     }
@@ -415,27 +228,6 @@ impl Chooser for Explorer<'_> {
 
 fn pick<T: Copy>(rng: &mut ChaCha8Rng, all: &[T]) -> T {
     all[rng.random_range(0..all.len())]
-}
-
-fn rule(rng: &mut ChaCha8Rng) -> Rule {
-    use Fate::{ClientDies, Delayed, Lost, ResponseLost};
-    let fates = [
-        None,
-        None,
-        None,
-        None,
-        Some(Delayed),
-        Some(Delayed),
-        Some(ClientDies),
-        Some(ClientDies),
-        Some(ResponseLost),
-        Some(Lost),
-    ];
-    Rule {
-        method: pick(rng, &METHODS),
-        chance: pick(rng, &[0.3, 0.5, 0.9]),
-        fate: pick(rng, &fates),
-    }
 }
 
 /// Returns true if a client has learned that a lock in its way is alive, and nothing has changed.

@@ -1,0 +1,76 @@
+//! `test --interleave` on the embedded cluster.
+
+use crate::place::Place;
+use serde_json::Value;
+use std::{fs, path::Path};
+
+fn interleavings(place: &Place) -> Value {
+    let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
+    serde_json::from_slice::<Value>(&verdict).expect("JSON")["interleavings"].take()
+}
+
+#[test]
+#[ignore = "long: two searches"]
+fn a_correct_cluster_is_valid_under_late_requests_and_leader_transfers() {
+    for (stores, event) in [(1, "late requests"), (2, "leader transfers")] {
+        let place = Place::new();
+        let (code, said) =
+            place.run(&format!("test --interleave --stores {stores} --time 15 --seed 1"));
+        assert_eq!(code, Some(0), "{said}");
+        assert!(interleavings(&place)["events"][event].as_u64() > Some(0), "{said}");
+        assert_eq!(place.servers(), Vec::<String>::new());
+    }
+}
+
+#[test]
+fn a_finding_is_checked_again_replayed_and_shrunk() {
+    let place = Place::new();
+    let (code, said) = place
+        .run("test --interleave --defect secondary-commits-early --time 120 --fail-fast --seed 1");
+    assert_eq!(code, Some(1), "{said}");
+    let found = interleavings(&place)["findings"][0].take();
+    assert_eq!(found["severity"], "wrong-data");
+    let page = fs::read_to_string(place.latest().join("report.html")).expect("a report");
+    assert!(page.contains(found["symptom"].as_str().expect("a symptom")));
+
+    let (code, checked) = place.run("check runs/latest --json");
+    assert_eq!(code, Some(1), "{checked}");
+    let checked: Value = serde_json::from_str(&checked).expect("JSON");
+    assert_eq!(checked["interleavings"]["findings"][0], found);
+
+    let (code, said) = place.run("shrink runs/latest");
+    assert_eq!(code, Some(1), "{said}");
+    let shrunk = interleavings(&place)["findings"][0]["sequence"].take();
+    let length = |sequence: &Value| sequence.as_array().expect("rows").len();
+    assert!(length(&shrunk) <= length(&found["sequence"]), "{said}");
+
+    let (code, said) = place.run("replay runs/latest");
+    assert_eq!(code, Some(1), "{said}");
+    assert_eq!(interleavings(&place)["findings"][0]["sequence"], shrunk);
+}
+
+#[test]
+fn flags_that_interleavings_cannot_honour_are_rejected() {
+    let place = Place::new();
+    for (flags, cause) in [
+        ("--nemesis pause-two", "--nemesis"),
+        ("--txn-options shared-locks", "real TiKV"),
+        ("--client tikv-client", "--client direct"),
+        ("--stores 3 --replicas 1", "--replicas"),
+    ] {
+        let (code, said) = place.run(&format!("test --interleave {flags}"));
+        assert_eq!(code, Some(64), "{said}");
+        assert!(said.contains(cause), "{said}");
+    }
+}
+
+#[test]
+fn the_published_plans_are_readable() {
+    let plans = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/plans"));
+    let plans: Vec<_> =
+        plans.expect("a directory").map(|it| it.expect("an entry").path()).collect();
+    assert!(plans.len() > 10);
+    for path in plans {
+        plan::Plan::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    }
+}
