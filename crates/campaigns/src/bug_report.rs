@@ -191,7 +191,10 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
         let errors: Vec<String> = lines
             .map(|line| String::from_utf8_lossy(&line).into_owned())
             .filter(|line| line.contains("] [FATAL] ["))
-            .map(|line| format!("{}: {line:.LINE_CHARS_MAX$}", name.display()))
+            .map(|line| {
+                let message = line.split(" [backtrace=").next().unwrap_or_default();
+                format!("{}: {message:.LINE_CHARS_MAX$}", name.display())
+            })
             .collect();
         quoted.extend_from_slice(&errors[errors.len().saturating_sub(LOG_LINES_MAX)..]);
     }

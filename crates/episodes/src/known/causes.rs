@@ -138,11 +138,3 @@ pub(super) fn checks_in_async_commit(trace: &Trace) -> bool {
             && all.any(|it| it.start_ts == request.ts(Ts::Start) && it.commit_ts > it.start_ts)
     })
 }
-
-pub(super) fn resolves_locks_in_memory(trace: &Trace) -> bool {
-    trace.left_by_gc.values().flatten().all(|lock| {
-        trace
-            .calls()
-            .any(|(_, call)| call.request.transactions.iter().any(|it| it.0 == lock.start_ts))
-    })
-}

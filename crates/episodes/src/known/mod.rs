@@ -9,8 +9,8 @@ use crate::{
     check::{
         Symptom::{
             self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, GcFails, LostCommit,
-            OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew, StuckClient,
-            TornCommit, UnexpectedError, UnresolvableLock, WrongRead,
+            OrphanValue, SafeTsStops, SafeTsTooNew, StuckClient, TornCommit, TrackedLock,
+            UnexpectedError, UnresolvableLock, WrongRead,
         },
         Violation,
     },
@@ -92,7 +92,15 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "flushed-lock-over-write",
         cause: "A pipelined transaction locks a key after flushing its write, and the next flush \
                 replaces the write",
-        symptoms: &[TornCommit, LostCommit, WrongRead, Anomaly, SafeTsStops, OrphanValue],
+        symptoms: &[
+            TornCommit,
+            LostCommit,
+            WrongRead,
+            Anomaly,
+            SafeTsStops,
+            OrphanValue,
+            TrackedLock,
+        ],
         is_in: causes::flushes_lock_over_write,
     },
     KnownBug {
@@ -108,12 +116,6 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
                 locks commit a transaction whose check failed",
         symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
         is_in: causes::checks_in_async_commit,
-    },
-    KnownBug {
-        name: "memory-lock-after-gc",
-        cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those on disk",
-        symptoms: &[PessimisticLockAfterGc],
-        is_in: causes::resolves_locks_in_memory,
     },
     KnownBug {
         name: "reflushed-value",

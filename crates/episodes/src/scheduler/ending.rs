@@ -55,7 +55,8 @@ impl Scheduler<'_> {
         let has_locks = records.values().flatten().any(Record::is_lock);
         self.state.trace.records = records;
         if !has_locks {
-            if self.state.trace.records.values().flatten().any(Record::is_version) {
+            let has_versions = self.state.trace.records.values().flatten().any(Record::is_version);
+            if has_versions || self.is_thorough {
                 self.run_alone("reader", Kind::Optimistic, Op::Read)?;
             }
             self.inspect_safe_ts()?;
