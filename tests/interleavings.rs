@@ -53,7 +53,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
 fn flags_that_interleavings_cannot_honour_are_rejected() {
     let place = Place::new();
     for (flags, cause) in [
-        ("--nemesis pause-two", "--nemesis"),
+        ("--nemesis split", "omit --nemesis"),
         ("--txn-options shared-locks", "real TiKV"),
         ("--client tikv-client", "--client direct"),
         ("--stores 3 --replicas 1", "--replicas"),

@@ -9,7 +9,7 @@ fn a_lost_update_shows_its_cycle_timestamps_and_stores() {
     let place = Place::new();
     let (code, said) = place.run(
         "simulate --workload bank --txn-mode optimistic --defect conflict-unchecked --nemesis none \
-         --stores 3 --time 1 --rate 100 --keys 3 --seed 1",
+         --stores 3 --time 1 --rate 100 --keys 3 --seed 2",
     );
     assert_eq!(code, Some(1), "{said}");
     let read = |name| fs::read_to_string(place.latest().join(name)).expect(name);

@@ -78,7 +78,8 @@ mod tests {
             let cli = parse_from(line.split(' ')).expect("it parses");
             let Command::Test(args) = cli.command else { panic!("{line}") };
             let plan = plan::Plan::draw(args.config().expect("usable")).expect("drawn");
-            assert_eq!(plan.schedule.is_empty(), flags.contains("--nemesis none"), "{flags}");
+            let has_no_faults = flags.contains("--nemesis none") || args.interleave;
+            assert_eq!(plan.schedule.is_empty(), has_no_faults, "{flags}");
             assert!(plan.config.time_ms <= 60_000 && of(defect).plan.takes_s <= 60);
         }
     }

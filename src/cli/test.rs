@@ -37,13 +37,6 @@ pub struct TestArgs {
     /// The cluster's shape
     #[command(flatten)]
     pub shape: ShapeArgs,
-    /// Run short episodes of a few transactions, with every request scheduled from the seed
-    ///
-    /// They replace the workload and the faults, and failures are shrunk to a few requests. The
-    /// cluster has one store unless --stores says otherwise.
-    #[arg(long, help_heading = "Workload")]
-    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys"])]
-    pub interleave: bool,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
     /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
@@ -69,6 +62,13 @@ pub struct TestArgs {
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
     #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
     pub workload: WorkloadName,
+    /// Run short episodes of a few transactions, with every request scheduled from the seed
+    ///
+    /// They replace the workload and the faults, and failures are shrunk to a few requests. The
+    /// cluster has one store unless --stores says otherwise.
+    #[arg(long, help_heading = "Workload", hide_short_help = true)]
+    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys"])]
+    pub interleave: bool,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,

@@ -308,7 +308,7 @@ mod tests {
 
     #[test]
     fn episodes_are_within_the_bounds_and_use_exactly_the_given_options() {
-        for options in [TransactionOption::ALL, &TransactionOption::ALL[..2]] {
+        for options in [TransactionOption::ALL, &TransactionOption::ALL[..3]] {
             assert!(generated(options).all(|episode| episode.check().is_ok()));
             let used: script::Options = generated(options).flat_map(|it| it.options()).collect();
             assert_eq!(used, options.iter().copied().collect());

@@ -16,6 +16,8 @@ pub(super) const LANES: u8 = 3;
 const DONE_WITHIN: Duration = Duration::from_secs(30);
 /// An operator can be rejected or lost.
 const ASK_AGAIN: Duration = Duration::from_millis(300);
+/// A repeated split that came too late never finishes, and blocks its region's next operator.
+const CANCEL_AFTER: Duration = Duration::from_secs(2);
 
 impl Cluster {
     pub(super) async fn route(&self, key: &[u8]) -> Result<Route, Trouble> {
@@ -105,12 +107,16 @@ impl Cluster {
         ask: impl AsyncFn(Route) -> Result<(), PdHttpError>,
     ) -> Result<(), Trouble> {
         let (deadline, mut next_ask) = (Instant::now() + DONE_WITHIN, Instant::now());
-        let mut refusal = String::new();
+        let (mut refusal, mut next_cancel) = (String::new(), Instant::now() + CANCEL_AFTER);
         while Instant::now() < deadline && self.target.lost_processes().is_empty() {
             self.stores.forget(false);
             let route = self.route(key).await?;
             if is_done(&route) {
                 return Ok(());
+            }
+            if Instant::now() >= next_cancel {
+                let _ = self.target.pd().cancel_admin_operator(route.region.id).await;
+                next_cancel = Instant::now() + CANCEL_AFTER;
             }
             if Instant::now() >= next_ask {
                 refusal = ask(route).await.err().map(|it| format!(": {it}")).unwrap_or_default();

@@ -25,7 +25,7 @@ const UNKNOWN: [&str; 12] = [
     "/tikvpb.Tikv/Coprocessor",
     "/tikvpb.Tikv/CoprocessorStream",
     "/tikvpb.Tikv/SplitRegion",
-    "/tikvpb.Tikv/MvccGetByKey",
+    "/tikvpb.Tikv/MvccGetByStartTs",
     "/tikvpb.Tikv/NoSuchCall",
     "/debugpb.Debug/RegionInfo",
     "/import_sstpb.ImportSST/Upload",
