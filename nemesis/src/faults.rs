@@ -71,10 +71,13 @@ const AS_NEAR: f64 = 0.02;
 const SUGGESTED_MAX: usize = 6;
 
 impl Faults {
+    /// The fault that is never healed. A run injects it before those of its schedule.
+    pub const LOSE_STORE: &str = "lose-store";
+
     /// All names that [`Faults::parse`] knows.
     pub fn known_names() -> Vec<&'static str> {
         let kinds = FaultKind::ALL.into_iter().map(FaultKind::name);
-        std::iter::once("none").chain(kinds).chain(["mix"]).collect()
+        std::iter::once("none").chain(kinds).chain([Self::LOSE_STORE, "mix"]).collect()
     }
 
     /// Parses names of faults; `none` adds none, `mix` adds all and lets them overlap.
@@ -87,7 +90,7 @@ impl Faults {
                     faults.kinds.extend(FaultKind::ALL);
                     faults.overlap = true;
                 }
-                None if name == "none" => {}
+                None if name == "none" || name == Self::LOSE_STORE => {}
                 None => return Err(FaultsError::Unknown(name.to_owned())),
             }
         }

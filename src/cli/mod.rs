@@ -18,6 +18,7 @@ mod export;
 mod fuzz;
 mod heal;
 mod help;
+mod liveness;
 mod minimize;
 mod monitor;
 mod named;

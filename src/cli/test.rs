@@ -118,6 +118,9 @@ pub struct TestArgs {
     /// Transactions
     #[command(flatten)]
     pub transactions: TransactionArgs,
+    /// Liveness
+    #[command(flatten)]
+    pub liveness: super::liveness::LivenessArgs,
     /// Number of logical clients
     #[arg(long, value_name = "N", default_value_t = 16, help_heading = "Workload")]
     pub concurrency: u32,
@@ -215,7 +218,9 @@ impl TestArgs {
         let mut plan = Plan::draw(config)?;
         plan.interleave = self.interleave.then(Interleave::default);
         plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
+        plan.liveness = self.liveness.config();
         plan.check_transactions()?;
+        plan.check_liveness()?;
         Ok(plan)
     }
 

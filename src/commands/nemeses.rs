@@ -39,6 +39,9 @@ fn list(width: usize) -> Vec<String> {
     }
     let all = "All faults that the target supports, overlapping.";
     groups[0].1.extend([("mix", all.to_owned()), ("none", "No fault.".to_owned())]);
+    let loss =
+        "Kills a leader's store for good; PD must replace its replicas. Needs a spare store.";
+    groups.push(("embedded, binaries".into(), vec![(nemesis::Faults::LOSE_STORE, loss.into())]));
     let mut lines = vec![
         "Faults for --nemesis NAME[,NAME…], grouped by the targets that support them".to_owned(),
     ];

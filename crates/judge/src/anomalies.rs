@@ -32,7 +32,7 @@ pub enum AnomalyClass {
     NoOrder,
     /// An answer contradicts itself.
     Contradiction,
-    /// A simulated cluster did not recover.
+    /// The cluster did not serve or recover in time.
     NotRecovered,
     /// The client under test does not end a kind of call.
     EndlessCalls,
@@ -117,6 +117,9 @@ impl Anomalies {
         }
         if judgement.recovery.as_ref().is_some_and(|recovery| !recovery.reasons().is_empty()) {
             anomalies.add(AnomalyClass::NotRecovered, None, "not recovered".into());
+        }
+        for (check, _) in crate::progress::failures(judgement) {
+            anomalies.add(AnomalyClass::NotRecovered, None, format!("stuck ({check})"));
         }
         if !judgement.endless_calls.is_empty() {
             anomalies.add(AnomalyClass::EndlessCalls, None, "endless calls".into());

@@ -39,6 +39,9 @@ pub struct Details {
     /// The findings of scheduled interleavings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interleavings: Option<Interleavings>,
+    /// The times to failover and recovery, and the bounds that were exceeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub liveness: Option<liveness::Liveness>,
 }
 
 impl Details {

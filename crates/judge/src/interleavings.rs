@@ -4,7 +4,8 @@
 //! `episodes-run` at the end. Each trace is checked again here.
 
 use crate::{
-    Judgement,
+    Assessment, Judgement,
+    check::Check,
     experiment::{ExperimentResult, Weight},
 };
 use checker::Validity;
@@ -84,9 +85,10 @@ impl InterleavingFinder {
     pub(crate) fn of(header: &Header) -> Self {
         Self { is_expected: header.fields.contains_key(HEADER_FIELD), ..Self::default() }
     }
+}
 
-    /// Takes one event. The error says why it is malformed.
-    pub(crate) fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+impl Check for InterleavingFinder {
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what) else {
             return Ok(());
         };
@@ -106,10 +108,9 @@ impl InterleavingFinder {
         Ok(())
     }
 
-    /// Adds the findings to a judgement's verdict and reasons.
-    pub(crate) fn finish(self, judgement: &mut Judgement) -> Option<Interleavings> {
+    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
         if !self.is_expected {
-            return None;
+            return;
         }
         let mut findings: Vec<FindingReport> = self.findings.into_values().flatten().collect();
         findings.sort_by_key(|it| (it.severity == Severity::Leak, it.known.is_some(), it.severity));
@@ -143,6 +144,7 @@ impl InterleavingFinder {
             judgement.validity = judgement.validity.merge(Validity::Unknown);
             judgement.reasons.push(reason);
         }
-        Some(Interleavings { totals: self.totals.unwrap_or_default(), findings })
+        details.interleavings =
+            Some(Interleavings { totals: self.totals.unwrap_or_default(), findings });
     }
 }

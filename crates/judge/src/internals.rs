@@ -4,7 +4,7 @@
 //! in `verdict.json`. Replicas that differ make a run invalid, and one that does not respond
 //! makes it unknown at best. The counts decide nothing.
 
-use crate::{Judgement, ended_processes::quoted};
+use crate::{Assessment, Judgement, check::Check, ended_processes::quoted};
 use checker::Validity;
 use histories::{
     EventRef, FaultStep,
@@ -21,9 +21,8 @@ pub(crate) struct InternalsFinder {
     activity: Option<ServerActivity>,
 }
 
-impl InternalsFinder {
-    /// Takes one event of the history.
-    pub(crate) fn observe(&mut self, event: EventRef<'_>) {
+impl Check for InternalsFinder {
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let comparison = event.observed(&FaultStep::ReplicaComparison);
         if let Some(mut comparison) = comparison.and_then(|it| it.get(field::COMPARISON)) {
             comparison.not_compared.iter_mut().for_each(|it| it.reason = quoted(&it.reason));
@@ -38,10 +37,10 @@ impl InternalsFinder {
                 counts: counts.iter().take(NAMES_MAX).map(|(name, n)| (quoted(name), *n)).collect(),
             });
         }
+        Ok(())
     }
 
-    /// Adds the findings to a judgement.
-    pub(crate) fn finish(self, judgement: &mut Judgement) {
+    fn finish(self: Box<Self>, Assessment { judgement, .. }: &mut Assessment) {
         (judgement.replica_comparison, judgement.server_activity) =
             (self.comparison, self.activity);
         if let Some(reason) = judgement.replicas_differ() {

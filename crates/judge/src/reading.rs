@@ -1,7 +1,7 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, Details, JudgeError,
+    Assessment, JudgeError, check,
     conclusion::{Found, conclude},
     coverage::{CoverageFinder, RunCoverage},
     ended_early::EarlyFinder,
@@ -10,8 +10,6 @@ use crate::{
     experiment::ExperimentFinder,
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
-    interleavings::InterleavingFinder,
-    internals::InternalsFinder,
     judgement::{Judgement, Places},
     key_count::CountFinder,
     leaders_under_faults::LeadersUnderFaults,
@@ -119,12 +117,11 @@ pub fn assess(
     let mut recovery = RecoveryFinder::default();
     let (mut ended, mut early) = (EndedFinder::default(), EarlyFinder::default());
     let mut not_whole = NotWholeFinder::default();
-    let mut internals = InternalsFinder::default();
     let mut timestamps = TimestampFinder::default();
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
-    let mut interleavings = InterleavingFinder::of(&header);
+    let mut checks = check::all(&header);
     let mut ended_ns = None;
     let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
@@ -150,9 +147,11 @@ pub fn assess(
         early.observe(event);
         modes::observe(&mut modes, event);
         not_whole.observe(event);
-        internals.observe(event);
         timestamps.observe(event);
-        interleavings.observe(event).map_err(Refusal::Observation)?;
+        checks
+            .iter_mut()
+            .try_for_each(|check| check.observe(event))
+            .map_err(Refusal::Observation)?;
         let idle = event.observed(&FaultStep::IdleClients);
         idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
         if let Some(transactions) = &mut transactions {
@@ -199,14 +198,14 @@ pub fn assess(
         ended_ns,
     };
     let mut judgement = conclude(&header, &traffic, found, checked);
-    internals.finish(&mut judgement);
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
-    let details = Details { interleavings: interleavings.finish(&mut judgement) };
-    Ok(Assessment { judgement, details })
+    let mut assessment = Assessment::from(judgement);
+    checks.into_iter().for_each(|check| check.finish(&mut assessment));
+    Ok(assessment)
 }
 
 /// Completes the name of the target in the header of an imported history.

@@ -14,6 +14,7 @@ pub mod config;
 mod error;
 mod interleave;
 pub mod key_range;
+mod liveness;
 pub mod numbered;
 mod reading;
 pub mod scenario;
@@ -22,6 +23,7 @@ pub mod times;
 pub use config::stress;
 pub use error::PlanError;
 pub use interleave::Interleave;
+pub use liveness::LivenessConfig;
 pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
@@ -75,6 +77,9 @@ pub struct Plan {
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
+    /// The liveness checks.
+    #[serde(default, skip_serializing_if = "liveness::is_default")]
+    pub liveness: LivenessConfig,
 }
 
 /// A point at which a simulated run continues with another seed: delays, losses and disk latencies
@@ -134,13 +139,14 @@ impl Plan {
             branch: None,
             interleave: None,
             txn_options: BTreeSet::new(),
+            liveness: LivenessConfig::default(),
         })
     }
 
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
         let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
-        Ok(Self { interleave, txn_options, ..Self::draw(config)? })
+        Ok(Self { interleave, txn_options, liveness: self.liveness.clone(), ..Self::draw(config)? })
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -208,7 +214,11 @@ impl Plan {
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
         let kinds: BTreeSet<FaultKind> = self.schedule.iter().map(|fault| fault.kind).collect();
-        self.config.nemesis.faults = kinds.into_iter().map(|kind| kind.name().into()).collect();
+        let names = kinds
+            .into_iter()
+            .map(FaultKind::name)
+            .chain(self.loses_store().then_some(Faults::LOSE_STORE));
+        self.config.nemesis.faults = names.map(Into::into).collect();
     }
 
     /// The plan's size in words, for people who compare plans.
@@ -294,6 +304,7 @@ impl Plan {
             binaries.consistency_check =
                 self.interleave.is_none() && replicas_stay_identical(&config.workload);
             let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
+            let own = own.copied().chain(self.liveness_settings());
             binaries.settings.splice(0..0, own.filter_map(|it| it.parse().ok()));
             if config.workload.transactions.gc && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.
@@ -321,7 +332,8 @@ impl Plan {
 
     /// Planned faults by the name of their kind.
     pub fn planned(&self) -> BTreeMap<&'static str, u64> {
-        let mut planned = BTreeMap::new();
+        let mut planned =
+            BTreeMap::from_iter(self.loses_store().then_some((Faults::LOSE_STORE, 1)));
         for fault in &self.schedule {
             *planned.entry(fault.kind.name()).or_default() += 1;
         }

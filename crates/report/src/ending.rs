@@ -11,13 +11,13 @@ use super::{
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
     interleavings, internals,
     larger_budget::larger_budget,
-    little, transactions,
+    little, progress, transactions,
 };
 use checker::{DecidedBy, Validity};
 use histories::fault::ModeEffect;
 use judge::{
-    Details, Judgement, crashes::ServerCrash, ended_processes::EndedByItself, experiment::Weight,
-    interleavings::failures, not_whole::NotWhole,
+    Details, Judgement, RunVerdict, crashes::ServerCrash, ended_processes::EndedByItself,
+    experiment::Weight, interleavings::failures, not_whole::NotWhole,
 };
 
 /// The columns of a drawing on a page.
@@ -123,6 +123,19 @@ fn rows(
         rows.extend(files(around));
         return rows;
     }
+    let liveness = details.liveness.as_ref();
+    if let Some(reason) = liveness.and_then(progress::headline) {
+        match judgement.verdict() {
+            RunVerdict::Stuck => {
+                rows = vec![EndingRow::verdict(word(judgement), Tone::Bad, reason)]
+            }
+            RunVerdict::Unknown => {
+                rows = vec![EndingRow::verdict(word(judgement), Tone::Unsure, reason)]
+            }
+            RunVerdict::Valid | RunVerdict::Invalid => {}
+        }
+    }
+    rows.extend(liveness.and_then(progress::warning));
     // A wrong response matters more than a crash that accompanies it.
     let mut crashes = crashes::rows(judgement);
     if judgement.checked.validity != Validity::Invalid {
@@ -136,16 +149,18 @@ fn rows(
         );
         rows.push(EndingRow::prose("shard", text));
     }
+    let stalls = liveness.map(progress::violations).unwrap_or_default();
     match judgement.validity {
         Validity::Invalid => {
             let mut causes = cause::rows(judgement, room.drawing);
             causes.extend(internals::differences(judgement));
+            causes.extend(stalls);
             let is_first = causes.is_empty() && judgement.crashes.is_empty();
             rows.extend(causes.into_iter().chain(crashes));
             rows.extend(reasons(judgement, if is_first { "what" } else { "also" }));
         }
         Validity::Unknown => {
-            rows.extend(reasons(judgement, "why?"));
+            rows.extend(reasons(judgement, "why?").into_iter().chain(stalls));
             rows.extend(remedy(judgement, around).map(|text| EndingRow::prose("do", text)));
         }
         Validity::Valid => {}
@@ -156,6 +171,9 @@ fn rows(
         _ => summary(judgement),
     };
     rows.extend(labelled("faults", faults));
+    rows.extend(
+        liveness.into_iter().flat_map(|it| progress::times(it, !judgement.versions.is_empty())),
+    );
     rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
     rows.push(EndingRow::prose("clients", clients(judgement)));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
@@ -410,7 +428,7 @@ fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
         .filter(|reason| !ended.contains(reason))
         .filter(|reason| !(is_invalid && judgement.checked.reasons.contains(reason)))
         .filter(|reason| !(is_invalid && reason.starts_with("vacuous: ")))
-        .filter(|reason| !of_experiment(reason))
+        .filter(|reason| !of_experiment(reason) && !reason.starts_with("stuck: "))
         .collect();
     // The first row says already that the run tested too little.
     let brief = |reason: &&String| {

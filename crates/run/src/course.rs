@@ -24,6 +24,7 @@ use crate::{
     inspection::Inspection,
     interrupt::{Interrupt, Urgency},
     listener::RunEvent,
+    liveness::Monitor,
     mvcc_dump,
     recording::Recording,
     recording_cost,
@@ -147,17 +148,40 @@ impl Course<'_> {
         recording.set_listeners(&listeners);
         let (stop_polling, polling_stop_signal) = watch::channel(false);
         let asking = self.ask_for_timestamps(recording, &polling_stop_signal);
-        let worked = self.work(workers, recorder, looking, interrupt).await?;
+        let monitor = self.monitor(recording).await;
+        let monitor = monitor.as_ref();
+        let mut machine = Box::pin(async {
+            match monitor {
+                Some(monitor) => monitor.watch_machine().await,
+                None => std::future::pending().await,
+            }
+        });
+        let work = async {
+            let work = self.work((workers, monitor), recorder, looking, interrupt);
+            match monitor {
+                Some(monitor) => monitor.during(work, interrupt.at_least(Urgency::Early)).await,
+                None => Ok((work.await?, true)),
+            }
+        };
+        let (worked, serves) = tokio::select! {
+            worked = Box::pin(work) => worked?,
+            never = &mut machine => match never {},
+        };
 
         let settled = async {
-            self.settle(recording, worked.counted).await;
+            let is_whole = self.settle(recording, worked.counted, (monitor, serves)).await;
+            if let Some(monitor) = monitor.filter(|_| is_whole) {
+                self.progress.phase("waiting for background work", None);
+                monitor.await_background(&self.stage).await;
+            }
             if let Some(inspection) = &inspection {
                 self.progress.phase("comparing the replicas", None);
                 inspection.compare_replicas(recording).await;
             }
         };
         tokio::select! {
-            () = settled => {}
+            () = Box::pin(settled) => {}
+            never = &mut machine => match never {},
             () = interrupt.at_least(Urgency::Early), if !worked.interrupted => {
                 self.progress.line(watcher::INTERRUPTED);
             }
@@ -170,6 +194,19 @@ impl Course<'_> {
         asking.join_all().await;
         watcher::note_ended(target, recording, self.progress);
         Ok(worked.unhealed)
+    }
+
+    /// Begins the liveness checks, if the plan has them.
+    async fn monitor(&self, recording: &Arc<Recording>) -> Option<Monitor<'_, UnderTest>> {
+        let (plan, target) = (self.stage.plan, &self.stage.cluster);
+        target.keep_operators(plan.liveness.keep_operators);
+        if !plan.checks_liveness() {
+            return None;
+        }
+        let mut setup = ::liveness::Setup::new(target.timing().await);
+        setup.failover_max_ms = plan.liveness.failover_max_ms;
+        setup.chose_lengths = self.options.free.pause_max;
+        Some(Monitor::begin(&self.stage, recording, setup))
     }
 
     /// Asks each member of PD for timestamps if the plan has faults that may confuse them.
@@ -193,10 +230,25 @@ impl Course<'_> {
         asking
     }
 
-    /// Waits until the cluster is whole, and counts the keys.
-    async fn settle(&self, recording: &Arc<Recording>, one_more_is_put: bool) {
-        let target = &self.stage.cluster;
-        if let Err(failure) = target.await_whole(self.stage.whole_within()).await {
+    /// Waits until the cluster is whole, and counts the keys. Returns true if it is whole.
+    async fn settle(
+        &self,
+        recording: &Arc<Recording>,
+        one_more_is_put: bool,
+        (monitor, serves): (Option<&Monitor<'_, UnderTest>>, bool),
+    ) -> bool {
+        let (target, began) = (&self.stage.cluster, Instant::now());
+        let failure = match monitor {
+            Some(monitor) if serves && monitor.await_health().await => None,
+            Some(_) => {
+                let not_whole = |missing: String| target.not_whole(began.elapsed(), &missing);
+                target.lost().or(target.missing().await.map(not_whole))
+            }
+            None => {
+                target.await_whole(self.stage.whole_within()).await.err().map(|it| it.to_string())
+            }
+        };
+        if let Some(failure) = &failure {
             let missing = format!("after the faults {failure}");
             self.progress.line(&missing);
             // The end of a process is in the history by itself.
@@ -208,13 +260,15 @@ impl Course<'_> {
         let phase = if is_read_again { "reading the keys again" } else { "counting the keys" };
         self.progress.phase(phase, None);
         // Without PD, or without most of the stores, waiting longer would not help.
-        let within = if target.lost().is_none() { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
+        let within =
+            if target.lost().is_none() && serves { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
         self.stage.count(recording, one_more_is_put, within).await;
         if is_read_again && self.stage.plan.config.target != TargetConfig::Embedded {
             self.progress.phase("saving MVCC records", None);
             let (client, keys) = (self.stage.direct_library(), recording.written_keys());
             mvcc_dump::save(&client, keys, &self.run.mvcc()).await;
         }
+        serves && failure.is_none()
     }
 
     /// Records that the cluster is not whole, and which of its processes hang.
@@ -273,7 +327,7 @@ impl Course<'_> {
     /// Loads, and then lets clients and nemesis work until the time or the scenario is over.
     async fn work(
         &self,
-        workers: &Workers,
+        (workers, monitor): (&Workers, Option<&Monitor<'_, UnderTest>>),
         recorder: &Recorder,
         looking: Option<FailFast>,
         interrupt: &Interrupt,
@@ -310,12 +364,13 @@ impl Course<'_> {
             leaders: LeadersWatched::default(),
         });
         let observer: Arc<dyn Observer> = run_observer.clone();
+        let observer = monitor.map_or(observer.clone(), |monitor| monitor.notified_by(observer));
         workers.recording.emit(RunEvent::Work(true));
         let (over, is_over) = tokio::sync::oneshot::channel();
         let hurt = async {
             let hurt = match &self.stage.plan.scenario {
                 None => {
-                    let hurt = self.carry_out_schedule(observer, stop_signal.clone());
+                    let hurt = self.carry_out_schedule(observer, monitor, &stop_signal, interrupt);
                     let moves = run_observer.leaders.watch(&*self.stage.cluster, &*run_observer);
                     tokio::select! {
                         hurt = hurt => hurt,
@@ -371,10 +426,21 @@ impl Course<'_> {
     async fn carry_out_schedule(
         &self,
         observer: Arc<dyn Observer>,
-        stop_signal: watch::Receiver<bool>,
+        monitor: Option<&Monitor<'_, UnderTest>>,
+        stop_signal: &watch::Receiver<bool>,
+        interrupt: &Interrupt,
     ) -> Worked {
+        let plan = self.stage.plan;
+        if let Some(monitor) = monitor.filter(|_| plan.loses_store()) {
+            tokio::select! {
+                lost = monitor.lose_store(plan.schedule.len() as u64, &*observer) => {
+                    lost.err().iter().for_each(|it| self.progress.line(&format!("lose-store: {it}")));
+                }
+                () = interrupt.at_least(Urgency::Early) => {}
+            }
+        }
         let target: Arc<dyn Target> = self.stage.cluster.clone();
-        let report = nemesis::run(&self.stage.plan.schedule, target, observer, stop_signal).await;
+        let report = nemesis::run(&plan.schedule, target, observer, stop_signal.clone()).await;
         Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }
     }
 

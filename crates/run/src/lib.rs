@@ -19,6 +19,7 @@ mod interleaving;
 pub mod interrupt;
 mod leaders;
 pub mod listener;
+mod liveness;
 pub mod measurement;
 mod mvcc_dump;
 pub mod open_files;
@@ -200,7 +201,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     let faults = match &plan.scenario {
         Some(scenario) => serde_json::json!([scenario.name]),
         // An edited plan may have no faults left.
-        None if plan.schedule.is_empty() => serde_json::json!([]),
+        None if plan.schedule.is_empty() && !plan.loses_store() => serde_json::json!([]),
         None => serde_json::json!(config.nemesis.faults),
     };
     let value = serde_json::json!({

@@ -102,8 +102,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     pub async fn prepare(&self) -> Result<(), RunError> {
         let regions = self.plan.config.cluster.regions;
         self.cluster.await_whole(self.whole_within()).await?;
-        if regions > 1 {
-            let splits = self.workload.split_keys(regions);
+        let idle = self.plan.idle_keys();
+        let mut splits = if regions > 1 { self.workload.split_keys(regions) } else { Vec::new() };
+        splits.extend(idle.iter().map(|key| self.workload.key_of_region(key)));
+        if !splits.is_empty() {
             self.cluster.split_at(&splits, self.whole_within()).await?;
             self.cluster.await_whole(self.whole_within()).await?;
         }
@@ -308,12 +310,14 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let shape = &self.plan.config.cluster;
         let counted =
             |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
+        // The profile does not describe a cluster that somebody else configured.
+        let is_shared = matches!(self.plan.config.target, TargetConfig::Attach(_));
         let target = format!(
-            "{} of {}, {}, profile {}{}{}{}",
+            "{} of {}, {}{}{}{}{}",
             self.cluster.kind(&self.plan.config),
             counted(shape.stores, "store"),
             counted(shape.replicas, "replica"),
-            shape.profile.name(),
+            if is_shared { "".into() } else { format!(", profile {}", shape.profile.name()) },
             shape.describe_reads(),
             shape.defects_shown(),
             self.plan.config.workload.lie_shown()

@@ -257,7 +257,13 @@ async fn one(
         |fault| matches!(fault.what, Action::Operate { operation, .. } if operation.is_lasting()),
     );
     // Interleavings leave PD's clock ahead and its balancing off.
-    if is_whole && !hurts_disks && !alters_cluster && plan.interleave.is_none() {
+    if is_whole
+        && !hurts_disks
+        && !alters_cluster
+        && plan.interleave.is_none()
+        && !plan.loses_store()
+        && plan.liveness.idle_regions == 0
+    {
         delete_keys(&plan.config, &cluster.target, &progress).await;
         *held = Some(cluster);
     } else {

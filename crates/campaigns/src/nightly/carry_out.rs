@@ -175,7 +175,7 @@ impl Steps {
                 reasons.insert(0, refuted);
             }
             if let Ok(plan) = Plan::read(&run.plan()) {
-                measured = Some(measure(&plan, judgement, &checked));
+                measured = Some(measure(&plan, (judgement, &judge::Details::read(run)), &checked));
                 let known = known::explained(&self.known, &step.label, &plan, judgement);
                 if let Some(names) = known.filter(|_| outcome == RunOutcome::Invalid) {
                     outcome = known::outcome(judgement);

@@ -68,7 +68,11 @@ pub fn run_outcome(
 }
 
 /// Returns the measurements of a run; the time of judging again is passed in.
-pub fn measure(plan: &Plan, judgement: &Judgement, checked: &ChildEnd) -> Measurements {
+pub fn measure(
+    plan: &Plan,
+    (judgement, details): (&Judgement, &judge::Details),
+    checked: &ChildEnd,
+) -> Measurements {
     let sum =
         |part: fn(&OutcomeCounts) -> u64| judgement.operations.values().map(part).sum::<u64>();
     let ok = sum(|counts| counts.ok);
@@ -87,6 +91,8 @@ pub fn measure(plan: &Plan, judgement: &Judgement, checked: &ChildEnd) -> Measur
         ok_per_second: if worked_ms == 0 { 0.0 } else { after_loading as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
+        failover: details.liveness.as_ref().and_then(liveness::Liveness::failover),
+        recovery: details.liveness.as_ref().and_then(liveness::Liveness::recovery),
     }
 }
 

@@ -35,6 +35,9 @@ pub struct KnownIssue {
     /// crashes, and other findings only if it also names their kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crash: Option<String>,
+    /// A part of the reason of a violated liveness bound, such as `busy store`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stuck: Option<String>,
     /// The client, as `--client` names it; absent = any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<ClientName>,
@@ -63,13 +66,16 @@ impl KnownIssue {
     fn has_marks(&self) -> bool {
         self.finding.is_some()
             || self.crash.is_some()
+            || self.stuck.is_some()
             || self.client.is_some()
             || self.fault.is_some()
     }
 
     fn explains(&self, finding: &Finding, client: ClientName, judgement: &Judgement) -> bool {
         self.has_marks()
-            && self.finding.map_or(self.crash.is_none(), |kind| kind == finding.kind)
+            && self
+                .finding
+                .map_or(self.crash.is_none() && self.stuck.is_none(), |kind| kind == finding.kind)
             && self.applies_at(finding.invoke_ns, client, judgement)
     }
 
@@ -83,6 +89,12 @@ impl KnownIssue {
         let part = self.crash.as_deref().filter(|part| !part.trim().is_empty());
         part.is_some_and(|part| crash.signature.contains(part) || message.contains(part))
             && self.applies_at(crash.at_ns, client, judgement)
+    }
+
+    fn explains_stall(&self, reason: &str, client: ClientName, judgement: &Judgement) -> bool {
+        let part = self.stuck.as_deref().filter(|part| !part.trim().is_empty());
+        part.is_some_and(|part| reason.contains(part))
+            && self.applies_at(u64::MAX, client, judgement)
     }
 
     /// Returns true if the run has the issue's client, and its fault began by this time.
@@ -165,10 +177,20 @@ pub fn explained(
         let issue = issues.iter().find(|issue| issue.explains_crash(crash, client, judgement))?;
         Some(issue.name.clone())
     };
-    let crashes = judgement.crashes.iter().map(issue_of_crash);
+    let stalls = judge::progress::failures(judgement).map(|(check, sentence)| {
+        let reason = format!("{check}: {sentence}");
+        Some(
+            issues
+                .iter()
+                .find(|issue| issue.explains_stall(&reason, client, judgement))?
+                .name
+                .clone(),
+        )
+    });
+    let crashes: Vec<_> = judgement.crashes.iter().map(issue_of_crash).chain(stalls).collect();
     let own = issues.iter().find(|issue| issue.label() == label);
     if let Some(own) = own.filter(|issue| !issue.has_marks()) {
-        return crashes.chain([Some(own.name.clone())]).collect();
+        return crashes.into_iter().chain([Some(own.name.clone())]).collect();
     }
     let checked = &judgement.checked;
     let keys: BTreeSet<_> = checked.findings.iter().map(|finding| &finding.key).collect();
@@ -184,7 +206,7 @@ pub fn explained(
         || checked.transactions.as_ref().is_some_and(|it| it.validity == Validity::Invalid)
         || judgement.experiment.iter().any(|it| it.weight == Weight::Invalid)
         || judgement.timestamps.iter().any(|it| it.broken > 0);
-    if has_other_failures || checked.findings.is_empty() && judgement.crashes.is_empty() {
+    if has_other_failures || checked.findings.is_empty() && crashes.is_empty() {
         return None;
     }
     let issue_of = |finding| {
@@ -249,14 +271,10 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
 /// is wrong in a run.
 pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
     let names = explained(&track_record(), "", plan, judgement);
-    Some(
-        Vec::from_iter(names.filter(|_| {
-            judgement.is_only_crashed()
-                || plan.interleave.is_some()
-                || misses_async_commits(plan, judgement)
-        })?)
-        .join(", "),
-    )
+    let is_tolerated = judgement.is_only_stuck()
+        || plan.interleave.is_some()
+        || misses_async_commits(plan, judgement);
+    Some(Vec::from_iter(names.filter(|_| is_tolerated)?).join(", "))
 }
 
 #[cfg(test)]

@@ -191,11 +191,28 @@ fn trend(nights: &[Trend], text: &mut String) {
     if nights.len() < 2 {
         return;
     }
-    text.push_str("## Recent nightly runs\n\n| started | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) |\n");
-    text.push_str("|---|---|---:|---:|---:|---:|\n");
-    for Trend { began, outcome, runs, ok_per_second, longest_gap_ms, check_ms } in nights {
+    text.push_str("## Recent nightly runs\n\n| started | verdict | runs | ok/s (median) | longest gap, ms | check, ms (median) | failover (median, worst) | recovery (median, worst) |\n");
+    text.push_str("|---|---|---:|---:|---:|---:|---:|---:|\n");
+    for Trend {
+        began,
+        outcome,
+        runs,
+        ok_per_second,
+        longest_gap_ms,
+        check_ms,
+        failover_ms,
+        recovery_ms,
+    } in nights
+    {
+        let [failover, recovery] = [failover_ms, recovery_ms].map(|times| {
+            times.map_or("–".into(), |it| <[u64; 2]>::from(it).map(liveness::seconds).join(", "))
+        });
         let measured = figures([*ok_per_second, *longest_gap_ms, *check_ms]);
-        let _ = writeln!(text, "| {} | {outcome} | {runs} | {measured} |", inline(began));
+        let _ = writeln!(
+            text,
+            "| {} | {outcome} | {runs} | {measured} | {failover} | {recovery} |",
+            inline(began)
+        );
     }
     text.push_str("\nEach nightly run tests different plans, so these figures show a trend and are not a benchmark.\n");
 }

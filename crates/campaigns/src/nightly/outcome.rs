@@ -127,6 +127,11 @@ pub struct Measurements {
     /// The time that `check --proof` takes to judge the history again, as a process of its own,
     /// milliseconds.
     pub check_ms: f64,
+    /// The times to failover and to full recovery, if the run checked liveness.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover: Option<liveness::Spread>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery: Option<liveness::Spread>,
 }
 
 /// One run and its result.

@@ -7,12 +7,12 @@
 //! | `over` | when the night was over; null = it was interrupted, and the same command goes on with it |
 //! | `outcome`, `exit-code` | the worst outcome of all rows, and the exit code of the program |
 //! | `trusted` | true if the self-test passed tonight; otherwise nothing is called valid |
-//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
+//! | `rows` | every run in order ([`super::outcome::NightRow`]): `label`, `kind` (`self-test`, `earlier-failure`, `known-issue`, `matrix`, `shard`, `situation`), `command`, `seed`, `outcome` (`valid`, `known`, `unknown`, `invalid`, `crash`), `exit-code`, `reasons`, `seconds`, `measured` (`operations`, `faults` (confirmed), `ok-per-second`, `longest-gap-ms`, `check-ms`, `failover`, `recovery`), `reached` (situations), `new` (combinations that no earlier run had reached), `run`, `archive` |
 //! | `not-run` | runs that had no room in the budget |
 //! | `impossible` | combinations that no run can have: `label`, `reason` |
 //! | `never-reached` | situations that no run of the night reached, though runs should now and then (`crates/judge/src/coverage`) |
 //! | `interrupted` | runs that an interruption cut short; they were begun anew |
-//! | `trend` | the last nights, oldest first, this one last: `began`, `outcome`, `runs`, `ok-per-second` and `check-ms` (medians), `longest-gap-ms` (largest), over the runs of the matrix |
+//! | `trend` | the last nights, oldest first, this one last: `began`, `outcome`, `runs`, `ok-per-second` and `check-ms` (medians), `longest-gap-ms` (largest), `failover-ms` and `recovery-ms` (median and worst), over the runs of the matrix |
 //! | `known-issues` | how often known issues were shown, over all nights: `name`, `command`, `runs`, `shown`, `last` |
 //!
 //! In: the journal and the matrix. Out: the file, and the data for the other outputs.
@@ -29,6 +29,7 @@ use super::{
 use crate::{CampaignError, CommandEnd, ExitCodes};
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
+use liveness::Spread;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -107,6 +108,12 @@ pub struct Trend {
     pub longest_gap_ms: Option<f64>,
     /// The median of the times to check.
     pub check_ms: Option<f64>,
+    /// The median of the runs' median times to failover, and the worst time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_ms: Option<(u64, u64)>,
+    /// The same for the time to full recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery_ms: Option<(u64, u64)>,
 }
 
 impl Summary {
@@ -199,7 +206,15 @@ impl Summary {
             values.sort_by(f64::total_cmp);
             values.get(values.len() / 2).copied()
         };
+        let over_runs = |all: Vec<Spread>| {
+            Some((
+                Spread::of(all.iter().map(|it| it.median_ms))?.median_ms,
+                all.iter().map(|it| it.worst_ms).max()?,
+            ))
+        };
         Trend {
+            failover_ms: over_runs(measured.iter().filter_map(|it| it.failover).collect()),
+            recovery_ms: over_runs(measured.iter().filter_map(|it| it.recovery).collect()),
             began: self.began.clone(),
             outcome: self.outcome,
             runs: rows.count(),
@@ -292,6 +307,8 @@ pub mod tests {
                 ok_per_second: 50.0,
                 longest_gap_ms: 8.0,
                 check_ms: 9.0,
+                failover: Spread::of([1_500, 2_100]),
+                recovery: None,
             }),
             run: Some(format!("runs/{label}")),
             reached: [Sometimes::OldRoute].into(),

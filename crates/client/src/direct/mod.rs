@@ -14,6 +14,7 @@ mod inspect;
 pub mod mvcc;
 mod pd;
 mod point;
+mod probe;
 mod regions;
 mod replicas;
 mod scan;
@@ -34,6 +35,7 @@ pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, 
 use former::FormerRoutes;
 use futures::future::BoxFuture;
 use pd::Pd;
+pub use probe::{Probe, ProbeFailure, ProbedRegion};
 use proto::kvrpcpb::Context;
 use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};

@@ -43,13 +43,19 @@ impl Pd {
 
     /// The region that holds a key.
     pub(crate) async fn region(&self, key: &[u8]) -> Result<Route, ClientError> {
-        let answer = self
-            .call(async |mut pd, header| {
-                let request = region_request(key, header);
-                pd.get_region(request).await.map(|answer| header_checked(answer.into_inner()))
-            })
-            .await?;
-        route(answer, key)
+        route(self.region_report(key).await?, key)
+    }
+
+    /// All that PD says about the region of a key.
+    pub(crate) async fn region_report(
+        &self,
+        key: &[u8],
+    ) -> Result<pdpb::GetRegionResponse, ClientError> {
+        self.call(async |mut pd, header| {
+            let request = region_request(key, header);
+            pd.get_region(request).await.map(|answer| header_checked(answer.into_inner()))
+        })
+        .await
     }
 
     /// The region before the one that holds a key.

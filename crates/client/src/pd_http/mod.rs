@@ -120,6 +120,22 @@ impl PdHttp {
         Ok(stores)
     }
 
+    /// The stores that are up and report that they are busy.
+    pub async fn busy_stores(&self) -> Result<Vec<u64>, PdHttpError> {
+        let answer: serde_json::Value = self.get("stores").await?;
+        let stores = answer["stores"].as_array().into_iter().flatten();
+        let busy = stores
+            .filter(|it| it["status"]["is_busy"] == true && it["store"]["state_name"] == "Up");
+        let mut ids: Vec<u64> = busy.filter_map(|it| it["store"]["id"].as_u64()).collect();
+        ids.sort_unstable();
+        Ok(ids)
+    }
+
+    /// The running operators, as PD describes them.
+    pub async fn operators(&self) -> Result<Vec<String>, PdHttpError> {
+        Ok(self.get::<Option<_>>("operators").await?.unwrap_or_default())
+    }
+
     /// A store by id.
     pub async fn store(&self, id: u64) -> Result<PdStore, PdHttpError> {
         self.get::<StoreAnswer>(&format!("store/{id}")).await.map(PdStore::from)

@@ -61,6 +61,9 @@ pub fn body(page: &PageContent<'_>) -> Markup {
                     "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
                 }
             }
+            @if let Some(it) = &page.details.liveness {
+                (super::progress::html(it, page.judgement.ended_ns.unwrap_or_default()))
+            }
             @if !experiment.is_empty() && page.details.interleavings.is_none() {
                 h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }

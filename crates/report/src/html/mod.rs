@@ -13,6 +13,7 @@ mod facts;
 mod panels;
 mod process_lanes;
 mod process_stretches;
+mod progress;
 mod scale;
 mod sentences;
 mod spacetime;

@@ -11,11 +11,13 @@ use super::{
 use crate::{
     HISTORY_SEGMENT_MIB, RunError, cluster_samples,
     interrupt::{Interrupt, Urgency},
+    liveness::Monitor,
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
     timestamps::{self, Oracle},
     workers::Workers,
 };
+use ::liveness::{Setup, Timing};
 use futures::future::join_all;
 use histories::{Key, Recorder, RecorderOptions, What};
 use judge::ended_early::{EndedEarly, Why};
@@ -61,7 +63,16 @@ impl SimulatedCourse<'_> {
     }
 
     async fn record(&self, workers: &Workers) -> Result<Vec<String>, RunError> {
-        let Some(report) = self.work(workers).await? else { return Ok(Vec::new()) };
+        let monitor = self.stage.plan.checks_liveness().then(|| self.monitor(&workers.recording));
+        let work = self.work(workers, monitor.as_ref());
+        let report = match &monitor {
+            Some(monitor) => {
+                let quit = interrupted_with(self.interrupt, Urgency::Early);
+                Box::pin(monitor.during(work, quit)).await?.0
+            }
+            None => work.await?,
+        };
+        let Some(report) = report else { return Ok(Vec::new()) };
         // Faults that could not be healed are not checked for recovery.
         if report.unhealed.is_empty() {
             self.recover(&workers.recording).await;
@@ -70,9 +81,26 @@ impl SimulatedCourse<'_> {
         Ok(report.unhealed)
     }
 
+    fn monitor(&self, recording: &Arc<Recording>) -> Monitor<'_, SimulatedTarget> {
+        let profile = self.stage.plan.config.cluster.profile.timing();
+        let mut setup =
+            Setup::new(Timing::read(&[serde_json::Value::Null], &serde_json::Value::Null));
+        let timing = &mut setup.timing;
+        timing.election_min_ms = profile.election_ticks_min as u64 * profile.raft_tick_ms;
+        timing.election_max_ms = profile.election_ticks_max as u64 * profile.raft_tick_ms;
+        (timing.lease_ms, timing.wake_ms) = (profile.leader_lease_ms, 0);
+        timing.region_heartbeat_ms = profile.region_heartbeat_ms;
+        setup.failover_max_ms = self.stage.plan.liveness.failover_max_ms;
+        Monitor::begin(&self.stage, recording, setup)
+    }
+
     /// Loads, and then lets clients and nemesis work until the time is over. `None` if an interrupt
     /// ended the load.
-    async fn work(&self, workers: &Workers) -> Result<Option<NemesisReport>, RunError> {
+    async fn work(
+        &self,
+        workers: &Workers,
+        monitor: Option<&Monitor<'_, SimulatedTarget>>,
+    ) -> Result<Option<NemesisReport>, RunError> {
         let (stop, stop_signal) = watch::channel(false);
         let time_ms = self.stage.plan.config.time_ms;
         if self.stage.workload.loads() {
@@ -90,7 +118,9 @@ impl SimulatedCourse<'_> {
                 return Err(RunError::Loading(format!("cannot load the key {key}")));
             }
         }
-        let observer = Arc::new(SimulationObserver(Arc::clone(&workers.recording)));
+        let observer: Arc<dyn Observer> =
+            Arc::new(SimulationObserver(Arc::clone(&workers.recording)));
+        let observer = monitor.map_or(observer.clone(), |monitor| monitor.notified_by(observer));
         let target = Arc::clone(&self.stage.cluster);
         let nemesis =
             nemesis::run(&self.stage.plan.schedule, target, observer, stop_signal.clone());

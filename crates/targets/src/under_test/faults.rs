@@ -207,6 +207,9 @@ impl Target for UnderTest {
     }
 
     fn withdraw_request(&self, region: RegionId) -> Pending<'_, ()> {
+        if self.keeps_operators.load(Ordering::Relaxed) {
+            return Box::pin(async { Ok(()) });
+        }
         Box::pin(async move { self.pd.cancel_admin_operator(region).await.map_err(failed) })
     }
 

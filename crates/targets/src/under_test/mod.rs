@@ -11,6 +11,7 @@ mod faults;
 mod full_disks;
 mod late_exits;
 mod operations;
+mod progress;
 
 use super::{
     attached::AttachedCluster,
@@ -50,7 +51,7 @@ use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
     path::PathBuf,
-    sync::{Arc, Mutex, OnceLock},
+    sync::{Arc, Mutex, OnceLock, atomic::AtomicBool},
     time::Duration,
 };
 use tokio::task::{JoinError, spawn_blocking};
@@ -92,6 +93,7 @@ pub struct UnderTest {
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
     abandoning: Arc<Abandoning>,
+    keeps_operators: AtomicBool,
     batch_counts: Arc<BatchCounts>,
     range: Mutex<(Key, Key)>,
     /// The workload's keys as regions have them, in order: the places for splits.
@@ -362,6 +364,7 @@ impl UnderTest {
             groups,
             processor: Arc::default(),
             abandoning: Arc::default(),
+            keeps_operators: AtomicBool::new(false),
             batch_counts: Arc::default(),
             range: Mutex::new(range),
             keys: Mutex::default(),

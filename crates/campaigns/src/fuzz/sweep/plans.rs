@@ -7,6 +7,7 @@ use super::{
     probes::{FIRST_PASS, Probe, Setup},
 };
 use crate::{CampaignError, fuzz::Space};
+use cluster::profile::Profile;
 use nemesis::{Action, Capability, Failpoint, FaultKind, PlannedFault, Shape, Whom};
 use plan::{
     Interleave, Plan, PlanError, can_suffer,
@@ -32,6 +33,8 @@ const INTERVAL_MS: u64 = 700;
 const TRANSFER_INTERVAL_MS: u64 = 100;
 /// The lengths of faults lie around the election timeout of the profile `fast`.
 const PAUSE_MS: (u64, u64) = (1_200, 3_200);
+
+const IDLE_REGIONS: u32 = 200;
 
 /// The options that a load chooses itself, or that only interleavings may have.
 const OWN_CHOICES: [TransactionOption; 4] = {
@@ -143,6 +146,11 @@ impl Step {
         }
         let interval_ms =
             if faults == ["transfer-leader"] { TRANSFER_INTERVAL_MS } else { INTERVAL_MS };
+        let (pause_ms_min, pause_ms_max) = match (self.setup.invites_stalls, self.setup.profile) {
+            (false, _) => PAUSE_MS,
+            (true, Profile::Fast) => (2_000, 30_000),
+            (true, Profile::Tikv) => (20_000, 100_000),
+        };
         let mut config = Config {
             name: "fuzz".into(),
             seed: self.seed,
@@ -152,8 +160,8 @@ impl Step {
             nemesis: NemesisConfig {
                 faults: faults.into_iter().map(str::to_owned).collect(),
                 interval_ms,
-                pause_ms_min: PAUSE_MS.0,
-                pause_ms_max: PAUSE_MS.1,
+                pause_ms_min,
+                pause_ms_max,
             },
             time_ms: (seconds * 1_000).min(time_ms_max),
         };
@@ -205,6 +213,14 @@ impl Step {
         config.check()?;
         let mut plan = Plan::draw(config)?;
         plan.interleave = self.probe.load.is_interleaved.then(Interleave::default);
+        if self.setup.invites_stalls {
+            plan.liveness.keep_operators = true;
+            plan.liveness.idle_regions = if plan.loses_store() { 0 } else { IDLE_REGIONS };
+        }
+        // The probes' writes would bring the followers' commit index up to date.
+        if self.setup.settings.contains(&super::probes::RARE_RESOLVED_TS) {
+            plan.liveness.checks = Some(false);
+        }
         if self.probe.load.features {
             let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
             let fits =
@@ -259,6 +275,7 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
         // Whatever the faults are, so that probes can share a cluster.
         network: if load.is_interleaved { NetworkMode::Auto } else { NetworkMode::Proxy },
         disk_faults: setup.disks,
+        profile: setup.profile,
         defects: space.defects.clone(),
         read: space.read.unwrap_or_default(),
         ..ClusterShape::default()

@@ -4,6 +4,7 @@
 //! one pairs faults with a workload that they can break.
 
 use super::loads::{self, Load};
+use cluster::profile::Profile;
 use plan::config::{ApiVersion, DiskMode};
 use std::borrow::Cow;
 
@@ -33,6 +34,9 @@ pub struct Setup {
     pub stress: &'static [&'static str],
     /// Further settings, as `--set` takes them.
     pub settings: &'static [&'static str],
+    pub profile: Profile,
+    /// True for idle regions, faults that outlast the failover bound, and operators left to PD.
+    pub invites_stalls: bool,
 }
 
 /// Probes that run one after the other on one cluster. Under API v1 they are all raw or all
@@ -75,6 +79,8 @@ const SMALL: Setup = Setup {
         "in-memory-locks",
     ],
     settings: &[],
+    profile: Profile::Fast,
+    invites_stalls: false,
 };
 
 /// Without replication a cluster starts sooner and serves twice as much, which suits the storage
@@ -94,7 +100,7 @@ const ONE_STORE: Setup = Setup {
 
 /// TiKV's default. Advancing the resolved timestamp raises `max_ts`, which would hide a read or a
 /// new leader that fails to. It also lets followers serve reads without a read index.
-const RARE_RESOLVED_TS: &str = "resolved-ts.advance-ts-interval=20s";
+pub const RARE_RESOLVED_TS: &str = "resolved-ts.advance-ts-interval=20s";
 
 /// One store collects garbage in its compaction filter, and the others through Raft.
 const BOTH_KINDS_OF_GC: Setup = Setup {
@@ -106,6 +112,8 @@ const BOTH_KINDS_OF_GC: Setup = Setup {
 /// With a short Raft log a restarted store would get a snapshot, which hides what it has lost.
 const LONG_LOG: Setup =
     Setup { stress: &["snapshot-ingestion", "snapshot-cleanup", "merge-retries"], ..SMALL };
+
+const STALLS: Setup = Setup { stores: 4, stress: &[], invites_stalls: true, ..SMALL };
 
 const FAULTY_DISKS: Setup = Setup {
     disks: DiskMode::Fuse,
@@ -165,6 +173,15 @@ pub const FIRST_PASS: &[Round] = &[
             probe("txn-new-leaders", 15, loads::ASYNC_NEW_LEADERS, "transfer-leader"),
             probe("new-read-indexes", 20, loads::FOLLOWERS_OF_NEW_LEADERS, "pause-leader"),
         ],
+    },
+    Round {
+        setup: STALLS,
+        probes: &[probe(
+            "stalls",
+            70,
+            loads::RAW_SLOW,
+            "pause-leader,partition-one,kill-one,move-replica,merge",
+        )],
     },
     Round { setup: LONG_LOG, probes: &[probe("range-deletes", 6, loads::RAW_RANGE_DELETES, "")] },
     Round {
@@ -260,6 +277,16 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+    },
+    Round { setup: STALLS, probes: &[probe("self-repair", 20, loads::RAW_SLOW, "lose-store")] },
+    Round {
+        setup: Setup { profile: Profile::Tikv, ..STALLS },
+        probes: &[probe(
+            "default-timing",
+            240,
+            loads::RAW_SLOW,
+            "pause-leader,kill-one,partition-leader",
+        )],
     },
     Round {
         setup: Setup { ttl: true, ..SMALL },

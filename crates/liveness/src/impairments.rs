@@ -1,0 +1,166 @@
+//! Which stores the faults of a history affected, how and when.
+//!
+//! An impairment lasts from the invocation of its step to the completion of the step that heals it,
+//! so it is never shorter than the real one. An unknown fault counts as affecting everything.
+
+use crate::timing::Check;
+use histories::{
+    FaultEvent, FaultStep, StepKind,
+    cluster_sample::ProcessWord,
+    fault::field::{self, Cut, NetworkPlace},
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What a fault does.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Effect {
+    /// The stores are silent for all others, so their regions must fail over.
+    Down(BTreeSet<u64>),
+    /// The stores work badly. TiKV does not promise that such a leader steps down.
+    Degraded(BTreeSet<u64>),
+    /// No region need serve.
+    Everything,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Impairment {
+    pub(crate) fault: Option<u64>,
+    pub(crate) effect: Effect,
+    pub(crate) begin_ns: u64,
+    /// `u64::MAX` if it was never healed.
+    pub(crate) end_ns: u64,
+    /// True if resuming or starting its store heals it.
+    is_of_process: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Impairments {
+    pub(crate) all: Vec<Impairment>,
+    /// The name of each fault.
+    pub(crate) names: BTreeMap<u64, String>,
+    /// The indexes of those that are not healed.
+    open: BTreeSet<usize>,
+}
+
+impl Impairment {
+    pub(crate) fn affects(&self, store: u64) -> bool {
+        match &self.effect {
+            Effect::Down(stores) | Effect::Degraded(stores) => stores.contains(&store),
+            Effect::Everything => true,
+        }
+    }
+
+    pub(crate) fn overlaps(&self, (begin_ns, end_ns): (u64, u64)) -> bool {
+        self.begin_ns <= end_ns && begin_ns < self.end_ns
+    }
+}
+
+impl Impairments {
+    pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+        let fault = step.get(field::FAULT);
+        self.names.extend(fault.zip(step.get(field::NAME)));
+        let stores: BTreeSet<u64> = step.stores().iter().filter_map(|store| store.id).collect();
+        let is_of_process = step.step.kind() == StepKind::Hurts;
+        let effects = match step.step {
+            // The store may survive the error.
+            FaultStep::DiskError => {
+                stores.iter().map(|it| Effect::Degraded([*it].into())).collect()
+            }
+            _ if is_of_process => stores.iter().map(|it| Effect::Down([*it].into())).collect(),
+            FaultStep::StartFreeze => vec![Effect::Down(stores)],
+            FaultStep::StartPartition => {
+                Vec::from_iter(of_partition(&step.get(field::CUTS).unwrap_or_default()))
+            }
+            FaultStep::StartAbandoning => Vec::new(),
+            _ if step.step.kind() != StepKind::Disturbs => Vec::new(),
+            _ if stores.is_empty() => vec![Effect::Everything],
+            _ => vec![Effect::Degraded(stores)],
+        };
+        for effect in effects {
+            self.open.insert(self.all.len());
+            self.all.push(Impairment {
+                fault,
+                effect,
+                begin_ns: at_ns,
+                end_ns: u64::MAX,
+                is_of_process,
+            });
+        }
+    }
+
+    pub(crate) fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
+        let (kind, is_repair) = (step.step.kind(), step.step.name() == Check::SelfRepair.name());
+        if !is_repair && !matches!(kind, StepKind::Heals | StepKind::Restores)
+            || step.get(field::ERROR).is_some()
+        {
+            return;
+        }
+        let runs =
+            |it: &field::StoreSaid| it.state.is_none_or(|state| state == ProcessWord::Running);
+        let running: Vec<u64> =
+            step.stores().into_iter().filter(runs).filter_map(|it| it.id).collect();
+        let fault = step.get(field::FAULT);
+        self.open.retain(|index| {
+            let it = &mut self.all[*index];
+            let is_healed = if kind == StepKind::Heals {
+                it.is_of_process && running.iter().any(|store| it.affects(*store))
+            } else if is_repair {
+                fault == it.fault
+            } else {
+                // The healing at the end of a run names no fault.
+                !it.is_of_process && (fault.is_none() || fault == it.fault)
+            };
+            if is_healed {
+                it.end_ns = at_ns;
+            }
+            !is_healed
+        });
+    }
+
+    pub(crate) fn during(&self, window: (u64, u64)) -> impl Iterator<Item = &Impairment> + Clone {
+        self.all.iter().filter(move |it| it.overlaps(window))
+    }
+
+    /// An impairment in words, such as `pause-leader of store-4`.
+    pub(crate) fn describe(&self, it: &Impairment) -> String {
+        let name = it.fault.and_then(|fault| self.names.get(&fault)).map_or("a fault", |it| it);
+        match &it.effect {
+            Effect::Down(stores) | Effect::Degraded(stores) => {
+                let stores: Vec<String> = stores.iter().map(|id| format!("store-{id}")).collect();
+                format!("{name} of {}", stores.join(", "))
+            }
+            Effect::Everything => name.to_owned(),
+        }
+    }
+}
+
+/// Stores are down if they are cut off both ways from PD and from every other store that the
+/// partition names, and nothing else is cut.
+fn of_partition(cuts: &[Cut]) -> Option<Effect> {
+    let cuts: BTreeSet<_> = cuts.iter().map(|Cut(from, to)| (*from, *to)).collect();
+    let places: BTreeSet<NetworkPlace> = cuts.iter().flat_map(|(from, to)| [*from, *to]).collect();
+    if places.contains(&NetworkPlace::Client) {
+        return None;
+    }
+    let store = |place: &NetworkPlace| match place {
+        NetworkPlace::Store(id) => Some(*id),
+        _ => None,
+    };
+    let lacks_pd = |place: &&NetworkPlace| {
+        store(place).is_some()
+            && (cuts.contains(&(**place, NetworkPlace::Pd))
+                || cuts.contains(&(NetworkPlace::Pd, **place)))
+    };
+    let (outside, inside): (BTreeSet<_>, BTreeSet<_>) = places.iter().partition(lacks_pd);
+    let clean =
+        outside.iter().flat_map(|out| inside.iter().flat_map(|it| [(*out, *it), (*it, *out)]));
+    let stores: BTreeSet<u64> = outside.iter().filter_map(store).collect();
+    Some(match stores.len() {
+        0 => Effect::Everything,
+        _ if cuts == clean.collect() => Effect::Down(stores),
+        1 if cuts.iter().all(|(from, to)| outside.contains(from) || outside.contains(to)) => {
+            Effect::Degraded(stores)
+        }
+        _ => Effect::Everything,
+    })
+}

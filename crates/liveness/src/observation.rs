@@ -1,0 +1,182 @@
+//! What a run records for the liveness checks. Each is a pair of nemesis events in the history.
+
+use crate::timing::{Check, Timing, seconds};
+use histories::{FaultEvent, What};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The name of the events.
+const STEP: &str = "liveness";
+/// Beyond these, a machine is starved.
+const STALL_MS_MAX: u64 = 500;
+const CPU_PERCENT_MAX: u64 = 60;
+const IO_PERCENT_MAX: u64 = 25;
+const CONTROL_MS_MAX: u64 = 1_000;
+
+/// An observation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Observation {
+    /// The checks begin.
+    Setup(Setup),
+    /// A region served no probe for a while.
+    Outage(Box<Outage>),
+    /// PD showed a missing or lagging replica for a while.
+    Degraded(Degraded),
+    /// The run waited for progress.
+    Wait(Wait),
+    /// This many regions served a write and a read after healing.
+    Served(u64),
+}
+
+/// What the bounds follow from.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Setup {
+    /// The servers' timers.
+    pub timing: Timing,
+    /// The user's own bound for a failover.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_max_ms: Option<u64>,
+    /// True if the tester chose the lengths of faults.
+    #[serde(default)]
+    pub chose_lengths: bool,
+}
+
+/// The time from a probe that a region did not serve promptly to the next one that it served.
+/// Meanwhile every replica was asked again and again.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct Outage {
+    /// The region.
+    pub region: u64,
+    /// When the first probe was sent.
+    pub begin_ns: u64,
+    /// When a probe succeeded, or the run gave up.
+    pub end_ns: u64,
+    /// The store that led the region before.
+    pub leader_before: Option<u64>,
+    /// The store that served the probe; `None` if the run gave up.
+    pub leader_after: Option<u64>,
+    /// Every store that PD or a replica named as the leader meanwhile.
+    pub leaders: BTreeSet<u64>,
+    /// The stores of the voters, in each configuration that was seen.
+    pub voters: BTreeSet<BTreeSet<u64>>,
+    /// The stores whose replicas needed a snapshot, according to PD.
+    pub pending: BTreeSet<u64>,
+    /// True if the region was merging, and so depended on its neighbour.
+    pub is_merging: bool,
+    /// Each store's last response.
+    pub responses: BTreeMap<u64, String>,
+    /// What PD said about the region.
+    pub pd: String,
+    /// The state of the machine meanwhile.
+    pub conditions: Conditions,
+}
+
+/// A time in which PD showed the cluster as unhealthy.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct Degraded {
+    /// When that was first seen.
+    pub begin_ns: u64,
+    /// When the cluster was seen healthy again.
+    pub end_ns: u64,
+}
+
+/// A wait for something that must happen by itself.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Wait {
+    /// What was awaited.
+    pub check: Check,
+    /// The length of the wait.
+    pub waited_ms: u64,
+    /// What was still missing at its end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing: Option<String>,
+    /// The time since the last sign of progress.
+    #[serde(default)]
+    pub stalled_ms: u64,
+    /// The state of the machine during that time.
+    #[serde(default)]
+    pub conditions: Conditions,
+}
+
+/// The evidence that a machine was or was not starved during some time.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct Conditions {
+    /// The longest delay of the tester's own timer.
+    pub stall_ms: u64,
+    /// The share of the time in which a task waited for a CPU.
+    pub cpu_percent: u64,
+    /// The share of the time in which all tasks waited for I/O or memory.
+    pub io_percent: u64,
+    /// For each store, the beginning and end of each run of slow or failed control
+    /// requests, which involve no region.
+    pub slow_controls: BTreeMap<u64, Vec<(u64, u64)>>,
+}
+
+impl Observation {
+    /// The events for the history.
+    pub fn events(&self) -> [What; 2] {
+        let event = |value| FaultEvent::read(STEP, value);
+        [What::FaultInvoke(event(json!({}))), What::FaultComplete(event(json!(self)))]
+    }
+
+    /// Reads the completion of such an event. Returns `None` for other events.
+    pub(crate) fn read(event: &FaultEvent) -> Option<Result<Self, serde_json::Error>> {
+        (event.step.name() == STEP).then(|| Self::deserialize(event.value()))
+    }
+}
+
+impl Setup {
+    /// A setup without the user's own bound.
+    pub fn new(timing: Timing) -> Self {
+        Self { timing, failover_max_ms: None, chose_lengths: false }
+    }
+}
+
+impl Wait {
+    /// A wait that ended at once.
+    pub fn new(check: Check) -> Self {
+        let conditions = Conditions::default();
+        Self { check, waited_ms: 0, missing: None, stalled_ms: 0, conditions }
+    }
+}
+
+impl Conditions {
+    /// A control request is slow if it takes longer than this.
+    pub const CONTROL_MS_MAX: u64 = CONTROL_MS_MAX;
+
+    /// Says why the time proves nothing about the cluster. `is_excused` tells whether a fault
+    /// explains that a store was slow from one time to another.
+    pub(crate) fn starvation(
+        &self,
+        is_excused: impl Fn(u64, (u64, u64)) -> bool,
+    ) -> Option<String> {
+        let mut slow = self.slow_controls.iter();
+        let slow = slow.find(|(store, times)| times.iter().any(|it| !is_excused(**store, *it)));
+        Some(match slow {
+            _ if self.stall_ms > STALL_MS_MAX => {
+                format!("the tester itself stalled for {}", seconds(self.stall_ms))
+            }
+            _ if self.cpu_percent > CPU_PERCENT_MAX => {
+                format!("tasks waited for a CPU {} % of the time", self.cpu_percent)
+            }
+            _ if self.io_percent > IO_PERCENT_MAX => {
+                format!("all tasks waited for I/O or memory {} % of the time", self.io_percent)
+            }
+            Some((store, _)) => format!("store-{store} was slow or down without a fault"),
+            None => return None,
+        })
+    }
+}

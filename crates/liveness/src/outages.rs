@@ -1,0 +1,89 @@
+//! Divides an outage into the stretches in which the region had to serve.
+//!
+//! A stretch ends whenever a fault on one of the region's voters begins or ends, because that can
+//! start another election. In each stretch at most one check applies.
+
+use crate::{
+    impairments::{Effect, Impairment, Impairments},
+    observation::{Outage, Setup},
+    timing::{Bound, Check},
+};
+use std::collections::BTreeSet;
+
+/// A time in which a region had to serve and did not.
+#[derive(Debug)]
+pub(crate) struct Stretch {
+    pub(crate) check: Check,
+    pub(crate) window: (u64, u64),
+    pub(crate) bound: Bound,
+}
+
+impl Stretch {
+    pub(crate) fn length_ms(&self) -> u64 {
+        (self.window.1 - self.window.0) / 1_000_000
+    }
+}
+
+pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setup) -> Vec<Stretch> {
+    let window = (outage.begin_ns, outage.end_ns);
+    let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
+    let matters = |it: &&Impairment| outage.is_merging || voters.iter().any(|id| it.affects(*id));
+    let relevant: Vec<&Impairment> = impairments.during(window).filter(matters).collect();
+    let changes = relevant.iter().flat_map(|it| [it.begin_ns, it.end_ns]);
+    let inside = changes.filter(|at| (window.0..window.1).contains(at));
+    let times = Vec::from_iter(BTreeSet::from_iter(inside.chain([window.0, window.1])));
+    // A fault that ended just before the outage may have begun an election, too.
+    let lead_ns = setup.timing.bound(Check::Failover, false).ms.saturating_mul(1_000_000);
+    let mut stretches = Vec::new();
+    for pair in times.windows(2).filter(|_| !voters.is_empty() && window.0 < window.1) {
+        let (from, to) = (pair[0], pair[1]);
+        let active: Vec<_> =
+            relevant.iter().copied().filter(|it| it.overlaps((from, from))).collect();
+        let mut recent = impairments.during((window.0.saturating_sub(lead_ns), from));
+        let is_calm = recent.all(|it| it.end_ns > from || !matters(&it));
+        let has_fault = impairments.during((from, from)).next().is_some();
+        let obliged = obligation(outage, &active, is_calm && has_fault, setup);
+        stretches.extend(obliged.map(|(check, bound)| Stretch {
+            check,
+            window: (from, to),
+            bound,
+        }));
+    }
+    stretches
+}
+
+/// The check that applies while these impairments are active. `is_isolated` is true if the region
+/// was undisturbed before them, and a fault is active somewhere.
+fn obligation(
+    outage: &Outage,
+    active: &[&Impairment],
+    is_isolated: bool,
+    setup: &Setup,
+) -> Option<(Check, Bound)> {
+    let is_impaired = |store: &u64| active.iter().any(|it| it.affects(*store));
+    let has_majority = |counts: &dyn Fn(&u64) -> bool| {
+        outage
+            .voters
+            .iter()
+            .all(|voters| voters.iter().filter(|it| counts(it)).count() * 2 > voters.len())
+    };
+    if !has_majority(&|it| !is_impaired(it)) || outage.is_merging && !active.is_empty() {
+        return None;
+    }
+    let needs_snapshot = !has_majority(&|it| !is_impaired(it) && !outage.pending.contains(it));
+    let derived = |check| setup.timing.bound(check, needs_snapshot);
+    let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
+    let mut leaders = outage.leaders.iter().chain(&outage.leader_before);
+    let is_down = |store: &u64| {
+        active.iter().any(|it| matches!(it.effect, Effect::Down(_)) && it.affects(*store))
+    };
+    if leaders.clone().any(|it| is_impaired(it) && !is_down(it)) {
+        own.map(|bound| (Check::Failover, bound))
+    } else if leaders.any(is_down) {
+        Some((Check::Failover, own.unwrap_or_else(|| derived(Check::Failover))))
+    } else if is_isolated && !outage.is_merging && outage.leader_before.is_some() {
+        Some((Check::Isolation, derived(Check::Isolation)))
+    } else {
+        Some((Check::Service, derived(Check::Service)))
+    }
+}

@@ -1,0 +1,120 @@
+//! The result of the liveness checks, as `verdict.json` has it.
+
+use crate::timing::{Bound, Check, Timing, seconds};
+use serde::{Deserialize, Serialize};
+
+/// What the liveness checks measured and found.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Liveness {
+    /// The servers' timers.
+    pub timing: Timing,
+    /// The bound of a failover.
+    pub failover_bound: Bound,
+    /// The bound of the time without progress until all replicas have caught up.
+    pub recovery_bound: Bound,
+    /// The times of each fault.
+    pub faults: Vec<FaultTimes>,
+    /// The number of regions that served a write and a read after healing.
+    pub served_regions: u64,
+    /// The checks that passed after healing, with the milliseconds that each took.
+    pub passed: Vec<(Check, u64)>,
+    /// The bounds that were exceeded, the first of each check first.
+    pub violations: Vec<Violation>,
+    /// Why the run tested no failover, although its faults aimed at leaders.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub no_failover: Option<String>,
+    /// True if the run is unknown for that reason.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_vacuous: bool,
+}
+
+/// How the cluster dealt with one fault.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct FaultTimes {
+    /// The fault's index in the plan.
+    pub fault: u64,
+    /// Its name.
+    pub name: String,
+    /// When it began.
+    pub begin_ns: u64,
+    /// The longest time until another store served a region whose leader it took down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_ms: Option<u64>,
+    /// The time from its healing until all regions served and PD showed all replicas healthy;
+    /// `None` if another fault intervened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery_ms: Option<u64>,
+}
+
+/// A bound that was exceeded.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Violation {
+    /// The promise.
+    pub check: Check,
+    /// The region, if it is about one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub region: Option<u64>,
+    /// When the time without progress began.
+    pub begin_ns: u64,
+    /// Its length.
+    pub length_ms: u64,
+    /// What did not happen.
+    pub sentence: String,
+    /// The bound.
+    pub bound: Bound,
+    /// The faults that were active.
+    pub faults: Vec<String>,
+    /// What PD and the stores reported.
+    pub reports: Vec<String>,
+    /// Why it proves nothing, if the machine was starved. The run is then unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<String>,
+}
+
+/// The median and the worst of some times.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Spread {
+    /// The number of times.
+    pub count: u64,
+    /// Their median.
+    pub median_ms: u64,
+    /// The longest.
+    pub worst_ms: u64,
+}
+
+impl Spread {
+    /// Returns `None` if there are no times.
+    pub fn of(times_ms: impl IntoIterator<Item = u64>) -> Option<Self> {
+        let mut all = Vec::from_iter(times_ms);
+        all.sort_unstable();
+        let worst_ms = *all.last()?;
+        Some(Self { count: all.len() as u64, median_ms: all[(all.len() - 1) / 2], worst_ms })
+    }
+}
+
+impl Liveness {
+    /// The times to failover.
+    pub fn failover(&self) -> Option<Spread> {
+        Spread::of(self.faults.iter().filter_map(|it| it.failover_ms))
+    }
+
+    /// The times to full recovery.
+    pub fn recovery(&self) -> Option<Spread> {
+        Spread::of(self.faults.iter().filter_map(|it| it.recovery_ms))
+    }
+}
+
+impl Violation {
+    /// The violation in one sentence, with its bound.
+    pub fn describe(&self) -> String {
+        format!("{} (bound {})", self.sentence, seconds(self.bound.ms))
+    }
+}

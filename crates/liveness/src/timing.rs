@@ -1,0 +1,238 @@
+//! The servers' timers, and the bounds that follow from them.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Added to every bound, for scheduling, disks and connections.
+const MARGIN_MS: u64 = 5_000;
+/// Votes can be split, so an election can take several rounds.
+const ELECTION_ROUNDS: u64 = 3;
+/// The time for sending and applying a snapshot, which no setting bounds.
+const CATCH_UP_MS: u64 = 60_000;
+/// TiKV polls PD for the GC safe point at this interval.
+const SAFE_POINT_POLL_MS: u64 = 10_000;
+/// A store's connection to another is retried this often at least (`raft-client-max-backoff`).
+const RECONNECT_MS: u64 = 5_000;
+/// Longer timers are cut to this, so that sums cannot overflow.
+const TIMER_MS_MAX: u64 = 30 * 24 * 3_600_000;
+
+/// The timers of a cluster. Where stores differ, the longest counts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Timing {
+    /// The earliest time at which any follower stands for election.
+    pub election_min_ms: u64,
+    /// The latest such time.
+    pub election_max_ms: u64,
+    /// The leader's lease.
+    pub lease_ms: u64,
+    /// The time until hibernating followers notice a silent leader; 0 without hibernation.
+    pub wake_ms: u64,
+    /// The interval of a region's heartbeats to PD.
+    pub region_heartbeat_ms: u64,
+    /// The interval of a store's heartbeats to PD.
+    pub store_heartbeat_ms: u64,
+    /// The interval at which safe-ts advances; 0 if it does not.
+    pub advance_ts_ms: u64,
+    /// The time until a leader reports a silent peer to PD.
+    pub peer_down_ms: u64,
+    /// The time until PD replaces the replicas of a silent store.
+    pub store_down_ms: u64,
+    /// The lease of PD's leader.
+    pub pd_lease_ms: u64,
+    /// True if no store showed its configuration, so that these are TiKV's defaults.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_assumed: bool,
+}
+
+/// A promise about progress.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Check {
+    /// A region with a majority gets a new leader.
+    Failover,
+    /// A fault that spares a region's leader and majority causes no gap.
+    Isolation,
+    /// A region serves writes and reads while no fault affects it.
+    Service,
+    /// All stores are up, and all replicas catch up.
+    Replicas,
+    /// PD's operators end.
+    Operators,
+    /// No store keeps reporting that it is busy.
+    Busy,
+    /// PD replaces the replicas of a lost store.
+    SelfRepair,
+    /// PD issues timestamps.
+    Timestamps,
+    /// All locks can be resolved.
+    Locks,
+    /// Every replica's safe-ts advances.
+    SafeTs,
+    /// Every store learns the GC safe point.
+    Gc,
+}
+
+/// A time limit and its derivation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Bound {
+    /// The limit.
+    pub ms: u64,
+    /// Its terms, in words.
+    pub derivation: String,
+}
+
+impl Check {
+    /// The name in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Failover => "failover",
+            Self::Isolation => "isolation",
+            Self::Service => "service",
+            Self::Replicas => "replicas",
+            Self::Operators => "operators",
+            Self::Busy => "busy store",
+            Self::SelfRepair => "self-repair",
+            Self::Timestamps => "timestamps",
+            Self::Locks => "lock resolution",
+            Self::SafeTs => "safe-ts",
+            Self::Gc => "GC",
+        }
+    }
+}
+
+impl Timing {
+    /// Reads the pages `/config` of the stores and of PD. Absent settings have TiKV's defaults.
+    pub fn read(stores: &[Value], pd: &Value) -> Self {
+        let defaults = [Value::Null];
+        let all = if stores.is_empty() { &defaults } else { stores };
+        let each = |read: &dyn Fn(&Value) -> u64| all.iter().map(read).collect::<Vec<_>>();
+        let longest = |read: &dyn Fn(&Value) -> u64| each(read).into_iter().max().unwrap_or(0);
+        let timer = |config: &Value, path: &str, default: u64| {
+            config.pointer(path).and_then(Value::as_str).and_then(duration_ms).unwrap_or(default)
+        };
+        let number = |config: &Value, path: &str| config.pointer(path)?.as_u64().filter(|n| *n > 0);
+        let is_on = |config: &Value, path: &str| config.pointer(path) != Some(&Value::Bool(false));
+        let election = |config: &Value, path: &str, factor: u64| {
+            let usual = number(config, "/raftstore/raft-election-timeout-ticks").unwrap_or(10);
+            let ticks = number(config, path).unwrap_or(usual.saturating_mul(factor));
+            let tick_ms = timer(config, "/raftstore/raft-base-tick-interval", 1_000);
+            ticks.saturating_mul(tick_ms).min(TIMER_MS_MAX)
+        };
+        let earliest = |it: &Value| election(it, "/raftstore/raft-min-election-timeout-ticks", 1);
+        let lease =
+            |it: &Value| timer(it, "/raftstore/raft-store-max-leader-lease", earliest(it) / 10 * 9);
+        let wake = |it: &Value| {
+            let keepalive = timer(it, "/server/grpc-keepalive-time", 10_000)
+                + timer(it, "/server/grpc-keepalive-timeout", 3_000);
+            if is_on(it, "/raftstore/hibernate-regions") { keepalive } else { 0 }
+        };
+        let advance = |it: &Value| {
+            let interval = timer(it, "/resolved-ts/advance-ts-interval", 20_000);
+            if is_on(it, "/resolved-ts/enable") { interval } else { 0 }
+        };
+        let of_stores = |path: &str, default: u64| longest(&|it| timer(it, path, default));
+        Self {
+            election_min_ms: each(&earliest).into_iter().min().unwrap_or(0),
+            election_max_ms: longest(&|it| {
+                election(it, "/raftstore/raft-max-election-timeout-ticks", 2)
+            }),
+            lease_ms: longest(&lease),
+            wake_ms: longest(&wake),
+            region_heartbeat_ms: of_stores("/raftstore/pd-heartbeat-tick-interval", 60_000),
+            store_heartbeat_ms: of_stores("/raftstore/pd-store-heartbeat-tick-interval", 10_000),
+            advance_ts_ms: if each(&advance).contains(&0) { 0 } else { longest(&advance) },
+            peer_down_ms: of_stores("/raftstore/max-peer-down-duration", 600_000),
+            store_down_ms: timer(pd, "/schedule/max-store-down-time", 1_800_000),
+            pd_lease_ms: number(pd, "/lease").unwrap_or(5).saturating_mul(1_000).min(TIMER_MS_MAX),
+            is_assumed: stores.is_empty(),
+        }
+    }
+
+    /// The timers that decide a failover, in words.
+    pub fn describe(&self) -> String {
+        format!(
+            "elections after {}–{}, lease {}, hibernation {}{}",
+            seconds(self.election_min_ms).trim_end_matches(" s"),
+            seconds(self.election_max_ms),
+            seconds(self.lease_ms),
+            if self.wake_ms > 0 { "on" } else { "off" },
+            if self.is_assumed { " (assumed: no store showed its configuration)" } else { "" }
+        )
+    }
+
+    /// The length of a fault on a leader that lets one round of an election succeed.
+    pub fn outlasts_election_ms(&self) -> u64 {
+        self.election_max_ms.saturating_add(self.election_max_ms / 2)
+    }
+
+    /// The bound of a check. With `needs_snapshot`, a replica must catch up first.
+    pub fn bound(&self, check: Check, needs_snapshot: bool) -> Bound {
+        let failover = [
+            (ELECTION_ROUNDS, self.election_max_ms, "election timeout"),
+            (1, self.lease_ms, "lease"),
+            (1, self.wake_ms, "to wake hibernating peers"),
+        ];
+        let catch_up = (1, CATCH_UP_MS, "to catch up");
+        let heartbeats = (2, self.region_heartbeat_ms, "region heartbeat");
+        let mut terms = match check {
+            Check::Failover => failover.to_vec(),
+            // A leader transfer that fails blocks writes for one election timeout.
+            Check::Isolation => vec![(1, self.election_max_ms, "election timeout")],
+            Check::Service => [&failover[..], &[(1, RECONNECT_MS, "to reconnect")]].concat(),
+            Check::Replicas | Check::Operators => [&failover[..], &[heartbeats, catch_up]].concat(),
+            Check::Locks => [&failover[..], &[catch_up]].concat(),
+            Check::Busy => vec![(2, self.store_heartbeat_ms, "store heartbeat"), catch_up],
+            Check::SelfRepair => {
+                let down = (1, self.store_down_ms.max(self.peer_down_ms), "until a store is down");
+                [&failover[..], &[down, heartbeats, catch_up]].concat()
+            }
+            Check::Timestamps => vec![(ELECTION_ROUNDS, self.pd_lease_ms, "PD's lease")],
+            Check::SafeTs => {
+                [&failover[..], &[(3, self.advance_ts_ms, "advance interval"), catch_up]].concat()
+            }
+            Check::Gc => vec![(3, SAFE_POINT_POLL_MS, "poll of the safe point")],
+        };
+        terms.extend(needs_snapshot.then_some(catch_up));
+        terms.push((1, MARGIN_MS, "margin"));
+        terms.retain(|(_, ms, _)| *ms > 0);
+        let words = terms.iter().map(|(times, ms, name)| match times {
+            1 => format!("{} {name}", seconds(*ms)),
+            _ => format!("{times} × {} {name}", seconds(*ms)),
+        });
+        Bound {
+            ms: terms.iter().map(|(times, ms, _)| times * ms.min(&TIMER_MS_MAX)).sum(),
+            derivation: words.collect::<Vec<_>>().join(" + "),
+        }
+    }
+}
+
+/// A duration such as `1.5 s`.
+pub fn seconds(ms: u64) -> String {
+    format!("{} s", format!("{:.1}", ms as f64 / 1e3).trim_end_matches(".0"))
+}
+
+/// Parses a duration of TiKV or PD, such as `1m30s`.
+fn duration_ms(mut text: &str) -> Option<u64> {
+    let mut total = 0.0;
+    while !text.is_empty() {
+        let (number, rest) = text.split_at(text.find(char::is_alphabetic)?);
+        let (unit, rest) =
+            rest.split_at(rest.find(|it: char| it.is_ascii_digit()).unwrap_or(rest.len()));
+        let unit_ms = match unit {
+            "d" => 86_400e3,
+            "h" => 3_600e3,
+            "m" => 60e3,
+            "s" => 1e3,
+            "ms" => 1.0,
+            "us" | "µs" | "ns" => 0.0,
+            _ => return None,
+        };
+        total += number.parse::<f64>().ok()? * unit_ms;
+        text = rest;
+    }
+    Some((total as u64).min(TIMER_MS_MAX))
+}

@@ -1,0 +1,129 @@
+//! A plan's settings for the liveness checks, and the conditions in which stalls happen.
+
+use crate::{
+    Plan, PlanError,
+    config::{Config, TargetConfig},
+};
+use histories::Key;
+use nemesis::Faults;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+const IDLE_REGIONS_MAX: u32 = 2_000;
+const FAILOVER_MS_MAX: u64 = 24 * 3_600_000;
+const HIBERNATE: &str = "raftstore.hibernate-regions=true";
+/// PD replaces a replica only after its leader has reported it as down.
+const REPORT_SOON: &str = "raftstore.max-peer-down-duration=15s";
+
+/// The liveness checks.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct LivenessConfig {
+    /// Whether they run. By default they do, except in a simulation and with `--failpoint`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checks: Option<bool>,
+    /// The longest failover, instead of the bound that the servers' timers give.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failover_max_ms: Option<u64>,
+    /// The number of further regions that no client uses, and that may hibernate.
+    #[serde(skip_serializing_if = "is_default")]
+    pub idle_regions: u32,
+    /// True if operators that do not finish in time are left to PD instead of cancelled.
+    #[serde(skip_serializing_if = "is_default")]
+    pub keep_operators: bool,
+}
+
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl Plan {
+    /// Returns true if the run checks liveness.
+    pub fn checks_liveness(&self) -> bool {
+        let (target, it) = (&self.config.target, &self.liveness);
+        // A simulation has its own check of recovery, and a failpoint can delay anything.
+        let is_usual = *target != TargetConfig::Simulated && target.failpoints().is_empty();
+        let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
+        self.interleave.is_none()
+            && self.scenario.is_none()
+            && it.checks.unwrap_or(is_usual || is_wanted)
+    }
+
+    /// Returns true if a store is lost for good before the scheduled faults.
+    pub fn loses_store(&self) -> bool {
+        self.config.nemesis.faults.iter().any(|name| name == Faults::LOSE_STORE)
+    }
+
+    /// The first keys of the idle regions, and the key after the last one.
+    pub fn idle_keys(&self) -> Vec<Key> {
+        let (prefix, count) = (&self.config.workload.prefix, self.liveness.idle_regions);
+        let numbers = (0..=count).filter(|_| count > 0);
+        numbers.map(|number| format!("{prefix}~idle:{number:04}").into_bytes()).collect()
+    }
+
+    /// The range of the idle regions.
+    pub fn idle_range(&self) -> Option<(Key, Key)> {
+        let mut keys = self.idle_keys().into_iter();
+        keys.next().zip(keys.next_back())
+    }
+
+    /// The settings that real stores need for these conditions.
+    pub(crate) fn liveness_settings(&self) -> impl Iterator<Item = &'static str> {
+        let needed =
+            [(self.liveness.idle_regions > 0, HIBERNATE), (self.loses_store(), REPORT_SOON)];
+        needed.into_iter().filter_map(|(is_needed, setting)| is_needed.then_some(setting))
+    }
+
+    pub(crate) fn liveness_flags(&self) -> impl Iterator<Item = String> {
+        let LivenessConfig { checks, failover_max_ms, idle_regions, keep_operators } =
+            self.liveness;
+        let flags = [
+            checks.map(|is_on| format!("--liveness {}", if is_on { "on" } else { "off" })),
+            failover_max_ms.map(|ms| format!("--failover-max {}", ms as f64 / 1e3)),
+            (idle_regions > 0).then(|| format!("--idle-regions {idle_regions}")),
+            keep_operators.then(|| "--keep-operators".into()),
+        ];
+        flags.into_iter().flatten()
+    }
+
+    /// Rejects settings of liveness that do not fit the rest of the plan.
+    pub fn check_liveness(&self) -> Result<(), PlanError> {
+        let (Config { target, cluster, .. }, it) = (&self.config, &self.liveness);
+        let is_local = matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_));
+        let is_shared = matches!(target, TargetConfig::Attach(_));
+        let why = match () {
+            () if it.failover_max_ms.is_some_and(|ms| !(1..=FAILOVER_MS_MAX).contains(&ms)) => {
+                "--failover-max must be above 0 and at most 24 hours"
+            }
+            () if it.idle_regions > IDLE_REGIONS_MAX => "--idle-regions must be at most 2000",
+            () if (it.idle_regions > 0 || it.keep_operators) && is_shared => {
+                "--idle-regions and --keep-operators need a cluster that the tester starts"
+            }
+            () if self.loses_store() && !is_local => {
+                "nemesis lose-store destroys a store: use --target binaries or embedded"
+            }
+            () if self.loses_store()
+                && (cluster.replicas < 3 || cluster.stores <= cluster.replicas) =>
+            {
+                "nemesis lose-store needs at least 3 replicas and a spare store: raise --stores"
+            }
+            () if self.loses_store()
+                && self.schedule.iter().any(|it| {
+                    it.kind.spec().topology.stores_beyond_three() + 4 > cluster.stores
+                        || it.kind == nemesis::FaultKind::Replicas
+                            && cluster.replicas + 3 > cluster.stores
+                }) =>
+            {
+                "nemesis lose-store leaves too few stores for the other faults: raise --stores"
+            }
+            () if !self.checks_liveness()
+                && (self.loses_store() || it.failover_max_ms.is_some()) =>
+            {
+                "--failover-max and nemesis lose-store need the liveness checks"
+            }
+            () => return Ok(()),
+        };
+        Err(PlanError::Config(why.into()))
+    }
+}

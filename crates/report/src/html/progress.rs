@@ -1,0 +1,66 @@
+//! The times to failover and to full recovery of each fault, plotted below their bounds.
+
+use liveness::{Bound, FaultTimes, Liveness, seconds};
+use maud::{Markup, html};
+
+const WIDTH: f64 = 900.0;
+const HEIGHT: f64 = 150.0;
+/// The room for the labels of the axes.
+const LEFT: f64 = 56.0;
+const TOP: f64 = 22.0;
+const BOTTOM: f64 = 22.0;
+/// The axis of times is logarithmic from here on, because a bound lies far above the usual times.
+const SHORTEST_MS: f64 = 100.0;
+
+pub fn html(it: &Liveness, ended_ns: u64) -> Markup {
+    let plot = |title, time, bound| plot(title, &it.faults, time, (bound, ended_ns));
+    let plots = [
+        plot("Time to failover", |it| it.failover_ms, &it.failover_bound),
+        plot("Time to full recovery", |it| it.recovery_ms, &it.recovery_bound),
+    ];
+    html! { @if plots.iter().any(Option::is_some) {
+        h2 { "Failover and recovery" }
+        p.dim { "One dot for each fault, at the time when it began. Timers: " (it.timing.describe()) "." }
+        @for plot in plots.into_iter().flatten() { div.sequence tabindex="0" { (plot) } }
+    } }
+}
+
+fn plot(
+    title: &str,
+    faults: &[FaultTimes],
+    time: fn(&FaultTimes) -> Option<u64>,
+    (bound, ended_ns): (&Bound, u64),
+) -> Option<Markup> {
+    let points: Vec<(&FaultTimes, u64)> =
+        faults.iter().filter_map(|it| Some((it, time(it)?))).collect();
+    let longest_ms = points.iter().map(|(_, ms)| *ms).max()?.max(bound.ms).max(1_000);
+    let decades = |ms: u64| (ms as f64 / SHORTEST_MS).max(1.0).log10();
+    let y = |ms| {
+        (HEIGHT - BOTTOM - (HEIGHT - BOTTOM - TOP - 8.0) * decades(ms) / decades(longest_ms))
+            .round()
+    };
+    let x = |ns: u64| {
+        (LEFT + (WIDTH - LEFT - 10.0) * (ns as f64 / ended_ns.max(1) as f64).min(1.0)).round()
+    };
+    let ticks = std::iter::successors(Some(100_u64), |ms| ms.checked_mul(10))
+        .take_while(|ms| *ms <= longest_ms);
+    let line = |ms| format!("M{LEFT} {}H{WIDTH}", y(ms));
+    Some(html! {
+        svg width=(WIDTH) viewBox={ "0 0 " (WIDTH) " " (HEIGHT) } role="img" font-size="12" aria-label=(title) {
+            text x="0" y="14" font-weight="700" fill="var(--ink)" { (title) }
+            @for ms in ticks {
+                path d=(line(ms)) stroke="var(--dim)" opacity="0.3" {}
+                text x=(LEFT - 8.0) y=(y(ms) + 4.0) text-anchor="end" fill="var(--dim)" { (seconds(ms)) }
+            }
+            path d=(line(bound.ms)) stroke="var(--bad)" stroke-dasharray="5 4" {}
+            text x=(WIDTH) y=(y(bound.ms) - 5.0) text-anchor="end" fill="var(--bad)" { "bound " (seconds(bound.ms)) }
+            text x=(LEFT) y=(HEIGHT - 2.0) fill="var(--dim)" { "0 s" }
+            text x=(WIDTH) y=(HEIGHT - 2.0) text-anchor="end" fill="var(--dim)" { (seconds(ended_ns / 1_000_000)) }
+            @for (fault, ms) in points {
+                circle cx=(x(fault.begin_ns)) cy=(y(ms)) r="4" fill=(if ms > bound.ms { "var(--bad)" } else { "var(--ink)" }) {
+                    title { "fault " (fault.fault) ", " (fault.name) ": " (seconds(ms)) }
+                }
+            }
+        }
+    })
+}

@@ -1,0 +1,85 @@
+//! The liveness checks in the summary: what was stuck, and the times next to their bounds.
+
+use crate::{
+    figures::{about, counted},
+    frame::EndingRow,
+};
+use liveness::{Bound, Liveness, Spread, Violation, seconds};
+
+/// The reason behind the verdict, if a bound was exceeded.
+pub(crate) fn headline(it: &Liveness) -> Option<String> {
+    let first = it.violations.first()?;
+    Some(match first.doubt {
+        None => first.sentence.clone(),
+        Some(_) => format!(
+            "the {} bound was exceeded, but that may not be the cluster's fault",
+            first.check.name()
+        ),
+    })
+}
+
+/// The first violation in full, and the others in a row each.
+pub(crate) fn violations(it: &Liveness) -> Vec<EndingRow> {
+    let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
+    let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
+    let mut rows = vec![
+        EndingRow::prose(
+            "stuck",
+            format!("{}: from {} on, {sentence}", check.name(), about(*begin_ns)),
+        ),
+        EndingRow::prose("bound", derived(bound)),
+        EndingRow::prose(
+            "during",
+            if faults.is_empty() { "no fault".into() } else { faults.join(", ") },
+        ),
+    ];
+    let labels = std::iter::once("reported").chain(std::iter::repeat(""));
+    rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
+    rows.extend(doubt.iter().map(|doubt| EndingRow::prose("but", doubt)));
+    let also = |it: &Violation| format!("{}: {}", it.check.name(), it.describe());
+    rows.extend(others.iter().map(|it| EndingRow::prose("also", also(it))));
+    rows
+}
+
+/// The warning that goes right below the verdict.
+pub(crate) fn warning(it: &Liveness) -> Option<EndingRow> {
+    it.no_failover.as_ref().filter(|_| !it.is_vacuous).map(|why| EndingRow::prose("warning", why))
+}
+
+/// The measured times.
+pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
+    let row = |label, spread: Spread, noun, bound: &Bound| {
+        let [median, worst, bound] = [spread.median_ms, spread.worst_ms, bound.ms].map(seconds);
+        let text = format!(
+            "median {median}, worst {worst}, bound {bound} · {}",
+            counted(spread.count, noun)
+        );
+        EndingRow::prose(label, text)
+    };
+    let mut rows =
+        Vec::from_iter(is_real.then(|| EndingRow::prose("timers", it.timing.describe())));
+    rows.extend(
+        it.failover().map(|spread| row("failover", spread, "election", &it.failover_bound)),
+    );
+    rows.extend(
+        it.recovery().map(|spread| row("recovery", spread, "healed fault", &it.recovery_bound)),
+    );
+    let passed = it.passed.iter().map(|(check, ms)| match (check, ms) {
+        (liveness::Check::Busy, ..1_000) => "no busy store".to_owned(),
+        (_, ..1_000) => check.name().to_owned(),
+        _ => format!("{} in {}", check.name(), seconds(*ms)),
+    });
+    let passed = passed.collect::<Vec<_>>().join(", ");
+    if it.served_regions > 0 && !passed.is_empty() {
+        let text = format!("{} served; {passed}", counted(it.served_regions, "region"));
+        rows.push(EndingRow::prose("healed", text));
+    }
+    rows
+}
+
+fn derived(bound: &Bound) -> String {
+    match &*bound.derivation {
+        "--failover-max" => format!("{}, from --failover-max", seconds(bound.ms)),
+        terms => format!("{} = {terms}", seconds(bound.ms)),
+    }
+}

@@ -1,0 +1,161 @@
+//! Makes the observations that the liveness checks need, in real and in virtual time.
+//!
+//! `prober` times each region's outages while faults are active, `waits` awaits what must happen by
+//! itself after healing, `machine` gathers evidence of starvation, and `lost_store` is the fault
+//! that is never healed. Between faults nothing is sent, so that regions can be idle.
+
+mod lost_store;
+mod machine;
+mod prober;
+mod waits;
+
+use crate::{
+    recording::Recording,
+    stage::{ClusterUnderTest, Stage},
+};
+use ::liveness::{Observation, Setup};
+use client::{DirectClient, direct::ProbedRegion};
+use histories::{Key, What};
+use machine::Machine;
+use nemesis::Observer;
+use proto::keys::KeyMode;
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicU64},
+    time::Duration,
+};
+use tokio::sync::watch;
+
+/// What the nemesis is doing.
+#[derive(Debug, Clone, Copy, Default)]
+struct Activity {
+    /// The number of steps that began a fault, and of those that healed one.
+    hurts: u64,
+    heals: u64,
+    has_faults: bool,
+    is_over: bool,
+}
+
+/// The observer of one run's liveness.
+pub(crate) struct Monitor<'a, C> {
+    cluster: &'a C,
+    client: DirectClient,
+    recording: Arc<Recording>,
+    setup: Mutex<Setup>,
+    mode: KeyMode,
+    /// The workload's keys, and those of the idle regions.
+    range: (Key, Key),
+    idle_range: Option<(Key, Key)>,
+    /// The workload's regions, as last seen.
+    regions: Mutex<Vec<ProbedRegion>>,
+    /// The timestamp of the next transactional probe.
+    serial: AtomicU64,
+    machine: Machine,
+    activity: watch::Sender<Activity>,
+}
+
+/// Passes the nemesis's events on, and tells the monitor of them.
+struct Notifying {
+    inner: Arc<dyn Observer>,
+    activity: watch::Sender<Activity>,
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
+    /// Records the setup, which turns the checks on.
+    pub(crate) fn begin(stage: &'a Stage<'_, C>, recording: &Arc<Recording>, setup: Setup) -> Self {
+        let (range, config) = (stage.counted_range(), &stage.plan.config);
+        let is_transactional = stage.workload.is_transactional();
+        let monitor = Self {
+            cluster: &*stage.cluster,
+            client: stage.direct_library(),
+            recording: Arc::clone(recording),
+            setup: Mutex::new(setup.clone()),
+            mode: if is_transactional { KeyMode::Transactional } else { KeyMode::Raw },
+            range: (range.start.into_bytes(), range.end.into_bytes()),
+            idle_range: stage.plan.idle_range(),
+            regions: Mutex::default(),
+            serial: AtomicU64::new(1),
+            machine: Machine::new(config.target != plan::config::TargetConfig::Simulated),
+            activity: watch::Sender::default(),
+        };
+        monitor.record(&Observation::Setup(setup));
+        monitor
+    }
+
+    /// The observer for the nemesis.
+    pub(crate) fn notified_by(&self, inner: Arc<dyn Observer>) -> Arc<dyn Observer> {
+        Arc::new(Notifying { inner, activity: self.activity.clone() })
+    }
+
+    /// Probes while `work` injects and heals faults, and then until every region serves. Also
+    /// returns false if one did not. A failure of `work` ends it at once, and so does `quit` once
+    /// `work` is over.
+    pub(crate) async fn during<T, E>(
+        &self,
+        work: impl Future<Output = Result<T, E>>,
+        quit: impl Future<Output = ()>,
+    ) -> Result<(T, bool), E> {
+        let work = async {
+            let worked = work.await?;
+            self.activity.send_modify(|it| (it.has_faults, it.is_over) = (false, true));
+            Ok(worked)
+        };
+        let quit = async {
+            drop(self.activity.subscribe().wait_for(|it| it.is_over).await);
+            quit.await;
+        };
+        let observe = async {
+            tokio::select! {
+                biased;
+                () = quit => Ok(true),
+                (serves, ()) = futures::future::join(self.probe_regions(), self.time_repairs()) => Ok(serves),
+            }
+        };
+        futures::try_join!(work, observe)
+    }
+
+    fn record(&self, observation: &Observation) {
+        observation.events().into_iter().for_each(|what| _ = self.recording.nemesis(what));
+    }
+
+    fn timing(&self) -> ::liveness::Timing {
+        locked(&self.setup).timing.clone()
+    }
+}
+
+impl Observer for Notifying {
+    fn record(&self, what: What) -> u64 {
+        use histories::StepKind::{AsksPd, Disturbs, Heals, Hurts, Restores};
+        let kind = if let What::FaultComplete(it) = &what { Some(it.step.kind()) } else { None };
+        let at_ns = self.inner.record(what);
+        match kind {
+            Some(Hurts | Disturbs) => self.activity.send_modify(|it| it.hurts += 1),
+            Some(Heals | Restores | AsksPd) => self.activity.send_modify(|it| it.heals += 1),
+            _ => {}
+        }
+        at_ns
+    }
+
+    fn acknowledged_writes(&self) -> u64 {
+        self.inner.acknowledged_writes()
+    }
+
+    fn successes(&self) -> Option<u64> {
+        self.inner.successes()
+    }
+
+    fn waiting_writes(&self, for_at_least: Duration) -> u64 {
+        self.inner.waiting_writes(for_at_least)
+    }
+
+    fn in_force(&self, names: &[&'static str]) {
+        self.inner.in_force(names);
+        self.activity.send_if_modified(|it| {
+            it.has_faults = !names.is_empty();
+            false
+        });
+    }
+}

@@ -1,0 +1,272 @@
+//! Probes regions after each step of a fault, and times their outages.
+//!
+//! A probe goes to the believed leader. If that does not serve it promptly, every replica is asked
+//! again and again, so that neither a stale route nor a slow client can lengthen an outage.
+
+use super::{Activity, Monitor, locked};
+use crate::stage::ClusterUnderTest;
+use ::liveness::{Check, Degraded, Observation, Outage};
+use client::direct::{Probe, ProbeFailure, ProbedRegion};
+use futures::{
+    FutureExt, StreamExt,
+    future::{BoxFuture, join_all},
+    stream::FuturesUnordered,
+};
+use histories::Key;
+use std::{
+    collections::BTreeSet,
+    sync::{Mutex, atomic::Ordering},
+    time::Duration,
+};
+use tokio::time::{Instant, sleep, timeout};
+
+/// A probe that takes longer begins an outage.
+const PROMPT: Duration = Duration::from_millis(200);
+const ATTEMPT_WITHIN: Duration = Duration::from_secs(5);
+const ROUND_EVERY: Duration = Duration::from_secs(1);
+/// The most regions of the workload in one round, and the number of idle ones for each fault.
+const ROUND_MAX: usize = 16;
+const IDLE_PER_FAULT: usize = 4;
+/// PD learns of a lagging replica within this time after healing, if at all.
+const AFTERMATH: Duration = Duration::from_secs(3);
+const PD_EVERY: Duration = Duration::from_millis(400);
+
+/// An outage in progress.
+struct Attempts {
+    region: ProbedRegion,
+    outage: Outage,
+}
+
+impl Attempts {
+    fn learn(&mut self, region: ProbedRegion) {
+        self.outage.leaders.extend(region.leader);
+        self.outage.pending.extend(&region.pending);
+        self.outage.voters.extend(region.voters());
+        if region.supersedes(&self.region) {
+            self.region = region;
+        }
+    }
+
+    fn failed(&mut self, store: u64, failure: ProbeFailure) {
+        self.outage.leaders.extend(failure.leader);
+        self.outage.is_merging |= failure.is_merging;
+        self.outage.responses.insert(store, failure.message);
+        failure.current.into_iter().for_each(|region| self.learn(*region));
+    }
+}
+
+impl<C: ClusterUnderTest> Monitor<'_, C> {
+    /// Probes until the faults are healed, and then every region until it serves. Returns false if
+    /// one did not.
+    pub(crate) async fn probe_regions(&self) -> bool {
+        if let Ok(timestamp) = self.client.probe_timestamp().await {
+            // Later than those of an earlier run, and decades old.
+            self.serial.store(timestamp / 2, Ordering::Relaxed);
+        }
+        let (mut idle, mut activity) = (Vec::new(), self.activity.subscribe());
+        self.find_regions(Some(&mut idle)).await;
+        let (mut running, mut busy) = (FuturesUnordered::new(), BTreeSet::<Key>::new());
+        let (mut seen, mut turn, mut serves) = (Activity::default(), 0, true);
+        let mut tick = tokio::time::interval(ROUND_EVERY);
+        tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut finding: FuturesUnordered<BoxFuture<'_, ()>> = FuturesUnordered::new();
+        while !seen.is_over {
+            tokio::select! {
+                biased;
+                Some((key, is_served)) = running.next() => {
+                    busy.remove(&key);
+                    serves &= is_served;
+                    continue;
+                }
+                Some(()) = finding.next() => continue,
+                _ = activity.changed() => {}
+                _ = tick.tick() => if !activity.borrow().has_faults { continue },
+            }
+            let before = std::mem::replace(&mut seen, *activity.borrow_and_update());
+            let mut due = some_of(&locked(&self.regions), turn, ROUND_MAX);
+            due.extend(some_of(
+                &idle,
+                turn,
+                usize::from(seen.hurts > before.hurts) * IDLE_PER_FAULT,
+            ));
+            turn += 1;
+            for region in due.into_iter().filter(|it| busy.insert(it.key.clone())) {
+                running.push(self.serve(region, &[Probe::Write(0)]).boxed());
+            }
+            if finding.is_empty() {
+                finding.push(self.find_regions(None).boxed());
+            }
+        }
+        let (rest, is_swept) = tokio::join!(running.all(async |(_, it)| it), self.sweep(idle));
+        serves && rest && is_swept
+    }
+
+    /// Asks PD for the regions. If it does not respond, those that are known stay.
+    async fn find_regions(&self, idle: Option<&mut Vec<ProbedRegion>>) {
+        let find = async |(start, end): &(Key, Key)| {
+            self.client.probed_regions(self.mode, (start, end)).await
+        };
+        if let Ok(regions) = find(&self.range).await {
+            *locked(&self.regions) = regions;
+        }
+        if let Some((idle, range)) = idle.zip(self.idle_range.as_ref())
+            && let Ok(regions) = find(range).await
+        {
+            *idle = regions;
+        }
+    }
+
+    /// Has every region serve a write and a read.
+    async fn sweep(&self, mut idle: Vec<ProbedRegion>) -> bool {
+        self.find_regions(Some(&mut idle)).await;
+        let all = [locked(&self.regions).clone(), idle].concat();
+        let served = join_all((0..).zip(all).map(async |(turn, region)| {
+            sleep(Duration::from_millis(20) * turn).await;
+            self.serve(region, &[Probe::Write(0), Probe::Read]).await.1
+        }));
+        let served = served.await;
+        self.record(&Observation::Served(served.iter().filter(|it| **it).count() as u64));
+        !served.contains(&false)
+    }
+
+    /// Sends probes until one store has served them all. Returns false if it gave up.
+    async fn serve(&self, region: ProbedRegion, probes: &[Probe]) -> (Key, bool) {
+        let mut outage = Outage::default();
+        (outage.begin_ns, outage.leader_before) = (self.recording.now_ns(), region.leader);
+        let (key, leader) = (region.key.clone(), region.leader);
+        let attempts = Mutex::new(Attempts { region: region.clone(), outage });
+        locked(&attempts).learn(region);
+        let (mut running, mut asked) = (FuturesUnordered::new(), BTreeSet::from_iter(leader));
+        running.extend(leader.map(|store| self.attempt(&attempts, store, probes).boxed()));
+        let (began, mut overdue, mut healed_at) = (Instant::now(), None, None);
+        let mut next_round = Box::pin(sleep(PROMPT));
+        let mut pd = self.follow_pd(&attempts).boxed();
+        let served_by = loop {
+            tokio::select! {
+                biased;
+                Some((store, is_served)) = running.next() => {
+                    asked.remove(&store);
+                    if is_served { break Some(store) }
+                    continue;
+                }
+                () = &mut next_round => {}
+                () = &mut pd, if overdue.is_some() => {}
+            }
+            overdue.get_or_insert_with(|| self.machine.overdue());
+            let (stores, needs_snapshot) = {
+                let attempts = locked(&attempts);
+                (attempts.region.stores(), !attempts.outage.pending.is_empty())
+            };
+            let timing = self.timing();
+            let patience = Duration::from_millis(timing.bound(Check::Service, needs_snapshot).ms);
+            if self.activity.borrow().is_over
+                && (healed_at.get_or_insert_with(Instant::now).elapsed() > patience + ROUND_EVERY
+                    || self.cluster.lost().is_some())
+            {
+                break None;
+            }
+            let unasked = stores.into_iter().filter(|store| asked.insert(*store));
+            running.extend(unasked.map(|store| self.attempt(&attempts, store, probes).boxed()));
+            // Hundreds of outages at once must not overload the stores.
+            let every_ms = (timing.election_min_ms / 10).clamp(50, 500)
+                * self.machine.overdue_count().div_ceil(8);
+            next_round = Box::pin(sleep(Duration::from_millis(every_ms)));
+        };
+        if began.elapsed() >= PROMPT {
+            let (mut outage, region) = {
+                let attempts = locked(&attempts);
+                (attempts.outage.clone(), attempts.region.id())
+            };
+            (outage.region, outage.leader_after) = (region, served_by);
+            outage.end_ns = self.recording.now_ns();
+            outage.conditions = self.machine.since(outage.begin_ns);
+            self.record(&Observation::Outage(Box::new(outage)));
+        }
+        locked(&self.regions)
+            .iter_mut()
+            .filter(|it| it.key == key)
+            .for_each(|it| it.leader = served_by);
+        (key, served_by.is_some())
+    }
+
+    async fn attempt(
+        &self,
+        attempts: &Mutex<Attempts>,
+        store: u64,
+        probes: &[Probe],
+    ) -> (u64, bool) {
+        let region = locked(attempts).region.clone();
+        for probe in probes {
+            let probe = match probe {
+                Probe::Write(_) => Probe::Write(self.serial.fetch_add(1, Ordering::Relaxed)),
+                other => *other,
+            };
+            match timeout(ATTEMPT_WITHIN, self.client.probe(&region, store, probe)).await {
+                Ok(Ok(())) => continue,
+                Ok(Err(failure)) => locked(attempts).failed(store, *failure),
+                Err(_) => _ = locked(attempts).outage.responses.insert(store, "no response".into()),
+            }
+            return (store, false);
+        }
+        (store, true)
+    }
+
+    /// Keeps asking PD about the region of an outage.
+    async fn follow_pd(&self, attempts: &Mutex<Attempts>) {
+        loop {
+            let known = locked(attempts).region.clone();
+            let said = match self.client.probed_again(&known).await {
+                Ok(region) => {
+                    let leader =
+                        region.leader.map_or("no leader".into(), |it| format!("leader store-{it}"));
+                    let said = format!(
+                        "{leader}, voters {:?}, pending {:?}",
+                        region.voters()[0],
+                        region.pending
+                    );
+                    locked(attempts).learn(region);
+                    said
+                }
+                Err(error) => error.message,
+            };
+            locked(attempts).outage.pd = said;
+            sleep(PD_EVERY * self.machine.overdue_count().div_ceil(8).max(1) as u32).await;
+        }
+    }
+
+    /// After each healing, times how long PD shows the cluster as unhealthy.
+    pub(crate) async fn time_repairs(&self) {
+        let (mut activity, mut heals) = (self.activity.subscribe(), 0);
+        while let Ok(seen) =
+            activity.wait_for(|it| it.heals > heals || it.is_over).await.map(|it| *it)
+        {
+            let (healed, mut degraded) = (Instant::now(), None::<Degraded>);
+            heals = seen.heals;
+            while degraded.is_some() || healed.elapsed() < AFTERMATH {
+                let at_ns = self.recording.now_ns();
+                let is_whole = self.cluster.missing().await.is_none();
+                let is_over = activity.borrow().is_over;
+                if !is_whole && !is_over {
+                    degraded.get_or_insert_with(|| {
+                        let mut new = Degraded::default();
+                        new.begin_ns = at_ns;
+                        new
+                    });
+                } else if let Some(mut degraded) = degraded.take() {
+                    degraded.end_ns = at_ns;
+                    self.record(&Observation::Degraded(degraded));
+                }
+                if is_over {
+                    return;
+                }
+                sleep(PD_EVERY).await;
+            }
+        }
+    }
+}
+
+/// The next few of a list, in turns.
+fn some_of(all: &[ProbedRegion], turn: usize, most: usize) -> Vec<ProbedRegion> {
+    let start = (turn * most).checked_rem(all.len()).unwrap_or_default();
+    all.iter().cycle().skip(start).take(most.min(all.len())).cloned().collect()
+}

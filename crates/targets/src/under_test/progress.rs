@@ -1,0 +1,77 @@
+//! What the liveness checks ask of the servers: their timers, and PD's list of what is unfinished.
+
+use super::{UnderTest, faults::failed};
+use client::pd_http::PdStore;
+use futures::future::join_all;
+use liveness::Timing;
+use nemesis::{StoreId, TargetError};
+use std::{collections::BTreeMap, sync::atomic::Ordering, time::Duration};
+
+/// A debug build takes a third of a second for its metrics.
+const PAGE_WITHIN: Duration = Duration::from_secs(8);
+const SAFE_POINT: &str = "tikv_gcworker_autogc_safe_point ";
+/// How soon PD counts a lost store as down. Stores' heartbeats must come more often.
+const STORE_DOWN_AFTER: &str = "15s";
+const STORE_DOWN_TIME: &str = "max-store-down-time";
+
+impl UnderTest {
+    /// A page of the status port of each store that responds.
+    async fn pages(&self, page: &str) -> BTreeMap<StoreId, String> {
+        let scheme = if self.security.is_some() { "https" } else { "http" };
+        let http = client::http_client(self.security()).timeout(PAGE_WITHIN).build();
+        let (Ok(http), Ok(stores)) = (http, self.pd.tikv_stores().await) else {
+            return BTreeMap::new();
+        };
+        let read = |store: PdStore| {
+            let request = http.get(format!("{scheme}://{}/{page}", store.status_address));
+            async move {
+                let response = request.send().await.ok()?.error_for_status().ok()?;
+                Some((store.id, response.text().await.ok()?))
+            }
+        };
+        let up = stores.into_iter().filter(|store| store.state == "Up");
+        join_all(up.map(read)).await.into_iter().flatten().collect()
+    }
+
+    /// Reads the timers from the configuration of the running servers.
+    pub async fn timing(&self) -> Timing {
+        let pages = self.pages("config").await.into_values();
+        let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
+        let mut timing = Timing::read(&stores, &self.pd.settings().await.unwrap_or_default());
+        if self.offers.defects {
+            // An embedded PD needs no report from a leader.
+            timing.peer_down_ms = 0;
+        }
+        timing
+    }
+
+    /// The GC safe point of each store that shows it.
+    pub async fn safe_points(&self) -> BTreeMap<StoreId, f64> {
+        let read = |(store, page): (StoreId, String)| {
+            Some((store, page.lines().find_map(|it| it.strip_prefix(SAFE_POINT))?.parse().ok()?))
+        };
+        self.pages("metrics").await.into_iter().filter_map(read).collect()
+    }
+
+    /// Decides whether operators that do not finish in time are left to PD.
+    pub fn keep_operators(&self, keeps: bool) {
+        self.keeps_operators.store(keeps, Ordering::Relaxed);
+    }
+
+    /// Has PD give stores up soon. Returns the earlier setting for [`Self::restore_down_time`].
+    pub async fn shorten_down_time(&self) -> Result<serde_json::Value, TargetError> {
+        let settings = self.pd.settings().await.map_err(failed)?;
+        self.pd.set_setting(STORE_DOWN_TIME, &STORE_DOWN_AFTER.into()).await.map_err(failed)?;
+        Ok(settings["schedule"][STORE_DOWN_TIME].clone())
+    }
+
+    /// Puts PD's earlier setting back.
+    pub async fn restore_down_time(&self, earlier: &serde_json::Value) -> Result<(), TargetError> {
+        self.pd.set_setting(STORE_DOWN_TIME, earlier).await.map_err(failed)
+    }
+
+    /// Kills a store that was started here and deletes its data. PD is not told.
+    pub async fn lose_store(&self, store: StoreId) -> Result<(), TargetError> {
+        self.on_local(move |cluster| cluster.retire_store(store)).await
+    }
+}
