@@ -31,6 +31,7 @@ mod imports;
 mod interleavings;
 mod left_behind;
 mod lies;
+mod liveness;
 mod long_runs;
 mod main_job;
 mod namespaces;
