@@ -47,15 +47,14 @@ pub struct TestArgs {
     pub nemesis: Vec<String>,
     /// Approximate time between faults [default: set by --profile]
     ///
-    /// In seconds, or with a unit. On a real cluster the default adapts to its measured timing.
+    /// In seconds, or with a unit. The default adapts to the servers' election timeout.
     #[arg(long, value_name = "TIME", value_parser = parse_ms, help_heading = "Faults")]
     #[arg(hide_short_help = true)]
     pub nemesis_interval: Option<u64>,
     /// Shortest pause in milliseconds [default: below the profile's lease]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
     pub pause_ms_min: Option<u64>,
-    /// Longest pause in milliseconds [default: above the profile's election timeout, and above the
-    /// one measured on a real cluster]
+    /// Longest pause in milliseconds [default: above the servers' election timeout]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
     pub pause_ms_max: Option<u64>,
     /// The workload

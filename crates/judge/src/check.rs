@@ -4,7 +4,7 @@ use crate::{Assessment, interleavings::InterleavingFinder, internals::InternalsF
 use histories::{EventRef, Header};
 
 /// One check of one history.
-pub(crate) trait Check {
+pub(crate) trait Check: Send {
     /// Takes the next event. The error says why it is malformed.
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String>;
 

@@ -204,7 +204,9 @@ pub fn assess(
     judgement.lacks_times = lacks_times;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
     let mut assessment = Assessment::from(judgement);
-    checks.into_iter().for_each(|check| check.finish(&mut assessment));
+    for check in checks {
+        check.finish(&mut assessment);
+    }
     Ok(assessment)
 }
 

@@ -31,7 +31,8 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
     let relevant: Vec<&Impairment> = impairments.during(window).filter(matters).collect();
     let changes = relevant.iter().flat_map(|it| [it.begin_ns, it.end_ns]);
     let inside = changes.filter(|at| (window.0..window.1).contains(at));
-    let times = Vec::from_iter(BTreeSet::from_iter(inside.chain([window.0, window.1])));
+    let times: BTreeSet<u64> = inside.chain([window.0, window.1]).collect();
+    let times = Vec::from_iter(times);
     // A fault that ended just before the outage may have begun an election, too.
     let lead_ns = setup.timing.bound(Check::Failover, false).ms.saturating_mul(1_000_000);
     let mut stretches = Vec::new();

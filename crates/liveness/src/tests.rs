@@ -163,7 +163,7 @@ fn only_a_clean_partition_obliges_its_majority() {
 fn a_starved_machine_proves_nothing() {
     let slow = |store| {
         move |it: &mut Outage| {
-            it.conditions.slow_controls = [(store, vec![(20 * SECOND, 22 * SECOND)])].into()
+            it.conditions.slow_controls = [(store, vec![(20 * SECOND, 22 * SECOND)])].into();
         }
     };
     let late = |edit: &dyn Fn(&mut Outage)| {
@@ -185,7 +185,7 @@ fn a_starved_machine_proves_nothing() {
 fn faults_that_are_too_short_for_an_election_are_unknown_if_the_tester_chose_them() {
     let short = |chose_lengths| {
         let setup = |it: &mut Setup| {
-            (it.chose_lengths, it.timing.election_min_ms) = (chose_lengths, 60_000)
+            (it.chose_lengths, it.timing.election_min_ms) = (chose_lengths, 60_000);
         };
         History::new(setup).pause("pause-leader", 1, [10, 14]).outage([10, 14], |_| {}).checked()
     };

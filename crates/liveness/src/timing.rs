@@ -41,7 +41,7 @@ pub struct Timing {
     pub store_down_ms: u64,
     /// The lease of PD's leader.
     pub pd_lease_ms: u64,
-    /// True if no store showed its configuration, so that these are TiKV's defaults.
+    /// True if the stores did not show their Raft ticks, so that these are TiKV's defaults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_assumed: bool,
 }
@@ -148,7 +148,9 @@ impl Timing {
             peer_down_ms: of_stores("/raftstore/max-peer-down-duration", 600_000),
             store_down_ms: timer(pd, "/schedule/max-store-down-time", 1_800_000),
             pd_lease_ms: number(pd, "/lease").unwrap_or(5).saturating_mul(1_000).min(TIMER_MS_MAX),
-            is_assumed: stores.is_empty(),
+            is_assumed: all
+                .iter()
+                .any(|it| it.pointer("/raftstore/raft-base-tick-interval").is_none()),
         }
     }
 
@@ -160,7 +162,11 @@ impl Timing {
             seconds(self.election_max_ms),
             seconds(self.lease_ms),
             if self.wake_ms > 0 { "on" } else { "off" },
-            if self.is_assumed { " (assumed: no store showed its configuration)" } else { "" }
+            if self.is_assumed {
+                " (assumed: the stores did not show their configuration)"
+            } else {
+                ""
+            }
         )
     }
 

@@ -127,10 +127,10 @@ fn rows(
     if let Some(reason) = liveness.and_then(progress::headline) {
         match judgement.verdict() {
             RunVerdict::Stuck => {
-                rows = vec![EndingRow::verdict(word(judgement), Tone::Bad, reason)]
+                rows = vec![EndingRow::verdict(word(judgement), Tone::Bad, reason)];
             }
             RunVerdict::Unknown => {
-                rows = vec![EndingRow::verdict(word(judgement), Tone::Unsure, reason)]
+                rows = vec![EndingRow::verdict(word(judgement), Tone::Unsure, reason)];
             }
             RunVerdict::Valid | RunVerdict::Invalid => {}
         }
@@ -193,7 +193,10 @@ fn rows(
         let text = format!("not checked: {reads} of nil, which asserts nothing in Jepsen's format");
         rows.push(EndingRow::prose("note", text));
     }
-    rows.extend(labelled("note", little(judgement).into_iter().collect()));
+    // Its advice is wrong if the cluster did not fail over.
+    if liveness.is_none_or(|it| it.violations.is_empty() && it.no_failover.is_none()) {
+        rows.extend(labelled("note", little(judgement).into_iter().collect()));
+    }
     rows.extend(files(around));
     rows
 }
@@ -227,13 +230,13 @@ fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = End
 
 /// Returns the first word of the summary.
 pub fn word(judgement: &Judgement) -> &'static str {
+    let has_stall = failures(judgement).next().is_some()
+        || judge::progress::failures(judgement).next().is_some();
     match judgement.validity {
         Validity::Valid => "VALID",
         Validity::Unknown => "UNKNOWN",
         Validity::Invalid if judgement.is_only_crashed() => "CRASHED",
-        Validity::Invalid if judgement.is_only_stuck() && failures(judgement).next().is_some() => {
-            "STUCK"
-        }
+        Validity::Invalid if judgement.is_only_stuck() && has_stall => "STUCK",
         Validity::Invalid => "INVALID",
     }
 }

@@ -159,7 +159,9 @@ impl Course<'_> {
         let work = async {
             let work = self.work((workers, monitor), recorder, looking, interrupt);
             match monitor {
-                Some(monitor) => monitor.during(work, interrupt.at_least(Urgency::Early)).await,
+                Some(monitor) => {
+                    Box::pin(monitor.during(work, interrupt.at_least(Urgency::Early))).await
+                }
                 None => Ok((work.await?, true)),
             }
         };
@@ -434,7 +436,9 @@ impl Course<'_> {
         if let Some(monitor) = monitor.filter(|_| plan.loses_store()) {
             tokio::select! {
                 lost = monitor.lose_store(plan.schedule.len() as u64, &*observer) => {
-                    lost.err().iter().for_each(|it| self.progress.line(&format!("lose-store: {it}")));
+                    if let Err(failure) = lost {
+                        self.progress.line(&format!("lose-store: {failure}"));
+                    }
                 }
                 () = interrupt.at_least(Urgency::Early) => {}
             }

@@ -14,6 +14,9 @@ use terminal::progress::Progress;
 /// The time in which a cluster must become whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);
 
+/// The interval leaves room for this many faults, however slow the cluster is.
+const FAULTS_MIN: u64 = 4;
+
 /// The values that a user left open.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Free {
@@ -44,7 +47,9 @@ pub async fn paced(
         progress
             .line(&format!("{}: pauses of {min} to {max}, {interval} apart", timing.describe()));
     }
-    warning(&paced, &timing).iter().for_each(|warning| progress.line(warning));
+    if let Some(warning) = warning(&paced, &timing) {
+        progress.line(&warning);
+    }
     Ok((paced != *plan).then_some(paced))
 }
 
@@ -52,7 +57,8 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
     let (mut config, long_ms) = (plan.config.clone(), timing.outlasts_election_ms());
     let nemesis = &mut config.nemesis;
     if free.interval {
-        nemesis.interval_ms = nemesis.interval_ms.max(timing.election_max_ms / 4 * 3);
+        nemesis.interval_ms =
+            nemesis.interval_ms.max(interval_ms(timing).min(config.time_ms / FAULTS_MIN));
     }
     if free.pause_max && long_ms > nemesis.pause_ms_max {
         nemesis.pause_ms_min = nemesis.pause_ms_min.max(timing.lease_ms / 3).min(long_ms);
@@ -67,6 +73,11 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
         }
     }
     Ok(plan)
+}
+
+/// The time between faults in which the last election is usually over.
+fn interval_ms(timing: &Timing) -> u64 {
+    timing.election_max_ms / 4 * 3
 }
 
 fn aims_at_leader(fault: &PlannedFault) -> bool {
@@ -84,11 +95,11 @@ fn longest_on_leader(plan: &Plan) -> Option<u64> {
 fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
     let long_ms = timing.outlasts_election_ms();
     longest_on_leader(plan).filter(|ms| *ms < long_ms)?;
-    let NemesisConfig { interval_ms, pause_ms_max, .. } = plan.config.nemesis;
+    let NemesisConfig { interval_ms: given_ms, pause_ms_max, .. } = plan.config.nemesis;
     let advice = if pause_ms_max < long_ms {
         format!("the pauses are too short to be sure of one: use --pause-ms-max {long_ms}")
     } else {
-        let needed_s = (2 * interval_ms + long_ms).div_ceil(1_000);
+        let needed_s = (2 * given_ms.max(interval_ms(timing)) + long_ms).div_ceil(1_000);
         format!("--time is too short to be sure of one: use --time {needed_s} or more")
     };
     Some(format!("warning: an election can take {}, and {advice}", seconds(long_ms)))

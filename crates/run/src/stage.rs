@@ -317,7 +317,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             self.cluster.kind(&self.plan.config),
             counted(shape.stores, "store"),
             counted(shape.replicas, "replica"),
-            if is_shared { "".into() } else { format!(", profile {}", shape.profile.name()) },
+            if is_shared { String::new() } else { format!(", profile {}", shape.profile.name()) },
             shape.describe_reads(),
             shape.defects_shown(),
             self.plan.config.workload.lie_shown()

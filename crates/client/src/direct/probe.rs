@@ -95,19 +95,19 @@ impl ProbedRegion {
         epoch(self) >= epoch(other)
     }
 
-    fn failure(&self, error: errorpb::Error) -> Box<ProbeFailure> {
+    fn failure(&self, error: errorpb::Error) -> ProbeFailure {
         let message = region_error_line(RegionErrorKind::of(&error), &error.message);
         let mut regions = error.epoch_not_match.into_iter().flat_map(|it| it.current_regions);
         let current = regions.find(|it| {
             it.start_key <= self.routed && (it.end_key.is_empty() || self.routed < it.end_key)
         });
-        Box::new(ProbeFailure {
+        ProbeFailure {
             leader: error.not_leader.and_then(|it| it.leader).map(|peer| peer.store_id),
             is_merging: error.proposal_in_merging_mode.is_some() || error.message.contains("merg"),
             safe_ts: error.data_is_not_ready.map(|it| it.safe_ts),
             current: current.map(|region| Box::new(Self { region, ..self.clone() })),
             message,
-        })
+        }
     }
 }
 
@@ -193,7 +193,7 @@ impl DirectClient {
                     Err(failed(grpc_line(&status)))
                 }
                 Ok(_) if probe == Probe::Control => Ok(()),
-                Ok((Some(error), _)) => Err(region.failure(error)),
+                Ok((Some(error), _)) => Err(Box::new(region.failure(error))),
                 Ok((None, Some(message))) => Err(failed(message)),
                 Ok((None, None)) => Ok(()),
             }

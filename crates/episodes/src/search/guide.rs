@@ -65,6 +65,10 @@ pub(super) struct Guide {
     coverage: Coverage,
     moments: Coverage,
     aims: Aims,
+    /// The number of moments before the last episode.
+    moments_before: usize,
+    /// The last episode with the other kind of lock resolution, if its clients died in a new state.
+    twin: Option<Episode>,
     parents: Vec<Parent>,
     /// The unspent budget of each of `BUDGETS`, and that of crashes.
     credits: [f64; BUDGETS.len()],
@@ -88,6 +92,8 @@ impl Guide {
             coverage: Coverage::default(),
             moments: Coverage::default(),
             aims: Aims::default(),
+            moments_before: 0,
+            twin: None,
             parents: Vec::new(),
             credits: [0.0; BUDGETS.len()],
             crash_credit: 0.0,
@@ -124,7 +130,8 @@ impl Guide {
         let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
         let aimed = extra.filter(|_| self.rng.random_bool(AIMED));
         let aimed = aimed.and_then(|extra| self.aims.next(extra, &mut self.rng));
-        let (is_aimed, episode) = (aimed.is_some(), aimed.unwrap_or(episode));
+        let (is_aimed, episode) = (aimed.is_some(), self.twin.take().or(aimed).unwrap_or(episode));
+        self.moments_before = self.moments.len();
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,
@@ -179,6 +186,10 @@ impl Guide {
         self.ingredients.add(ingredients);
         if !has_failed && trace.trouble.is_none() {
             self.aims.learn(executed);
+            if self.moments.len() > self.moments_before && episode.steps.contains(&Step::AllDie) {
+                self.twin =
+                    Some(Episode { ends_with_gc: !episode.ends_with_gc, ..episode.clone() });
+            }
         }
         let reached = coverage::of_trace(trace);
         let new = reached.iter().rfind(|(_, situation)| self.coverage.count(*situation) == 0);

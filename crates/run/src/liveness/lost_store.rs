@@ -52,7 +52,7 @@ impl Monitor<'_, UnderTest> {
             ended.with(field::ERROR, lost.as_ref().err().map(ToString::to_string)),
         ));
 
-        let left = async || {
+        let left = || async {
             let regions = self.cluster.pd().regions().await.map_err(|error| error.to_string());
             let has_it =
                 |it: &client::pd_http::PdRegion| it.peers.iter().any(|peer| peer.store_id == store);

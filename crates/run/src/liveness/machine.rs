@@ -123,7 +123,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             let regions = locked(&self.regions).clone();
             let stores =
                 regions.iter().flat_map(|it| it.stores().into_iter().map(move |id| (id, it)));
-            let stores = BTreeMap::from_iter(stores).into_iter();
+            let stores = stores.collect::<BTreeMap<_, _>>().into_iter();
             join_all(stores.map(|(store, region)| self.control_store(store, region))).await;
         }
     }

@@ -118,7 +118,9 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
     }
 
     fn record(&self, observation: &Observation) {
-        observation.events().into_iter().for_each(|what| _ = self.recording.nemesis(what));
+        for what in observation.events() {
+            self.recording.nemesis(what);
+        }
     }
 
     fn timing(&self) -> ::liveness::Timing {

@@ -51,7 +51,9 @@ impl Attempts {
         self.outage.leaders.extend(failure.leader);
         self.outage.is_merging |= failure.is_merging;
         self.outage.responses.insert(store, failure.message);
-        failure.current.into_iter().for_each(|region| self.learn(*region));
+        if let Some(region) = failure.current {
+            self.learn(*region);
+        }
     }
 }
 
@@ -97,20 +99,19 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 finding.push(self.find_regions(None).boxed());
             }
         }
-        let (rest, is_swept) = tokio::join!(running.all(async |(_, it)| it), self.sweep(idle));
+        let (rest, is_swept) =
+            tokio::join!(running.all(|(_, it)| std::future::ready(it)), self.sweep(idle));
         serves && rest && is_swept
     }
 
     /// Asks PD for the regions. If it does not respond, those that are known stay.
     async fn find_regions(&self, idle: Option<&mut Vec<ProbedRegion>>) {
-        let find = async |(start, end): &(Key, Key)| {
-            self.client.probed_regions(self.mode, (start, end)).await
-        };
-        if let Ok(regions) = find(&self.range).await {
+        let (start, end) = &self.range;
+        if let Ok(regions) = self.client.probed_regions(self.mode, (start, end)).await {
             *locked(&self.regions) = regions;
         }
-        if let Some((idle, range)) = idle.zip(self.idle_range.as_ref())
-            && let Ok(regions) = find(range).await
+        if let Some((idle, (start, end))) = idle.zip(self.idle_range.as_ref())
+            && let Ok(regions) = self.client.probed_regions(self.mode, (start, end)).await
         {
             *idle = regions;
         }
@@ -120,7 +121,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     async fn sweep(&self, mut idle: Vec<ProbedRegion>) -> bool {
         self.find_regions(Some(&mut idle)).await;
         let all = [locked(&self.regions).clone(), idle].concat();
-        let served = join_all((0..).zip(all).map(async |(turn, region)| {
+        let served = join_all((0..).zip(all).map(|(turn, region)| async move {
             sleep(Duration::from_millis(20) * turn).await;
             self.serve(region, &[Probe::Write(0), Probe::Read]).await.1
         }));

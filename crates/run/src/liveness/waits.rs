@@ -21,7 +21,10 @@ const ADVANCE_MS_MAX: u64 = 60_000;
 
 impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Waits until `look` finds nothing missing, and records that. Returns false if it gave up.
-    pub(super) async fn wait(&self, check: Check, look: impl AsyncFn() -> Option<String>) -> bool {
+    pub(super) async fn wait<F>(&self, check: Check, look: impl Fn() -> F) -> bool
+    where
+        F: Future<Output = Option<String>>,
+    {
         let bound = Duration::from_millis(self.timing().bound(check, false).ms);
         let (began, _overdue) = (Instant::now(), self.machine.overdue());
         let (mut seen, mut progress) = (BTreeSet::new(), (began, self.recording.now_ns()));
@@ -48,12 +51,12 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
 
     /// Waits until the cluster is healthy and PD issues timestamps.
     pub(crate) async fn await_health(&self) -> bool {
-        let timestamp = async || {
+        let timestamp = || async {
             let error = self.client.probe_timestamp().await.err()?;
             Some(format!("PD issues no timestamp: {}", error.message))
         };
         self.wait(Check::Timestamps, timestamp).await
-            && self.wait(Check::Replicas, async || self.cluster.missing().await).await
+            && self.wait(Check::Replicas, || self.cluster.missing()).await
     }
 }
 
@@ -64,7 +67,7 @@ impl Monitor<'_, UnderTest> {
         let is_shared = self.cluster.shared_range().is_some();
         // On a shared cluster, other applications may keep a store busy.
         if !is_shared {
-            let busy = async || {
+            let busy = || async {
                 let stores = self.cluster.pd().busy_stores().await.unwrap_or_default();
                 Some(format!("store-{} still reports to PD that it is busy", stores.first()?))
             };
@@ -90,7 +93,7 @@ impl Monitor<'_, UnderTest> {
             locked(&self.regions).iter().map(|it| format!("region:{}(", it.id())).collect();
         let mut first = self.cluster.pd().operators().await.unwrap_or_default();
         first.retain(|it| !is_shared || own.iter().any(|region| it.contains(region)));
-        let left = async || {
+        let left = || async {
             let mut now = self.cluster.pd().operators().await.unwrap_or_default();
             // The text ends with the current step.
             let name = |it: &str| it.split("currentStep").next().map(str::to_owned);
@@ -105,30 +108,28 @@ impl Monitor<'_, UnderTest> {
         let options = transactional_options(&stage.plan.config, ATTEMPT_WITHIN);
         let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
         let (ranges, options) = ([self.range.clone()], Options::new());
-        let resolve = async || match timeout(
-            ATTEMPT_WITHIN,
-            client.resolve_for_gc(&ranges, &options),
-        )
-        .await
-        {
-            Ok(resolved) => {
-                Some(format!("the old locks cannot be resolved: {}", resolved.err()?.message))
+        let resolve = || async {
+            match timeout(ATTEMPT_WITHIN, client.resolve_for_gc(&ranges, &options)).await {
+                Ok(resolved) => {
+                    Some(format!("the old locks cannot be resolved: {}", resolved.err()?.message))
+                }
+                Err(_) => Some("the old locks are not resolved".into()),
             }
-            Err(_) => Some("the old locks are not resolved".into()),
         };
         self.wait(Check::Locks, resolve).await
     }
 
     async fn await_safe_ts(&self, is_shared: bool) {
         let Ok(now) = self.client.probe_timestamp().await else { return };
-        let behind = async || {
+        let behind = || async {
             let (start, end) = &self.range;
-            let regions = match self.client.probed_regions(self.mode, (start, end)).await {
+            let mut regions = match self.client.probed_regions(self.mode, (start, end)).await {
                 Ok(regions) => regions,
                 Err(error) => return Some(error.message),
             };
             // Another application's lock may rightly hold a shared region back.
-            for region in regions.iter().filter(|it| !(is_shared && it.is_shared)) {
+            regions.retain(|it| !(is_shared && it.is_shared));
+            for region in &regions {
                 for store in &region.voters()[0] {
                     let read = self.client.probe(region, *store, Probe::StaleRead(now));
                     let state = match timeout(ATTEMPT_WITHIN, read).await {
@@ -149,7 +150,7 @@ impl Monitor<'_, UnderTest> {
 
     async fn await_safe_point(&self) {
         let Ok(wanted @ 1..) = self.client.gc_safe_point().await else { return };
-        let behind = async || {
+        let behind = || async {
             // The metric is a floating-point number.
             let is_behind = |(_, known): &(u64, f64)| *known < wanted as f64 * (1.0 - 1e-12);
             let (store, _) = self.cluster.safe_points().await.into_iter().find(is_behind)?;

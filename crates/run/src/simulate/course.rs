@@ -83,12 +83,11 @@ impl SimulatedCourse<'_> {
 
     fn monitor(&self, recording: &Arc<Recording>) -> Monitor<'_, SimulatedTarget> {
         let profile = self.stage.plan.config.cluster.profile.timing();
-        let mut setup =
-            Setup::new(Timing::read(&[serde_json::Value::Null], &serde_json::Value::Null));
+        let mut setup = Setup::new(Timing::read(&[], &serde_json::Value::Null));
         let timing = &mut setup.timing;
         timing.election_min_ms = profile.election_ticks_min as u64 * profile.raft_tick_ms;
         timing.election_max_ms = profile.election_ticks_max as u64 * profile.raft_tick_ms;
-        (timing.lease_ms, timing.wake_ms) = (profile.leader_lease_ms, 0);
+        (timing.lease_ms, timing.wake_ms, timing.is_assumed) = (profile.leader_lease_ms, 0, false);
         timing.region_heartbeat_ms = profile.region_heartbeat_ms;
         setup.failover_max_ms = self.stage.plan.liveness.failover_max_ms;
         Monitor::begin(&self.stage, recording, setup)

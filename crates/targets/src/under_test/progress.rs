@@ -35,7 +35,8 @@ impl UnderTest {
 
     /// Reads the timers from the configuration of the running servers.
     pub async fn timing(&self) -> Timing {
-        let pages = self.pages("config").await.into_values();
+        // Without `full`, TiKV leaves out its Raft ticks.
+        let pages = self.pages("config?full=true").await.into_values();
         let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
         let mut timing = Timing::read(&stores, &self.pd.settings().await.unwrap_or_default());
         if self.offers.defects {

@@ -124,7 +124,7 @@ const FAULTY_DISKS: Setup = Setup {
 pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("interleavings", 150, loads::INTERLEAVED, "")],
+        probes: &[probe("interleavings", 180, loads::INTERLEAVED, "")],
     },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },

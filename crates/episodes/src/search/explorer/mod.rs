@@ -35,7 +35,6 @@ pub(super) enum Extra {
     Hold,
 }
 
-#[expect(clippy::struct_excessive_bools, reason = "independent choices of one episode")]
 pub(super) struct Explorer<'a> {
     rng: &'a mut ChaCha8Rng,
     coverage: &'a Coverage,
@@ -57,7 +56,6 @@ pub(super) struct Explorer<'a> {
     /// The spare client until it is called on, with its kind.
     resolver: Option<(usize, Kind)>,
     takeover: Option<Takeover>,
-    ends_with_gc: bool,
     /// How much the client of the last step is preferred.
     stickiness: f64,
     last_client: usize,
@@ -97,7 +95,6 @@ impl<'a> Explorer<'a> {
             may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
             resolver,
             takeover: None,
-            ends_with_gc: episode.ends_with_gc,
             moments,
             passed: BTreeSet::new(),
             stickiness: pick(rng, &[2.0, 8.0, 40.0, 40.0]),
