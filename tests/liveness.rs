@@ -30,7 +30,7 @@ fn a_failover_beyond_the_users_bound_is_stuck_for_check_replay_and_shrink_too() 
         assert_eq!(code, Some(3), "{command}: {said}");
     }
     let (_, said) = place.run("shrink runs/latest --for 20s");
-    assert!(said.contains("stuck (failover)"), "{said}");
+    assert!(said.contains("smallest plan") && said.contains("from --failover-max"), "{said}");
 }
 
 #[test]

@@ -155,8 +155,8 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     ] {
         assert_eq!(said(&hurt).contains(phase), is_said, "{phase}: {}", said(&hurt));
     }
-    // The cluster's measured pace sets the interval of faults, unless the user set it.
-    assert!(said(&hurt).contains("to transfer a leader: about "), "{}", said(&hurt));
+    // The cluster's own timers set the lengths of faults.
+    assert!(said(&hurt).contains("elections after 1–2 s"), "{}", said(&hurt));
     // The keys are deleted, so the same prefix is free again.
     let again = test(&["--prefix", "other/", "--nemesis", "none", "--time", "1"]);
     assert!(matches!(code(&again), 0 | 2), "{}", said(&again));

@@ -33,7 +33,7 @@ pub struct LivenessArgs {
         default_value_t = 0,
         hide_short_help = true
     )]
-    idle_regions: u32,
+    idle_regions: u16,
     /// Leave PD operators that do not finish in time to PD, instead of cancelling them
     #[arg(long, help_heading = "Liveness", hide_short_help = true)]
     keep_operators: bool,
@@ -45,7 +45,8 @@ impl LivenessArgs {
         let mut config = LivenessConfig::default();
         config.checks = self.liveness.map(|switch| switch == Switch::On);
         config.failover_max_ms = self.failover_max;
-        (config.idle_regions, config.keep_operators) = (self.idle_regions, self.keep_operators);
+        (config.idle_regions, config.keep_operators) =
+            (self.idle_regions.into(), self.keep_operators);
         config
     }
 }

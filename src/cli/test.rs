@@ -64,9 +64,9 @@ pub struct TestArgs {
     /// Run short episodes of a few transactions, with every request scheduled from the seed
     ///
     /// They replace the workload and the faults, and failures are shrunk to a few requests. The
-    /// cluster has one store unless --stores says otherwise.
+    /// cluster has one store unless --stores says otherwise, and a replica on every store.
     #[arg(long, help_heading = "Workload", hide_short_help = true)]
-    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys"])]
+    #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys", "replicas"])]
     pub interleave: bool,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]

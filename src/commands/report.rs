@@ -24,7 +24,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             // Without the page there is still the verdict to print.
             let around =
                 RunContext { run: Some(run_directory::shown(&run)), ..RunContext::default() };
-            report::print(judgement, &around, Output::default());
+            report::print_with(judgement, &judge::Details::read(&run), &around, Output::default());
             return Err(failure.into());
         }
         (written, Err(_)) => {

@@ -1,7 +1,7 @@
 //! The interface of a check that reads a history's events and then adds to the verdict.
 
-use crate::{Assessment, interleavings::InterleavingFinder, internals::InternalsFinder};
-use histories::{EventRef, Header};
+use crate::Assessment;
+use histories::EventRef;
 
 /// One check of one history.
 pub(crate) trait Check: Send {
@@ -10,13 +10,4 @@ pub(crate) trait Check: Send {
 
     /// Adds its results, and lowers the verdict if it must.
     fn finish(self: Box<Self>, assessment: &mut Assessment);
-}
-
-/// The checks of a history, in the order in which they finish.
-pub(crate) fn all(header: &Header) -> Vec<Box<dyn Check>> {
-    vec![
-        Box::new(InternalsFinder::default()),
-        Box::new(InterleavingFinder::of(header)),
-        Box::new(liveness::Checker::default()),
-    ]
 }

@@ -1,7 +1,8 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, JudgeError, check,
+    Assessment, JudgeError,
+    check::Check,
     conclusion::{Found, conclude},
     coverage::{CoverageFinder, RunCoverage},
     ended_early::EarlyFinder,
@@ -10,6 +11,8 @@ use crate::{
     experiment::ExperimentFinder,
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
+    interleavings::InterleavingFinder,
+    internals::InternalsFinder,
     judgement::{Judgement, Places},
     key_count::CountFinder,
     leaders_under_faults::LeadersUnderFaults,
@@ -121,7 +124,7 @@ pub fn assess(
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
-    let mut checks = check::all(&header);
+    let mut checks = checks(&header);
     let mut ended_ns = None;
     let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
@@ -208,6 +211,15 @@ pub fn assess(
         check.finish(&mut assessment);
     }
     Ok(assessment)
+}
+
+/// The checks of a history, in the order in which they finish.
+fn checks(header: &histories::Header) -> Vec<Box<dyn Check>> {
+    vec![
+        Box::new(InternalsFinder::default()),
+        Box::new(InterleavingFinder::of(header)),
+        Box::new(liveness::Checker::default()),
+    ]
 }
 
 /// Completes the name of the target in the header of an imported history.

@@ -89,7 +89,8 @@ fn bounds_follow_from_the_slowest_store() {
     let slow = json!({ "raftstore": { "raft-base-tick-interval": "1m30s" } });
     let timing = Timing::read(&[json!({}), slow], &Value::Null);
     assert_eq!((timing.election_min_ms, timing.election_max_ms), (10_000, 1_800_000));
-    assert_eq!((timing.wake_ms, timing.is_assumed), (13_000, false));
+    assert_eq!((timing.wake_ms, timing.is_assumed), (13_000, true));
+    assert!(!fast().is_assumed);
     assert!(Timing::read(&[], &Value::Null).is_assumed);
 }
 

@@ -188,6 +188,11 @@ pub fn headline(judgement: &Judgement) -> String {
     if judgement.is_only_crashed() {
         return format!("{}; no wrong response was found", parts.join("; "));
     }
+    if let Some((_, sentence)) =
+        judge::progress::failures(judgement).next().filter(|_| judgement.is_only_stuck())
+    {
+        return sentence.to_owned();
+    }
     if judgement.is_only_stuck() && judgement.endless_calls.is_empty() {
         return "stuck: the cluster did not recover after the faults were healed; no response was \
              wrong"

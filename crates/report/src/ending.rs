@@ -149,7 +149,7 @@ fn rows(
         );
         rows.push(EndingRow::prose("shard", text));
     }
-    let stalls = liveness.map(progress::violations).unwrap_or_default();
+    let stalls = liveness.map_or_else(|| progress::reasons(judgement), progress::violations);
     match judgement.validity {
         Validity::Invalid => {
             let mut causes = cause::rows(judgement, room.drawing);

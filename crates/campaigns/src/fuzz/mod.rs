@@ -39,7 +39,7 @@ use plan::{Plan, config::TargetConfig};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use regressions::Regressions;
-use report::{Output, RunContext, conclude};
+use report::{Output, RunContext, conclude_with};
 use run::interrupt;
 use run_directory::shown;
 use std::{
@@ -245,9 +245,9 @@ fn print_report(plan: &Plan, attempt: &PlanAttempt) -> Result<(), CampaignError>
     let run = &attempt.run;
     if plan.config.target == TargetConfig::Simulated {
         let repeat = plan.repeated_by(&run.plan())?;
-        conclude(
+        conclude_with(
             run,
-            judge::of_run(run, &Judging::default()),
+            judge::assess_run(run, &Judging::default()),
             &attempt.troubles,
             &repeat,
             Output::default(),

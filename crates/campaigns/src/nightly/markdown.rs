@@ -256,7 +256,7 @@ mod tests {
         let cells = |line: &str| line.replace("\\|", "").matches('|').count();
         let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("| ")).collect();
         for table in rows.chunk_by(|a, b| cells(a) == cells(b)) {
-            assert!([10, 7].contains(&cells(table[0])), "{table:?}");
+            assert!([10, 9, 7].contains(&cells(table[0])), "{table:?}");
         }
     }
 

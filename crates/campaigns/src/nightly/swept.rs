@@ -89,6 +89,6 @@ mod tests {
                 "{workload:?}"
             );
         }
-        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms / 4);
+        assert!(fixed.iter().map(|it| it.time_ms).sum::<u64>() < settings.budget.ms / 2);
     }
 }

@@ -7,7 +7,7 @@ use crate::CampaignError;
 use checker::Validity;
 use judge::{Judgement, Judging, KeysListed, RunVerdict, parts::Merged};
 use plan::Plan;
-use report::{Output, ReportError, RunContext, conclude, html};
+use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
 use terminal::complain;
@@ -113,9 +113,9 @@ impl Tally {
         };
         if let Some((part, troubles)) = self.invalid {
             let repeat = format!("jepsen-tikv replay {}", shown(&part));
-            let verdict = conclude(
+            let verdict = conclude_with(
                 &part,
-                judge::of_run(&part, &Judging::default()),
+                judge::assess_run(&part, &Judging::default()),
                 &troubles,
                 &repeat,
                 Output::default(),

@@ -18,7 +18,7 @@ use checker::Validity;
 use journal::ShrinkJournal;
 use judge::{Judging, RunVerdict, anomalies::Anomalies, counterexamples};
 use plan::{Plan, config::TargetConfig};
-use report::{Output, conclude};
+use report::{Output, conclude_with};
 use run::interrupt;
 use run_directory::{shown, shown_path, write_whole};
 use std::{
@@ -268,9 +268,9 @@ fn smaller(
 fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(), CampaignError> {
     let attempt = attempts.make(plan, runs_dir)?;
     let repeat = plan.repeated_by(&attempt.run.plan())?;
-    conclude(
+    conclude_with(
         &attempt.run,
-        judge::of_run(&attempt.run, &Judging::default()),
+        judge::assess_run(&attempt.run, &Judging::default()),
         &attempt.troubles,
         &repeat,
         Output::default(),

@@ -84,24 +84,24 @@ pub(super) fn of_request(events: &[Event], request: &Request, is_late: bool) -> 
     situations
 }
 
-/// The situations in which a step that is no request would find the keys: for each key, what every
-/// transaction has left there, and what is still under way.
-pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situation)> {
-    let mut left: BTreeMap<KeyName, BTreeMap<u64, u64>> = BTreeMap::new();
-    for (_, call) in state.trace.calls().filter(|(_, call)| is_change(call)) {
-        let (request, client) = (&call.request, &state.trace.clients[call.client]);
+/// For each key, the locks before an event: the type of each, and a hash of all its properties.
+fn locks(trace: &Trace, end: usize) -> BTreeMap<KeyName, BTreeMap<u64, (Option<KeyOp>, u64)>> {
+    let mut left: BTreeMap<KeyName, BTreeMap<u64, _>> = BTreeMap::new();
+    let calls = trace.calls().filter(|(at, _)| *at < end);
+    for (_, call) in calls.clone().filter(|(_, call)| is_change(call)) {
+        let (request, client) = (&call.request, &trace.clients[call.client]);
         let start_ts = request.ts(Ts::Start);
         let locks =
             matches!(request.method, Method::PessimisticLock | Method::Prewrite | Method::Flush);
         if locks && last_ts(call) == start_ts {
-            let mut later = state.trace.calls().map(|(_, it)| &it.request).rev();
+            let mut later = calls.clone().map(|(_, it)| &it.request).rev();
             let primary = later.find(|it| it.ts(Ts::Start) == start_ts && it.primary.is_some());
             let is_stale = primary.is_some_and(|it| it.primary != request.primary);
             for key in &request.keys {
                 let role = (request.primary == Some(key.key), is_stale, request.has(Flag::Async));
                 let lock =
                     hash((key.op, &key.conditions, role, std::mem::discriminant(&client.end)));
-                left.entry(key.key).or_default().insert(start_ts, lock);
+                left.entry(key.key).or_default().insert(start_ts, (key.op, lock));
             }
         } else if !matches!(request.method, Method::TxnHeartBeat | Method::CheckTxnStatus) {
             let keys = left
@@ -110,13 +110,29 @@ pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situati
             keys.for_each(|(_, locks)| locks.retain(|start_ts, _| !request.is_about(*start_ts)));
         }
     }
+    left
+}
+
+/// For each key that is locked before an event, only the types of its locks.
+pub(super) fn of_lock_types(trace: &Trace, end: usize) -> impl Iterator<Item = Situation> + use<> {
+    locks(trace, end).into_values().filter(|locks| !locks.is_empty()).map(|locks| {
+        let mut types: Vec<_> = locks.into_values().map(|(op, _)| op).collect();
+        types.sort_unstable();
+        hash((3, types))
+    })
+}
+
+/// The situations in which a step that is no request would find the keys: for each key, what every
+/// transaction has left there, and what is still under way.
+pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situation)> {
+    let mut left = locks(&state.trace, usize::MAX);
     for request in state.delayed.iter().filter_map(|it| it.request.as_ref()) {
         for key in &request.keys {
-            left.entry(key.key).or_default().insert(u64::MAX, action(request, Some(key)));
+            left.entry(key.key).or_default().insert(u64::MAX, (None, action(request, Some(key))));
         }
     }
-    let situation = |(key, locks): (KeyName, BTreeMap<u64, u64>)| {
-        let mut locks: Vec<u64> = locks.into_values().collect();
+    let situation = |(key, locks): (KeyName, BTreeMap<u64, _>)| {
+        let mut locks: Vec<u64> = locks.into_values().map(|(_, lock)| lock).collect();
         locks.sort_unstable();
         (key, hash((2, &what, locks)))
     };

@@ -14,6 +14,7 @@ use crate::{
     episode::{Episode, Fate, Step},
     scheduler::Executed,
     testbed::Abilities,
+    trace::Event,
 };
 use proptest::{
     strategy::{BoxedStrategy, Strategy, ValueTree},
@@ -65,9 +66,9 @@ pub(super) struct Guide {
     coverage: Coverage,
     moments: Coverage,
     aims: Aims,
-    /// The number of moments before the last episode.
-    moments_before: usize,
-    /// The last episode with the other kind of lock resolution, if its clients died in a new state.
+    /// The combinations of locks that an episode has left to be resolved.
+    resolved: BTreeSet<Situation>,
+    /// The last episode with the other kind of lock resolution, if it left new combinations.
     twin: Option<Episode>,
     parents: Vec<Parent>,
     /// The unspent budget of each of `BUDGETS`, and that of crashes.
@@ -92,7 +93,7 @@ impl Guide {
             coverage: Coverage::default(),
             moments: Coverage::default(),
             aims: Aims::default(),
-            moments_before: 0,
+            resolved: BTreeSet::new(),
             twin: None,
             parents: Vec::new(),
             credits: [0.0; BUDGETS.len()],
@@ -131,7 +132,7 @@ impl Guide {
         let aimed = extra.filter(|_| self.rng.random_bool(AIMED));
         let aimed = aimed.and_then(|extra| self.aims.next(extra, &mut self.rng));
         let (is_aimed, episode) = (aimed.is_some(), self.twin.take().or(aimed).unwrap_or(episode));
-        self.moments_before = self.moments.len();
+
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,
@@ -186,7 +187,9 @@ impl Guide {
         self.ingredients.add(ingredients);
         if !has_failed && trace.trouble.is_none() {
             self.aims.learn(executed);
-            if self.moments.len() > self.moments_before && episode.steps.contains(&Step::AllDie) {
+            let died = trace.events.iter().position(|it| *it == Event::AllDied);
+            let left = died.into_iter().flat_map(|at| coverage::of_lock_types(trace, at));
+            if left.filter(|it| self.resolved.insert(*it)).count() > 0 {
                 self.twin =
                     Some(Episode { ends_with_gc: !episode.ends_with_gc, ..episode.clone() });
             }

@@ -283,7 +283,7 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { profile: Profile::Tikv, ..STALLS },
         probes: &[probe(
             "default-timing",
-            240,
+            180,
             loads::RAW_SLOW,
             "pause-leader,kill-one,partition-leader",
         )],

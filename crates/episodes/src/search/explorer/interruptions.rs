@@ -6,7 +6,7 @@ use super::{Explorer, Extra, is_blocked, pick};
 use crate::{
     episode::{Fate, KeyName, Kind, Step},
     scheduler::State,
-    search::coverage,
+    search::coverage::{self, Situation},
     trace::{Event, Method},
 };
 use rand::{RngExt, seq::IndexedRandom};
@@ -14,8 +14,6 @@ use std::hash::Hash;
 
 /// Past the window of an async commit, past the TTL of a prewrite, and past that of any lock.
 const WAITS_MS: [u32; 5] = [2_500, 5_000, 30_000, 30_000, 30_000];
-
-const DEATH: &str = "death";
 
 /// A time in which only a resolver runs, and the others stall.
 #[derive(Debug, Clone, Copy)]
@@ -87,10 +85,12 @@ impl Explorer<'_> {
             self.waits += 1;
             return Some(Step::Wait { ms: pick(self.rng, &WAITS_MS) });
         }
-        // A state that no death has met may not come again.
-        let states = coverage::of_moment(state, DEATH).into_iter().map(|(_, it)| it);
-        if !self.is_aimed && states.clone().any(|it| self.moments.count(it) == 0) {
-            self.moments.add(states);
+        // A new combination of locks may not come again.
+        let is_new = |it: &Situation| self.moments.count(*it) == 0;
+        let new: Vec<Situation> =
+            coverage::of_lock_types(&state.trace, usize::MAX).filter(is_new).collect();
+        if !new.is_empty() {
+            self.moments.add(new);
             return Some(Step::AllDie);
         }
         let last = state.trace.calls().next_back().map(|(_, call)| &call.request);
@@ -138,7 +138,10 @@ impl Explorer<'_> {
             self.queued = Some(begin);
             return Some(Step::Wait { ms: 30_000 });
         }
-        if event.is_none() && self.may_all_die && self.moment(state, DEATH, usual).is_some() {
+        if event.is_none()
+            && self.may_all_die
+            && self.moment(state, self.ends_with_gc, usual).is_some()
+        {
             return Some(Step::AllDie);
         }
         event.or_else(|| self.rng.random_bool(0.015).then_some(Step::SkipTimestamp))

@@ -35,6 +35,7 @@ pub(super) enum Extra {
     Hold,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "independent choices of one episode")]
 pub(super) struct Explorer<'a> {
     rng: &'a mut ChaCha8Rng,
     coverage: &'a Coverage,
@@ -53,10 +54,11 @@ pub(super) struct Explorer<'a> {
     /// True if the given steps end with the cluster event.
     is_aimed: bool,
     may_all_die: bool,
+    ends_with_gc: bool,
     /// The spare client until it is called on, with its kind.
     resolver: Option<(usize, Kind)>,
     takeover: Option<Takeover>,
-    /// How much the client of the last step is preferred.
+    /// How much the client of the last step is preferred. Below 1, clients advance in lockstep.
     stickiness: f64,
     last_client: usize,
     /// The calls that the rules have been applied to, and those of them that stall.
@@ -95,9 +97,10 @@ impl<'a> Explorer<'a> {
             may_all_die: !is_calm && rng.random_bool(if resolver.is_some() { 0.2 } else { 0.8 }),
             resolver,
             takeover: None,
+            ends_with_gc: episode.ends_with_gc,
             moments,
             passed: BTreeSet::new(),
-            stickiness: pick(rng, &[2.0, 8.0, 40.0, 40.0]),
+            stickiness: pick(rng, &[0.05, 2.0, 8.0, 40.0, 40.0]),
             last_client: 0,
             seen: BTreeSet::new(),
             stalled: BTreeSet::new(),
