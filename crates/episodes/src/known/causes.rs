@@ -138,3 +138,22 @@ pub(super) fn checks_in_async_commit(trace: &Trace) -> bool {
             && all.any(|it| it.start_ts == request.ts(Ts::Start) && it.commit_ts > it.start_ts)
     })
 }
+
+pub(super) fn repeats_shared_lock(trace: &Trace) -> bool {
+    let all = done(trace, Method::PessimisticLock);
+    let shared = all.filter(|it| it.key.op == Some(KeyOp::SharedPessimisticLock));
+    shared.clone().any(|later| {
+        let mut reads = later.call.heard().into_iter().flat_map(|it| &it.reads);
+        let is_same = |it: &Done<'_>| (it.start_ts, it.key.key) == (later.start_ts, later.key.key);
+        reads.any(|it| it.key == later.key.key && !it.exists)
+            && shared.clone().any(|it| it.event != later.event && is_same(&it))
+    })
+}
+
+pub(super) fn resolves_locks_in_memory(trace: &Trace) -> bool {
+    trace.left_by_gc.values().flatten().all(|lock| {
+        trace
+            .calls()
+            .any(|(_, call)| call.request.transactions.iter().any(|it| it.0 == lock.start_ts))
+    })
+}

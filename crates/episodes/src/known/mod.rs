@@ -9,8 +9,8 @@ use crate::{
     check::{
         Symptom::{
             self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, GcFails, LostCommit,
-            OrphanValue, SafeTsStops, SafeTsTooNew, StuckClient, TornCommit, TrackedLock,
-            UnexpectedError, UnresolvableLock, WrongRead,
+            OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew, StuckClient,
+            TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongRead,
         },
         Violation,
     },
@@ -118,6 +118,19 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         is_in: causes::checks_in_async_commit,
     },
     KnownBug {
+        name: "repeated-shared-lock",
+        cause: "A request for a shared lock that its transaction already holds does not read the \
+                key, and reports it as absent",
+        symptoms: &[WrongRead],
+        is_in: causes::repeats_shared_lock,
+    },
+    KnownBug {
+        name: "memory-lock-after-gc",
+        cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those on disk",
+        symptoms: &[PessimisticLockAfterGc],
+        is_in: causes::resolves_locks_in_memory,
+    },
+    KnownBug {
         name: "reflushed-value",
         cause: "A flush replaces its transaction's earlier lock, but leaves that lock's long value",
         symptoms: &[OrphanValue],
@@ -160,7 +173,8 @@ mod tests {
 
     #[test]
     fn a_symptom_without_its_cause_is_not_known() {
-        for bug in KNOWN_BUGS.iter().filter(|bug| bug.name != "foreign-rollback") {
+        let is_seen_in_events = |name| matches!(name, "foreign-rollback" | "repeated-shared-lock");
+        for bug in KNOWN_BUGS.iter().filter(|bug| !is_seen_in_events(bug.name)) {
             let mut trace = recorded(bug).trace;
             trace.events.clear();
             let found = distinct(&trace);

@@ -28,6 +28,7 @@ use std::collections::BTreeSet;
 const VARIATIONS: f64 = 0.3;
 /// The share of changes of regions that are aimed at a request.
 const AIMED: f64 = 0.7;
+const AIMED_TRANSFERS: f64 = 0.9;
 /// The share of episodes in which a resolver may take over from stalled clients.
 const WITH_RESOLVER: f64 = 0.5;
 /// The number of parents that are kept, and the number that compete for each variation.
@@ -129,7 +130,9 @@ impl Guide {
         let is_due =
             |at: &usize| self.credits[*at] >= BUDGETS[*at].1 && self.allows(BUDGETS[*at].0);
         let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
-        let aimed = extra.filter(|_| self.rng.random_bool(AIMED));
+        let aimed = extra.filter(|it| {
+            self.rng.random_bool(if *it == Extra::Transfer { AIMED_TRANSFERS } else { AIMED })
+        });
         let aimed = aimed.and_then(|extra| self.aims.next(extra, &mut self.rng));
         let (is_aimed, episode) = (aimed.is_some(), self.twin.take().or(aimed).unwrap_or(episode));
 

@@ -213,6 +213,7 @@ impl Sweep<'_> {
         let known = attempt.judged.as_ref().ok().and_then(|it| (self.options.known)(plan, it));
         if known.is_some() {
             tally.seeds.unknown += 1;
+            tally.worked += Duration::from_millis(plan.config.time_ms);
         } else {
             tally.count(plan.config.seed, plan, &attempt)?;
         }

@@ -1,11 +1,11 @@
 //! The last screen of a sweep: what was tested, what was not, and the distinct findings.
 
-use super::probes::probe_names;
+use super::probes::{FIRST_PASS, probe_names};
 use crate::{attempts::PlanAttempt, bug_report, fuzz::Space};
 use checker::Validity;
 use judge::anomalies::Anomalies;
 use nemesis::FaultKind;
-use plan::{Plan, can_suffer};
+use plan::{Plan, can_suffer, config::TargetConfig};
 use report::{Form, wrapped};
 use run_directory::shown_path;
 use std::{
@@ -154,6 +154,12 @@ impl Summary {
         let (undecided, not_run) = rest.partition(|name| self.undecided.contains(name));
         add("probes not run", not_run);
         add("probes without a verdict", undecided);
+        if matches!(&space.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
+            let all = FIRST_PASS.iter().flat_map(|round| round.probes);
+            let delayed = all.filter(|it| it.load.is_interleaved || !it.load.delays.is_empty());
+            let names = delayed.map(|it| it.name).filter(|name| self.decided.contains(name));
+            add("probes weakened (no failpoints to widen races)", names.collect());
+        }
         for (reason, names) in &self.skipped {
             add(&format!("skipped ({reason})"), names.iter().copied().collect());
         }

@@ -53,6 +53,15 @@ fn the_first_pass_has_every_workload_and_fault_family() {
 }
 
 #[test]
+fn every_fault_of_a_probe_exists() {
+    for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
+        for name in probe.faults.split(',').filter(|name| !name.is_empty()) {
+            assert!(nemesis::Faults::known_names().contains(&name), "{}: {name}", probe.name);
+        }
+    }
+}
+
+#[test]
 fn the_probes_of_a_round_share_a_cluster_and_get_their_failpoints() {
     let plans = first_pass(&space(BinariesConfig::default()));
     for ((step, plan), (next_step, next)) in plans.iter().zip(&plans[1..]) {

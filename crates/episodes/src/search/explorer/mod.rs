@@ -81,7 +81,8 @@ impl<'a> Explorer<'a> {
     ) -> Self {
         let mut rules: Vec<Rule> = (0..rng.random_range(1..=3)).map(|_| rule(rng)).collect();
         // An episode that has every kind of trouble rarely gets far.
-        let is_calm = is_aimed && rng.random_bool(0.7);
+        let is_calm =
+            is_aimed && rng.random_bool(if extra == Some(Extra::Transfer) { 0.95 } else { 0.7 });
         rules.retain(|_| !is_calm);
         let last = episode.clients.iter().enumerate().next_back();
         let spare = last.filter(|(_, it)| it.is_spare).map(|(at, client)| (at, client.kind));
