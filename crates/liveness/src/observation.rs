@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the events.
 const STEP: &str = "liveness";
-/// Beyond these, a machine is starved.
+/// Beyond these, a machine is starved. A healthy debug cluster on two cores waits for a CPU two
+/// thirds of the time.
 const STALL_MS_MAX: u64 = 500;
-const CPU_PERCENT_MAX: u64 = 60;
+const CPU_PERCENT_MAX: u64 = 90;
 const IO_PERCENT_MAX: u64 = 25;
 const CONTROL_MS_MAX: u64 = 1_000;
 

@@ -178,7 +178,7 @@ fn a_starved_machine_proves_nothing() {
     };
     assert_eq!(late(&slow(1)), None, "the fault explains it");
     assert!(late(&slow(2)).unwrap().contains("store-2"));
-    assert!(late(&|it| it.conditions.cpu_percent = 90).unwrap().contains("CPU"));
+    assert!(late(&|it| it.conditions.cpu_percent = 99).unwrap().contains("CPU"));
     assert!(late(&|it| it.conditions.stall_ms = 900).unwrap().contains("stalled"));
 }
 

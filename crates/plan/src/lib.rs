@@ -301,8 +301,9 @@ impl Plan {
         config.cluster.wall_clocks =
             clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.consistency_check =
-                self.interleave.is_none() && replicas_stay_identical(&config.workload);
+            binaries.consistency_check = self.interleave.is_none()
+                && self.liveness.idle_regions == 0
+                && replicas_stay_identical(&config.workload);
             let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
             let own = own.copied().chain(self.liveness_settings());
             binaries.settings.splice(0..0, own.filter_map(|it| it.parse().ok()));

@@ -113,7 +113,14 @@ const BOTH_KINDS_OF_GC: Setup = Setup {
 const LONG_LOG: Setup =
     Setup { stress: &["snapshot-ingestion", "snapshot-cleanup", "merge-retries"], ..SMALL };
 
-const STALLS: Setup = Setup { stores: 4, stress: &[], invites_stalls: true, ..SMALL };
+/// Frequent messages about hundreds of regions would starve a small machine.
+const STALLS: Setup = Setup {
+    stores: 4,
+    stress: &[],
+    invites_stalls: true,
+    settings: &["resolved-ts.advance-ts-interval=10s", "raftstore.pd-heartbeat-tick-interval=10s"],
+    ..SMALL
+};
 
 const FAULTY_DISKS: Setup = Setup {
     disks: DiskMode::Fuse,
