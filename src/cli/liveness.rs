@@ -10,7 +10,7 @@ pub struct LivenessArgs {
     /// Check that the cluster keeps serving and repairs itself
     ///
     /// The bounds follow from the servers' configuration. The checks are on by default, except in a
-    /// simulation and with --failpoint.
+    /// simulation and with --failpoint, where --failover-max and --idle-regions turn them on.
     #[arg(
         long,
         help_heading = "Liveness",

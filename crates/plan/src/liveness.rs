@@ -96,6 +96,9 @@ impl Plan {
             () if it.failover_max_ms.is_some_and(|ms| !(1..=FAILOVER_MS_MAX).contains(&ms)) => {
                 "--failover-max must be above 0 and at most 24 hours"
             }
+            () if self.interleave.is_some() && !is_default(it) => {
+                "--interleave has its own checks of progress: omit the flags of liveness"
+            }
             () if it.idle_regions > IDLE_REGIONS_MAX => "--idle-regions must be at most 2000",
             () if (it.idle_regions > 0 || it.keep_operators) && is_shared => {
                 "--idle-regions and --keep-operators need a cluster that the tester starts"

@@ -111,7 +111,10 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
     let total = format!("{number} operation{}", if number == 1 { "" } else { "s" });
     let about = &judgement.target;
     let mut lines = match judgement.validity {
-        Validity::Invalid if !judgement.crashes.is_empty() => {
+        Validity::Invalid
+            if !judgement.crashes.is_empty()
+                || judge::progress::failures(judgement).next().is_some() =>
+        {
             vec![format!("{}: {}. Target: {about}.", ending::word(judgement), headline(judgement))]
         }
         Validity::Valid if judgement.parts.is_some() => vec![format!(

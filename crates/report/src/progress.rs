@@ -24,7 +24,7 @@ pub(crate) fn violations(it: &Liveness) -> Vec<EndingRow> {
     let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
     let mut rows = vec![
         EndingRow::prose(
-            "stuck",
+            if doubt.is_some() { "stall" } else { "stuck" },
             format!("{}: from {} on, {sentence}", check.name(), about(*begin_ns)),
         ),
         EndingRow::prose("bound", derived(bound)),
@@ -35,7 +35,6 @@ pub(crate) fn violations(it: &Liveness) -> Vec<EndingRow> {
     ];
     let labels = std::iter::once("reported").chain(std::iter::repeat(""));
     rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
-    rows.extend(doubt.iter().map(|doubt| EndingRow::prose("but", doubt)));
     let also = |it: &Violation| format!("{}: {}", it.check.name(), it.describe());
     rows.extend(others.iter().map(|it| EndingRow::prose("also", also(it))));
     rows

@@ -170,6 +170,8 @@ impl Course<'_> {
             never = &mut machine => match never {},
         };
 
+        // A repair that was interrupted is not awaited.
+        let serves = serves && !(worked.interrupted && self.stage.plan.loses_store());
         let settled = async {
             let is_whole = self.settle(recording, worked.counted, (monitor, serves)).await;
             if let Some(monitor) = monitor.filter(|_| is_whole) {

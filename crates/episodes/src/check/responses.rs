@@ -56,11 +56,16 @@ fn of_read(
         && (read.value.is_none() || read.value.as_deref() == value)
         && (read.commit_ts == 0 || read.commit_ts == commit_ts);
     let seen = read.value.as_deref().unwrap_or(if read.exists { "a value" } else { "no value" });
+    let dated = if read.commit_ts == 0 {
+        String::new()
+    } else {
+        format!(" with commit_ts {}", read.commit_ts)
+    };
     let truth = match version {
         Some(_) => format!("{} was committed at {commit_ts}", value.unwrap_or("a delete")),
         None => "it has no version that old".into(),
     };
-    (!is_right).then(|| format!("saw {seen} in {key} at {ts}, but {truth}"))
+    (!is_right).then(|| format!("saw {seen}{dated} in {key} at {ts}, but {truth}"))
 }
 
 /// A read at the maximum timestamp sees a committed version, and none older than a write that was

@@ -1,4 +1,4 @@
-//! Aims cluster events at requests: a request times out, and its region changes before the retry.
+//! Aims faults at requests: a request times out, and its region may change before the retry.
 //!
 //! Every kind of request gets the same number of turns, however rarely episodes send it. Each turn
 //! repeats the shortest known way to that request.
@@ -19,8 +19,8 @@ use std::collections::BTreeMap;
 #[derive(Debug, Default)]
 pub(super) struct Aims {
     ways: BTreeMap<Situation, Episode>,
-    /// The kind of the last turn of each cluster event.
-    turns: BTreeMap<u8, Situation>,
+    /// The kind of the last turn of each cluster event, and of none.
+    turns: BTreeMap<Option<u8>, Situation>,
 }
 
 impl Aims {
@@ -40,9 +40,10 @@ impl Aims {
         }
     }
 
-    /// The beginning of an episode that ends with this event, if that changes a region.
-    pub(super) fn next(&mut self, extra: Extra, rng: &mut ChaCha8Rng) -> Option<Episode> {
-        let last = self.turns.entry(extra as u8).or_insert_with(|| rng.random());
+    /// The beginning of an episode, up to a timeout and this event. Returns `None` for an event that
+    /// changes no region.
+    pub(super) fn next(&mut self, extra: Option<Extra>, rng: &mut ChaCha8Rng) -> Option<Episode> {
+        let last = self.turns.entry(extra.map(|it| it as u8)).or_insert_with(|| rng.random());
         let (kind, way) = self.ways.range(last.wrapping_add(1)..).chain(&self.ways).next()?;
         *last = *kind;
         let mut episode = way.clone();
@@ -50,6 +51,7 @@ impl Aims {
             return None;
         };
         *fate = if rng.random_bool(0.75) { Fate::Delayed } else { Fate::ResponseLost };
+        let Some(extra) = extra else { return Some(episode) };
         let event = match (extra, *key) {
             (Extra::Split | Extra::Merge, key) => Step::Split { key },
             (Extra::Transfer, key) => Step::Transfer { key },

@@ -29,6 +29,8 @@ const VARIATIONS: f64 = 0.3;
 /// The share of changes of regions that are aimed at a request.
 const AIMED: f64 = 0.7;
 const AIMED_TRANSFERS: f64 = 0.9;
+/// The share of the other episodes in which a chosen request times out.
+const AIMED_WITHOUT_EVENT: f64 = 0.15;
 /// The share of episodes in which a resolver may take over from stalled clients.
 const WITH_RESOLVER: f64 = 0.5;
 /// The number of parents that are kept, and the number that compete for each variation.
@@ -124,18 +126,23 @@ impl Guide {
             }
             episode = variation;
         }
-        if self.rng.random_bool(WITH_RESOLVER) {
-            generate::add_resolver(&mut episode, &mut self.rng);
-        }
         let is_due =
             |at: &usize| self.credits[*at] >= BUDGETS[*at].1 && self.allows(BUDGETS[*at].0);
         let extra = (0..BUDGETS.len()).rfind(is_due).map(|at| BUDGETS[at].0);
-        let aimed = extra.filter(|it| {
-            self.rng.random_bool(if *it == Extra::Transfer { AIMED_TRANSFERS } else { AIMED })
-        });
-        let aimed = aimed.and_then(|extra| self.aims.next(extra, &mut self.rng));
-        let (is_aimed, episode) = (aimed.is_some(), self.twin.take().or(aimed).unwrap_or(episode));
-
+        let share = match extra {
+            None => AIMED_WITHOUT_EVENT,
+            Some(Extra::Transfer) => AIMED_TRANSFERS,
+            Some(_) => AIMED,
+        };
+        let aimed =
+            self.rng.random_bool(share).then(|| self.aims.next(extra, &mut self.rng)).flatten();
+        let is_aimed = aimed.is_some();
+        let mut episode = aimed.unwrap_or(episode);
+        let wants_resolver = is_aimed && extra.is_none() || self.rng.random_bool(WITH_RESOLVER);
+        if wants_resolver && !episode.clients.last().is_some_and(|it| it.is_spare) {
+            generate::add_resolver(&mut episode, &mut self.rng);
+        }
+        let episode = self.twin.take().unwrap_or(episode);
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,

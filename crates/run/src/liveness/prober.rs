@@ -50,7 +50,12 @@ impl Attempts {
     fn failed(&mut self, store: u64, failure: ProbeFailure) {
         self.outage.leaders.extend(failure.leader);
         self.outage.is_merging |= failure.is_merging;
-        self.outage.responses.insert(store, failure.message);
+        let said = match failure.leader {
+            Some(leader) => format!("not the leader; it names store-{leader}"),
+            None if failure.message.contains("NotLeader") => "not the leader; it knows none".into(),
+            None => failure.message,
+        };
+        self.outage.responses.insert(store, said);
         if let Some(region) = failure.current {
             self.learn(*region);
         }
@@ -85,16 +90,15 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 _ = tick.tick() => if !activity.borrow().has_faults { continue },
             }
             let before = std::mem::replace(&mut seen, *activity.borrow_and_update());
-            let mut due = some_of(&locked(&self.regions), turn, ROUND_MAX);
-            due.extend(some_of(
-                &idle,
-                turn,
-                usize::from(seen.hurts > before.hurts) * IDLE_PER_FAULT,
-            ));
-            turn += 1;
+            let due = some_of(&locked(&self.regions), turn, ROUND_MAX);
             for region in due.into_iter().filter(|it| busy.insert(it.key.clone())) {
                 running.push(self.serve(region, &[Probe::Write(0)]).boxed());
             }
+            let due = some_of(&idle, turn, usize::from(seen.hurts > before.hurts) * IDLE_PER_FAULT);
+            for region in due.into_iter().filter(|it| busy.insert(it.key.clone())) {
+                running.push(self.serve_idle(region).boxed());
+            }
+            turn += 1;
             if finding.is_empty() {
                 finding.push(self.find_regions(None).boxed());
             }
@@ -128,6 +132,12 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         let served = served.await;
         self.record(&Observation::Served(served.iter().filter(|it| **it).count() as u64));
         !served.contains(&false)
+    }
+
+    /// An idle region's leader may have moved since the run began.
+    async fn serve_idle(&self, region: ProbedRegion) -> (Key, bool) {
+        let current = timeout(PROMPT, self.client.probed_again(&region)).await;
+        self.serve(current.ok().and_then(Result::ok).unwrap_or(region), &[Probe::Write(0)]).await
     }
 
     /// Sends probes until one store has served them all. Returns false if it gave up.

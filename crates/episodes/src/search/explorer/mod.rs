@@ -51,7 +51,7 @@ pub(super) struct Explorer<'a> {
     inspects_locks: bool,
     /// The number of events at the last inspection.
     inspected: usize,
-    /// True if the given steps end with the cluster event.
+    /// True if the given steps end with a timeout, and with the cluster event if there is one.
     is_aimed: bool,
     may_all_die: bool,
     ends_with_gc: bool,
@@ -86,7 +86,7 @@ impl<'a> Explorer<'a> {
         rules.retain(|_| !is_calm);
         let last = episode.clients.iter().enumerate().next_back();
         let spare = last.filter(|(_, it)| it.is_spare).map(|(at, client)| (at, client.kind));
-        let resolver = spare.filter(|_| !is_calm || rng.random_bool(0.3));
+        let resolver = spare.filter(|_| !is_calm || extra.is_none() || rng.random_bool(0.3));
         Self {
             keys: episode.regions.len(),
             clients: episode.clients.len() - usize::from(spare.is_some()),
@@ -193,10 +193,14 @@ impl Chooser for Explorer<'_> {
             }
         }
         let choices = self.choices(state);
-        if self.steps > STEPS_MAX
-            || choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. }))
-        {
+        if self.steps > STEPS_MAX {
             return None;
+        }
+        if choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. })) {
+            // Others go on working while a request is under way.
+            let (client, _) = self.resolver.take().filter(|_| !choices.is_empty())?;
+            self.last_client = client;
+            return Some(Step::Timestamp { client: client as u8 + 1 });
         }
         if let Some(step) = self
             .queued
