@@ -11,7 +11,7 @@ inputs:
       `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster.
     default: ""
   time:
-    description: How long each run lasts. Empty = the settings' own
+    description: How long each run of a matrix lasts. Setting it replaces the default search with the matrix
     default: ""
   config:
     description: A settings file (docs/nightly.md) instead of `targets` and `time`

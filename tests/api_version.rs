@@ -66,12 +66,12 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
         assert_eq!(code, Some(USAGE), "{why}");
         assert_snapshot!(format!("{name}_with_another_version"), excerpt::error(&why));
     }
-    assert!(matches!(kept, Some(0 | 2)), "{run}");
+    crate::place::assert_valid_unless_vacuous(kept, &run);
     // All keys, and the one that is put after the faults.
     assert_eq!(counted.trim(), "51");
     assert_eq!(taken, Some(USAGE), "{there}");
     assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&there)));
-    assert!(matches!(again, Some(0 | 2)), "{deleted}");
+    crate::place::assert_valid_unless_vacuous(again, &deleted);
     assert_eq!(left.trim(), "0");
 }
 

@@ -216,7 +216,7 @@ fn ctrl_c_heals_disks() {
         let pid = Pid::from_raw(tester.id().cast_signed());
         kill(pid, Signal::SIGINT).expect("it runs");
         let status = tester.wait().expect("it ends");
-        assert!(matches!(status.code(), Some(0 | 2)), "{kind}: {}", place.said());
+        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
         let history = fs::read_to_string(place.latest().join("history.jsonl")).expect("read");
         let step = format!("\"f\":\"{healed}\"");
         assert!(history.contains(&step), "{kind}: no {healed}: {}", place.said());
@@ -293,7 +293,7 @@ fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
                  --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
     let (code, said) = place.run(&format!("{arguments} --nemesis kill-all --seed 1"));
-    assert!(matches!(code, Some(0 | 2)), "{said}");
+    crate::place::assert_valid_unless_vacuous(code, &said);
     let caught = (1..=4).find_map(|seed| {
         let (code, said) = place.run(&format!("{arguments} --nemesis power-failure --seed {seed}"));
         assert!(matches!(code, Some(0..=2)), "{said}");

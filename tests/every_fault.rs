@@ -232,7 +232,7 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
             "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 100 \
              --time 20 --seed 1"
         ));
-        assert!(matches!(code, Some(0 | 2)), "{name}: {said}");
+        crate::place::assert_valid_unless_vacuous(code, &format!("{name}: {said}"));
         let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
         let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
         let faults = verdict["faults"].as_array().expect("faults");
@@ -266,7 +266,7 @@ fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
     let place = Trial::new();
     let flags = "--workload bank --client direct --time 12 --rate 100 --seed 4";
     let (code, said) = place.run(&format!("test --nemesis abandon-transaction {flags}"));
-    assert!(matches!(code, Some(0 | 2)), "{said}");
+    crate::place::assert_valid_unless_vacuous(code, &said);
     place.assert_confirmed(&["abandon-transaction".to_owned()]);
 }
 
@@ -281,7 +281,7 @@ fn ctrl_c_heals_all_that_is_in_force() {
         place.note_groups();
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
         let status = tester.wait().expect("it ends");
-        assert!(matches!(status.code(), Some(0 | 2)), "{status}: {}", place.said());
+        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
         place.assert_confirmed(&kinds);
         assert_eq!(place.left(), Vec::<String>::new(), "{}", place.said());
     }
@@ -310,7 +310,7 @@ fn real_programs_suffer_every_fault_and_recover() {
         let kinds = required(kinds);
         let mut tester = place.inject("binaries", &kinds, flags, 6_000);
         let status = tester.wait().expect("it ends");
-        assert!(matches!(status.code(), Some(0 | 2)), "{status}: {}", place.said());
+        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
         place.assert_confirmed(&kinds);
         assert_eq!(place.left(), Vec::<String>::new(), "{}", place.said());
     }

@@ -14,6 +14,7 @@ mod client_programs;
 mod clients_on_cluster;
 mod clocks;
 mod cluster;
+mod default_search;
 mod disk;
 mod documents;
 mod embedded_cluster;

@@ -154,7 +154,7 @@ fn the_plan_says_how_processes_reach_each_other() {
     let plan = |arguments: &str| {
         let (code, said) =
             place.run(&format!("{arguments} --keys 5 --stores 3 --time 3 --rate 50"));
-        assert!(matches!(code, Some(0 | 2)), "{said}");
+        crate::place::assert_valid_unless_vacuous(code, &said);
         let plan = fs::read(place.latest().join("plan.json")).expect("a plan");
         let plan: Value = serde_json::from_slice(&plan).expect("JSON");
         (plan["config"]["cluster"]["network"].clone(), said)

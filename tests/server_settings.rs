@@ -16,7 +16,7 @@ fn settings_reach_their_stores_and_the_plan() {
         "test {} {SHORT_RUN} --set 2:raftstore.capacity=3GB --tikv-config production.toml",
         place.programs()
     ));
-    assert!(matches!(code, Some(0 | 2)), "{said}");
+    crate::place::assert_valid_unless_vacuous(code, &said);
     let read = |name: &str| fs::read_to_string(place.latest().join(name)).expect(name);
     for (file, capacity) in [("config/tikv.toml", "2GB"), ("config/tikv-2.toml", "3GB")] {
         let written: toml::Table = read(file).parse().expect("TOML");

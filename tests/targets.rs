@@ -137,14 +137,14 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
 
     let kept = test(&["--nemesis", "none", "--time", "2", "--keep-keys"]);
     assert_snapshot!("keys_announced", excerpt::message(&said(&kept), "will write"));
-    assert!(matches!(code(&kept), 0 | 2), "{}", said(&kept));
+    crate::place::assert_valid_unless_vacuous(Some(code(&kept)), &said(&kept));
     let taken = test(&["--nemesis", "none"]);
     assert_eq!(code(&taken), 64, "{}", said(&taken));
     assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&said(&taken))));
 
     let other = ["--prefix", "other/", "--allow-faults", "--nemesis", "pause-one", "--time", "8"];
     let hurt = test(&other);
-    assert!(matches!(code(&hurt), 0 | 2), "{}", said(&hurt));
+    crate::place::assert_valid_unless_vacuous(Some(code(&hurt)), &said(&hurt));
     assert_snapshot!("keys_deleted", excerpt::message(&said(&hurt), "under \"other/\""));
     // The cluster was started by somebody else, and the run does not stop it.
     for (phase, is_said) in [
@@ -159,7 +159,7 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     assert!(said(&hurt).contains("elections after 1–2 s"), "{}", said(&hurt));
     // The keys are deleted, so the same prefix is free again.
     let again = test(&["--prefix", "other/", "--nemesis", "none", "--time", "1"]);
-    assert!(matches!(code(&again), 0 | 2), "{}", said(&again));
+    crate::place::assert_valid_unless_vacuous(Some(code(&again)), &said(&again));
 }
 
 /// An sshd of the test's own on a free port, with keys of its own.

@@ -99,7 +99,7 @@ fn one_interrupt_heals_and_judges_what_there_is() {
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
     // A run this short may be vacuous, depending on the machine, but it is never called invalid.
-    assert!(matches!(code, Some(0 | 2)), "code {code:?}: {said}");
+    crate::place::assert_valid_unless_vacuous(code, &said);
     assert_eq!(validity(&said), if code == Some(0) { "valid" } else { "unknown" });
     assert!(dir.path().join("runs/latest/verdict.json").is_file());
     assert_eq!(states(dir.path()), Vec::<String>::new());
@@ -225,5 +225,5 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
         .output()
         .expect("the binary runs");
     // A run without faults may be vacuous, but it is whole and accuses nobody.
-    assert!(matches!(judged.status.code(), Some(0 | 2)), "{judged:?}");
+    crate::place::assert_valid_unless_vacuous(judged.status.code(), &String::from_utf8_lossy(&judged.stdout));
 }

@@ -1,4 +1,4 @@
-# Every night: the matrix on the embedded cluster, and on real TiKV through tiup, stable and nightly; and the fuzz targets.
+# Every night: the default search on the embedded cluster, and on real TiKV through tiup, stable and nightly; and the fuzz targets.
 # docs/ci.md explains it.
 name: nightly
 
@@ -131,6 +131,28 @@ jobs:
         run: |
           { cat nights/latest/summary.md; printf '\nArtifacts: %s\n' "$RUN"; } > issue.md
           gh issue create --repo "$GITHUB_REPOSITORY" --title "$TITLE" --body-file issue.md
+
+  # Every fault, workload and read mode on the stable release (docs/real-tikv.md).
+  real-binaries:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - name: Rust
+        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - name: TiKV, PD and the programs that faults need
+        run: |
+          sudo apt-get update && sudo apt-get install -y faketime iproute2 nftables
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          "$HOME/.tiup/bin/tiup" install tikv pd
+      - name: The suite
+        run: |
+          TIKV_SERVER=$(find "$HOME/.tiup/components/tikv" -name tikv-server)
+          PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
+          export TIKV_SERVER PD_SERVER
+          # A release has no failpoints.
+          sudo --preserve-env env "PATH=$PATH" cargo test --profile optimized --locked --test program real_tikv:: \
+            -- --ignored --test-threads 2 --skip real_tikv::failpoints::
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:

@@ -20,18 +20,35 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("Tools", &["nemeses", "defects", "plan", "doctor", "completions", "man"]),
 ];
 
-/// Adds the examples and the groups to the whole command line.
+/// The commands that `--help` shows.
+const COMMON: [&str; 11] = [
+    "test", "simulate", "replay", "report", "check", "cluster", "heal", "fuzz", "shrink",
+    "nightly", "doctor",
+];
+
+/// Adds the examples and the common commands to the whole command line.
 pub fn added_to(command: Command) -> Command {
-    let template = format!(
-        "{{before-help}}{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{}\n{}\n{{options}}\
-         {{after-help}}",
-        groups(&command),
-        heading(&command, "Options")
-    );
+    let more = "See `jepsen-tikv help --all` for the other commands.\n";
+    let listed = groups(&command, |name| COMMON.contains(&name)) + "\n" + more;
+    let template = template(&command, &listed);
     with_examples(command, "")
         .mut_subcommand("simulate", simulate::hide_flags_of_real_runs)
         .mut_subcommand("test", on_one_screen)
         .help_template(template)
+}
+
+/// Makes the program's help list every command.
+pub fn of_all_commands(command: Command) -> Command {
+    let template = template(&command, &groups(&command, |_| true));
+    command.help_template(template)
+}
+
+fn template(command: &Command, commands: &str) -> String {
+    format!(
+        "{{before-help}}{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{commands}\n{}\n\
+         {{options}}{{after-help}}",
+        heading(command, "Options")
+    )
 }
 
 /// Saves the lines that let the short help of `test` fit a terminal of 34 rows: a section of its
@@ -47,11 +64,11 @@ fn on_one_screen(command: Command) -> Command {
 }
 
 /// Returns the groups as text: a heading each, and a line for each command.
-fn groups(command: &Command) -> String {
+fn groups(command: &Command, is_shown: impl Fn(&str) -> bool) -> String {
     let mut text = String::new();
     for (name, commands) in GROUPS {
         let _ = writeln!(text, "{}", heading(command, name));
-        for name in commands {
+        for name in commands.iter().filter(|name| is_shown(name)) {
             let about = command.find_subcommand(name).and_then(Command::get_about);
             let style = command.get_styles().get_literal();
             let about = about.map(ToString::to_string).unwrap_or_default();
@@ -136,6 +153,16 @@ mod tests {
     }
 
     #[test]
+    fn only_the_full_help_lists_the_rare_commands() {
+        let full = of_all_commands(added_to(Cli::command())).render_help().to_string();
+        let lists = |help: &str, name: &str| help.contains(&format!("\n  {name} "));
+        for name in GROUPS.iter().flat_map(|(_, names)| *names) {
+            assert!(lists(&full, name), "{name}");
+            assert_eq!(lists(&short(&[]), name), COMMON.contains(name), "{name}");
+        }
+    }
+
+    #[test]
     fn every_command_has_two_examples_of_itself_that_parse() {
         for (command_path, mut command) in all() {
             let examples =
@@ -168,8 +195,6 @@ mod tests {
             let most = match command_path.as_str() {
                 // The shell's next prompt takes a line of the 34.
                 "test" => 33,
-                // The overview has a line for each command.
-                "" => 16 + Cli::command().get_subcommands().filter(|it| !it.is_hide_set()).count(),
                 _ => 40,
             };
             if lines > most {

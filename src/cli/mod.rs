@@ -316,7 +316,12 @@ fn parse_with<T: Into<OsString> + Clone>(
     mut command: clap::Command,
     arguments: impl IntoIterator<Item = T>,
 ) -> Result<Cli, Failure> {
-    let arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
+    let mut arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
+    // clap's own `help` command takes no flags.
+    if arguments.get(1..).is_some_and(|words| words == ["help", "--all"]) {
+        command = help::of_all_commands(command);
+        arguments.pop();
+    }
     let unparsed = command.clone();
     let refused = |error: clap::Error| {
         if error.use_stderr() { usage_failure(&unparsed, &arguments, error) } else { error.exit() }

@@ -40,10 +40,9 @@ impl ServerSettingsArgs {
         flags.into_iter().find_map(|(flag, is_given)| is_given.then_some(flag))
     }
 
-    /// Returns the request for stress settings that suit this binary. The plan draws them.
-    pub fn stress(&self, tikv_server: &Path) -> Option<Stress> {
-        let tikv_version = || targets::survey::tikv_version(tikv_server);
-        self.stress.then(|| Stress { tikv_version: tikv_version(), groups: None })
+    /// Returns the request for stress settings. The plan draws them.
+    pub fn stress(&self) -> Option<Stress> {
+        self.stress.then(Stress::default)
     }
 
     /// Returns the settings of the files, then those of `--set`.

@@ -121,7 +121,7 @@ impl TargetArgs {
                 let (tikv_server, pd_server) = servers(tikv, pd, self.version.as_deref())?;
                 let upgrade_to = self.upgrade_to.as_deref().map(second_binary).transpose()?;
                 Ok(TargetConfig::Binaries(BinariesConfig {
-                    stress: self.settings.stress(&tikv_server),
+                    stress: self.settings.stress(),
                     consistency_check: false,
                     tikv_server,
                     pd_server,

@@ -3,7 +3,7 @@
 //! Each command runs through a shell in a folder with the things that it names ([`place`]): runs,
 //! settings, a cluster, stand-ins for TiKV's programs. Commands that would take minutes are
 //! [shortened](shortened). Commands that go on until somebody ends them are ended by Ctrl-C. A
-//! command passes if it was carried out: its exit code is a verdict, not a refusal, and nothing
+//! command passes if it was carried out: its exit code is a verdict that it may give, and nothing
 //! panicked. `tests/walkthrough.rs` executes docs/walkthrough.md in order, and compares its output.
 
 mod place;
@@ -13,8 +13,10 @@ use place::Place;
 use shortened::{Way, shortened};
 use std::{collections::BTreeSet, path::Path};
 
-/// The exit codes of verdicts: valid, invalid, unknown, stuck.
-const CARRIED_OUT: [i32; 4] = [0, 1, 2, 3];
+/// The exit codes on a correct cluster: valid, or unknown because the run was shortened.
+const OF_CORRECT: &[i32] = &[0, 2];
+/// The exit codes of a command with a defect or a failing run, which a shortened run may miss.
+const OF_FAULTY: &[i32] = &[0, 1, 2];
 /// The exit code of a command that was ended before it had a verdict.
 const INTERRUPTED: i32 = 130;
 
@@ -73,8 +75,9 @@ fn every_command_of_the_documents_is_carried_out() {
         place.after(command);
         println!("{command}\n  as {line}: {:?}", ended.code);
         let is_interrupted = matches!(way, Way::Interrupt) && ended.code == Some(INTERRUPTED);
-        let carried_out =
-            is_interrupted || ended.code.is_some_and(|code| CARRIED_OUT.contains(&code));
+        let is_faulty = ["--defect", "--lie", "runs/latest"].iter().any(|it| command.contains(it));
+        let expected = if is_faulty { OF_FAULTY } else { OF_CORRECT };
+        let carried_out = is_interrupted || ended.code.is_some_and(|code| expected.contains(&code));
         if !carried_out || ended.said.contains("panicked") {
             failed.push(format!("{command}\n  as {line}: {:?}\n{}", ended.code, ended.said));
         }

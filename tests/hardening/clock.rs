@@ -55,7 +55,7 @@ fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
     }
     // Commands that start no store and serve nothing work with this clock.
     let ended = run("simulate --nemesis none --time 2 --keys 5 --stores 3 --seed 3");
-    assert!(matches!(ended.code, Some(0 | 2)), "{}", ended.said);
+    assert_eq!(ended.code, Some(0), "{}", ended.said);
     let ended = run("report runs/latest");
     assert_eq!(ended.code, Some(0), "{}", ended.said);
 }
@@ -86,7 +86,7 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     // A run this short may test too little, depending on the machine, but it is never called
     // invalid.
     let code = ended.code.expect("it ended by itself");
-    assert!(matches!(code, 0 | 2), "{}", ended.said);
+    crate::place::assert_valid_unless_vacuous(Some(code), &ended.said);
     judged(&run, code);
     let history = std::fs::read_to_string(run.join("history.jsonl")).expect("a history");
     let last = history.lines().next_back().expect("an event");

@@ -264,7 +264,7 @@ fn a_simulation_warns_of_flags_that_it_ignores() {
     let small = "simulate --nemesis none --stores 3 --keys 3 --concurrency 4 --rate 100 --time 1";
     for flag in ["--history-segment=1", "--live", "--metrics", "--rotate-keys=1s"] {
         let output = run(dir.path(), &small.split(' ').chain([flag]).collect::<Vec<_>>());
-        assert!(matches!(output.status.code(), Some(0 | 2)), "{flag}: {output:?}");
+        assert_eq!(output.status.code(), Some(0), "{flag}: {output:?}");
         let name = flag.split('=').next().expect("a name");
         let stderr = String::from_utf8_lossy(&output.stderr);
         let warns = |line: &str| line.contains("warning") && line.ends_with(name);

@@ -189,3 +189,11 @@ pub fn assert_confirmed(place: &Place, kinds: &[(&str, &str)], said: &str) {
         assert!(reported, "{kind}: {confirmed:#?}");
     }
 }
+
+/// Asserts the result of a short run on a correct cluster. It is valid, unless the machine was too
+/// busy for enough operations or faults; any other reason for an unknown verdict fails the test.
+#[track_caller]
+pub fn assert_valid_unless_vacuous(code: Option<i32>, said: &str) {
+    let is_vacuous = said.contains("tested too little") || said.contains("vacuous: ");
+    assert!(code == Some(0) || code == Some(2) && is_vacuous, "exit code {code:?}: {said}");
+}

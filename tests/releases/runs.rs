@@ -149,7 +149,7 @@ fn old_runs_replay_on_real_processes_with_the_same_metrics() {
                 });
                 // A busy machine may serve too few operations for a verdict.
                 let code = run.0.wait().expect("it exited").code();
-                assert!(matches!(code, Some(0 | 2)), "{}", fixture.place.said());
+                crate::place::assert_valid_unless_vacuous(code, &fixture.place.said());
                 assert_metrics_kept(release, &fixture.text("metrics.out"), &metrics);
             },
         );

@@ -12,6 +12,7 @@ mod command_end;
 pub mod coverage;
 mod error;
 pub mod fuzz;
+mod jobs;
 mod merged_shards;
 pub mod nightly;
 pub mod parts;

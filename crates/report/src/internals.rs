@@ -27,6 +27,7 @@ pub fn differences(judgement: &Judgement) -> Vec<EndingRow> {
 /// Returns the rows about stress, activity and the extent of the comparison.
 pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
     let activity = judgement.server_activity.clone().unwrap_or_default();
+    let stress = stress(&activity);
     let mut counts = activity.counts;
     let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
     let events = counts.iter().filter(|(_, times)| **times > 0);
@@ -34,12 +35,25 @@ pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
     let mut replicas: Vec<String> = judgement.replica_comparison.iter().flat_map(extent).collect();
     replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));
     let rows = [
-        ("stress", activity.stress.join(", ")),
+        ("stress", stress),
         ("stores", events.collect::<Vec<_>>().join(" · ")),
         ("replicas", replicas.join(" · ")),
     ];
     let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
     rows.map(|(label, text)| EndingRow::prose(label, text)).collect()
+}
+
+/// Lists the stress groups, apart from those whose effect the stores' metrics do not show.
+fn stress(activity: &ServerActivity) -> String {
+    let is_idle = |group: &&str| {
+        let effect = plan::stress::effect_of(group);
+        effect.is_some_and(|event| activity.counts.get(event).is_none_or(|times| *times == 0))
+    };
+    let (idle, used): (Vec<_>, Vec<_>) =
+        activity.stress.iter().map(String::as_str).partition(is_idle);
+    let idle = (!idle.is_empty()).then(|| format!("no effect seen: {}", idle.join(", ")));
+    let used = (!used.is_empty()).then(|| used.join(", "));
+    used.into_iter().chain(idle).collect::<Vec<_>>().join(" · ")
 }
 
 fn extent(comparison: &ReplicaComparison) -> Vec<String> {

@@ -54,6 +54,7 @@ struct State {
     advances: u64,
     /// The snapshots that read their keys again after the safe point had advanced.
     rereads: u64,
+    last_error: Option<String>,
 }
 
 impl State {
@@ -91,6 +92,9 @@ impl Collector {
         let offset = (self.life + COLLECTED_WITHIN) / 2;
         tokio::join!(rounds, self.snapshots(ROUND_EVERY * 2, stop), self.snapshots(offset, stop));
         let State { advances, rereads, .. } = *self.state();
+        if let Some(error) = self.state().last_error.take().filter(|_| advances == 0) {
+            terminal::note(format_args!("warning: --gc never advanced the safe point: {error}"));
+        }
         for (name, times) in [("--gc (safe point)", advances), ("--gc (snapshots reread)", rereads)]
         {
             for what in (ModeEffect { name: name.into(), times, tries: None }).events() {
@@ -113,11 +117,14 @@ impl Collector {
         let wanted = old.saturating_sub((self.staleness.as_millis() as u64) << LOGICAL_BITS);
         let (start, end) = &self.range;
         loop {
-            if let Ok(safe_point) = self.client.collect_garbage((start, end), wanted).await {
-                let mut state = self.state();
-                state.advances += u64::from(safe_point > state.safe_point);
-                state.safe_point = safe_point;
-                return;
+            match self.client.collect_garbage((start, end), wanted).await {
+                Ok(safe_point) => {
+                    let mut state = self.state();
+                    state.advances += u64::from(safe_point > state.safe_point);
+                    state.safe_point = safe_point;
+                    return;
+                }
+                Err(error) => self.state().last_error = Some(error.to_string()),
             }
             sleep(ROUND_EVERY).await;
         }

@@ -69,11 +69,13 @@ impl<'a> Inspection<'a> {
 
     /// Records the counts.
     pub async fn finish(self, recording: &Recording) {
-        let groups = self.stage.plan.config.target.stress_groups();
-        let activity = ServerActivity {
-            stress: groups.iter().map(|group| group.name.clone()).collect(),
-            counts: self.activity.finish().await,
+        let stress = match &self.stage.plan.config.target {
+            TargetConfig::Binaries(programs) => {
+                targets::survey::stress_in_force(programs).map(|it| it.name.clone()).collect()
+            }
+            _ => Vec::new(),
         };
+        let activity = ServerActivity { stress, counts: self.activity.finish().await };
         // A safe point that no store acted on has tested nothing.
         if self.stage.plan.config.workload.transactions.gc {
             let times = activity.counts.get(ServerActivity::GC_VERSIONS).copied().unwrap_or(0);

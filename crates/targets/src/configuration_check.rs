@@ -4,7 +4,7 @@
 //! running server ignores unknown keys, so a misspelt setting would otherwise test nothing.
 
 use crate::UnderTestError;
-use std::{path::Path, process::Stdio, time::Duration};
+use std::{collections::BTreeSet, path::Path, process::Stdio, time::Duration};
 
 /// The longest time that a server may take for the check.
 const CHECK_WITHIN: Duration = Duration::from_mins(1);
@@ -65,6 +65,19 @@ pub async fn version(program: &Path) -> Result<String, UnderTestError> {
     printed(command, program, "--version").await
 }
 
+/// Returns the keys that a tikv-server lists with `--config-info`, if it lists any.
+pub async fn keys(program: &Path) -> Option<BTreeSet<String>> {
+    let mut command = tokio::process::Command::new(program);
+    command.args(["--config-info", "json"]);
+    listed_keys(&printed(command, program, "--config-info").await.ok()?)
+}
+
+fn listed_keys(printed: &str) -> Option<BTreeSet<String>> {
+    let mut documents = serde_json::Deserializer::from_str(printed).into_iter();
+    let info: serde_json::Value = documents.next()?.ok()?;
+    info["Parameters"].as_array()?.iter().map(|it| Some(it["Name"].as_str()?.to_owned())).collect()
+}
+
 async fn printed(
     mut command: tokio::process::Command,
     program: &Path,
@@ -121,6 +134,13 @@ mod tests {
             objection(printed, &["raftstor.capacity"]).as_deref(),
             Some("unknown configuration options: raftstor")
         );
+    }
+
+    #[test]
+    fn keys_are_read_from_the_listing_and_a_refusal_lists_none() {
+        let listing = r#"{"Parameters":[{"Name":"a.b","DefaultValue":null}]} a warning"#;
+        assert_eq!(listed_keys(listing), Some(["a.b".to_owned()].into()));
+        assert_eq!(listed_keys("error: unexpected argument '--config-info'"), None);
     }
 
     #[test]

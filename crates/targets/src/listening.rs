@@ -130,9 +130,12 @@ mod tests {
     fn another_process_at_another_address_with_the_same_port_is_not_it() {
         // All of 127.0.0.0/8 is this machine's.
         let (ours, theirs) = (LOOPBACK, IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2)));
-        let listener = TcpListener::bind((ours, 0)).expect("bound");
-        let port = listener.local_addr().expect("bound").port();
-        let Ok(other) = TcpListener::bind((theirs, port)) else { return };
+        let both = (0..100).find_map(|_| {
+            let listener = TcpListener::bind((ours, 0)).expect("bound");
+            let port = listener.local_addr().expect("bound").port();
+            Some((listener, TcpListener::bind((theirs, port)).ok()?, port))
+        });
+        let (_listener, other, port) = both.expect("a port that is free on both addresses");
         // The other socket becomes a child's: its standard input.
         let input = Stdio::from(std::os::fd::OwnedFd::from(other));
         let child = Command::new("sleep").arg("600").stdin(input).spawn();

@@ -9,7 +9,7 @@ use crate::{
 };
 use plan::{
     config::{BinariesConfig, ClusterShape, Config, ServerSetting, Servers, TargetConfig},
-    stress::Version,
+    stress::{DrawnGroup, Version},
 };
 use run_directory::write_whole;
 use std::{
@@ -29,6 +29,20 @@ static ACCEPTED: Mutex<BTreeSet<(PathBuf, String)>> = Mutex::new(BTreeSet::new()
 /// Returns the version that a tikv-server prints, if it prints one.
 pub fn tikv_version(program: &Path) -> Option<Version> {
     Version::printed(&blocking(async { configuration_check::version(program).await.ok() })?)
+}
+
+/// Returns the drawn stress groups whose keys the tikv-server has. Versions do not tell, because
+/// keys are backported. A program that does not list its keys gets every group.
+pub fn stress_in_force(programs: &BinariesConfig) -> impl Iterator<Item = &DrawnGroup> {
+    static KEYS: Mutex<BTreeMap<PathBuf, Option<BTreeSet<String>>>> = Mutex::new(BTreeMap::new());
+    let program = &programs.tikv_server;
+    programs.stress_groups().iter().filter(move |group| {
+        let mut all = lock(&KEYS);
+        let keys = all
+            .entry(program.clone())
+            .or_insert_with(|| blocking(configuration_check::keys(program)));
+        keys.as_ref().is_none_or(|keys| group.settings.iter().all(|it| keys.contains(it.key())))
+    })
 }
 
 /// Has the servers check the user's settings. Leaves no file behind.
@@ -79,7 +93,7 @@ fn store_of(setting: &ServerSetting) -> Option<u32> {
 }
 
 fn drawn(programs: &BinariesConfig) -> impl Iterator<Item = &ServerSetting> {
-    programs.stress_groups().iter().flat_map(|group| &group.settings)
+    stress_in_force(programs).flat_map(|group| &group.settings)
 }
 
 fn all_settings(programs: &BinariesConfig) -> impl Iterator<Item = &ServerSetting> {

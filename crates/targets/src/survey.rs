@@ -21,7 +21,7 @@ use workload::Workload;
 pub use crate::{
     api_mismatch::refuse_other_api,
     failpoints::are_built_into as has_failpoints,
-    server_configuration::{reject_bad_settings, tikv_version},
+    server_configuration::{reject_bad_settings, stress_in_force, tikv_version},
 };
 
 const PD_PATIENCE: Duration = Duration::from_secs(5);

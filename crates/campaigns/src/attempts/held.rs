@@ -95,7 +95,7 @@ pub struct HeldCluster {
     /// The number of runs so far, which makes their keys different.
     runs: u64,
     /// True if each run ends at its first violation.
-    pub(super) fail_fast: bool,
+    fail_fast: bool,
 }
 
 impl HeldCluster {
@@ -111,6 +111,18 @@ impl HeldCluster {
         let prefix = &mut plan.config.workload.prefix;
         *prefix = format!("{prefix}{:06}/", self.runs);
         plan
+    }
+
+    /// Writes a plan, with keys of its own, to a run directory. Returns the order to run it.
+    pub(crate) fn prepare(
+        &mut self,
+        plan: &Plan,
+        run: &RunDirectory,
+    ) -> Result<Order, CampaignError> {
+        write_whole(&run.plan(), &self.with_own_keys(plan).to_json()?)?;
+        // Interleavings go on after a finding, because each episode stands alone.
+        let fail_fast = self.fail_fast && plan.interleave.is_none();
+        Ok(Order { fail_fast, ..Order::of(run, run.output()) })
     }
 
     /// Carries out a run. `None` if this program was interrupted before or meanwhile.

@@ -11,7 +11,7 @@ pub mod held;
 use crate::CampaignError;
 use checker::Validity;
 use children::Children;
-use held::{HeldCluster, Order};
+use held::HeldCluster;
 use judge::{Judgement, Judging, anomalies::Anomalies};
 use plan::{Plan, config::TargetConfig};
 use run::{
@@ -79,12 +79,8 @@ impl Attempts {
             return self.make_apart(plan, runs_dir);
         }
         heal::before_a_run()?;
-        let plan = held.with_own_keys(plan);
         let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
-        write_whole(&run.plan(), &plan.to_json()?)?;
-        // Interleavings go on after a finding, because each episode stands alone.
-        let fail_fast = held.fail_fast && plan.interleave.is_none();
-        let order = Order { fail_fast, ..Order::of(&run, run.output()) };
+        let order = held.prepare(plan, &run)?;
         held.run(
             &self.children,
             &order,

@@ -14,6 +14,7 @@
 use super::{
     Space,
     edge::Edges,
+    executor::{self, Label, Next, Task},
     generate,
     rounds::Rounds,
     upcoming::{Drawn, Upcoming},
@@ -26,7 +27,10 @@ use plan::{
 };
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::collections::{BTreeMap, VecDeque};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
 
 /// The number of parents that are remembered: the last ones that reached something new.
 const PARENTS_MAX: usize = 32;
@@ -44,12 +48,12 @@ pub struct Plans<'a> {
     source: Source<'a>,
 }
 
-type AllDrawn<'a> = Box<dyn Iterator<Item = Result<Drawn, CampaignError>> + 'a>;
+type AllDrawn<'a> = Box<dyn Iterator<Item = Result<Drawn, CampaignError>> + Send + 'a>;
 
 /// A source of plans.
 enum Source<'a> {
     ByChance(Box<Upcoming<AllDrawn<'a>>>),
-    Guided(Box<dyn Iterator<Item = (u64, u64)> + 'a>, Box<Guide>),
+    Guided(Box<dyn Iterator<Item = (u64, u64)> + Send + 'a>, Box<Guide>),
 }
 
 /// The memory of a guided fuzzing.
@@ -80,7 +84,7 @@ impl<'a> Plans<'a> {
     /// The plans of these seeds, each with the number of its run.
     pub fn new(
         space: &'a Space,
-        seeds: impl Iterator<Item = (u64, u64)> + 'a,
+        seeds: impl Iterator<Item = (u64, u64)> + Send + 'a,
         earlier: Vec<(u64, Space)>,
         guided: bool,
     ) -> Self {
@@ -112,14 +116,6 @@ impl<'a> Plans<'a> {
         Ok(Some((run, seed, plan)))
     }
 
-    /// Returns a sentence about the edge at which the last plan's faults end, if there is one.
-    pub fn edge(&self) -> Option<&str> {
-        match &self.source {
-            Source::ByChance(_) => None,
-            Source::Guided(_, guide) => guide.edge.as_deref(),
-        }
-    }
-
     /// Notes what the run of a seed's plan reached.
     pub fn learn(&mut self, seed: u64, plan: &Plan, judgement: &Judgement) {
         let Source::Guided(_, guide) = &mut self.source else { return };
@@ -142,6 +138,23 @@ impl<'a> Plans<'a> {
             let surplus = guide.parents.len().saturating_sub(PARENTS_MAX);
             guide.parents.drain(..surplus);
         }
+    }
+}
+
+impl executor::Source for Plans<'_> {
+    fn next(&mut self, _job: usize, _time_left: Duration) -> Result<Next, CampaignError> {
+        let Some((run, seed, plan)) = self.take_next()? else { return Ok(Next::End) };
+        let label = match self.source {
+            Source::ByChance(_) => Label::Random { run },
+            Source::Guided(..) => Label::Guided { run },
+        };
+        Ok(Next::Run(Box::new(Task { label, seed, plan })))
+    }
+
+    fn learn(&mut self, task: &Task, judgement: &Judgement) -> Option<String> {
+        Self::learn(self, task.seed, &task.plan, judgement);
+        let Source::Guided(_, guide) = &self.source else { return None };
+        guide.edge.clone()
     }
 }
 

@@ -22,7 +22,7 @@ use crate::{
 };
 use judge::{Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
-use run_directory::{RunDirectory, run_archive, write_whole};
+use run_directory::{RunDirectory, run_archive};
 use std::{
     path::{Path, PathBuf},
     time::{Duration, Instant},
@@ -64,10 +64,28 @@ pub struct Steps {
 struct Step<'a> {
     label: String,
     kind: StepReason,
-    arguments: &'a [String],
     plan: &'a Plan,
-    /// The earlier failure that the step tries again, on a cluster of its own.
-    earlier: Option<&'a FailingPlan>,
+    origin: Origin<'a>,
+}
+
+/// Where the plan of a step comes from.
+#[derive(Clone, Copy)]
+enum Origin<'a> {
+    /// This command line of `test` draws it.
+    Flags(&'a [String]),
+    /// It is a probe, which only its file repeats.
+    Probe,
+    /// It failed in an earlier night, and this command line replays it on a cluster of its own.
+    Earlier(&'a FailingPlan, &'a [String]),
+}
+
+impl Origin<'_> {
+    fn arguments(&self) -> Option<&[String]> {
+        match self {
+            Self::Flags(arguments) | Self::Earlier(_, arguments) => Some(arguments),
+            Self::Probe => None,
+        }
+    }
 }
 
 impl Steps {
@@ -114,7 +132,8 @@ impl Steps {
         kind: StepReason,
     ) -> Result<Option<NightRow>, CampaignError> {
         let Cell { label, arguments, plan, .. } = cell;
-        self.step(&Step { label: label.clone(), kind, arguments, plan, earlier: None })
+        let origin = if cell.is_probe() { Origin::Probe } else { Origin::Flags(arguments) };
+        self.step(&Step { label: label.clone(), kind, plan, origin })
     }
 
     /// Runs a plan that failed in some night. `named` are the flags that name its programs and
@@ -128,7 +147,7 @@ impl Steps {
         let path = failing.path.display().to_string();
         let arguments: Vec<String> = ["replay".into(), path].into_iter().chain(named).collect();
         let (label, kind) = (again_label(failing), StepReason::EarlierFailure);
-        self.step(&Step { label, kind, arguments: &arguments, plan, earlier: Some(failing) })
+        self.step(&Step { label, kind, plan, origin: Origin::Earlier(failing, &arguments) })
     }
 
     /// Creates an empty folder for a step of the night, after healing what an earlier try left.
@@ -152,11 +171,15 @@ impl Steps {
         let folder = self.folder(&step.label)?;
         let output = folder.join("output.txt");
         let time_max = Duration::from_millis(step.plan.config.time_ms) + RUN_BEYOND_MAX;
-        let is_held = step.earlier.is_none() && step.plan.config.target.is_ours();
+        let is_held = match step.origin {
+            Origin::Flags(_) => step.plan.config.target.is_ours(),
+            Origin::Probe => true,
+            Origin::Earlier(..) => false,
+        };
         let ended = if is_held {
             self.on_held(step, time_max, &folder, &output)?
         } else {
-            let mut arguments = step.arguments.to_vec();
+            let mut arguments = step.origin.arguments().unwrap_or_default().to_vec();
             arguments.extend(["--runs-dir".to_owned(), folder.display().to_string()]);
             self.children.run(&arguments, &output, time_max)?
         };
@@ -190,10 +213,18 @@ impl Steps {
             covered.count(step.plan, &judgement.coverage);
         }
         let new = covered.save_in_both(&self.night, &self.runs_dir);
+        let arguments = step.origin.arguments().map_or_else(
+            || {
+                let plan =
+                    run.as_ref().map_or_else(|| folder.join("plan.json"), RunDirectory::plan);
+                format!("replay {}", step.plan.named_again(&plan))
+            },
+            |arguments| arguments.join(" "),
+        );
         let mut row = NightRow {
             label: step.label.clone(),
             kind: step.kind,
-            command: format!("jepsen-tikv {}", step.arguments.join(" ")),
+            command: format!("jepsen-tikv {arguments}"),
             seed: Some(step.plan.config.seed),
             outcome,
             exit_code: ended.code,
@@ -207,7 +238,10 @@ impl Steps {
             archive: None,
         };
         if let Some(run) = &run {
-            let plan_name = step.earlier.map_or_else(|| row.plan_name(), |it| it.name.clone());
+            let plan_name = match step.origin {
+                Origin::Earlier(failing, _) => failing.name.clone(),
+                Origin::Flags(_) | Origin::Probe => row.plan_name(),
+            };
             self.keep(run, &mut row, &plan_name)?;
         }
         Ok(Some(row))
@@ -263,18 +297,14 @@ impl Steps {
         folder: &Path,
         output: &Path,
     ) -> Result<Option<ChildEnd>, CampaignError> {
-        let plan = self.held.with_own_keys(step.plan);
-        let run = RunDirectory::create(folder, &plan.config.name)?;
-        write_whole(&run.plan(), &plan.to_json()?)?;
-        // A plan that no flags of `test` stand for cannot be drawn again at another pace.
-        let is_free = |flag: &str| {
-            step.arguments[0] == "test" && !step.arguments.iter().any(|word| word.starts_with(flag))
-        };
+        let run = RunDirectory::create(folder, &step.plan.config.name)?;
+        // Only times that the flags leave open may follow the target's pace.
+        let is_free = |flag: &str| matches!(step.origin, Origin::Flags(all) if !all.iter().any(|it| it.starts_with(flag)));
         let order = Order {
-            fail_fast: true,
+            output: output.to_owned(),
             free_interval: is_free("--nemesis-interval"),
             free_pause_max: is_free("--pause-ms-max"),
-            ..Order::of(&run, output.to_owned())
+            ..self.held.prepare(step.plan, &run)?
         };
         self.held.run(&self.children, &order, time_max)
     }

@@ -14,6 +14,8 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::time::Duration;
 use terminal::escaped;
 
+const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same command to resume";
+
 /// Returns the file's contents.
 pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     let mut report = Report::new(format!("jepsen-tikv nightly, seed {}", summary.seed));
@@ -29,6 +31,13 @@ pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
         if !suite.test_cases.is_empty() {
             report.add_test_suite(suite);
         }
+    }
+    if summary.over.is_none() {
+        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+        status.set_type("interrupted").set_message(INTERRUPTED);
+        let mut suite = TestSuite::new("nightly");
+        suite.add_test_case(TestCase::new("interrupted", status));
+        report.add_test_suite(suite);
     }
     report.to_string().map_err(|error| CampaignError::Unexpected(error.to_string()))
 }
@@ -78,6 +87,14 @@ mod tests {
         let report = Report::deserialize_from_str(&xml).expect("JUnit");
         assert_eq!((report.tests, report.failures), (1, 1));
         assert!(!xml.contains("</pre>"), "{xml}");
+    }
+
+    #[test]
+    fn an_interrupted_night_is_an_error_even_without_runs() {
+        let mut night = summary(Vec::new());
+        night.over = None;
+        let report = Report::deserialize_from_str(&xml(&night).expect("XML")).expect("JUnit");
+        assert_eq!((report.tests, report.errors), (1, 1));
     }
 
     #[test]

@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 pub struct Cell {
     /// The cell's name, which is also its folder's.
     pub label: String,
-    /// The arguments that a user would type after `jepsen-tikv`.
+    /// The arguments that a user would type after `jepsen-tikv`; none for a probe of the sweep.
     pub arguments: Vec<String>,
     /// The seed, the last of the arguments.
     pub seed: u64,
@@ -34,6 +34,13 @@ pub struct Cell {
     pub time_ms: u64,
     /// The cell's index on each axis.
     pub place: Vec<usize>,
+}
+
+impl Cell {
+    /// Returns true for a probe of the sweep, which no flags of `test` stand for.
+    pub(super) fn is_probe(&self) -> bool {
+        self.arguments.is_empty()
+    }
 }
 
 /// Parses a command line that begins with `test` into the checked configuration of its run.

@@ -92,7 +92,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         night: path,
         children: Children::new(listener.interrupt())?,
         exit_codes: args.exit_codes,
-        held: HeldCluster::default(),
+        held: HeldCluster::failing_fast(),
         failing: FailingPlans::of(nights.path()),
         keep_all: header.settings.keep == Keep::All,
         known: header.settings.issues(),

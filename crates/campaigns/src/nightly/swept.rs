@@ -21,8 +21,6 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
         let config = read(&flags).map_err(|reason| {
             CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
         })?;
-        let mut arguments = vec!["replay".to_owned(), "plan.json".to_owned()];
-        arguments.extend(config.target.named_words());
         let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
         let space = Space {
             api_version: api_version.then_some(config.cluster.api_version),
@@ -38,7 +36,7 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
             match probe.plan {
                 Ok(plan) => {
                     let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
-                    let (arguments, place) = (arguments.clone(), Vec::new());
+                    let (arguments, place) = (Vec::new(), Vec::new());
                     cells
                         .push((probe.round, Cell { label, arguments, seed, plan, time_ms, place }));
                 }

@@ -14,7 +14,7 @@ mod least;
 mod table;
 pub mod trials;
 
-use crate::{CampaignError, CommandEnd, plural::counted};
+use crate::{CampaignError, CommandEnd, jobs::in_parallel, plural::counted};
 use attempt::{Judged, JudgedTask, Runner, TaskRun};
 use checker::Validity;
 use cluster::defects::Defect;
@@ -176,7 +176,7 @@ fn side_by_side(
 ) -> Result<Vec<TaskRow>, CampaignError> {
     let queue: Mutex<VecDeque<usize>> = Mutex::new((0..tasks.len()).collect());
     let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
-    let work = || {
+    let work = |_| {
         let mut rows = Vec::new();
         while let Some(place) = next() {
             if let Some(row) = carry_out(&tasks[place])? {
@@ -186,16 +186,7 @@ fn side_by_side(
         }
         Ok(rows)
     };
-    let mut rows = Vec::new();
-    std::thread::scope(|scope| {
-        let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
-        for worker in workers {
-            let panicked =
-                |_| Err(CampaignError::Unexpected("a thread of the self-test panicked".into()));
-            rows.extend(worker.join().unwrap_or_else(panicked)?);
-        }
-        Ok::<_, CampaignError>(())
-    })?;
+    let mut rows: Vec<_> = in_parallel(jobs, work)?.into_iter().flatten().collect();
     rows.sort_by_key(|(place, _)| *place);
     Ok(rows.into_iter().map(|(_, row)| row).collect())
 }

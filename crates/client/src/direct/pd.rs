@@ -94,8 +94,24 @@ impl Pd {
         .await
     }
 
-    /// Advances the GC safe point, and returns the one that PD has then.
+    /// Advances the GC safe point, and returns the one that PD has then. Since v9, PD rejects one
+    /// above its transaction safe point, which TiDB's GC worker moves as the service `gc_worker`.
     pub(crate) async fn update_gc_safe_point(&self, safe_point: u64) -> Result<u64, ClientError> {
+        let refused = match self.set_gc_safe_point(safe_point).await {
+            Err(refused) => refused,
+            accepted => return accepted,
+        };
+        let allowed = self.call(async |mut pd, header| {
+            let (service_id, ttl) = (b"gc_worker".to_vec(), i64::MAX);
+            let request =
+                pdpb::UpdateServiceGcSafePointRequest { header, service_id, ttl, safe_point };
+            let response = pd.update_service_gc_safe_point(request).await?.into_inner();
+            Ok(check(response.header.as_ref()).map(|()| response.min_safe_point))
+        });
+        self.set_gc_safe_point(allowed.await.map_err(|_| refused)?.min(safe_point)).await
+    }
+
+    async fn set_gc_safe_point(&self, safe_point: u64) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {
             let request = pdpb::UpdateGcSafePointRequest { header, safe_point };
             let response = pd.update_gc_safe_point(request).await?.into_inner();

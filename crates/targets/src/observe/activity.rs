@@ -33,7 +33,7 @@ enum Counted {
 }
 
 /// An event's name, its metric, the labels that a series must have, and how it is counted.
-const EVENTS: [(&str, &str, &[&str], Counted); 16] = {
+const EVENTS: [(&str, &str, &[&str], Counted); 17] = {
     use Counted::{Growth, Steps};
     const ADMIN: &str = "tikv_raftstore_admin_cmd_total";
     const ENGINE: &str = "tikv_engine_event_total";
@@ -48,6 +48,7 @@ const EVENTS: [(&str, &str, &[&str], Counted); 16] = {
         ("log-compactions", ADMIN, &[r#"type="compact""#, SUCCESS], Growth),
         ("log-rewrites", "raft_engine_background_rewrite_bytes_count", &[], Growth),
         ("splits", ADMIN, &[r#"type="batch-split""#, SUCCESS], Growth),
+        ("load-splits", "tikv_load_base_split_event", &[r#"type="ready_to_split""#], Growth),
         ("merges", ADMIN, &[r#"type="commit_merge""#, SUCCESS], Growth),
         (
             "hibernations",

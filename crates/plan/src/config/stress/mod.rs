@@ -1,6 +1,6 @@
 //! `--stress`: extreme TiKV settings, drawn from the seed.
 //!
-//! In: a configuration, and TiKV's version. Out: groups of settings from [`GROUPS`], which the plan
+//! In: a configuration. Out: groups of settings from [`GROUPS`], which the plan
 //! lists in full, so that it replays whatever the table says later. Each group has a random stream
 //! of its own: a new group changes neither the others nor the faults and operations of a seed.
 
@@ -8,7 +8,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use table::{GROUPS, Group, Need};
+pub use table::{GROUPS, Group, Need, effect_of};
 
 use crate::{
     PlanError,
@@ -37,7 +37,8 @@ const VERSIONS_PER_KEY: u64 = 10;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Stress {
-    /// The TiKV version that the groups are chosen for; absent = the newest.
+    /// The TiKV version that the groups are chosen for; absent = any, and a store goes without the
+    /// groups whose keys it lacks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tikv_version: Option<Version>,
     /// The groups; absent until they are chosen.
@@ -169,7 +170,8 @@ impl Group {
     pub fn suits(&self, config: &Config) -> bool {
         let settings = self.variants.iter().flat_map(|variant| variant.split_whitespace());
         let mut keys = settings.filter_map(|setting| Some(setting.split_once('=')?.0));
-        self.exists_in(config.target.stress().and_then(|it| it.tikv_version))
+        let version = config.target.stress().and_then(|it| it.tikv_version);
+        (version.is_none() || self.exists_in(version))
             && self.needs.iter().all(|need| need.is_met(config))
             && !keys.any(|key| is_set_by_user(config, key))
     }

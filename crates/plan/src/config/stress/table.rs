@@ -64,6 +64,28 @@ const ANY: Group = Group {
     variants: &[],
 };
 
+/// Returns the count of the stores' work that shows a group's effect, if a metric shows it.
+pub fn effect_of(group: &str) -> Option<&'static str> {
+    Some(match group {
+        "tiny-regions" | "small-regions" | "left-derive" => "splits",
+        "load-splits" => "load-splits",
+        "merge-retries" => "merges",
+        "log-compaction" => "log-compactions",
+        "snapshot-ingestion" => "ingestions",
+        "snapshot-cleanup" => "snapshots",
+        "memtables" => "flushes",
+        "lsm-levels" => "compactions",
+        "titan" => "blob-files",
+        "raft-engine-rewrite" => "log-rewrites",
+        "encryption" => "key-rotations",
+        HIBERNATION => "hibernations",
+        "in-memory-locks" => "lock-overflows",
+        "gc-threshold" | "gc-path" => "gc-versions",
+        "gc-compaction" | "region-compaction" => "gc-versions-in-compactions",
+        _ => return None,
+    })
+}
+
 /// All groups.
 pub const GROUPS: &[Group] = &[
     // The log's limits follow the region size unless they are set.
@@ -93,14 +115,15 @@ pub const GROUPS: &[Group] = &[
         ],
         ..ANY
     },
-    // Splitting goes on until each region has few reads or one key.
+    // Splitting goes on until each region has few reads or one key. Up to v7.1, a store collects no
+    // load statistics if its heartbeat interval is below 2 s.
     Group {
         name: "load-splits",
         percent: 30,
         per_store: false,
         needs: &[Need::KeysAtMost(500)],
         variants: &["split.qps-threshold=10 split.sample-num=5 split.sample-threshold=10
-                     split.detect-times=2"],
+                     split.detect-times=2 raftstore.pd-store-heartbeat-tick-interval=2s"],
         ..ANY
     },
     Group {

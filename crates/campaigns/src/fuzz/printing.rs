@@ -1,0 +1,99 @@
+//! The lines that a search prints for its beginning, its runs and its totals.
+
+use super::{
+    Fuzzing,
+    executor::{Label, Task},
+    regressions::Regressions,
+};
+use crate::{CampaignError, attempts::PlanAttempt, plural::counted, seed_shards::SeedRecord};
+use judge::{Judgement, Judging};
+use plan::config::TargetConfig;
+use report::{Output, RunContext, conclude_with};
+use run_directory::shown;
+use std::{collections::BTreeMap, time::Duration};
+
+pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
+    let part =
+        if fuzzing.shard.is_whole() { String::new() } else { format!(", shard {}", fuzzing.shard) };
+    let earlier = match regressions.failed_in(&fuzzing.space).len() {
+        0 => String::new(),
+        count => format!(", {} first", counted(count, "regression")),
+    };
+    terminal::result(format_args!(
+        "seed {}{part}{earlier}; target: {}",
+        fuzzing.seed,
+        fuzzing.space.target.described()
+    ));
+    if let Some(sentence) = regressions.note(&fuzzing.space) {
+        terminal::note(sentence);
+    }
+}
+
+/// Returns the line about one run. `after` is the time since the search began.
+pub fn line(task: &Task, attempt: &PlanAttempt, known: Option<&str>, after: Duration) -> String {
+    let Task { label, seed, plan } = task;
+    let operations = attempt.operations();
+    let faults = attempt.judged.as_ref().map_or_else(|_| "no fault".to_owned(), confirmed_faults);
+    let result = known.map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
+    match label {
+        Label::Probe(name) => format!(
+            "{:>4} s  {name:<18} {operations:>6} operations, {faults}: {result}",
+            after.as_secs()
+        ),
+        Label::Random { .. } | Label::Guided { .. } => format!(
+            "seed {seed:<10} {:>2} s {operations:>6} operations, {}, {faults}: {result}",
+            plan.config.time_ms / 1_000,
+            counted(plan.config.cluster.stores, "store"),
+        ),
+    }
+}
+
+/// Counts the confirmed faults of a run, by kind if there are few kinds.
+fn confirmed_faults(judgement: &Judgement) -> String {
+    let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
+    for fault in judgement.confirmed_faults() {
+        *kinds.entry(&fault.seen.name).or_default() += 1;
+    }
+    let each: Vec<String> = kinds.iter().map(|(kind, times)| format!("{kind} ×{times}")).collect();
+    match each.len() {
+        0 => "no fault".to_owned(),
+        1..=3 => each.join(", "),
+        many => format!("{} faults of {many} kinds", kinds.values().sum::<u64>()),
+    }
+}
+
+/// Prints the report of a failed run, and the next steps with it.
+pub fn failure(task: &Task, attempt: &PlanAttempt, after: Duration) -> Result<(), CampaignError> {
+    let (Task { label, seed, plan }, run) = (task, &attempt.run);
+    if plan.config.target == TargetConfig::Simulated {
+        let repeat = plan.repeated_by(&run.plan())?;
+        conclude_with(
+            run,
+            judge::assess_run(run, &Judging::default()),
+            &attempt.troubles,
+            &repeat,
+            Output::default(),
+        )?;
+    } else if let Ok(judgement) = &attempt.judged {
+        let repeat = format!("jepsen-tikv replay {} --times 10", plan.named_again(run.path()));
+        let around =
+            RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
+        report::print_with(judgement, &judge::Details::read(run), &around, Output::default());
+    }
+    terminal::result(format_args!("shrink   jepsen-tikv shrink {}", plan.named_again(run.path())));
+    if let Label::Random { run } | Label::Guided { run } = label {
+        let seconds = after.as_secs_f64();
+        terminal::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));
+    }
+    Ok(())
+}
+
+pub fn totals(seeds: &SeedRecord, worked: Duration, elapsed: Duration) {
+    let (worked, elapsed) = (worked.as_secs_f64(), elapsed.as_secs_f64());
+    let runs = seeds.describe();
+    terminal::result(format_args!("{runs}; {worked:.0} s of cluster time in {elapsed:.1} s"));
+    let failed: Vec<String> = seeds.failed.iter().map(|it| it.seed.to_string()).collect();
+    if !failed.is_empty() {
+        terminal::result(format_args!("seeds that failed: {}", failed.join(", ")));
+    }
+}
