@@ -15,7 +15,7 @@ use plan::config::{
     OperationName, OperationWeights, ReplicaRead, Transport, WorkloadConfig, WorkloadName,
     default_name, parse_weight,
 };
-use plan::{Interleave, Plan};
+use plan::{Interleave, Plan, raft::RaftFaults};
 use run::{HISTORY_SEGMENT_MIB, pace::Free};
 use std::path::PathBuf;
 
@@ -29,7 +29,8 @@ pub enum Switch {
 /// The flags of `test`.
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
-#[command(mut_arg("stores", |it| it.default_value_if("interleave", "true", "1")))]
+#[command(mut_arg("stores", |it| it.default_value_if("interleave", "true", "1").default_value_if("raft_faults", "true", "4")))]
+#[command(mut_arg("regions", |it| it.default_value_if("raft_faults", "true", "12")))]
 pub struct TestArgs {
     /// The cluster under test
     #[command(flatten)]
@@ -44,7 +45,16 @@ pub struct TestArgs {
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
     #[arg(value_name = "FAULTS", default_value_if("interleave", "true", "none"))]
+    #[arg(default_value_if("raft_faults", "true", "none"))]
     pub nemesis: Vec<String>,
+    /// Drop, hold, reorder and replay Raft messages while regions split, merge and move
+    ///
+    /// Each of --regions is a key range with its own clients and episodes of faults. Raft's
+    /// invariants are checked on the wire. The defaults become 4 stores, 12 regions of 16 keys,
+    /// the workload register and 8 operations a second per region.
+    #[arg(long, help_heading = "Faults", hide_short_help = true)]
+    #[arg(conflicts_with_all = ["interleave", "rotate_keys", "idle_clients"])]
+    pub raft_faults: bool,
     /// Approximate time between faults [default: set by --profile]
     ///
     /// In seconds, or with a unit. The default adapts to the servers' election timeout.
@@ -60,6 +70,7 @@ pub struct TestArgs {
     /// The workload
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
     #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
+    #[arg(default_value_if("raft_faults", "true", "register"))]
     pub workload: WorkloadName,
     /// Run short episodes of a few transactions, with every request scheduled from the seed
     ///
@@ -197,7 +208,7 @@ impl TestArgs {
         let client = self.client.unwrap_or(match self.replica_read {
             _ if self.client_command.is_some() => ClientName::Command,
             _ if self.workload.is_transactional() => ClientName::Direct,
-            _ if self.transport == Transport::Batch => ClientName::Direct,
+            _ if self.transport == Transport::Batch || self.raft_faults => ClientName::Direct,
             ReplicaRead::Leader => ClientName::TikvClient,
             ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => ClientName::Direct,
         });
@@ -218,6 +229,8 @@ impl TestArgs {
         plan.interleave = self.interleave.then(Interleave::default);
         plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
         plan.liveness = self.liveness.config();
+        plan.raft_faults = self.raft_faults.then(RaftFaults::default);
+        plan.check_raft_faults()?;
         plan.check_transactions()?;
         plan.check_liveness()?;
         Ok(plan)
@@ -237,6 +250,10 @@ impl TestArgs {
         if self.interleave {
             (name, shape.replicas) = ("interleave".into(), shape.stores);
         }
+        let ranges = self.raft_faults.then_some(u64::from(shape.regions));
+        if self.raft_faults {
+            name = "raft-faults".into();
+        }
         let config = Config {
             name: self.name.clone().unwrap_or(name),
             seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
@@ -245,7 +262,7 @@ impl TestArgs {
             workload: WorkloadConfig {
                 name: self.workload,
                 operations: OperationWeights::given(&self.operations),
-                keys: self.keys.unwrap_or(self.workload.default_keys()),
+                keys: self.keys.or(ranges.map(|it| it * 16)).unwrap_or(self.workload.default_keys()),
                 distribution: self.distribution,
                 value_bytes: self.value_bytes,
                 client: self.client()?,
@@ -258,8 +275,8 @@ impl TestArgs {
                 transactions,
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,
-                idle_clients: self.idle_clients.unwrap_or(self.concurrency / 4),
-                rate: self.rate,
+                idle_clients: self.idle_clients.or(ranges.and(Some(0))).unwrap_or(self.concurrency / 4),
+                rate: self.rate.or(ranges.map(|it| it * 8)),
                 op_timeout_ms: self.op_timeout,
             },
             nemesis: NemesisConfig {

@@ -161,7 +161,7 @@ pub(crate) fn text(
         parts.push(section(
             "What happened",
             "",
-            &report::ending(judgement, &RunContext::default(), form),
+            &report::ending_with(judgement, details, &RunContext::default(), form),
         ));
     }
     for it in findings {

@@ -136,6 +136,9 @@ impl Anomalies {
                 anomalies.crashes.insert(crash.signature.clone());
             }
         }
+        for (name, _) in crate::observers::violations(judgement) {
+            anomalies.add(AnomalyClass::Contradiction, None, name.into());
+        }
         // A crash is among the judgement's own.
         for (severity, name) in interleavings::failures(judgement) {
             match severity {

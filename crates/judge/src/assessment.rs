@@ -5,7 +5,7 @@
 
 use crate::{
     JudgeError, Judgement, KeysListed, bounded_numbers::BoundedNumbers,
-    interleavings::Interleavings,
+    interleavings::Interleavings, observers::ObserverReport,
 };
 use run_directory::{
     RunDirectory,
@@ -42,6 +42,12 @@ pub struct Details {
     /// The times to failover and recovery, and the bounds that were exceeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub liveness: Option<liveness::Liveness>,
+    /// What the proxy of Raft messages did and found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub raft_faults: Option<ObserverReport>,
+    /// What the subscribers of the change feed received, and its violations.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_feed: Option<ObserverReport>,
 }
 
 impl Details {

@@ -34,6 +34,7 @@ pub mod logs;
 mod modes;
 pub mod mvcc;
 pub mod not_whole;
+pub mod observers;
 pub mod parts;
 pub mod progress;
 mod reading;

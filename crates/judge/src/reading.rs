@@ -218,6 +218,7 @@ fn checks(header: &histories::Header) -> Vec<Box<dyn Check>> {
     vec![
         Box::new(InternalsFinder::default()),
         Box::new(InterleavingFinder::of(header)),
+        Box::new(crate::observers::RaftFinder::of(header)),
         Box::new(liveness::Checker::default()),
     ]
 }

@@ -48,11 +48,17 @@ impl Plan {
     /// The plan that repeats what a search found, if the run found anything.
     pub(crate) fn of_findings(self, run: &RunDirectory) -> Result<Self, PlanError> {
         let files = (1..).map(|number| run.episode(number)).take_while(|file| file.exists());
-        let mut episodes = Vec::new();
-        for file in files.filter(|_| self.interleave.is_some()) {
-            episodes.extend(Self::read(&file)?.interleave.into_iter().flat_map(|it| it.episodes));
+        let (mut episodes, mut of_raft) = (Vec::new(), Vec::new());
+        for file in files.filter(|_| self.interleave.is_some() || self.raft_faults.is_some()) {
+            let Self { interleave, raft_faults, .. } = Self::read(&file)?;
+            episodes.extend(interleave.into_iter().flat_map(|it| it.episodes));
+            of_raft.extend(raft_faults.into_iter().flat_map(|it| it.episodes));
         }
-        Ok(if episodes.is_empty() { self } else { self.with_episodes(episodes) })
+        Ok(match (episodes.is_empty(), of_raft.is_empty()) {
+            (true, true) => self,
+            (false, _) => self.with_episodes(episodes),
+            (_, false) => self.with_raft_episodes(of_raft),
+        })
     }
 
     /// Rejects interleavings and options that do not fit the rest of the plan.
@@ -129,6 +135,14 @@ impl Plan {
             defaults.workload.prefix.clear();
             (defaults.workload.client, defaults.workload.client_command) =
                 (ClientName::Direct, None);
+            defaults.nemesis.faults.clear();
+        }
+        if self.raft_faults.is_some() {
+            words.push("--raft-faults".to_owned());
+            // Its flag changes these defaults, so they are always named.
+            (defaults.cluster.stores, defaults.cluster.regions, defaults.workload.keys) = (0, 0, 0);
+            (defaults.workload.client, defaults.workload.rate) = (ClientName::Direct, Some(0));
+            defaults.workload.name = crate::config::WorkloadName::Register;
             defaults.nemesis.faults.clear();
         }
         if !self.txn_options.is_empty() {

@@ -16,6 +16,7 @@ mod interleave;
 pub mod key_range;
 mod liveness;
 pub mod numbered;
+pub mod raft;
 mod reading;
 pub mod scenario;
 pub mod times;
@@ -74,6 +75,9 @@ pub struct Plan {
     /// The interleavings that replace the workload and the faults.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interleave: Option<Interleave>,
+    /// The faults on Raft messages that replace the schedule.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub raft_faults: Option<raft::RaftFaults>,
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
@@ -138,6 +142,7 @@ impl Plan {
             scenario: None,
             branch: None,
             interleave: None,
+            raft_faults: None,
             txn_options: BTreeSet::new(),
             liveness: LivenessConfig::default(),
         })
@@ -146,7 +151,8 @@ impl Plan {
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
         let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
-        Ok(Self { interleave, txn_options, liveness: self.liveness.clone(), ..Self::draw(config)? })
+        let (raft_faults, liveness) = (self.raft_faults.clone(), self.liveness.clone());
+        Ok(Self { interleave, raft_faults, txn_options, liveness, ..Self::draw(config)? })
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -182,7 +188,8 @@ impl Plan {
             Ok(Self::draw(self.config.clone())?.schedule != self.schedule
                 || stress::is_edited(&self.config)?)
         };
-        let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty());
+        let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
+ || self.raft_faults.as_ref().is_some_and(|it| *it != raft::RaftFaults::default());
         if has_episodes || self.branch.is_some() || self.scenario.is_none() && is_edited()? {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
         }
@@ -235,7 +242,14 @@ impl Plan {
         let kinds: Vec<&str> = kinds.into_iter().collect();
         let faults = match (&self.scenario, kinds.as_slice()) {
             (Some(scenario), _) => format!("scenario {}", scenario.name.name()),
-            (None, []) => "no faults".into(),
+            (None, []) => match self.raft_faults.as_ref().map(|it| &it.episodes[..]) {
+                None => "no faults".into(),
+                Some([]) => "Raft faults".into(),
+                Some(all) => {
+                    let steps = counted(all.iter().map(|it| it.len() as u64).sum(), "step");
+                    format!("Raft faults ({}, {steps})", counted(all.len() as u64, "episode"))
+                }
+            },
             (None, kinds) => {
                 format!("{} ({})", counted(self.schedule.len() as u64, "fault"), kinds.join(", "))
             }
@@ -258,7 +272,7 @@ impl Plan {
 
     /// Returns true if the plan injects faults or changes the cluster beyond its own keys.
     pub fn is_destructive(&self) -> bool {
-        self.scenario.is_some() || !self.schedule.is_empty() || self.config.cluster.regions > 1
+        self.scenario.is_some() || !self.schedule.is_empty() || self.config.cluster.regions > 1 || self.raft_faults.is_some()
     }
 
     /// Warnings for the user before the start, in sentences.
@@ -283,7 +297,7 @@ impl Plan {
             self.schedule.iter().map(|fault| fault.kind).chain(kinds).collect();
         let has = |hurts: fn(FaultKind) -> bool| kinds.iter().any(|kind| hurts(*kind));
         if config.cluster.network == NetworkMode::Auto {
-            let is_hurt = has(FaultKind::hurts_network);
+            let is_hurt = has(FaultKind::hurts_network) || self.raft_faults.is_some();
             config.cluster.network = if is_hurt { NetworkMode::Proxy } else { NetworkMode::Direct };
         }
         if config.cluster.disk_faults == DiskMode::Auto {
@@ -305,8 +319,10 @@ impl Plan {
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
             let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
-            let own = own.copied().chain(self.liveness_settings());
-            binaries.settings.splice(0..0, own.filter_map(|it| it.parse().ok()));
+            let unstressed = raft::SETTINGS_WITHOUT_STRESS.iter().filter(|_| binaries.stress.is_none());
+            let of_raft = raft::SETTINGS.iter().chain(unstressed).filter(|_| self.raft_faults.is_some());
+            let own: Vec<&str> = own.chain(of_raft).copied().chain(self.liveness_settings()).collect();
+            binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
             if config.workload.transactions.gc && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.
                 binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));

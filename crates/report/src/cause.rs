@@ -174,7 +174,9 @@ pub fn headline(judgement: &Judgement) -> String {
         parts.push(format!("{} {verb}", counted(contradictions, "response")));
     }
     parts.extend(judgement.checked.transactions.as_ref().and_then(transactions::headline));
-    if judgement.experiment.iter().any(|finding| finding.weight == Weight::Invalid) {
+    if let Some((name, sentence)) = judge::observers::violations(judgement).next() {
+        parts.push(format!("{name}: {sentence}"));
+    } else if judgement.experiment.iter().any(|finding| finding.weight == Weight::Invalid) {
         parts.push("the scenario violated a guarantee".to_owned());
     }
     if let Some(broken) = judgement.timestamps.as_ref().map(|it| it.broken).filter(|it| *it > 0) {

@@ -165,12 +165,16 @@ fn rows(
         }
         Validity::Valid => {}
     }
-    rows.extend(labelled("seen", experiment(judgement)));
+    rows.extend(crate::observers::findings(judgement, details));
+    if details.observers().next().is_none() {
+        rows.extend(labelled("seen", experiment(judgement)));
+    }
+    rows.extend(crate::observers::totals(details));
     let faults = match judgement.validity {
         Validity::Valid => table(judgement, room.columns),
         _ => summary(judgement),
     };
-    rows.extend(labelled("faults", faults));
+    rows.extend(labelled("faults", faults).filter(|_| details.raft_faults.is_none()));
     rows.extend(
         liveness.into_iter().flat_map(|it| progress::times(it, !judgement.versions.is_empty())),
     );

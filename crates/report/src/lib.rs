@@ -18,6 +18,7 @@ pub mod html;
 mod interleavings;
 mod internals;
 mod larger_budget;
+mod observers;
 mod progress;
 mod transactions;
 

@@ -414,8 +414,16 @@ impl Course<'_> {
         let collect = self.stage.collect_garbage(&workers.recording, &stop_signal);
         let failpoints = self.stage.plan.config.target.failpoints();
         let failpoints = self.stage.cluster.keep_failpoints(failpoints, &stop_signal);
-        let (mut worked, (), (), ended, hits) =
-            tokio::join!(hurt, workers.work(&stop_signal), collect, until_over, failpoints);
+        let clients = async {
+            let Some(faults) = &self.stage.plan.raft_faults else {
+                workers.work(&stop_signal).await;
+                return Ok(());
+            };
+            Box::pin(self.inject_raft_faults((faults, workers), &stop_signal)).await
+        };
+        let (mut worked, clients, (), ended, hits) =
+            tokio::join!(hurt, clients, collect, until_over, failpoints);
+        clients?;
         for what in hits.iter().flat_map(ModeEffect::events) {
             workers.recording.nemesis(what);
         }

@@ -3,10 +3,10 @@
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
 use crate::{recording::Recording, replica_comparison, stage::Stage};
-use client::direct::ReplicaScan;
-use futures::{FutureExt, TryFutureExt};
+use client::{DirectClient, direct::{ReplicaPages, ReplicaScan}};
+use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use histories::{
-    FaultEvent, FaultStep,
+    FaultEvent, FaultStep, Key,
     fault::{ModeEffect, ServerActivity, field},
 };
 use plan::config::TargetConfig;
@@ -46,13 +46,7 @@ impl<'a> Inspection<'a> {
         }
         let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let workload = &self.stage.plan.config.workload;
-        let is_transactional = workload.name.is_transactional();
-        let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
-        let read = |start| {
-            let scan = ReplicaScan { is_transactional, start, end: end.clone(), limit };
-            client.scan_replicas(scan).map_err(|error| error.message).boxed()
-        };
+        let read = pages(self.stage, &client, end.clone());
         let patience = || {
             if self.stage.cluster.lost_processes().is_empty() {
                 PATIENCE
@@ -88,6 +82,21 @@ impl<'a> Inspection<'a> {
             recording,
             FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity),
         );
+    }
+}
+
+/// Returns the function that reads a page of the workload's keys before `end` from all replicas.
+pub(crate) fn pages<'a>(
+    stage: &Stage<'_, UnderTest>,
+    client: &'a DirectClient,
+    end: Key,
+) -> impl Fn(Key) -> BoxFuture<'a, Result<ReplicaPages, String>> + Sync + use<'a> {
+    let workload = &stage.plan.config.workload;
+    let is_transactional = workload.name.is_transactional();
+    let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
+    move |start| {
+        let scan = ReplicaScan { is_transactional, start, end: end.clone(), limit };
+        client.scan_replicas(scan).map_err(|error| error.message).boxed()
     }
 }
 

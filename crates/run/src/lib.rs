@@ -25,6 +25,7 @@ mod mvcc_dump;
 pub mod open_files;
 pub mod pace;
 mod program_transactions;
+mod raft_faults;
 mod reading_again;
 pub mod recording;
 mod recording_cost;
@@ -236,6 +237,9 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         fields.insert("transactions".into(), serde_json::json!(config.workload.transactions));
     } else {
         fields.insert("key-count".into(), serde_json::json!(range));
+    }
+    if plan.raft_faults.is_some() {
+        fields.insert(judge::observers::RAFT_FAULTS.into(), true.into());
     }
     if !splits.is_empty() {
         let splits: Vec<Text> = splits.into_iter().map(Text).collect();

@@ -35,6 +35,8 @@ pub struct Workload {
     keys: Arc<[Key]>,
     /// True if scans go on to the end of the cluster's keys.
     has_wide_scans: bool,
+    /// The bounds of a part that [`Self::by_region`] made.
+    part: Option<(Key, Key)>,
 }
 
 /// One worker's stream of operations.
@@ -91,7 +93,7 @@ impl Workload {
         };
         let prefixed = |number| [config.prefix.as_bytes(), &key(number)].concat();
         let keys = (0..config.keys).map(prefixed).collect();
-        Self { config: config.clone(), api_version, seed, keys, has_wide_scans: false }
+        Self { config: config.clone(), api_version, seed, keys, has_wide_scans: false, part: None }
     }
 
     /// This workload on a target. On a cluster of the run's own nothing lies behind its keys, so
@@ -134,6 +136,9 @@ impl Workload {
 
     /// The range `[start, end)` of all of the workload's keys, as clients have them.
     fn own_range(&self) -> (Key, Key) {
+        if let Some(part) = &self.part {
+            return part.clone();
+        }
         let prefix = match self.config.name {
             WorkloadName::YcsbA => ycsb::PREFIX.to_vec(),
             WorkloadName::Register => register::PREFIX.to_vec(),
@@ -191,6 +196,19 @@ impl Workload {
     pub fn split_keys(&self, regions: u32) -> Vec<Key> {
         let keys = split_evenly(self.keys.to_vec(), regions);
         keys.iter().map(|key| self.key_of_region(key)).collect()
+    }
+
+    /// Returns a workload for each of the regions that [`Self::split_keys`] gives. Each stays within
+    /// its region.
+    pub fn by_region(&self, regions: u32) -> Vec<Self> {
+        let (start, end) = self.own_range();
+        let bounds = [vec![start], split_evenly(self.keys.to_vec(), regions), vec![end]].concat();
+        let part = |bounds: &[Key]| {
+            let keys = self.keys.iter().filter(|key| (&bounds[0]..&bounds[1]).contains(key));
+            let part = Some((bounds[0].clone(), bounds[1].clone()));
+            Self { keys: keys.cloned().collect(), part, has_wide_scans: false, ..self.clone() }
+        };
+        bounds.windows(2).map(part).collect()
     }
 
     /// The generator for one worker.

@@ -273,6 +273,7 @@ async fn one(
         && !hurts_disks
         && !alters_cluster
         && plan.interleave.is_none()
+        && plan.raft_faults.is_none()
         && !plan.loses_store()
         && plan.liveness.idle_regions == 0
     {

@@ -263,6 +263,12 @@ impl PdHttp {
         self.post("operators", &operator).await
     }
 
+    /// Asks PD to add a voter to a region. It happens later, or not at all.
+    pub async fn add_peer(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
+        let operator = json!({"name": "add-peer", "region_id": region, "store_id": store});
+        self.post("operators", &operator).await
+    }
+
     /// Asks PD to remove a region's peer from a store. It happens later, or not at all.
     pub async fn remove_peer(&self, region: u64, store: u64) -> Result<(), PdHttpError> {
         let operator = json!({"name": "remove-peer", "region_id": region, "store_id": store});

@@ -64,7 +64,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             @if let Some(it) = &page.details.liveness {
                 (super::progress::html(it, page.judgement.ended_ns.unwrap_or_default()))
             }
-            @if !experiment.is_empty() && page.details.interleavings.is_none() {
+            @if !experiment.is_empty() && page.details.interleavings.is_none() && page.details.observers().next().is_none() {
                 h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
             }

@@ -159,6 +159,11 @@ impl Workers {
     /// Works until the switch is thrown and every operation has ended. The history says from when
     /// to when clients were asked to work: other times without a success are no outage.
     pub async fn work(&self, stop: &watch::Receiver<bool>) {
+        self.recorded_as_work(stop, self.work_to_the_end(stop)).await;
+    }
+
+    /// Awaits `work`, and records the time until the switch is thrown as that of the clients' work.
+    pub(crate) async fn recorded_as_work(&self, stop: &watch::Receiver<bool>, work: impl Future) {
         let work_step = FaultEvent::new(FaultStep::ClientsWork);
         self.recording.nemesis(What::FaultInvoke(work_step.clone()));
         let mut stop_signal = stop.clone();
@@ -167,7 +172,7 @@ impl Workers {
             let _ = stop_signal.wait_for(|stop| *stop).await;
             self.recording.nemesis(What::FaultComplete(work_step));
         };
-        tokio::join!(work_ended, self.work_to_the_end(stop));
+        tokio::join!(work_ended, work);
     }
 
     async fn work_to_the_end(&self, stop: &watch::Receiver<bool>) {
@@ -175,7 +180,7 @@ impl Workers {
         for worker in 0..self.busy_clients {
             let (workers, stop) = (self.clone(), stop.clone());
             tasks.spawn(async move {
-                workers.be_busy(worker, &stop).await;
+                workers.be_busy_while(worker, &stop, watch::channel(true).1).await;
                 BTreeSet::new()
             });
         }
@@ -195,7 +200,8 @@ impl Workers {
         }
     }
 
-    async fn be_busy(&self, worker: u32, stop: &watch::Receiver<bool>) {
+    /// Works as one busy client, and pauses while `is_busy` is false.
+    pub(crate) async fn be_busy_while(&self, worker: u32, stop: &watch::Receiver<bool>, mut is_busy: watch::Receiver<bool>) {
         let mut client = self.recording.client();
         // The load already drew from the first streams.
         let mut generator = self.workload.generator(1_000 + worker);
@@ -204,6 +210,14 @@ impl Workers {
         let mut pace = self.rate.map(|rate| Pace::new(rate, self.busy_clients, worker));
         let mut period_ends = Instant::now() + LULL_PERIOD;
         while !*stop.borrow() {
+            if !*is_busy.borrow() {
+                let mut stop = stop.clone();
+                tokio::select! {
+                    biased;
+                    _ = stop.wait_for(|stop| *stop) => break,
+                    _ = is_busy.wait_for(|is_busy| *is_busy) => {}
+                }
+            }
             if self.has_lulls && Instant::now() + LULL >= period_ends {
                 let mut stop = stop.clone();
                 let _ = tokio::time::timeout_at(period_ends, stop.wait_for(|stop| *stop)).await;

@@ -4,12 +4,12 @@
 //! A process that cannot be reached resets the connection.
 
 use super::{
-    ProcessNumber, Ways,
+    ProcessNumber, Ways, is_pd,
     callers::{Caller, Callers},
     way::{Reset, Way, carry},
 };
 use crate::held_port::{HeldPort, held, listen};
-use std::{io, net::SocketAddr, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, io, net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{
     io::{Interest, Ready, copy_bidirectional_with_sizes},
     net::{
@@ -17,6 +17,7 @@ use tokio::{
         tcp::{OwnedReadHalf, OwnedWriteHalf},
     },
     runtime::Handle,
+    sync::watch,
     task::{AbortHandle, spawn_blocking},
     time::sleep,
 };
@@ -33,6 +34,8 @@ pub(super) struct Gate {
     /// Holds the port while nobody listens there.
     _held: HeldPort,
     listening: Option<AbortHandle>,
+    /// The address of its process, once it was opened.
+    pub behind: Option<SocketAddr>,
 }
 
 /// The settings of an open gate.
@@ -42,12 +45,13 @@ pub(super) struct Serve {
     pub to: SocketAddr,
     pub callers: Arc<Callers>,
     pub ways: Arc<Ways>,
+    pub detours: watch::Receiver<BTreeMap<SocketAddr, SocketAddr>>,
 }
 
 impl Gate {
     pub(super) fn reserve(addr: SocketAddr) -> io::Result<Self> {
         match held(addr) {
-            (addr, Some(held)) => Ok(Self { addr, _held: held, listening: None }),
+            (addr, Some(held)) => Ok(Self { addr, _held: held, listening: None, behind: None }),
             (addr, None) => {
                 let in_use = io::ErrorKind::AddrInUse;
                 Err(io::Error::new(in_use, format!("{addr} is already in use")))
@@ -61,6 +65,7 @@ impl Gate {
 
     pub(super) fn open(&mut self, runtime: &Handle, serve: Serve) -> io::Result<()> {
         self.close();
+        self.behind = Some(serve.to);
         // Both sockets on this port, this one and the one that holds it, may share it.
         let listener = listen(self.addr)?;
         listener.set_nonblocking(true)?;
@@ -111,7 +116,10 @@ async fn connect(mut stream: TcpStream, from: SocketAddr, serve: &Serve) {
             return;
         }
     }
-    let Ok(mut target) = TcpStream::connect(serve.to).await else {
+    let is_between_stores = pair.is_some() && !is_pd(serve.number) && !matches!(caller, Caller::Process(it) if is_pd(it));
+    let mut detours = serve.detours.clone();
+    let detour = detours.borrow_and_update().get(&serve.to).copied().filter(|_| is_between_stores);
+    let Ok(mut target) = TcpStream::connect(detour.unwrap_or(serve.to)).await else {
         // As far as the caller can see, the process is gone. Without this it would be told of an
         // orderly end.
         let _ = stream.set_zero_linger();
@@ -131,7 +139,16 @@ async fn connect(mut stream: TcpStream, from: SocketAddr, serve: &Serve) {
                 (stream.into_split(), target.into_split());
             // A task each: bytes in one direction wake nobody who waits for the other.
             tokio::spawn(carry_to_its_end(calls, replies, there, Arc::clone(&reset)));
+            let diverted = tokio::spawn({
+                let reset = Arc::clone(&reset);
+                async move {
+                    if is_between_stores && detours.changed().await.is_ok() {
+                        reset.reset();
+                    }
+                }
+            });
             carry_to_its_end(requests, answers, back, reset).await;
+            diverted.abort();
         }
     }
 }

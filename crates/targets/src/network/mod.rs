@@ -64,7 +64,7 @@ use std::{
     net::{IpAddr, SocketAddr},
     sync::{Arc, Mutex},
 };
-use tokio::{runtime::Handle, sync::oneshot};
+use tokio::{runtime::Handle, sync::{oneshot, watch}};
 use way::Way;
 
 /// A process of the cluster: 0 is PD, the stores are counted from 1. Further PDs have the largest
@@ -110,6 +110,8 @@ pub struct Network {
     callers: Arc<Callers>,
     ways: Arc<Ways>,
     gates: Mutex<BTreeMap<(ProcessNumber, PortRole), Gate>>,
+    /// The address behind each store's gate, and that of a proxy which other stores reach instead.
+    detours: watch::Sender<BTreeMap<SocketAddr, SocketAddr>>,
     stores: Mutex<BTreeMap<StoreId, ProcessNumber>>,
     /// The stores by the address at which clients call them.
     called: Mutex<BTreeMap<String, ProcessNumber>>,
@@ -154,6 +156,7 @@ impl Network {
             callers: Arc::default(),
             ways: Arc::default(),
             gates: Mutex::default(),
+            detours: watch::Sender::default(),
             stores: Mutex::default(),
             called: Mutex::default(),
             in_force: Mutex::default(),
@@ -205,6 +208,7 @@ impl Network {
             to,
             callers: Arc::clone(&self.callers),
             ways: Arc::clone(&self.ways),
+            detours: self.detours.subscribe(),
         };
         match lock(&self.gates).get_mut(&(number, role)) {
             Some(gate) => gate.open(&self.runtime, serve),
@@ -221,6 +225,18 @@ impl Network {
                 gate.close();
             }
         }
+    }
+
+    /// The address at which each store listens behind its gate.
+    pub(crate) fn stores_behind_gates(&self) -> Vec<(StoreId, SocketAddr)> {
+        let (stores, gates) = (lock(&self.stores).clone(), lock(&self.gates));
+        let behind = |(store, number)| Some((store, gates.get(&(number, PortRole::Service))?.behind?));
+        stores.into_iter().filter_map(behind).collect()
+    }
+
+    /// Replaces the detours of calls between stores, and resets their connections.
+    pub(crate) fn divert(&self, detours: BTreeMap<SocketAddr, SocketAddr>) {
+        self.detours.send_replace(detours);
     }
 
     /// Notes a process that was just started, before it can call anybody.

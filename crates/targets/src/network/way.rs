@@ -151,7 +151,7 @@ pub(super) struct Reset {
 }
 
 impl Reset {
-    fn reset(&self) {
+    pub(super) fn reset(&self) {
         self.is_reset.store(true, Relaxed);
         self.noticed.notify_waiters();
     }

@@ -50,6 +50,7 @@ use plan::config::{AttachConfig, ClusterShape, Config, Lie, Offers, TargetConfig
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
+    net::SocketAddr,
     path::PathBuf,
     sync::{Arc, Mutex, OnceLock, atomic::AtomicBool},
     time::Duration,
@@ -295,6 +296,21 @@ impl UnderTest {
     /// The network through which the one client goes that can be cut off.
     pub fn dial(&self) -> Arc<dyn Dial> {
         self.network.clone()
+    }
+
+    /// The address at which each store listens behind the network's proxy, if there is one.
+    pub fn stores_behind_gates(&self) -> Vec<(StoreId, SocketAddr)> {
+        self.network.stores_behind_gates()
+    }
+
+    /// Makes stores that call one of these addresses reach another, and resets their connections.
+    pub fn divert_stores(&self, detours: BTreeMap<SocketAddr, SocketAddr>) {
+        self.network.divert(detours);
+    }
+
+    /// Terminates a store that was started here with SIGTERM, and waits for its exit.
+    pub async fn stop_gracefully(&self, store: StoreId) -> Result<(), nemesis::TargetError> {
+        self.on_local(move |cluster| cluster.stop_store(store)).await.map(drop)
     }
 
     /// The faults and defects that the target supports.

@@ -12,6 +12,7 @@
 //!   lengths (`times`).
 
 mod in_turn;
+mod raft;
 mod settings;
 mod shapes;
 mod times;
@@ -87,6 +88,7 @@ impl PlanPart {
     pub fn tree(self, plan: &Plan) -> PlanTree {
         let config = &plan.config;
         match self {
+            Self::Faults if plan.raft_faults.is_some() => Box::new(Listed::new(plan, raft::fewer(plan))),
             Self::Faults => Box::new(WithoutFaults::of(plan)),
             Self::Clients => Box::new(Listed::new(plan, fewer_clients(plan))),
             Self::Time => {

@@ -24,7 +24,7 @@ pub fn fewer(plan: &Plan) -> Vec<Plan> {
 }
 
 /// Returns all of a list, then each half, each quarter, and so on down to single items.
-fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
+pub(super) fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
     let lengths = std::iter::successors(Some(count), |length| Some(length / 2));
     lengths.take_while(|length| *length > 0).flat_map(move |length| {
         (0..count).step_by(length).map(move |start| start..count.min(start + length))

@@ -1,0 +1,221 @@
+//! Plans with faults on Raft messages: each key range runs episodes of a few steps.
+
+use crate::{
+    Plan, PlanError,
+    config::{Config, NetworkMode, TargetConfig, WorkloadName},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+const EPISODES_MAX: usize = 1_000;
+const STEPS_MAX: usize = 100;
+const WAIT_MS_MAX: u32 = 60_000;
+/// A range needs keys to be split at.
+const KEYS_PER_RANGE_MIN: u64 = 4;
+
+/// Fewer resolved timestamps leave the CPU to Raft.
+pub(crate) const SETTINGS: [&str; 1] = ["resolved-ts.advance-ts-interval=1s"];
+/// The setting with which a removed replica soon asks PD whether it is still a member.
+pub const PROMPT_STALE_CHECK: &str = "raftstore.max-leader-missing-duration=4s";
+/// Settings with which a short lag needs a snapshot. `--stress` draws its own.
+pub(crate) const SETTINGS_WITHOUT_STRESS: [&str; 8] = [
+    "raftstore.raft-log-gc-count-limit=12",
+    "raftstore.merge-max-log-gap=11",
+    "raftstore.raft-log-gc-threshold=4",
+    "raftstore.raft-log-gc-tick-interval=200ms",
+    "raftstore.merge-check-tick-interval=100ms",
+    "raftstore.peer-stale-state-check-interval=2s",
+    "raftstore.abnormal-leader-missing-duration=3s",
+    PROMPT_STALE_CHECK,
+];
+
+/// Episodes of message faults and region operations. They replace the schedule, and each of the
+/// cluster's initial regions is a range that runs them.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct RaftFaults {
+    /// The episodes that all ranges repeat. If there are none, the seed generates them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub episodes: Vec<Vec<RaftStep>>,
+    /// True to generate every episode afresh, instead of mutating those with new coverage.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unguided: bool,
+}
+
+/// One step of an episode. Operations are requests to PD, and the next step does not wait for them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub enum RaftStep {
+    /// Adds a filter on the range's messages.
+    Filter(MessageFilter),
+    /// Removes all filters, and delivers the messages that they kept.
+    Heal,
+    /// Splits the main region.
+    Split,
+    /// Merges the main region into a neighbour.
+    MergeAway,
+    /// Merges a neighbour into the main region.
+    MergeIn,
+    /// Transfers the main region's leadership to a store.
+    Transfer(Role),
+    /// Adds a replica of the main region on a store.
+    Add(Role),
+    /// Removes the main region's replica from a store.
+    Remove(Role),
+    /// Moves the main region's replica from one store to another.
+    Move(Role, Role),
+    /// Pauses the range's clients.
+    Idle,
+    /// Resumes the range's clients.
+    Work,
+    /// Waits so many milliseconds.
+    Wait(u32),
+    /// Waits, for two seconds at most, for such a message since the last operation.
+    Await(MessageTag),
+    /// Makes every store sleep so many milliseconds at its next few passes of a failpoint.
+    Delay(String, u32),
+    /// Kills and restarts a store, unless one was restarted just before.
+    Kill(Role),
+    /// The same with SIGTERM.
+    Stop(Role),
+}
+
+/// A store, by its role in the main region at the episode's start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Role {
+    /// The leader's store.
+    Leader,
+    /// The first follower's store.
+    Follower,
+    /// The second follower's store.
+    OtherFollower,
+    /// A store without a replica.
+    Spare,
+}
+
+/// A rule for the messages of a range.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct MessageFilter {
+    /// What happens to a matching message.
+    pub action: FilterAction,
+    /// The messages; empty = all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub messages: Vec<MessageTag>,
+    /// The sender; absent = any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<Role>,
+    /// The receiver; absent = any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<Role>,
+    /// True if it also matches the opposite direction.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub both_ways: bool,
+    /// True for only the main region, false for only the others; absent = all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub main_region: Option<bool>,
+    /// The message after which it begins to apply; absent = at once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<MessageTag>,
+}
+
+/// What a filter does. No message is forged or altered.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FilterAction {
+    /// Loses the message.
+    #[default]
+    Drop,
+    /// Delivers it at healing.
+    Hold,
+    /// Delivers it at healing, the last one first.
+    Reorder,
+    /// Delivers it now, and again at healing.
+    Replay,
+}
+
+/// The type of a message, or a command among its entries.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "they are Raft's and TiKV's names")]
+pub enum MessageTag {
+    Append,
+    AppendResponse,
+    Heartbeat,
+    HeartbeatResponse,
+    Vote,
+    VoteResponse,
+    Snapshot,
+    SnapshotPrecheck,
+    TransferLeader,
+    TimeoutNow,
+    ReadIndex,
+    ReadIndexResponse,
+    Tombstone,
+    Hibernate,
+    Other,
+    Split,
+    PrepareMerge,
+    CommitMerge,
+    RollbackMerge,
+    ConfChange,
+    CompactLog,
+}
+
+impl RaftStep {
+    fn is_well_formed(&self) -> bool {
+        let is_name = |it: &str| it.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_');
+        match self {
+            Self::Wait(ms) => *ms <= WAIT_MS_MAX,
+            Self::Delay(point, ms) => *ms <= WAIT_MS_MAX && !point.is_empty() && is_name(point),
+            _ => true,
+        }
+    }
+}
+
+impl Plan {
+    /// The same plan with these episodes of Raft faults instead of a search.
+    #[must_use]
+    pub fn with_raft_episodes(&self, episodes: Vec<Vec<RaftStep>>) -> Self {
+        Self { raft_faults: Some(RaftFaults { episodes, unguided: false }), ..self.clone() }
+    }
+
+    /// Rejects Raft faults that do not fit the rest of the plan.
+    pub fn check_raft_faults(&self) -> Result<(), PlanError> {
+        use WorkloadName::{Bank, Counter, Set};
+        let Some(RaftFaults { episodes, .. }) = &self.raft_faults else { return Ok(()) };
+        let Config { target, cluster, workload, nemesis, .. } = &self.config;
+        let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
+        let why = match () {
+            () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => "needs a proxy between the stores: use --target binaries or embedded",
+            () if !matches!(cluster.network, NetworkMode::Auto | NetworkMode::Proxy) => {
+                "needs a proxy between the stores: omit --network"
+            }
+            () if has_faults || self.scenario.is_some() || self.interleave.is_some() => {
+                "chooses its own faults: omit --nemesis and --interleave"
+            }
+            () if cluster.replicas < 3 => "needs at least 3 replicas",
+            () if matches!(workload.name, Bank | Counter | Set) => {
+                "gives each range its own clients: use the workload register, ycsb-a, txn-register, append or table"
+            }
+            () if workload.keys < KEYS_PER_RANGE_MIN * u64::from(cluster.regions) => {
+                "needs at least 4 keys for each of --regions"
+            }
+            () if episodes.len() > EPISODES_MAX || episodes.iter().any(|it| it.len() > STEPS_MAX) => {
+                "takes at most 1000 episodes of 100 steps"
+            }
+            () if !episodes.iter().flatten().all(RaftStep::is_well_formed) => {
+                "takes times up to 60000 ms, and failpoint names of letters, digits and _"
+            }
+            () => return Ok(()),
+        };
+        Err(PlanError::Config(format!("--raft-faults {why}")))
+    }
+}

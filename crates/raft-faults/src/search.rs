@@ -1,0 +1,106 @@
+//! Chooses the next episode: one of the plan's, a fresh one, or a mutation of one with new coverage.
+
+use crate::grammar::Grammar;
+use plan::raft::{RaftFaults, RaftStep};
+use rand::{RngExt, SeedableRng, seq::IndexedRandom};
+use rand_chacha::ChaCha8Rng;
+
+const CORPUS_MAX: usize = 64;
+const STEPS_MAX: usize = 30;
+/// The share of episodes that are mutations, in percent.
+const MUTATED: u32 = 40;
+
+/// The source of a run's episodes, which all ranges share.
+#[derive(Debug)]
+pub struct Search {
+    plan: RaftFaults,
+    random: ChaCha8Rng,
+    taken: usize,
+    /// Episodes with the number of new sequences that each reached, halved at every use.
+    corpus: Vec<(u32, Vec<RaftStep>)>,
+}
+
+impl Search {
+    /// A seed fixes the choices. Timing still decides which episodes are mutated.
+    pub fn new(plan: RaftFaults, seed: u64) -> Self {
+        Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, corpus: Vec::new() }
+    }
+
+    /// Returns the next episode.
+    pub fn episode(&mut self) -> Vec<RaftStep> {
+        self.taken += 1;
+        if let Some(at) = self.taken.checked_rem(self.plan.episodes.len()) {
+            return self.plan.episodes[at].clone();
+        }
+        let is_mutated = self.random.random_ratio(MUTATED, 100);
+        let best = self.corpus.iter_mut().max_by_key(|(gain, _)| *gain).filter(|_| is_mutated);
+        let Some((gain, steps)) = best else { return Grammar(&mut self.random).episode() };
+        *gain /= 2;
+        let steps = steps.clone();
+        self.mutated(steps)
+    }
+
+    /// Notes the number of new sequences that an episode reached.
+    pub fn learn(&mut self, episode: Vec<RaftStep>, new_coverage: u32) {
+        if new_coverage > 0 && !self.plan.unguided {
+            self.corpus.push((new_coverage, episode));
+            self.corpus.sort_by_key(|(gain, _)| std::cmp::Reverse(*gain));
+            self.corpus.truncate(CORPUS_MAX);
+        }
+    }
+
+    fn mutated(&mut self, mut steps: Vec<RaftStep>) -> Vec<RaftStep> {
+        for _ in 0..self.random.random_range(1..=3) {
+            let at = self.random.random_range(0..=steps.len());
+            let until = steps.len().min(at + 1);
+            let (replaced, new) = match self.random.random_range(0..6) {
+                0 => (at..until, Vec::new()),
+                1 | 2 => (at..until, vec![Grammar(&mut self.random).step()]),
+                3 => (at..at, vec![Grammar(&mut self.random).step()]),
+                4 => (at..steps.len(), Grammar(&mut self.random).phrase()),
+                _ => {
+                    let other = self.corpus.choose(&mut self.random).map_or(&[][..], |it| &it.1);
+                    (at..steps.len(), other[other.len() / 2..].to_vec())
+                }
+            };
+            steps.splice(replaced, new);
+        }
+        steps.truncate(STEPS_MAX);
+        steps
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::{Plan, config::Config};
+
+    fn episodes(plan: RaftFaults, seed: u64) -> Vec<Vec<RaftStep>> {
+        let mut search = Search::new(plan, seed);
+        let next = |number| {
+            let episode = search.episode();
+            search.learn(episode.clone(), number % 7);
+            episode
+        };
+        (0..200).map(next).collect()
+    }
+
+    #[test]
+    fn the_seed_decides_and_every_episode_can_be_saved_in_a_plan() {
+        let all = episodes(RaftFaults::default(), 1);
+        assert_eq!(all, episodes(RaftFaults::default(), 1));
+        assert_ne!(all, episodes(RaftFaults::default(), 2));
+        let mut config = Config::default();
+        config.nemesis.faults.clear();
+        let plan = Plan::draw(config).expect("a plan").with_raft_episodes(all);
+        assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
+    }
+
+    #[test]
+    fn the_episodes_of_a_plan_are_repeated_unchanged() {
+        let mut plan = RaftFaults::default();
+        plan.episodes = vec![vec![RaftStep::Split], vec![RaftStep::Heal]];
+        let all = episodes(plan.clone(), 1);
+        assert!(plan.episodes.iter().all(|one| all.iter().filter(|it| *it == one).count() == 100));
+    }
+}

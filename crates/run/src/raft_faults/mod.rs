@@ -1,0 +1,208 @@
+//! The fault phase of a run with `--raft-faults`: every range runs episodes until the time is over.
+//!
+//! `range` executes the steps and checks its replicas after each episode, `operations` asks PD for
+//! changes, and `suspects` saves the episodes that preceded a failure. A store that crashes is
+//! restarted, so that one bug does not hide the others. Whether all regions serve again in the end
+//! is left to the liveness checks.
+
+#![expect(clippy::disallowed_methods, reason = "only real runs do this")]
+
+mod operations;
+mod range;
+mod suspects;
+
+use crate::{RunError, course::Course, recording::Recording, watcher::note_ended, workers::Workers};
+use futures::future::join_all;
+use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
+use nemesis::Target;
+use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
+use raft_faults::{Proxy, Search, Traffic};
+use range::Range;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use suspects::Suspects;
+use targets::under_test::UnderTest;
+use tokio::{
+    sync::watch,
+    time::{Instant, sleep},
+};
+
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// PD's default would allow a few changes of membership a minute.
+const STORE_LIMIT: u32 = 100_000;
+/// A removed replica that keeps campaigning for this long was abandoned. It should go within 10 s.
+const REMOVED_WITHIN: Duration = Duration::from_mins(1);
+/// A replica without a leader campaigns more often than this.
+const CAMPAIGNS_WITHIN: Duration = Duration::from_secs(3);
+
+/// What the ranges of a run share.
+struct Shared<'a> {
+    course: &'a Course<'a>,
+    workers: &'a Workers,
+    traffic: Arc<Traffic>,
+    stores: Vec<u64>,
+    has_failpoints: bool,
+    search: Mutex<Search>,
+    suspects: Mutex<Suspects>,
+    /// Held while a store is restarted. It holds the time before which no step restarts another.
+    restarts: tokio::sync::Mutex<Instant>,
+    /// True once the episodes must end.
+    stop: watch::Sender<bool>,
+}
+
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Course<'_> {
+    /// Runs the ranges' clients and episodes until `stop`, heals, and records the report.
+    pub(crate) async fn inject_raft_faults(
+        &self,
+        (faults, workers): (&RaftFaults, &Workers),
+        stop: &watch::Receiver<bool>,
+    ) -> Result<(), RunError> {
+        let (plan, target) = (self.stage.plan, &self.stage.cluster);
+        let workloads = self.stage.workload.by_region(plan.config.cluster.regions);
+        let traffic = Arc::new(Traffic::new(workloads.len()));
+        let (mut proxies, mut detours) = (Vec::new(), BTreeMap::new());
+        for (store, address) in target.stores_behind_gates() {
+            let proxy = Proxy::before(address, Arc::clone(&traffic)).await.map_err(RunError::System)?;
+            detours.insert(address, proxy.address());
+            proxies.push((store, proxy));
+            // The embedded PD has no limits.
+            let _ = target.pd().set_store_limit(store, STORE_LIMIT).await;
+        }
+        target.divert_stores(detours);
+        let shared = Shared {
+            course: self,
+            workers,
+            traffic,
+            stores: proxies.iter().map(|(store, _)| *store).collect(),
+            has_failpoints: !target.offers().defects && target.has_failpoints().await,
+            search: Mutex::new(Search::new(faults.clone(), plan.config.seed)),
+            suspects: Mutex::new(Suspects::new(workloads.len())),
+            restarts: tokio::sync::Mutex::new(Instant::now()),
+            stop: watch::Sender::new(false),
+        };
+        let ranges: Vec<Range<'_>> = workloads.into_iter().enumerate().map(|(number, it)| Range::new(&shared, number, it)).collect();
+        let work = async {
+            workers.recorded_as_work(stop, join_all(ranges.iter().map(Range::run))).await;
+            shared.await_removed_replicas().await;
+        };
+        tokio::select! {
+            () = work => {}
+            never = shared.watch(stop) => match never {},
+        }
+        // A step may have been cut off by a crash.
+        shared.restart_crashed().await;
+        target.divert_stores(BTreeMap::new());
+        shared.record_report(&workers.recording);
+        Ok(())
+    }
+}
+
+impl Shared<'_> {
+    fn target(&self) -> &UnderTest {
+        &self.course.stage.cluster
+    }
+
+    /// Passes `stop` on, notes violations and restarts crashed stores.
+    async fn watch(&self, stop: &watch::Receiver<bool>) -> std::convert::Infallible {
+        loop {
+            sleep(LOOK_EVERY).await;
+            self.note_violations();
+            if *stop.borrow() {
+                self.stop.send_replace(true);
+            }
+            self.restart_crashed().await;
+        }
+    }
+
+    fn note_violations(&self) {
+        for it in self.traffic.take_violations() {
+            let sentence = format!("in region {}, {}", it.region, it.sentence);
+            self.report(ObserverFindingKind::Violation, it.name, &sentence, self.traffic.range_of(it.region));
+        }
+    }
+
+    async fn restart_crashed(&self) {
+        let Some(lost) = self.target().lost_processes().pop() else { return };
+        let Some(store) = lost.store.filter(|store| locked(&self.suspects).may_restart(*store)) else {
+            self.stop.send_replace(true);
+            return;
+        };
+        note_ended(self.target(), &self.workers.recording, self.course.progress);
+        let message = lost.exit.and_then(|it| it.diagnosis.message).unwrap_or_default();
+        let range = suspects::region_in(&message).and_then(|region| self.traffic.range_of(region));
+        self.report(ObserverFindingKind::Context, "crash", &format!("store-{store} exited"), range);
+        let _turn = self.restarts.lock().await;
+        let has_started = self.target().start(vec![store]).await.is_ok();
+        locked(&self.suspects).note_restart(store, has_started);
+    }
+
+    /// Waits until the replicas that PD no longer lists have stopped campaigning.
+    async fn await_removed_replicas(&self) {
+        let started = self.course.stage.plan.started().target;
+        let drawn = started.stress_groups().iter().flat_map(|group| &group.settings);
+        let mut settings = drawn.chain(started.settings()).map(ToString::to_string);
+        let key = PROMPT_STALE_CHECK.split('=').next().unwrap_or_default();
+        // With TiKV's default, a replica that nobody tells of its removal stays for two hours.
+        if settings.rfind(|it| it.contains(key)).is_none_or(|it| it.replace('"', "") != PROMPT_STALE_CHECK) {
+            return;
+        }
+        let (began, mut first) = (Instant::now(), None);
+        while self.target().lost_processes().is_empty() {
+            let Ok(regions) = self.target().pd().regions().await else { return };
+            let is_member = |peer: u64| regions.iter().flat_map(|it| &it.peers).any(|it| it.id == peer);
+            let mut removed = self.traffic.senders(CAMPAIGNS_WITHIN);
+            removed.retain(|it| !is_member(it.1));
+            let first: &mut Vec<_> = first.get_or_insert_with(|| removed.clone());
+            first.retain(|it| removed.contains(it));
+            let Some((region, peer, store)) = first.first().copied() else { return };
+            if began.elapsed() > REMOVED_WITHIN {
+                let sentence = format!(
+                    "peer {peer} of region {region} on store-{store} was still campaigning {} s after healing, although PD no longer lists it",
+                    REMOVED_WITHIN.as_secs()
+                );
+                return self.report(ObserverFindingKind::Stall, "abandoned replica", &sentence, self.traffic.range_of(region));
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    /// Notes a finding, and saves a plan of the episodes that preceded it in a range, or in all.
+    fn report(&self, kind: ObserverFindingKind, name: &str, sentence: &str, range: Option<usize>) {
+        let Course { stage, run, progress, .. } = self.course;
+        let mut suspects = locked(&self.suspects);
+        if !suspects.has_room_for(name) {
+            return;
+        }
+        let at_s = self.workers.recording.now_ns() as f64 / 1e9;
+        progress.line(&format!("{at_s:.1} s  {name}: {sentence}"));
+        let mut evidence = suspects.save(range, stage.plan, run);
+        evidence.extend(range.into_iter().flat_map(|range| self.traffic.recent(range)));
+        let sentence = format!("at {at_s:.1} s, {sentence}");
+        suspects.findings.push(ObserverFinding::new(kind, name, sentence, evidence));
+    }
+
+    fn record_report(&self, recording: &Recording) {
+        self.note_violations();
+        let mut report = ObserverReport::default();
+        report.counts = self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
+        report.findings = std::mem::take(&mut locked(&self.suspects).findings);
+        report.vacuous = if !report.counts.contains_key("messages") {
+            Some("the proxy decoded no Raft message; is server.grpc-compression-type set?".into())
+        } else if !report.counts.contains_key("episodes") {
+            Some("no episode of Raft faults was completed".into())
+        } else {
+            let is_search = self.course.stage.plan.raft_faults.iter().all(|it| it.episodes.is_empty());
+            (is_search && !report.counts.contains_key("filters")).then(|| "no filter met a Raft message".into())
+        };
+        for what in report.events(RAFT_FAULTS) {
+            recording.nemesis(what);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! One key range: its clients, the steps of its episodes, and the check after each.
+
+use super::{Shared, locked};
+use crate::{inspection, replica_comparison, workers::Workers};
+use client::DirectClient;
+use futures::future::{join, join_all};
+use histories::{FaultEvent, FaultStep, fault::field};
+use judge::observers::ObserverFindingKind;
+use nemesis::Target;
+use plan::{config::DiskMode, raft::RaftStep};
+use raft_faults::Cast;
+use std::time::Duration;
+use tokio::{
+    sync::watch,
+    time::{Instant, sleep, timeout},
+};
+use workload::Workload;
+
+const AWAIT_MAX: Duration = Duration::from_secs(2);
+/// The number of passes of a failpoint that one step delays, so that a hot path stays usable.
+const DELAYED_PASSES: u32 = 3;
+/// A restart holds up all ranges, so they get this long between two.
+const BETWEEN_RESTARTS: Duration = Duration::from_secs(10);
+/// A range whose replicas do not all respond for this long is named in the report. Healthy ones
+/// have taken 25 s under load.
+const HEALS_WITHIN: Duration = Duration::from_secs(40);
+const COMPARE_AGAIN: Duration = Duration::from_millis(200);
+
+pub(super) struct Range<'a> {
+    pub shared: &'a Shared<'a>,
+    pub number: usize,
+    pub workload: Workload,
+    /// The client of the checks.
+    client: DirectClient,
+    /// False while its clients pause.
+    is_busy: watch::Sender<bool>,
+}
+
+impl<'a> Range<'a> {
+    pub fn new(shared: &'a Shared<'a>, number: usize, workload: Workload) -> Self {
+        let client = shared.course.stage.direct_library();
+        Self { shared, number, workload, client, is_busy: watch::Sender::new(true) }
+    }
+
+    pub async fn run(&self) {
+        let ranges = self.shared.course.stage.plan.config.cluster.regions;
+        let workers = Workers { workload: self.workload.clone(), has_lulls: false, ..self.shared.workers.clone() };
+        let (stop, is_busy) = (self.shared.stop.subscribe(), self.is_busy.subscribe());
+        let own = (self.number as u32..workers.busy_clients.max(ranges)).step_by(ranges as usize);
+        let clients = join_all(own.map(|worker| workers.be_busy_while(worker, &stop, is_busy.clone())));
+        join(clients, self.episodes()).await;
+    }
+
+    async fn episodes(&self) {
+        let Shared { traffic, search, suspects, stop, .. } = self.shared;
+        let mut is_intact = true;
+        while is_intact && !*stop.borrow() {
+            let episode = locked(search).episode();
+            let Some(cast) = self.cast(&episode).await else {
+                sleep(COMPARE_AGAIN).await;
+                continue;
+            };
+            locked(suspects).begin(self.number, &episode);
+            for step in episode.iter().take_while(|_| !*stop.borrow()) {
+                self.step(step, &cast).await;
+            }
+            traffic.heal(self.number);
+            for step in episode.iter().filter(|_| self.shared.has_failpoints) {
+                if let RaftStep::Delay(point, _) = step {
+                    // A store that is down has lost it.
+                    let _ = self.shared.target().set_failpoint_everywhere(point, None).await;
+                }
+            }
+            self.is_busy.send_replace(false);
+            is_intact = self.check().await;
+            traffic.count("episodes");
+            locked(search).learn(episode, traffic.take_new_coverage(self.number));
+            // Later writes would cover the damage up.
+            self.is_busy.send_replace(is_intact);
+        }
+    }
+
+    async fn step(&self, step: &RaftStep, cast: &Cast) {
+        let Shared { traffic, has_failpoints, stop, .. } = self.shared;
+        match step {
+            RaftStep::Filter(filter) => traffic.filter(self.number, filter.clone(), cast.clone()),
+            RaftStep::Heal => traffic.heal(self.number),
+            RaftStep::Idle | RaftStep::Work => _ = self.is_busy.send_replace(*step == RaftStep::Work),
+            RaftStep::Wait(ms) => {
+                let mut stop = stop.subscribe();
+                let _ = timeout(Duration::from_millis((*ms).into()), stop.wait_for(|it| *it)).await;
+            }
+            RaftStep::Await(tag) => _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await,
+            RaftStep::Delay(point, ms) if *has_failpoints => {
+                let actions = format!("{DELAYED_PASSES}*sleep({ms})");
+                let _ = self.shared.target().set_failpoint_everywhere(point, Some(&actions)).await;
+            }
+            RaftStep::Delay(..) => {}
+            RaftStep::Kill(role) => self.restart(cast.store(*role), false).await,
+            RaftStep::Stop(role) => self.restart(cast.store(*role), true).await,
+            operation => {
+                traffic.forget_tags(self.number);
+                self.operate(operation, cast).await;
+            }
+        }
+    }
+
+    async fn restart(&self, store: u64, is_graceful: bool) {
+        let (Shared { traffic, restarts, course, .. }, target) = (self.shared, self.shared.target());
+        let Ok(mut not_before) = restarts.try_lock() else { return };
+        if Instant::now() < *not_before || !target.lost_processes().is_empty() {
+            return;
+        }
+        let (name, ended) = if is_graceful {
+            ("stops", target.stop_gracefully(store).await)
+        } else if course.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
+            ("power failures", target.cut_power(vec![store]).await.map(drop))
+        } else {
+            ("kills", target.kill(vec![store]).await.map(drop))
+        };
+        if ended.is_ok() {
+            traffic.count(name);
+        }
+        // A store that does not start is recorded as a crash.
+        let _ = target.start(vec![store]).await;
+        *not_before = Instant::now() + BETWEEN_RESTARTS;
+    }
+
+    /// Waits until every replica responds, and compares them. Returns false if they differ.
+    async fn check(&self) -> bool {
+        let Shared { course, workers, stop, .. } = self.shared;
+        let range = self.workload.counted_range();
+        let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
+        let read = inspection::pages(&course.stage, &self.client, end.clone());
+        let (began, mut is_reported) = (Instant::now(), false);
+        // The final comparison of all ranges follows.
+        while !*stop.borrow() {
+            let mut stop = stop.subscribe();
+            let comparison = tokio::select! {
+                it = replica_comparison::compare(&read, (start.clone(), end.clone()), &|| Duration::ZERO) => it,
+                _ = stop.wait_for(|it| *it) => break,
+            };
+            if let Some(first) = comparison.differences.first() {
+                let sentence = format!("the replicas of region {} differ", first.region);
+                self.shared.report(ObserverFindingKind::Context, "divergence", &sentence, Some(self.number));
+                for what in FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, comparison).pair() {
+                    workers.recording.nemesis(what);
+                }
+                return false;
+            }
+            let Some(missing) = comparison.not_compared.first() else { break };
+            if began.elapsed() > HEALS_WITHIN && !std::mem::replace(&mut is_reported, true) {
+                let region = missing.region.map_or_else(|| "a range".into(), |it| format!("region {it}"));
+                let sentence = format!("{region} had not healed after {} s: {}", HEALS_WITHIN.as_secs(), missing.reason);
+                self.shared.report(ObserverFindingKind::Context, "slow healing", &sentence, Some(self.number));
+            }
+            sleep(COMPARE_AGAIN).await;
+        }
+        true
+    }
+}
