@@ -225,5 +225,8 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
         .output()
         .expect("the binary runs");
     // A run without faults may be vacuous, but it is whole and accuses nobody.
-    crate::place::assert_valid_unless_vacuous(judged.status.code(), &String::from_utf8_lossy(&judged.stdout));
+    crate::place::assert_valid_unless_vacuous(
+        judged.status.code(),
+        &String::from_utf8_lossy(&judged.stdout),
+    );
 }

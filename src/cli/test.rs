@@ -79,6 +79,11 @@ pub struct TestArgs {
     #[arg(long, help_heading = "Workload", hide_short_help = true)]
     #[arg(conflicts_with_all = ["workload", "keys", "concurrency", "rate", "rotate_keys", "replicas"])]
     pub interleave: bool,
+    /// Subscribe to TiKV's change feed (CDC), and check it against the history
+    ///
+    /// It needs real TiKV, and a transactional workload, --interleave or --api-version 2.
+    #[arg(long, help_heading = "Workload", hide_short_help = true, conflicts_with = "rotate_keys")]
+    pub change_feed: bool,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,
@@ -230,6 +235,8 @@ impl TestArgs {
         plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
         plan.liveness = self.liveness.config();
         plan.raft_faults = self.raft_faults.then(RaftFaults::default);
+        plan.change_feed = self.change_feed;
+        plan.check_change_feed()?;
         plan.check_raft_faults()?;
         plan.check_transactions()?;
         plan.check_liveness()?;
@@ -262,7 +269,10 @@ impl TestArgs {
             workload: WorkloadConfig {
                 name: self.workload,
                 operations: OperationWeights::given(&self.operations),
-                keys: self.keys.or(ranges.map(|it| it * 16)).unwrap_or(self.workload.default_keys()),
+                keys: self
+                    .keys
+                    .or(ranges.map(|it| it * 16))
+                    .unwrap_or(self.workload.default_keys()),
                 distribution: self.distribution,
                 value_bytes: self.value_bytes,
                 client: self.client()?,
@@ -275,7 +285,10 @@ impl TestArgs {
                 transactions,
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,
-                idle_clients: self.idle_clients.or(ranges.and(Some(0))).unwrap_or(self.concurrency / 4),
+                idle_clients: self
+                    .idle_clients
+                    .or(ranges.and(Some(0)))
+                    .unwrap_or(self.concurrency / 4),
                 rate: self.rate.or(ranges.map(|it| it * 8)),
                 op_timeout_ms: self.op_timeout,
             },

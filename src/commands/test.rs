@@ -71,7 +71,7 @@ pub fn carry_out_in(
     // → verdict.json, report.html, the terminal
     let verdict =
         report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);
-    if plan.interleave.is_some() || plan.raft_faults.is_some() {
+    if plan.interleave.is_some() || plan.raft_faults.is_some() || plan.change_feed {
         terminal::complain(campaigns::bug_report::write(files));
     }
     drop(quits);

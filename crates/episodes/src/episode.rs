@@ -148,6 +148,14 @@ pub(crate) enum Step {
     Restart { key: KeyName },
     /// The stores advance safe-ts: always, or only if they have lost track of a lock.
     SafeTs { always: bool },
+    /// A subscriber of the change feed joins, for one key or for all.
+    Subscribe {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<KeyName>,
+        /// True if the store stops after it has scanned the locks, until the episode ends.
+        #[serde(default, skip_serializing_if = "is_default")]
+        held: bool,
+    },
     /// A whole round of GC, with a compaction. It applies only between transactions.
     Collect,
 }
@@ -256,7 +264,9 @@ impl Step {
 
     pub(crate) fn key_mut(&mut self) -> Option<&mut KeyName> {
         match self {
-            Self::Send { key, .. } | Self::Arrive { key, .. } => key.as_mut(),
+            Self::Send { key, .. } | Self::Arrive { key, .. } | Self::Subscribe { key, .. } => {
+                key.as_mut()
+            }
             Self::Split { key }
             | Self::Merge { key }
             | Self::Transfer { key }
@@ -312,7 +322,17 @@ impl Episode {
 
     /// Returns true if it holds a request at a failpoint.
     pub fn holds_requests(&self) -> bool {
-        self.steps.iter().any(|step| matches!(step, Step::Send { fate: Fate::Held(_), .. }))
+        self.steps.iter().any(|step| {
+            matches!(
+                step,
+                Step::Send { fate: Fate::Held(_), .. } | Step::Subscribe { held: true, .. }
+            )
+        })
+    }
+
+    /// Returns true if it subscribes to the change feed.
+    pub fn subscribes(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::Subscribe { .. }))
     }
 
     /// Checks the bounds. The error says what is wrong.

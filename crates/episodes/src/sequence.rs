@@ -85,6 +85,11 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
             Event::Restart(key) => {
                 remark(format!("the store that leads {key} is killed and started"))
             }
+            Event::Subscribed(key, is_held) => remark(format!(
+                "a change feed subscribes to {}{}",
+                key.map_or_else(|| "all keys".to_owned(), |key| key.to_string()),
+                if *is_held { ", and is held after its lock scan until the end" } else { "" }
+            )),
             Event::AllDied => remark("all clients die".into()),
             Event::Untracked(..) => remark("the store tracks no lock for safe-ts".into()),
             Event::SafeTs(safe_ts, _) => {

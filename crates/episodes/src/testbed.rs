@@ -19,6 +19,8 @@ pub struct Abilities {
     pub has_followers: bool,
     /// Whether requests can be held inside a store.
     pub has_failpoints: bool,
+    /// Whether episodes subscribe to the change feed.
+    pub has_change_feed: bool,
     /// Whether the stores have GC, and show their resolved timestamps.
     pub is_tikv: bool,
 }
@@ -91,6 +93,9 @@ pub enum ClusterEvent {
     Hold(String),
     /// The held request continues.
     Release,
+    /// A subscriber follows these ranges until the episode ends. If it is held, the stores do not
+    /// merge the locks that they have scanned until the feed is checked.
+    Subscribe(Vec<(Key, Key)>, bool),
     /// The GC safe point moves to the present.
     SafePoint,
     /// The stores learn the safe point, and compact their data.
@@ -146,6 +151,8 @@ pub trait Testbed {
     fn tracked_locks(&mut self, key: &Key) -> Result<Option<u64>, Trouble>;
     /// Has the stores advance their resolved timestamps. Returns the safe-ts of each key's region.
     fn advance_safe_ts(&mut self, keys: &[Key]) -> Result<Vec<u64>, Trouble>;
+    /// Lets the subscribers catch up, and compares what they received with the keys' records.
+    fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<change_feed::Violation>, Trouble>;
     /// Ends an episode: stops its clients and restores the cluster. The keys from each of `fresh`
     /// on get a region that has no locks.
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble>;

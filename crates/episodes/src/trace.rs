@@ -131,6 +131,9 @@ pub(crate) struct Trace {
     pub(crate) left_by_gc: Records,
     /// What the history checker found in the episode's operations.
     pub(crate) anomaly: Option<String>,
+    /// What the check of the change feed found.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) feed: Vec<FeedViolation>,
     pub(crate) crash: Option<String>,
     /// Why the episode did not end, if no server crashed.
     pub(crate) trouble: Option<String>,
@@ -175,6 +178,15 @@ pub(crate) enum End {
     Unknown(String),
 }
 
+/// A broken guarantee of the change feed. Its timestamps are the real ones.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) struct FeedViolation {
+    pub(crate) name: String,
+    pub(crate) sentence: String,
+    pub(crate) is_stall: bool,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Event {
@@ -193,6 +205,8 @@ pub(crate) enum Event {
     /// Like `SafeTs`, but inferred: the keys' regions track no lock, so nothing holds safe-ts back.
     Untracked(BTreeMap<KeyName, u64>, Records),
     AllDied,
+    /// A subscription to a key or to all, and whether it is held.
+    Subscribed(Option<KeyName>, bool),
     /// A round of GC, with the records before and after it.
     Collected(Records, Records),
 }

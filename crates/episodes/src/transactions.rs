@@ -54,7 +54,7 @@ impl Keys {
     }
 
     /// The range of the episode's keys in a key's lane.
-    fn range(&self, name: KeyName) -> (Key, Key) {
+    pub(crate) fn range(&self, name: KeyName) -> (Key, Key) {
         let prefix = &self.prefixes[name.index()];
         (prefix.clone(), [prefix, &b"z"[..]].concat())
     }

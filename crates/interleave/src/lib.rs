@@ -67,6 +67,7 @@ pub fn run(
 fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     let mut abilities = Abilities::default();
     abilities.is_tikv = !target.offers().defects;
+    abilities.has_change_feed = plan.change_feed;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
     let builds = target.builds().into_iter().filter(|build| build.component == "tikv");
@@ -89,6 +90,9 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
         }
         None if episode.moves_leaders() && !abilities.has_followers => "a second store".into(),
         None if episode.holds_requests() && !abilities.has_failpoints => "failpoints".into(),
+        None if episode.subscribes() && !abilities.has_change_feed => {
+            "\"change-feed\": true".into()
+        }
         None => return Ok(()),
     };
     Err(format!("an episode of this plan needs {lacks}"))

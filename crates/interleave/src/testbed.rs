@@ -218,6 +218,10 @@ impl Testbed for GatedTestbed<'_> {
         self.cluster.runtime.clone().block_on(self.cluster.advance_safe_ts(keys))
     }
 
+    fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<change_feed::Violation>, Trouble> {
+        self.cluster.runtime.clone().block_on(self.cluster.check_feed(keys))
+    }
+
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
         self.clients.reset();
         self.calls.drain(..).filter_map(|gated| gated.sent).for_each(|sent| sent.abort());

@@ -13,6 +13,7 @@ pub mod anomalies;
 mod assessment;
 mod bounded_numbers;
 pub mod chances;
+mod change_feed;
 mod check;
 mod conclusion;
 pub mod counterexamples;

@@ -63,7 +63,12 @@ pub enum ObserverFindingKind {
 
 impl ObserverFinding {
     /// A finding with its evidence.
-    pub fn new(kind: ObserverFindingKind, name: &str, sentence: String, evidence: Vec<String>) -> Self {
+    pub fn new(
+        kind: ObserverFindingKind,
+        name: &str,
+        sentence: String,
+        evidence: Vec<String>,
+    ) -> Self {
         Self { kind, name: name.to_owned(), sentence, evidence }
     }
 }
@@ -87,7 +92,9 @@ impl ObserverReport {
                 ObserverFindingKind::Stall => format!("stuck: {name}: {sentence}"),
                 ObserverFindingKind::Violation => {
                     let said = format!("{observer}: {name}: {sentence}");
-                    judgement.experiment.push(ExperimentResult { weight: Weight::Invalid, said: said.clone() });
+                    judgement
+                        .experiment
+                        .push(ExperimentResult { weight: Weight::Invalid, said: said.clone() });
                     said
                 }
             };
@@ -125,7 +132,12 @@ pub(crate) struct RaftFinder(Option<ObserverReport>);
 impl RaftFinder {
     pub(crate) fn of(header: &Header) -> Self {
         let vacuous = Some("the episodes of Raft faults did not end".to_owned());
-        Self(header.fields.contains_key(RAFT_FAULTS).then(|| ObserverReport { vacuous, ..Default::default() }))
+        Self(
+            header
+                .fields
+                .contains_key(RAFT_FAULTS)
+                .then(|| ObserverReport { vacuous, ..Default::default() }),
+        )
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::{
     Assessment, JudgeError,
+    change_feed::FeedCheck,
     check::Check,
     conclusion::{Found, conclude},
     coverage::{CoverageFinder, RunCoverage},
@@ -124,7 +125,7 @@ pub fn assess(
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
-    let mut checks = checks(&header);
+    let mut checks = checks(&header, path);
     let mut ended_ns = None;
     let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
@@ -214,13 +215,15 @@ pub fn assess(
 }
 
 /// The checks of a history, in the order in which they finish.
-fn checks(header: &histories::Header) -> Vec<Box<dyn Check>> {
-    vec![
+fn checks(header: &histories::Header, history: &Path) -> Vec<Box<dyn Check>> {
+    let mut checks: Vec<Box<dyn Check>> = vec![
         Box::new(InternalsFinder::default()),
         Box::new(InterleavingFinder::of(header)),
         Box::new(crate::observers::RaftFinder::of(header)),
         Box::new(liveness::Checker::default()),
-    ]
+    ];
+    checks.extend(FeedCheck::of(header, history).map(|it| Box::new(it) as _));
+    checks
 }
 
 /// Completes the name of the target in the header of an imported history.

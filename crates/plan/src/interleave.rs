@@ -149,6 +149,7 @@ impl Plan {
             let names: Vec<&str> = self.txn_options.iter().map(|option| option.name()).collect();
             words.push(format!("--txn-options {}", names.join(",")));
         }
+        words.extend(self.change_feed.then(|| "--change-feed".to_owned()));
         words.extend(self.liveness_flags());
         words.insert(0, self.config.command_line(&defaults));
         words.join(" ")

@@ -10,6 +10,7 @@
 //! from a flag, a plan or go-ycsb's properties. A plan that needs something its target does not
 //! offer is refused before anything starts.
 
+mod change_feed;
 pub mod config;
 mod error;
 mod interleave;
@@ -78,6 +79,9 @@ pub struct Plan {
     /// The faults on Raft messages that replace the schedule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub raft_faults: Option<raft::RaftFaults>,
+    /// True if subscribers follow the change feed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub change_feed: bool,
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
@@ -143,6 +147,7 @@ impl Plan {
             branch: None,
             interleave: None,
             raft_faults: None,
+            change_feed: false,
             txn_options: BTreeSet::new(),
             liveness: LivenessConfig::default(),
         })
@@ -152,7 +157,15 @@ impl Plan {
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
         let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
         let (raft_faults, liveness) = (self.raft_faults.clone(), self.liveness.clone());
-        Ok(Self { interleave, raft_faults, txn_options, liveness, ..Self::draw(config)? })
+        let change_feed = self.change_feed;
+        Ok(Self {
+            interleave,
+            raft_faults,
+            change_feed,
+            txn_options,
+            liveness,
+            ..Self::draw(config)?
+        })
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -189,7 +202,7 @@ impl Plan {
                 || stress::is_edited(&self.config)?)
         };
         let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
- || self.raft_faults.as_ref().is_some_and(|it| *it != raft::RaftFaults::default());
+            || self.raft_faults.as_ref().is_some_and(|it| *it != raft::RaftFaults::default());
         if has_episodes || self.branch.is_some() || self.scenario.is_none() && is_edited()? {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
         }
@@ -272,7 +285,10 @@ impl Plan {
 
     /// Returns true if the plan injects faults or changes the cluster beyond its own keys.
     pub fn is_destructive(&self) -> bool {
-        self.scenario.is_some() || !self.schedule.is_empty() || self.config.cluster.regions > 1 || self.raft_faults.is_some()
+        self.scenario.is_some()
+            || !self.schedule.is_empty()
+            || self.config.cluster.regions > 1
+            || self.raft_faults.is_some()
     }
 
     /// Warnings for the user before the start, in sentences.
@@ -319,9 +335,16 @@ impl Plan {
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
             let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
-            let unstressed = raft::SETTINGS_WITHOUT_STRESS.iter().filter(|_| binaries.stress.is_none());
-            let of_raft = raft::SETTINGS.iter().chain(unstressed).filter(|_| self.raft_faults.is_some());
-            let own: Vec<&str> = own.chain(of_raft).copied().chain(self.liveness_settings()).collect();
+            let unstressed =
+                raft::SETTINGS_WITHOUT_STRESS.iter().filter(|_| binaries.stress.is_none());
+            let of_raft =
+                raft::SETTINGS.iter().chain(unstressed).filter(|_| self.raft_faults.is_some());
+            let own: Vec<&str> = own
+                .chain(of_raft)
+                .copied()
+                .chain(self.liveness_settings())
+                .chain(self.change_feed.then_some(change_feed::SETTING))
+                .collect();
             binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
             if config.workload.transactions.gc && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.

@@ -194,7 +194,9 @@ impl Plan {
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
         let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
         let why = match () {
-            () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => "needs a proxy between the stores: use --target binaries or embedded",
+            () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => {
+                "needs a proxy between the stores: use --target binaries or embedded"
+            }
             () if !matches!(cluster.network, NetworkMode::Auto | NetworkMode::Proxy) => {
                 "needs a proxy between the stores: omit --network"
             }
@@ -208,7 +210,9 @@ impl Plan {
             () if workload.keys < KEYS_PER_RANGE_MIN * u64::from(cluster.regions) => {
                 "needs at least 4 keys for each of --regions"
             }
-            () if episodes.len() > EPISODES_MAX || episodes.iter().any(|it| it.len() > STEPS_MAX) => {
+            () if episodes.len() > EPISODES_MAX
+                || episodes.iter().any(|it| it.len() > STEPS_MAX) =>
+            {
                 "takes at most 1000 episodes of 100 steps"
             }
             () if !episodes.iter().flatten().all(RaftStep::is_well_formed) => {

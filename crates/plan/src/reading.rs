@@ -137,6 +137,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
     plan.clocks_fit().map_err(|failure| format!("schedule: {failure}"))?;
     plan.check_liveness().map_err(|failure| failure.to_string())?;
     plan.check_raft_faults().map_err(|failure| failure.to_string())?;
+    plan.check_change_feed().map_err(|failure| failure.to_string())?;
     plan.check_transactions().map_err(|failure| failure.to_string())?;
     numbers_are_bounded(plan)?;
     let mut begin_ms_before = 0;

@@ -34,6 +34,7 @@ generated! {
     eraftpb = "eraftpb": "The kind of a membership change.";
     raft_serverpb = "raft_serverpb": "What stores send each other.";
     tikvpb = "tikvpb": "A store's service.";
+    cdcpb = "cdcpb": "A store's change feed.";
     debugpb = "debugpb": "A store's debug service.";
     pdpb = "pdpb": "PD's service.";
     keyspacepb = "keyspacepb": "PD's service for keyspaces.";

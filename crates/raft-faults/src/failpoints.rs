@@ -18,7 +18,14 @@ pub(crate) enum Path {
 
 impl Path {
     pub const ALL: [Self; 8] = [
-        Self::Split, Self::Merge, Self::Membership, Self::Snapshot, Self::Transfer, Self::Log, Self::Apply, Self::Read,
+        Self::Split,
+        Self::Merge,
+        Self::Membership,
+        Self::Snapshot,
+        Self::Transfer,
+        Self::Log,
+        Self::Apply,
+        Self::Read,
     ];
 
     pub fn points(self) -> impl Iterator<Item = &'static str> {

@@ -14,7 +14,8 @@ const WAITS_MS: [u32; 8] = [10, 50, 100, 200, 400, 800, 1_400, 2_400];
 const IDLE_MS: u32 = 3_000;
 const DELAYS_MS: [u32; 4] = [40, 100, 250, 600];
 const REPLICAS: [Role; 3] = [Role::Leader, Role::Follower, Role::OtherFollower];
-const ROLES: [Role; 5] = [Role::Leader, Role::Follower, Role::Follower, Role::OtherFollower, Role::Spare];
+const ROLES: [Role; 5] =
+    [Role::Leader, Role::Follower, Role::Follower, Role::OtherFollower, Role::Spare];
 
 pub(crate) struct Grammar<'a>(pub &'a mut ChaCha8Rng);
 
@@ -55,7 +56,11 @@ impl Grammar<'_> {
         for operation in operations {
             steps.push(operation);
             let is_awaited = self.percent(60);
-            steps.push(if is_awaited { RaftStep::Await(self.one(tags)) } else { RaftStep::Wait(self.one(&WAITS_MS)) });
+            steps.push(if is_awaited {
+                RaftStep::Await(self.one(tags))
+            } else {
+                RaftStep::Wait(self.one(&WAITS_MS))
+            });
         }
         steps.extend(match self.0.random_range(0..100) {
             0..5 => Some(RaftStep::Kill(self.one(&ROLES))),
@@ -98,10 +103,23 @@ impl Grammar<'_> {
 
     fn filter(&mut self, tags: &[MessageTag]) -> RaftStep {
         use FilterAction::{Drop, Hold, Reorder, Replay};
-        use MessageTag::{Append, AppendResponse, Heartbeat, HeartbeatResponse, Snapshot, Tombstone, Vote, VoteResponse};
+        use MessageTag::{
+            Append, AppendResponse, Heartbeat, HeartbeatResponse, Snapshot, Tombstone, Vote,
+            VoteResponse,
+        };
         let mut filter = MessageFilter::default();
         filter.action = self.one(&[Drop, Drop, Drop, Hold, Hold, Hold, Reorder, Replay]);
-        let common = [Append, Append, AppendResponse, Heartbeat, HeartbeatResponse, Vote, VoteResponse, Snapshot, Tombstone];
+        let common = [
+            Append,
+            Append,
+            AppendResponse,
+            Heartbeat,
+            HeartbeatResponse,
+            Vote,
+            VoteResponse,
+            Snapshot,
+            Tombstone,
+        ];
         filter.messages = match self.0.random_range(0..10) {
             0..4 => Vec::new(),
             4..7 => vec![self.one(tags)],
@@ -112,7 +130,9 @@ impl Grammar<'_> {
             0..4 => filter.to = role,
             4..6 => filter.from = role,
             6..8 => (filter.from, filter.both_ways) = (role, true),
-            _ if filter.messages.is_empty() => (filter.from, filter.to) = (Some(Role::Leader), Some(Role::Follower)),
+            _ if filter.messages.is_empty() => {
+                (filter.from, filter.to) = (Some(Role::Leader), Some(Role::Follower))
+            }
             _ => {}
         }
         filter.main_region = self.one(&[None, None, None, Some(true), Some(false)]);
@@ -123,16 +143,23 @@ impl Grammar<'_> {
 
 /// The messages and code paths of an operation.
 fn concerns(operation: &RaftStep) -> (&'static [MessageTag], &'static [Path]) {
-    use MessageTag::{CommitMerge, CompactLog, ConfChange, PrepareMerge, Snapshot, SnapshotPrecheck, Split, TimeoutNow, Tombstone, TransferLeader, Vote, VoteResponse};
+    use MessageTag::{
+        CommitMerge, CompactLog, ConfChange, PrepareMerge, Snapshot, SnapshotPrecheck, Split,
+        TimeoutNow, Tombstone, TransferLeader, Vote, VoteResponse,
+    };
     match operation {
-        RaftStep::Split => (&[Split, Split, Vote, Snapshot], &[Path::Split, Path::Split, Path::Snapshot, Path::Apply]),
+        RaftStep::Split => (
+            &[Split, Split, Vote, Snapshot],
+            &[Path::Split, Path::Split, Path::Snapshot, Path::Apply],
+        ),
         RaftStep::MergeAway | RaftStep::MergeIn => (
             &[PrepareMerge, PrepareMerge, CommitMerge, CommitMerge, Snapshot],
             &[Path::Merge, Path::Merge, Path::Membership, Path::Apply],
         ),
-        RaftStep::Transfer(_) => {
-            (&[TransferLeader, TimeoutNow, Vote, VoteResponse], &[Path::Transfer, Path::Log, Path::Apply, Path::Read])
-        }
+        RaftStep::Transfer(_) => (
+            &[TransferLeader, TimeoutNow, Vote, VoteResponse],
+            &[Path::Transfer, Path::Log, Path::Apply, Path::Read],
+        ),
         _ => (
             &[ConfChange, ConfChange, Snapshot, Snapshot, SnapshotPrecheck, Tombstone, CompactLog],
             &[Path::Membership, Path::Membership, Path::Snapshot, Path::Apply],

@@ -72,7 +72,9 @@ impl Invariants {
             let (peer, now) = (from.id, from.store);
             return Err((
                 "duplicate ID",
-                format!("peer {peer} is of region {region} on store-{store}, and of region {id} on store-{now}"),
+                format!(
+                    "peer {peer} is of region {region} on store-{store}, and of region {id} on store-{now}"
+                ),
             ));
         }
         let region = self.regions.entry(*id).or_default();
@@ -128,7 +130,9 @@ impl Region {
                 let leader = raft.term;
                 return Err((
                     "committed entry replaced",
-                    format!("entry {index} was committed with term {kept}, and the leader of term {leader} sent it with term {term}"),
+                    format!(
+                        "entry {index} was committed with term {kept}, and the leader of term {leader} sent it with term {term}"
+                    ),
                 ));
             }
             if index <= raft.commit {
@@ -150,7 +154,10 @@ impl Region {
         let (peer, term) = (from.id, raft.term);
         if term < link.term {
             let before = std::mem::replace(&mut link.term, term);
-            return Err(("term went back", format!("peer {peer} went from term {before} to {term}")));
+            return Err((
+                "term went back",
+                format!("peer {peer} went from term {before} to {term}"),
+            ));
         }
         if term > link.term {
             *link = Link { term, ..Link::default() };
@@ -166,18 +173,25 @@ impl Region {
                 let (acknowledged, index) = (std::mem::take(&mut link.acknowledged), raft.index);
                 return Err((
                     "acknowledged entry lost",
-                    format!("in term {term}, peer {peer} acknowledged entry {acknowledged} and then lacked entry {index}"),
+                    format!(
+                        "in term {term}, peer {peer} acknowledged entry {acknowledged} and then lacked entry {index}"
+                    ),
                 ));
             }
             kind::APPEND => {
                 let commit = std::mem::replace(&mut link.commit, raft.commit);
                 let before = std::mem::replace(&mut link.epoch, *epoch);
                 if raft.commit < commit {
-                    let sentence = format!("the leader of term {term} went from commit index {commit} to {}", raft.commit);
+                    let sentence = format!(
+                        "the leader of term {term} went from commit index {commit} to {}",
+                        raft.commit
+                    );
                     return Err(("commit index went back", sentence));
                 }
                 if epoch.0 < before.0 || epoch.1 < before.1 {
-                    let sentence = format!("the leader of term {term} went from epoch {before:?} to {epoch:?}");
+                    let sentence = format!(
+                        "the leader of term {term} went from epoch {before:?} to {epoch:?}"
+                    );
                     return Err(("epoch went back", sentence));
                 }
             }
@@ -204,12 +218,20 @@ mod tests {
     fn sent(kind: i32, (from, to): (u64, u64), term: u64, index: u64) -> Message {
         let peer = |id| Peer { id, store: id, is_learner: false };
         let raft = Raft { kind, term, index, ..Raft::default() };
-        Message { region: 9, from: peer(from), to: peer(to), epoch: (2, 2), raft, ..Message::default() }
+        Message {
+            region: 9,
+            from: peer(from),
+            to: peer(to),
+            epoch: (2, 2),
+            raft,
+            ..Message::default()
+        }
     }
 
     fn append(leader: u64, term: u64, entry: (u64, u64, &'static str), commit: u64) -> Message {
         let mut message = sent(kind::APPEND, (leader, 3), term, entry.0 - 1);
-        message.raft.entries = vec![Entry { kind: 0, index: entry.0, term: entry.1, data: entry.2.into() }];
+        message.raft.entries =
+            vec![Entry { kind: 0, index: entry.0, term: entry.1, data: entry.2.into() }];
         message.raft.commit = commit;
         message
     }
@@ -239,7 +261,10 @@ mod tests {
             ("committed entry replaced", [first.clone(), append(2, 7, (8, 7, "b"), 0)]),
             ("commit index went back", [first.clone(), append(1, 6, (9, 6, "b"), 7)]),
             ("epoch went back", [first.clone(), Message { epoch: (2, 1), ..first.clone() }]),
-            ("acknowledged entry lost", [sent(kind::APPEND_RESPONSE, (3, 1), 6, 8), rejected(6, 8, 1)]),
+            (
+                "acknowledged entry lost",
+                [sent(kind::APPEND_RESPONSE, (3, 1), 6, 8), rejected(6, 8, 1)],
+            ),
         ] {
             assert_eq!(broken(&messages), Some(name));
         }

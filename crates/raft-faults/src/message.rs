@@ -130,7 +130,11 @@ impl Message {
     pub fn decode(bytes: Bytes, stream: u64) -> Option<Self> {
         let outer = RaftMessage::decode(bytes).ok()?;
         let raft = Raft::decode(&*outer.message).ok()?;
-        let peer = |it: proto::metapb::Peer| Peer { id: it.id, store: it.store_id, is_learner: it.role == 1 };
+        let peer = |it: proto::metapb::Peer| Peer {
+            id: it.id,
+            store: it.store_id,
+            is_learner: it.role == 1,
+        };
         let (mut tags, mut new_regions) = (vec![type_of(&outer, &raft)], Vec::new());
         for entry in &raft.entries {
             let admin = Command::decode(entry.data.clone()).ok().and_then(|it| it.admin);

@@ -92,7 +92,10 @@ impl Proxy {
 }
 
 impl Forwarder {
-    async fn forward(self: Arc<Self>, request: http::Request<Body>) -> Result<http::Response<Body>, Infallible> {
+    async fn forward(
+        self: Arc<Self>,
+        request: http::Request<Body>,
+    ) -> Result<http::Response<Body>, Infallible> {
         let (head, body) = request.into_parts();
         let body = match head.uri.path() {
             "/tikvpb.Tikv/BatchRaft" => Some(Arc::clone(&self).batches(body)),
@@ -109,16 +112,24 @@ impl Forwarder {
         let (late, kept) = mpsc::unbounded();
         let passing = frames(body).map(move |frame| Some(self.filtered(frame, stream, &late)));
         let all = stream::select(passing.chain(stream::iter([None])), kept.map(Some));
-        body_of(all.take_while(|it| std::future::ready(it.is_some())).filter_map(std::future::ready))
+        body_of(
+            all.take_while(|it| std::future::ready(it.is_some())).filter_map(std::future::ready),
+        )
     }
 
     /// Returns the frame with the messages that pass now; it is empty if none does.
-    fn filtered(self: &Arc<Self>, frame: Bytes, stream: u64, late: &mpsc::UnboundedSender<Bytes>) -> Bytes {
+    fn filtered(
+        self: &Arc<Self>,
+        frame: Bytes,
+        stream: u64,
+        late: &mpsc::UnboundedSender<Bytes>,
+    ) -> Bytes {
         let Some(mut batch) = decoded::<Batch>(&frame) else { return frame };
         let (count, last_observed_time) = (batch.messages.len(), batch.last_observed_time);
         batch.messages.retain(|bytes| {
             let Some(message) = Message::decode(bytes.clone(), stream) else { return true };
-            let (from, mut streams) = (message.from.store, self.late.lock().unwrap_or_else(PoisonError::into_inner));
+            let (from, mut streams) =
+                (message.from.store, self.late.lock().unwrap_or_else(PoisonError::into_inner));
             if streams.get(&from).is_none_or(mpsc::UnboundedSender::is_closed) {
                 streams.insert(from, late.clone());
             }
@@ -158,15 +169,19 @@ impl Forwarder {
 
 /// Splits a body into gRPC frames. An error ends it.
 fn frames(body: Body) -> impl Stream<Item = Bytes> + Send {
-    stream::unfold((body.into_data_stream(), BytesMut::new()), |(mut body, mut buffer)| async move {
-        loop {
-            let length = buffer.get(1..HEADER_BYTES).map(|mut it| HEADER_BYTES + it.get_u32() as usize);
-            if let Some(length) = length.filter(|length| *length <= buffer.len()) {
-                return Some((buffer.split_to(length).freeze(), (body, buffer)));
+    stream::unfold(
+        (body.into_data_stream(), BytesMut::new()),
+        |(mut body, mut buffer)| async move {
+            loop {
+                let length =
+                    buffer.get(1..HEADER_BYTES).map(|mut it| HEADER_BYTES + it.get_u32() as usize);
+                if let Some(length) = length.filter(|length| *length <= buffer.len()) {
+                    return Some((buffer.split_to(length).freeze(), (body, buffer)));
+                }
+                buffer.put(body.next().await?.ok()?);
             }
-            buffer.put(body.next().await?.ok()?);
-        }
-    })
+        },
+    )
 }
 
 fn body_of(frames: impl Stream<Item = Bytes> + Send + 'static) -> Body {

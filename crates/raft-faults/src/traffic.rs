@@ -42,7 +42,8 @@ impl Cast {
 
     /// The store that has a role.
     pub fn store(&self, role: Role) -> u64 {
-        let store = if role == Role::Spare { self.stores.last() } else { self.stores.get(role as usize) };
+        let store =
+            if role == Role::Spare { self.stores.last() } else { self.stores.get(role as usize) };
         store.copied().unwrap_or_default()
     }
 }
@@ -85,8 +86,12 @@ struct Filter {
 impl Traffic {
     /// The traffic of a cluster with so many ranges.
     pub fn new(ranges: usize) -> Self {
-        let state = State { ranges: (0..ranges).map(|_| Range::default()).collect(), ..State::default() };
-        Self { state: Mutex::new(state), tags: (0..ranges).map(|_| watch::Sender::default()).collect() }
+        let state =
+            State { ranges: (0..ranges).map(|_| Range::default()).collect(), ..State::default() };
+        Self {
+            state: Mutex::new(state),
+            tags: (0..ranges).map(|_| watch::Sender::default()).collect(),
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -105,7 +110,12 @@ impl Traffic {
 
     /// Adds a filter to a range.
     pub fn filter(&self, range: usize, rule: MessageFilter, cast: Cast) {
-        self.state().ranges[range].filters.push(Filter { rule, cast, has_matched: false, kept: Vec::new() });
+        self.state().ranges[range].filters.push(Filter {
+            rule,
+            cast,
+            has_matched: false,
+            kept: Vec::new(),
+        });
     }
 
     /// Removes a range's filters, and delivers what they kept.
@@ -175,7 +185,8 @@ impl Traffic {
             state.range_of.entry(*region).or_insert(number);
         }
         let tags = Tags::of(&message.tags);
-        self.tags[number].send_if_modified(|seen| std::mem::replace(seen, seen.with(tags)) != *seen);
+        self.tags[number]
+            .send_if_modified(|seen| std::mem::replace(seen, seen.with(tags)) != *seen);
         let range = &mut state.ranges[number];
         let mut action = None;
         if let Some(filter) = range.filters.iter_mut().find(|it| it.matches(message, tags)) {
@@ -270,7 +281,14 @@ mod tests {
     #[test]
     fn a_filter_takes_only_its_range_receiver_and_messages_after_its_trigger() {
         use MessageTag::{Append, Snapshot};
-        let messages = [(9, 2, Append), (9, 2, Snapshot), (9, 2, Append), (9, 3, Append), (8, 2, Append), (9, 2, Snapshot)];
+        let messages = [
+            (9, 2, Append),
+            (9, 2, Snapshot),
+            (9, 2, Append),
+            (9, 3, Append),
+            (8, 2, Append),
+            (9, 2, Snapshot),
+        ];
         for (action, passed, delivered) in [
             (FilterAction::Drop, &[0, 1, 3, 4][..], &[][..]),
             (FilterAction::Hold, &[0, 1, 3, 4], &[2, 5]),

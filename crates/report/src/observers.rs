@@ -1,6 +1,9 @@
 //! The rows of the summary about the Raft proxy and the change feed.
 
-use crate::{figures::count, frame::{EndingRow, JOINT}};
+use crate::{
+    figures::count,
+    frame::{EndingRow, JOINT},
+};
 use checker::Validity;
 use judge::{
     Details, Judgement,
@@ -24,7 +27,9 @@ pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRo
                 _ => "context",
             };
             rows.push(EndingRow::prose(label, format!("{}: {}", it.name, it.sentence)));
-            rows.extend(it.evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)));
+            rows.extend(
+                it.evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)),
+            );
         }
     }
     rows
@@ -33,7 +38,10 @@ pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRo
 /// What each observer saw.
 pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
     details.observers().map(|(observer, report)| {
-        let counts = report.counts.iter().map(|(name, times)| format!("{}{JOINT}{}", name.replace(' ', "-"), count(*times)));
+        let counts = report
+            .counts
+            .iter()
+            .map(|(name, times)| format!("{}{JOINT}{}", name.replace(' ', "-"), count(*times)));
         let label = if observer == RAFT_FAULTS { "raft" } else { "feed" };
         EndingRow::prose(label, counts.collect::<Vec<_>>().join(" · "))
     })

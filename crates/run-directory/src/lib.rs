@@ -102,6 +102,11 @@ impl RunDirectory {
         self.path.join("mvcc.jsonl")
     }
 
+    /// The path of what the subscribers of the change feed received.
+    pub fn change_feed(&self) -> PathBuf {
+        self.path.join("change-feed.jsonl")
+    }
+
     /// The path of the plan that repeats a finding of interleavings. They count from 1.
     pub fn episode(&self, finding: u32) -> PathBuf {
         self.path.join(format!("episode-{finding}.json"))

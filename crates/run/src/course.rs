@@ -20,6 +20,7 @@ use super::{
 use crate::{
     RunError,
     audience::{Audience, Running},
+    change_feed::Subscribers,
     cluster_samples,
     inspection::Inspection,
     interrupt::{Interrupt, Urgency},
@@ -40,6 +41,7 @@ use client::{
     pd_http::ServerBuild,
 };
 use cluster::profile::Profile;
+use futures::future::OptionFuture;
 use histories::{Event, Recorder, RecorderOptions, fault::ModeEffect, jsonl::Text};
 use judge::{
     ended_early::{EndedEarly, Why},
@@ -53,6 +55,7 @@ use plan::{
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
+    convert::Infallible,
     sync::{Arc, mpsc::Sender},
     time::Duration,
 };
@@ -150,11 +153,11 @@ impl Course<'_> {
         let asking = self.ask_for_timestamps(recording, &polling_stop_signal);
         let monitor = self.monitor(recording).await;
         let monitor = monitor.as_ref();
-        let mut machine = Box::pin(async {
-            match monitor {
-                Some(monitor) => monitor.watch_machine().await,
-                None => std::future::pending().await,
-            }
+        let subscribers = Subscribers::begin(&self.stage, &self.run.change_feed())?;
+        let mut background = Box::pin(async {
+            let machine = OptionFuture::from(monitor.map(Monitor::watch_machine));
+            tokio::join!(machine, OptionFuture::from(subscribers.as_ref().map(Subscribers::run)));
+            std::future::pending::<Infallible>().await
         });
         let work = async {
             let work = self.work((workers, monitor), recorder, looking, interrupt);
@@ -167,7 +170,7 @@ impl Course<'_> {
         };
         let (worked, serves) = tokio::select! {
             worked = Box::pin(work) => worked?,
-            never = &mut machine => match never {},
+            never = &mut background => match never {},
         };
 
         // A repair that was interrupted is not awaited.
@@ -178,6 +181,10 @@ impl Course<'_> {
                 self.progress.phase("waiting for background work", None);
                 monitor.await_background(&self.stage).await;
             }
+            if let Some(subscribers) = subscribers.as_ref().filter(|_| is_whole) {
+                self.progress.phase("waiting for the change feed", None);
+                subscribers.catch_up().await;
+            }
             if let Some(inspection) = &inspection {
                 self.progress.phase("comparing the replicas", None);
                 inspection.compare_replicas(recording).await;
@@ -185,12 +192,15 @@ impl Course<'_> {
         };
         tokio::select! {
             () = Box::pin(settled) => {}
-            never = &mut machine => match never {},
+            never = &mut background => match never {},
             () = interrupt.at_least(Urgency::Early), if !worked.interrupted => {
                 self.progress.line(watcher::INTERRUPTED);
             }
         }
         drop(watched);
+        subscribers.iter().for_each(Subscribers::end);
+        drop(background);
+        subscribers.map(Subscribers::finish).transpose()?;
         if let Some(inspection) = inspection {
             inspection.finish(recording).await;
         }

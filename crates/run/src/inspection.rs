@@ -3,7 +3,10 @@
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
 use crate::{recording::Recording, replica_comparison, stage::Stage};
-use client::{DirectClient, direct::{ReplicaPages, ReplicaScan}};
+use client::{
+    DirectClient,
+    direct::{ReplicaPages, ReplicaScan},
+};
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use histories::{
     FaultEvent, FaultStep, Key,

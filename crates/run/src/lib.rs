@@ -6,6 +6,7 @@
 //! resumed. It knows no overall verdict, no report, no page and no flag.
 
 pub mod audience;
+mod change_feed;
 pub mod clock;
 mod cluster_samples;
 mod counting;
@@ -237,6 +238,10 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
         fields.insert("transactions".into(), serde_json::json!(config.workload.transactions));
     } else {
         fields.insert("key-count".into(), serde_json::json!(range));
+    }
+    // An episode's subscriptions are checked with its trace.
+    if plan.change_feed && plan.interleave.is_none() {
+        fields.insert(judge::observers::CHANGE_FEED.into(), true.into());
     }
     if plan.raft_faults.is_some() {
         fields.insert(judge::observers::RAFT_FAULTS.into(), true.into());

@@ -8,6 +8,7 @@
 
 mod batch;
 mod batch_commands;
+mod change_feed;
 mod connection;
 mod former;
 mod inspect;
@@ -31,6 +32,7 @@ use crate::{
     Security,
 };
 pub use batch_commands::{BatchCommands, BatchCounts};
+pub use change_feed::{ChangeFeed, FeedProgress};
 pub use connection::{Connection, ConnectionError, Connector, Dial, Dialed, Tcp, Tls};
 use former::FormerRoutes;
 use futures::future::BoxFuture;

@@ -120,6 +120,10 @@ impl Pd {
         .await
     }
 
+    pub(crate) async fn cluster_id(&self) -> Result<u64, ClientError> {
+        self.call(async |_, header| Ok(Ok(header.map_or(0, |it| it.cluster_id)))).await
+    }
+
     /// A new timestamp.
     pub(crate) async fn timestamp(&self) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {

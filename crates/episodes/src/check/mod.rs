@@ -44,11 +44,13 @@ named! {
         SafeTsTooNew = "safe-ts passed a commit",
         ChangedByGc = "value changed by GC",
         Anomaly = "isolation anomaly",
+        WrongFeed = "wrong change feed",
         Crash = "server crash",
         UnresolvableLock = "unresolvable lock",
         GcFails = "GC fails",
         StuckClient = "stuck client",
         UnexpectedError = "unexpected error",
+        FeedStops = "change feed stops",
         SafeTsStops = "safe-ts stops",
         OrphanValue = "orphaned value",
         PessimisticLockAfterGc = "pessimistic lock left by GC",
@@ -83,6 +85,13 @@ pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
     found.extend(responses::violations(trace, &versions));
     found.extend(progress::violations(trace));
     found.extend(trace.anomaly.clone().map(|sentence| Symptom::Anomaly.because(sentence)));
+    for it in &trace.feed {
+        let symptom = if it.is_stall { Symptom::FeedStops } else { Symptom::WrongFeed };
+        found.push(Violation {
+            detail: it.name.clone(),
+            ..symptom.because(format!("{}: {}", it.name, it.sentence))
+        });
+    }
     found.sort_by_key(|violation| violation.symptom);
     found
 }
@@ -123,6 +132,12 @@ impl Symptom {
             Self::SafeTsTooNew => "safe-ts never passes an unresolved commit",
             Self::ChangedByGc => "GC keeps the newest version of a key",
             Self::Anomaly => "transactions satisfy snapshot isolation",
+            Self::WrongFeed => {
+                "the change feed delivers exactly the committed writes, before it resolves them"
+            }
+            Self::FeedStops => {
+                "the change feed's resolved timestamp advances once no lock holds it"
+            }
             Self::Crash => "no legal request crashes a server",
             Self::UnresolvableLock => "every expired lock can be resolved",
             Self::GcFails | Self::PessimisticLockAfterGc => "GC resolves all old locks",

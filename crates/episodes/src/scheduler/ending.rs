@@ -60,6 +60,7 @@ impl Scheduler<'_> {
                 self.run_alone("reader", Kind::Optimistic, Op::Read)?;
             }
             self.inspect_safe_ts()?;
+            self.check_feed()?;
         }
         Ok(())
     }
@@ -129,7 +130,7 @@ impl Scheduler<'_> {
     }
 
     /// Runs a new client that applies one operation to every key.
-    fn run_alone(&mut self, name: &str, kind: Kind, op: Op) -> Result<usize, Trouble> {
+    pub(super) fn run_alone(&mut self, name: &str, kind: Kind, op: Op) -> Result<usize, Trouble> {
         let mut options = self.episode.options();
         options.retain(|option| *option == TransactionOption::ClientGo);
         options.extend((kind == Kind::Pessimistic).then_some(TransactionOption::BatchLocks));

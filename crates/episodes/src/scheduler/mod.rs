@@ -5,6 +5,7 @@
 
 mod cluster;
 mod ending;
+mod feed;
 mod requests;
 
 use crate::{

@@ -69,6 +69,7 @@ pub(super) struct Guide {
     coverage: Coverage,
     moments: Coverage,
     aims: Aims,
+    follow_ups: super::subscriptions::FollowUps,
     /// The combinations of locks that an episode has left to be resolved.
     resolved: BTreeSet<Situation>,
     /// The last episode with the other kind of lock resolution, if it left new combinations.
@@ -96,6 +97,7 @@ impl Guide {
             coverage: Coverage::default(),
             moments: Coverage::default(),
             aims: Aims::default(),
+            follow_ups: super::subscriptions::FollowUps::default(),
             resolved: BTreeSet::new(),
             twin: None,
             parents: Vec::new(),
@@ -142,7 +144,7 @@ impl Guide {
         if wants_resolver && !episode.clients.last().is_some_and(|it| it.is_spare) {
             generate::add_resolver(&mut episode, &mut self.rng);
         }
-        let episode = self.twin.take().unwrap_or(episode);
+        let episode = self.follow_ups.next().or_else(|| self.twin.take()).unwrap_or(episode);
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,
@@ -184,6 +186,9 @@ impl Guide {
     /// Learns from an episode. One that failed gets no variations, which would mostly repeat it.
     pub(super) fn learn(&mut self, executed: &Executed, has_failed: bool) {
         let Executed { episode, trace, positions, .. } = executed;
+        if self.abilities.has_change_feed && self.abilities.has_failpoints {
+            self.follow_ups.learn(executed);
+        }
         for ((credit, cost), (_, most, share)) in
             self.credits.iter_mut().zip(costs(episode)).zip(BUDGETS)
         {

@@ -7,6 +7,7 @@ mod explorer;
 mod findings;
 mod generate;
 mod guide;
+mod subscriptions;
 mod totals;
 
 use crate::{

@@ -44,6 +44,7 @@ pub(super) fn count_event(totals: &mut Totals, event: &Event) {
         Event::Split(_) => ("splits", 1),
         Event::Merge(_) => ("merges", 1),
         Event::Transfer(_) => ("leader transfers", 1),
+        Event::Subscribed(..) => ("subscriptions", 1),
         Event::Restart(_) => ("restarts", 1),
         Event::SafeTs(..) => ("safe-ts advances", 1),
         Event::Collected(before, after) => {

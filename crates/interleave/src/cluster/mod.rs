@@ -2,6 +2,7 @@
 //!
 //! `regions` splits, merges and moves them, and `inspection` reads what the stores hold.
 
+mod feed;
 mod inspection;
 mod regions;
 
@@ -47,6 +48,7 @@ pub(crate) struct Cluster {
     leaders_away: i32,
     /// For each store, the number of its exits that it was restarted after.
     exits: BTreeMap<Option<u64>, usize>,
+    subscriptions: feed::Subscriptions,
 }
 
 pub(crate) fn other(error: impl Display) -> Trouble {
@@ -81,6 +83,10 @@ impl Cluster {
                 needs_tidying: true,
                 leaders_away: 0,
                 exits: BTreeMap::new(),
+                subscriptions: feed::Subscriptions::new(
+                    target.pd_endpoints().to_vec(),
+                    plan.config.cluster.api_version.into(),
+                ),
             };
             cluster.timestamp(None).await?;
             cluster.advance_clock(CLOCK_LEAD).await?;
@@ -139,6 +145,7 @@ impl Cluster {
                 }
                 None => Ok(()),
             },
+            ClusterEvent::Subscribe(ranges, is_held) => self.subscribe(ranges, is_held).await,
             ClusterEvent::SafePoint => self.advance_safe_point().await,
             ClusterEvent::Compact => self.compact().await,
             unknown => unreachable!("no cluster has {unknown:?}"),
@@ -147,6 +154,7 @@ impl Cluster {
 
     /// Restores the cluster after an episode.
     pub(crate) async fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
+        self.end_subscriptions().await;
         if had_trouble {
             if let Some(point) = self.held_at.take() {
                 // A store that has crashed has lost it.

@@ -11,7 +11,9 @@ mod operations;
 mod range;
 mod suspects;
 
-use crate::{RunError, course::Course, recording::Recording, watcher::note_ended, workers::Workers};
+use crate::{
+    RunError, course::Course, recording::Recording, watcher::note_ended, workers::Workers,
+};
 use futures::future::join_all;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::Target;
@@ -69,7 +71,8 @@ impl Course<'_> {
         let traffic = Arc::new(Traffic::new(workloads.len()));
         let (mut proxies, mut detours) = (Vec::new(), BTreeMap::new());
         for (store, address) in target.stores_behind_gates() {
-            let proxy = Proxy::before(address, Arc::clone(&traffic)).await.map_err(RunError::System)?;
+            let proxy =
+                Proxy::before(address, Arc::clone(&traffic)).await.map_err(RunError::System)?;
             detours.insert(address, proxy.address());
             proxies.push((store, proxy));
             // The embedded PD has no limits.
@@ -87,7 +90,11 @@ impl Course<'_> {
             restarts: tokio::sync::Mutex::new(Instant::now()),
             stop: watch::Sender::new(false),
         };
-        let ranges: Vec<Range<'_>> = workloads.into_iter().enumerate().map(|(number, it)| Range::new(&shared, number, it)).collect();
+        let ranges: Vec<Range<'_>> = workloads
+            .into_iter()
+            .enumerate()
+            .map(|(number, it)| Range::new(&shared, number, it))
+            .collect();
         let work = async {
             workers.recorded_as_work(stop, join_all(ranges.iter().map(Range::run))).await;
             shared.await_removed_replicas().await;
@@ -124,13 +131,19 @@ impl Shared<'_> {
     fn note_violations(&self) {
         for it in self.traffic.take_violations() {
             let sentence = format!("in region {}, {}", it.region, it.sentence);
-            self.report(ObserverFindingKind::Violation, it.name, &sentence, self.traffic.range_of(it.region));
+            self.report(
+                ObserverFindingKind::Violation,
+                it.name,
+                &sentence,
+                self.traffic.range_of(it.region),
+            );
         }
     }
 
     async fn restart_crashed(&self) {
         let Some(lost) = self.target().lost_processes().pop() else { return };
-        let Some(store) = lost.store.filter(|store| locked(&self.suspects).may_restart(*store)) else {
+        let Some(store) = lost.store.filter(|store| locked(&self.suspects).may_restart(*store))
+        else {
             self.stop.send_replace(true);
             return;
         };
@@ -150,13 +163,17 @@ impl Shared<'_> {
         let mut settings = drawn.chain(started.settings()).map(ToString::to_string);
         let key = PROMPT_STALE_CHECK.split('=').next().unwrap_or_default();
         // With TiKV's default, a replica that nobody tells of its removal stays for two hours.
-        if settings.rfind(|it| it.contains(key)).is_none_or(|it| it.replace('"', "") != PROMPT_STALE_CHECK) {
+        if settings
+            .rfind(|it| it.contains(key))
+            .is_none_or(|it| it.replace('"', "") != PROMPT_STALE_CHECK)
+        {
             return;
         }
         let (began, mut first) = (Instant::now(), None);
         while self.target().lost_processes().is_empty() {
             let Ok(regions) = self.target().pd().regions().await else { return };
-            let is_member = |peer: u64| regions.iter().flat_map(|it| &it.peers).any(|it| it.id == peer);
+            let is_member =
+                |peer: u64| regions.iter().flat_map(|it| &it.peers).any(|it| it.id == peer);
             let mut removed = self.traffic.senders(CAMPAIGNS_WITHIN);
             removed.retain(|it| !is_member(it.1));
             let first: &mut Vec<_> = first.get_or_insert_with(|| removed.clone());
@@ -167,7 +184,12 @@ impl Shared<'_> {
                     "peer {peer} of region {region} on store-{store} was still campaigning {} s after healing, although PD no longer lists it",
                     REMOVED_WITHIN.as_secs()
                 );
-                return self.report(ObserverFindingKind::Stall, "abandoned replica", &sentence, self.traffic.range_of(region));
+                return self.report(
+                    ObserverFindingKind::Stall,
+                    "abandoned replica",
+                    &sentence,
+                    self.traffic.range_of(region),
+                );
             }
             sleep(LOOK_EVERY).await;
         }
@@ -191,15 +213,18 @@ impl Shared<'_> {
     fn record_report(&self, recording: &Recording) {
         self.note_violations();
         let mut report = ObserverReport::default();
-        report.counts = self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
+        report.counts =
+            self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
         report.findings = std::mem::take(&mut locked(&self.suspects).findings);
         report.vacuous = if !report.counts.contains_key("messages") {
             Some("the proxy decoded no Raft message; is server.grpc-compression-type set?".into())
         } else if !report.counts.contains_key("episodes") {
             Some("no episode of Raft faults was completed".into())
         } else {
-            let is_search = self.course.stage.plan.raft_faults.iter().all(|it| it.episodes.is_empty());
-            (is_search && !report.counts.contains_key("filters")).then(|| "no filter met a Raft message".into())
+            let is_search =
+                self.course.stage.plan.raft_faults.iter().all(|it| it.episodes.is_empty());
+            (is_search && !report.counts.contains_key("filters"))
+                .then(|| "no filter met a Raft message".into())
         };
         for what in report.events(RAFT_FAULTS) {
             recording.nemesis(what);

@@ -18,7 +18,13 @@ impl Range<'_> {
     /// The range's regions, which the proxy learns of too.
     async fn regions(&self) -> Vec<PdRegion> {
         let (start, end) = self.workload.range();
-        let regions = self.shared.target().pd().regions_of_range(&start, Some(&end)).await.unwrap_or_default();
+        let regions = self
+            .shared
+            .target()
+            .pd()
+            .regions_of_range(&start, Some(&end))
+            .await
+            .unwrap_or_default();
         for region in &regions {
             self.shared.traffic.assign(region.id, self.number);
         }
@@ -59,7 +65,9 @@ impl Range<'_> {
 
     fn keys_of(&self, region: &PdRegion) -> Vec<Key> {
         let mut keys = self.workload.keys_of_regions();
-        keys.retain(|key| region.start_key <= *key && region.end_key.as_ref().is_none_or(|end| key < end));
+        keys.retain(|key| {
+            region.start_key <= *key && region.end_key.as_ref().is_none_or(|end| key < end)
+        });
         keys
     }
 
@@ -75,7 +83,8 @@ impl Range<'_> {
         // The main region may have been merged away.
         let at = regions.iter().position(|it| it.id == cast.region).unwrap_or_default();
         let Some(main) = regions.get(at) else { return };
-        let neighbour = regions.get(at + 1).or_else(|| regions.get(at.checked_sub(1)?)).map(|it| it.id);
+        let neighbour =
+            regions.get(at + 1).or_else(|| regions.get(at.checked_sub(1)?)).map(|it| it.id);
         let request = async || match (step, neighbour) {
             (RaftStep::Split, _) => pd.split_region(main.id, self.middle(main).as_slice()).await,
             (RaftStep::MergeAway, Some(other)) => pd.merge_regions(main.id, other).await,
@@ -83,7 +92,9 @@ impl Range<'_> {
             (RaftStep::Transfer(to), _) => pd.transfer_leader(main.id, cast.store(*to)).await,
             (RaftStep::Add(on), _) => pd.add_peer(main.id, cast.store(*on)).await,
             (RaftStep::Remove(from), _) => pd.remove_peer(main.id, cast.store(*from)).await,
-            (RaftStep::Move(from, to), _) => pd.transfer_peer(main.id, cast.store(*from), cast.store(*to)).await,
+            (RaftStep::Move(from, to), _) => {
+                pd.transfer_peer(main.id, cast.store(*from), cast.store(*to)).await
+            }
             _ => Ok(()),
         };
         // PD would remove a second voter of three, and one fault could then lose the region's data.

@@ -44,10 +44,15 @@ impl<'a> Range<'a> {
 
     pub async fn run(&self) {
         let ranges = self.shared.course.stage.plan.config.cluster.regions;
-        let workers = Workers { workload: self.workload.clone(), has_lulls: false, ..self.shared.workers.clone() };
+        let workers = Workers {
+            workload: self.workload.clone(),
+            has_lulls: false,
+            ..self.shared.workers.clone()
+        };
         let (stop, is_busy) = (self.shared.stop.subscribe(), self.is_busy.subscribe());
         let own = (self.number as u32..workers.busy_clients.max(ranges)).step_by(ranges as usize);
-        let clients = join_all(own.map(|worker| workers.be_busy_while(worker, &stop, is_busy.clone())));
+        let clients =
+            join_all(own.map(|worker| workers.be_busy_while(worker, &stop, is_busy.clone())));
         join(clients, self.episodes()).await;
     }
 
@@ -85,12 +90,16 @@ impl<'a> Range<'a> {
         match step {
             RaftStep::Filter(filter) => traffic.filter(self.number, filter.clone(), cast.clone()),
             RaftStep::Heal => traffic.heal(self.number),
-            RaftStep::Idle | RaftStep::Work => _ = self.is_busy.send_replace(*step == RaftStep::Work),
+            RaftStep::Idle | RaftStep::Work => {
+                _ = self.is_busy.send_replace(*step == RaftStep::Work)
+            }
             RaftStep::Wait(ms) => {
                 let mut stop = stop.subscribe();
                 let _ = timeout(Duration::from_millis((*ms).into()), stop.wait_for(|it| *it)).await;
             }
-            RaftStep::Await(tag) => _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await,
+            RaftStep::Await(tag) => {
+                _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await
+            }
             RaftStep::Delay(point, ms) if *has_failpoints => {
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
                 let _ = self.shared.target().set_failpoint_everywhere(point, Some(&actions)).await;
@@ -106,7 +115,8 @@ impl<'a> Range<'a> {
     }
 
     async fn restart(&self, store: u64, is_graceful: bool) {
-        let (Shared { traffic, restarts, course, .. }, target) = (self.shared, self.shared.target());
+        let (Shared { traffic, restarts, course, .. }, target) =
+            (self.shared, self.shared.target());
         let Ok(mut not_before) = restarts.try_lock() else { return };
         if Instant::now() < *not_before || !target.lost_processes().is_empty() {
             return;
@@ -142,17 +152,35 @@ impl<'a> Range<'a> {
             };
             if let Some(first) = comparison.differences.first() {
                 let sentence = format!("the replicas of region {} differ", first.region);
-                self.shared.report(ObserverFindingKind::Context, "divergence", &sentence, Some(self.number));
-                for what in FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, comparison).pair() {
+                self.shared.report(
+                    ObserverFindingKind::Context,
+                    "divergence",
+                    &sentence,
+                    Some(self.number),
+                );
+                for what in FaultEvent::new(FaultStep::ReplicaComparison)
+                    .with(field::COMPARISON, comparison)
+                    .pair()
+                {
                     workers.recording.nemesis(what);
                 }
                 return false;
             }
             let Some(missing) = comparison.not_compared.first() else { break };
             if began.elapsed() > HEALS_WITHIN && !std::mem::replace(&mut is_reported, true) {
-                let region = missing.region.map_or_else(|| "a range".into(), |it| format!("region {it}"));
-                let sentence = format!("{region} had not healed after {} s: {}", HEALS_WITHIN.as_secs(), missing.reason);
-                self.shared.report(ObserverFindingKind::Context, "slow healing", &sentence, Some(self.number));
+                let region =
+                    missing.region.map_or_else(|| "a range".into(), |it| format!("region {it}"));
+                let sentence = format!(
+                    "{region} had not healed after {} s: {}",
+                    HEALS_WITHIN.as_secs(),
+                    missing.reason
+                );
+                self.shared.report(
+                    ObserverFindingKind::Context,
+                    "slow healing",
+                    &sentence,
+                    Some(self.number),
+                );
             }
             sleep(COMPARE_AGAIN).await;
         }

@@ -20,7 +20,11 @@ pub(super) struct Suspects {
 
 impl Suspects {
     pub fn new(ranges: usize) -> Self {
-        Self { episodes: vec![VecDeque::new(); ranges], restarts: BTreeMap::new(), findings: Vec::new() }
+        Self {
+            episodes: vec![VecDeque::new(); ranges],
+            restarts: BTreeMap::new(),
+            findings: Vec::new(),
+        }
     }
 
     pub fn begin(&mut self, range: usize, episode: &[RaftStep]) {
@@ -51,7 +55,9 @@ impl Suspects {
         let path = run.episode(self.findings.len() as u32 + 1);
         let name = path.file_name().unwrap_or_default().display();
         let mut lines = vec![match range {
-            Some(_) => format!("{name} repeats the range's last episodes. The last one, and its messages:"),
+            Some(_) => {
+                format!("{name} repeats the range's last episodes. The last one, and its messages:")
+            }
             None => format!("{name} repeats the last episodes of all ranges"),
         }];
         lines.extend(episodes.last().filter(|_| range.is_some()).map(|it| described(it)));

@@ -201,7 +201,12 @@ impl Workers {
     }
 
     /// Works as one busy client, and pauses while `is_busy` is false.
-    pub(crate) async fn be_busy_while(&self, worker: u32, stop: &watch::Receiver<bool>, mut is_busy: watch::Receiver<bool>) {
+    pub(crate) async fn be_busy_while(
+        &self,
+        worker: u32,
+        stop: &watch::Receiver<bool>,
+        mut is_busy: watch::Receiver<bool>,
+    ) {
         let mut client = self.recording.client();
         // The load already drew from the first streams.
         let mut generator = self.workload.generator(1_000 + worker);

@@ -4,8 +4,9 @@
 //! A process that cannot be reached resets the connection.
 
 use super::{
-    ProcessNumber, Ways, is_pd,
+    ProcessNumber, Ways,
     callers::{Caller, Callers},
+    is_pd,
     way::{Reset, Way, carry},
 };
 use crate::held_port::{HeldPort, held, listen};
@@ -116,7 +117,9 @@ async fn connect(mut stream: TcpStream, from: SocketAddr, serve: &Serve) {
             return;
         }
     }
-    let is_between_stores = pair.is_some() && !is_pd(serve.number) && !matches!(caller, Caller::Process(it) if is_pd(it));
+    let is_between_stores = pair.is_some()
+        && !is_pd(serve.number)
+        && !matches!(caller, Caller::Process(it) if is_pd(it));
     let mut detours = serve.detours.clone();
     let detour = detours.borrow_and_update().get(&serve.to).copied().filter(|_| is_between_stores);
     let Ok(mut target) = TcpStream::connect(detour.unwrap_or(serve.to)).await else {

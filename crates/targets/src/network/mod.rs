@@ -64,7 +64,10 @@ use std::{
     net::{IpAddr, SocketAddr},
     sync::{Arc, Mutex},
 };
-use tokio::{runtime::Handle, sync::{oneshot, watch}};
+use tokio::{
+    runtime::Handle,
+    sync::{oneshot, watch},
+};
 use way::Way;
 
 /// A process of the cluster: 0 is PD, the stores are counted from 1. Further PDs have the largest
@@ -230,7 +233,8 @@ impl Network {
     /// The address at which each store listens behind its gate.
     pub(crate) fn stores_behind_gates(&self) -> Vec<(StoreId, SocketAddr)> {
         let (stores, gates) = (lock(&self.stores).clone(), lock(&self.gates));
-        let behind = |(store, number)| Some((store, gates.get(&(number, PortRole::Service))?.behind?));
+        let behind =
+            |(store, number)| Some((store, gates.get(&(number, PortRole::Service))?.behind?));
         stores.into_iter().filter_map(behind).collect()
     }
 

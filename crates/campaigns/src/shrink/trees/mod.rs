@@ -88,7 +88,9 @@ impl PlanPart {
     pub fn tree(self, plan: &Plan) -> PlanTree {
         let config = &plan.config;
         match self {
-            Self::Faults if plan.raft_faults.is_some() => Box::new(Listed::new(plan, raft::fewer(plan))),
+            Self::Faults if plan.raft_faults.is_some() => {
+                Box::new(Listed::new(plan, raft::fewer(plan)))
+            }
             Self::Faults => Box::new(WithoutFaults::of(plan)),
             Self::Clients => Box::new(Listed::new(plan, fewer_clients(plan))),
             Self::Time => {

@@ -66,6 +66,8 @@ pub(super) struct Explorer<'a> {
     stalled: BTreeSet<CallId>,
     /// A step that follows from the last one.
     queued: Option<Step>,
+    /// The subscriptions to come, each with the number of steps before it; the next one is last.
+    subscriptions: Vec<(usize, Step)>,
     steps: usize,
     faults: u32,
     waits: u32,
@@ -106,6 +108,11 @@ impl<'a> Explorer<'a> {
             seen: BTreeSet::new(),
             stalled: BTreeSet::new(),
             queued: None,
+            subscriptions: if abilities.has_change_feed && !episode.subscribes() {
+                super::subscriptions::draw(episode.regions.len(), abilities.has_failpoints, rng)
+            } else {
+                Vec::new()
+            },
             steps: episode.steps.len(),
             faults: 0,
             waits: 0,
@@ -195,6 +202,11 @@ impl Chooser for Explorer<'_> {
         let choices = self.choices(state);
         if self.steps > STEPS_MAX {
             return None;
+        }
+        if let Some((_, step)) =
+            self.subscriptions.pop_if(|it| it.0 < self.steps || choices.is_empty())
+        {
+            return Some(step);
         }
         if choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. })) {
             // Others go on working while a request is under way.

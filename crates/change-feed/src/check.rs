@@ -1,0 +1,298 @@
+//! Compares each subscription with the writes. Each stands alone: it must deliver every version of
+//! its range between its checkpoint and its resolved timestamp.
+
+use crate::{
+    REPEATS_OF_A_STALL,
+    record::{Record, Row},
+    subscription::Subscription,
+    writes::{Content, Fate, Writes},
+};
+use histories::{Key, Value, jsonl::Text};
+use std::collections::{BTreeMap, HashMap};
+
+/// The liveness checks delete such keys, which no history has.
+const PROBE: &[u8] = b"\0probe";
+const VALUE_CHARS_MAX: usize = 24;
+
+/// A broken guarantee.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Violation {
+    /// The guarantee's name.
+    pub name: &'static str,
+    /// The write, the subscription and the resolved timestamp.
+    pub sentence: String,
+    /// True if the feed stopped, and delivered nothing wrong.
+    pub is_stall: bool,
+}
+
+/// The result of a check.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Checked {
+    /// The first violation of each guarantee.
+    pub violations: Vec<Violation>,
+    /// What was received, by kind.
+    pub counts: BTreeMap<&'static str, u64>,
+    /// The reason why some writes were not compared, if so.
+    pub incomplete: Option<String>,
+}
+
+/// Checks the records of one feed.
+#[derive(Debug)]
+pub struct Checker {
+    writes: Writes,
+    open: BTreeMap<u64, Subscription>,
+    /// The value of every version that was delivered, by key and commit timestamp.
+    versions: HashMap<Key, BTreeMap<u64, Version>>,
+    settled: Option<u64>,
+    checked: Checked,
+}
+
+#[derive(Debug)]
+struct Version {
+    value: Option<Text>,
+    /// Each old value that came with it, and the first subscription that sent it.
+    old_values: Vec<(Option<Text>, u64)>,
+}
+
+impl Checker {
+    /// A check against these writes.
+    pub fn new(mut writes: Writes) -> Self {
+        writes.close();
+        let (open, versions, checked) = Default::default();
+        Self { writes, open, versions, settled: None, checked }
+    }
+
+    /// Takes the next record.
+    pub fn observe(&mut self, record: Record) {
+        let id = match record {
+            Record::Subscribed { id, region, start, end, checkpoint } => {
+                self.count("subscriptions");
+                self.open.insert(id, Subscription::new(id, region, start.0..end.0, checkpoint));
+                return;
+            }
+            Record::Settled(ts) => {
+                self.settled = Some(ts);
+                return self.open.values_mut().for_each(|it| it.repeats = 0);
+            }
+            Record::End => return,
+            Record::Ended { id, .. } => return drop(self.open.remove(&id)),
+            Record::Row(id, _) | Record::Initialized(id) | Record::Resolved { id, .. } => id,
+        };
+        let Some(mut subscription) = self.open.remove(&id) else {
+            self.checked.incomplete =
+                Some(format!("subscription {id} has events, but is not open"));
+            return;
+        };
+        match record {
+            Record::Row(_, row) if row.key.0.ends_with(PROBE) => {}
+            Record::Row(_, row) => match subscription.assemble(row) {
+                Ok(version) => version.into_iter().for_each(|it| self.deliver(&mut subscription, it)),
+                Err(Row { key, start_ts, .. }) => self.violated(
+                    "commit without prewrite",
+                    format!("{subscription} sent the commit of {key} by transaction {start_ts}, but not its prewrite"),
+                ),
+            },
+            // TiCDC ignores a resolved timestamp before the initial scan ends.
+            Record::Resolved { ts, .. } if subscription.is_initialized => self.resolve(&mut subscription, ts),
+            Record::Initialized(_) => {
+                for version in subscription.initialize() {
+                    self.deliver(&mut subscription, version);
+                }
+            }
+            _ => {}
+        }
+        self.open.insert(id, subscription);
+    }
+
+    fn count(&mut self, name: &'static str) {
+        *self.checked.counts.entry(name).or_default() += 1;
+    }
+
+    fn violated(&mut self, name: &'static str, sentence: String) {
+        if self.checked.violations.iter().all(|it| it.name != name) {
+            self.checked.violations.push(Violation { name, sentence, is_stall: false });
+        }
+    }
+
+    fn deliver(&mut self, subscription: &mut Subscription, version: Row) {
+        let Row { key, commit_ts, value, old_value, .. } = version;
+        if commit_ts <= subscription.checkpoint {
+            return;
+        }
+        self.count("versions");
+        let what = || {
+            format!("{subscription} delivered {} of {key} at {commit_ts}", shown(value.as_ref()))
+        };
+        if !subscription.range.contains(&key.0) {
+            return self.violated("key out of range", format!("{}, outside its range", what()));
+        }
+        if let Err((name, why)) = self.is_written(&key.0, commit_ts, value.as_ref().map(|it| &it.0))
+        {
+            self.violated(name, format!("{}, but {why}", what()));
+        }
+        let of_key = self.versions.entry(key.0.clone()).or_default();
+        // A late prewrite can repeat a version, below the resolved timestamp and with another old value.
+        let is_late = commit_ts <= subscription.resolved;
+        if is_late && !of_key.contains_key(&commit_ts) {
+            let sentence =
+                format!("{}, after its resolved timestamp {}", what(), subscription.resolved);
+            return self.violated("late change", sentence);
+        }
+        if let Some(value) = value.as_ref().filter(|_| !self.writes.untimed.is_empty()) {
+            self.writes.untimed.remove(&(key.0.clone(), value.0.clone()));
+        }
+        let known = of_key.entry(commit_ts).or_insert(Version { value, old_values: Vec::new() });
+        if !is_late
+            && subscription.delivered.insert((commit_ts, key.0))
+            && known.old_values.iter().all(|it| it.0 != old_value)
+        {
+            known.old_values.push((old_value, subscription.id));
+        }
+    }
+
+    /// Checks that a client may have written a version.
+    fn is_written(
+        &mut self,
+        key: &Key,
+        commit_ts: u64,
+        value: Option<&Value>,
+    ) -> Result<(), (&'static str, String)> {
+        let fate = value.and_then(|it| self.writes.fates.get(&(key.clone(), it.clone())));
+        match (self.writes.versions.get(&(commit_ts, key.clone())), fate.copied()) {
+            (Some(Content::Put(written)), _) if Some(written) != value => {
+                Err(("wrong value", format!("{} was written", shown(Some(&Text(written.clone()))))))
+            }
+            (Some(Content::Deleted | Content::DeletedOrNothing), _) if value.is_some() => {
+                Err(("wrong value", "the key was deleted".into()))
+            }
+            (Some(_), _) | (None, Some(Fate::Acknowledged(None))) => Ok(()),
+            (None, Some(Fate::Undecided(transaction))) => {
+                self.writes.decide(transaction, commit_ts);
+                Ok(())
+            }
+            (None, Some(Fate::Failed)) => Err(("aborted change", "that write failed".into())),
+            (None, Some(Fate::Acknowledged(Some(ts)))) => {
+                Err(("wrong timestamp", format!("its transaction committed at {ts}")))
+            }
+            (None, None) if self.writes.vague.contains(key) => Ok(()),
+            (None, None) => Err(("phantom change", "nobody wrote that".into())),
+        }
+    }
+
+    fn resolve(&mut self, subscription: &mut Subscription, ts: u64) {
+        self.count("resolved-ts");
+        let before = std::mem::replace(&mut subscription.last_sent, ts);
+        subscription.repeats = if ts == before { subscription.repeats + 1 } else { 0 };
+        if ts < before {
+            self.violated(
+                "resolved-ts went back",
+                format!("{subscription} went from {before} to {ts}"),
+            );
+        }
+        if ts <= subscription.resolved {
+            return;
+        }
+        let after = |ts: u64| (ts.saturating_add(1), Key::new());
+        let later = subscription.delivered.split_off(&after(ts));
+        let delivered = std::mem::replace(&mut subscription.delivered, later);
+        let mut due = self.writes.versions.range(after(subscription.resolved)..after(ts));
+        let missing = due.find(|(version, content)| {
+            subscription.range.contains(&version.1)
+                && **content != Content::DeletedOrNothing
+                && !delivered.contains(version)
+        });
+        if let Some(((commit_ts, key), _)) = missing {
+            let key = Text(key.clone());
+            let sentence =
+                format!("{subscription} resolved {ts} without the write of {key} at {commit_ts}");
+            self.violated("missed change", sentence);
+        }
+        subscription.resolved = ts;
+    }
+
+    /// Ends the check. The subscriptions that are still open must have followed all keys from the start.
+    pub fn finish(mut self) -> Checked {
+        let settled = self.settled.unwrap_or(u64::MAX);
+        let behind: Vec<&Subscription> =
+            self.open.values().filter(|it| it.resolved < settled).collect();
+        if let Some(it) =
+            behind.iter().find(|it| self.settled.is_some() && it.repeats >= REPEATS_OF_A_STALL)
+        {
+            let open = it.open_prewrites();
+            let cause = open.first().map(|(start_ts, key)| {
+                format!("; it sent no commit or rollback of {key} by transaction {start_ts}")
+            });
+            let sentence = format!(
+                "{it} stays at {}, although no key is locked{}",
+                it.last_sent,
+                cause.unwrap_or_default()
+            );
+            self.checked.violations.push(Violation {
+                name: "resolved-ts stops",
+                sentence,
+                is_stall: true,
+            });
+        } else if !behind.is_empty() || self.open.is_empty() {
+            self.checked
+                .incomplete
+                .get_or_insert("the feed did not reach the end of the writes".into());
+        } else {
+            self.check_complete();
+        }
+        self.checked
+    }
+
+    /// The checks that need every version of a key.
+    fn check_complete(&mut self) {
+        let is_followed = |key: &Key| self.open.values().any(|it| it.range.contains(key));
+        let untimed =
+            self.writes.untimed.iter().find(|it| is_followed(&it.0)).map(|(key, value)| {
+                format!(
+                    "no subscription delivered {} of {}",
+                    shown(Some(&Text(value.clone()))),
+                    Text(key.clone())
+                )
+            });
+        // An undecided transaction may have been decided after a subscription passed its other keys.
+        let torn = self.writes.versions.iter().find(|((ts, key), content)| {
+            **content != Content::DeletedOrNothing
+                && is_followed(key)
+                && self.versions.get(key).is_none_or(|all| !all.contains_key(ts))
+        });
+        let torn = torn.map(|((ts, key), _)| {
+            format!("no subscription delivered the write of {} at {ts}", Text(key.clone()))
+        });
+        let mut wrong = Vec::new();
+        for (key, versions) in
+            self.versions.iter().filter(|(key, _)| !self.writes.is_raw && is_followed(key))
+        {
+            let previous =
+                std::iter::once(None).chain(versions.values().map(|it| it.value.as_ref()));
+            for ((ts, version), previous) in versions.iter().zip(previous) {
+                let other = version.old_values.iter().find(|it| it.0.as_ref() != previous);
+                wrong.extend(
+                    other.map(|(old, id)| (*ts, key, *id, shown(old.as_ref()), shown(previous))),
+                );
+            }
+        }
+        let wrong = wrong.into_iter().min().map(|(ts, key, id, old, previous)| {
+            format!("subscription {id} says that the write of {} at {ts} replaced {old}, but it replaced {previous}", Text(key.clone()))
+        });
+        let is_missed = self.checked.violations.iter().any(|it| it.name == "missed change");
+        match (untimed.or(torn), wrong) {
+            (Some(sentence), _) => self.violated("missed change", sentence),
+            (None, Some(sentence)) if !is_missed => self.violated("wrong old value", sentence),
+            _ => {}
+        }
+    }
+}
+
+fn shown(value: Option<&Text>) -> String {
+    let Some(value) = value else { return "no value".into() };
+    format!(
+        "{:?}",
+        value.to_string().trim_end_matches('.').chars().take(VALUE_CHARS_MAX).collect::<String>()
+    )
+}

@@ -1,0 +1,19 @@
+//! Checks what subscribers of TiKV's change feed (CDC) received.
+//!
+//! `record` is the file format, `writes` collects what the clients wrote, `subscription` assembles
+//! rows into versions as TiCDC does, and `check` compares the two. docs/change-feed.md has the
+//! guarantees. Nothing here opens a socket or a file.
+
+mod check;
+mod record;
+mod subscription;
+#[cfg(test)]
+mod tests;
+mod writes;
+
+pub use check::{Checked, Checker, Violation};
+pub use record::{HEADER, Record, Row, RowKind, read};
+pub use writes::Writes;
+
+/// A resolved timestamp that is repeated this often, with no lock to hold it, has stopped.
+pub const REPEATS_OF_A_STALL: u32 = 6;

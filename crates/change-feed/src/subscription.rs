@@ -1,0 +1,75 @@
+//! One subscription: assembles its rows into versions, by the rules of TiCDC's client.
+
+use crate::record::{Row, RowKind};
+use histories::{Key, jsonl::Text};
+use std::{
+    collections::{BTreeSet, HashMap},
+    fmt,
+};
+
+#[derive(Debug, Default)]
+pub(crate) struct Subscription {
+    pub id: u64,
+    pub region: u64,
+    pub range: std::ops::Range<Key>,
+    pub checkpoint: u64,
+    pub is_initialized: bool,
+    /// The highest resolved timestamp, or the checkpoint.
+    pub resolved: u64,
+    /// The last resolved timestamp as it was sent, and its repeats since the clients settled.
+    pub last_sent: u64,
+    pub repeats: u32,
+    /// The versions above `resolved` that it has delivered, by commit timestamp and key.
+    pub delivered: BTreeSet<(u64, Key)>,
+    prewrites: HashMap<(Text, u64), Row>,
+    /// The commits that came before their prewrite, during the initial scan.
+    early: Vec<Row>,
+}
+
+impl Subscription {
+    pub fn new(id: u64, region: u64, range: std::ops::Range<Key>, checkpoint: u64) -> Self {
+        Self { id, region, range, checkpoint, resolved: checkpoint, ..Self::default() }
+    }
+
+    /// Returns the version that a row completes. The error is a commit without a prewrite.
+    pub fn assemble(&mut self, row: Row) -> Result<Option<Row>, Row> {
+        let transaction = (row.key.clone(), row.start_ts);
+        match row.kind {
+            RowKind::Committed => return Ok(Some(row)),
+            // Older stores repeat a prewrite without its value.
+            RowKind::Prewrite if row.value.as_ref().is_some_and(|it| it.0.is_empty()) => {
+                self.prewrites.entry(transaction).or_insert(row);
+            }
+            RowKind::Prewrite => _ = self.prewrites.insert(transaction, row),
+            RowKind::Rollback => _ = self.prewrites.remove(&transaction),
+            // The initial scan may still send the prewrite, or one that this commit has replaced.
+            RowKind::Commit if !self.is_initialized => self.early.push(row),
+            RowKind::Commit => match self.prewrites.remove(&transaction) {
+                Some(prewrite) => return Ok(Some(Row { commit_ts: row.commit_ts, ..prewrite })),
+                None => return Err(row),
+            },
+        }
+        Ok(None)
+    }
+
+    /// Ends the initial scan, and returns the versions of its early commits.
+    pub fn initialize(&mut self) -> Vec<Row> {
+        self.is_initialized = true;
+        let early = std::mem::take(&mut self.early);
+        early.into_iter().filter_map(|commit| self.assemble(commit).ok().flatten()).collect()
+    }
+
+    /// The prewrites that have neither committed nor been rolled back, oldest first.
+    pub fn open_prewrites(&self) -> Vec<(u64, &Text)> {
+        let mut open: Vec<_> =
+            self.prewrites.keys().map(|(key, start_ts)| (*start_ts, key)).collect();
+        open.sort_unstable();
+        open
+    }
+}
+
+impl fmt::Display for Subscription {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "subscription {} (region {})", self.id, self.region)
+    }
+}

@@ -1,0 +1,60 @@
+//! Subscriptions to the change feed, as steps and at the end of an episode.
+
+use super::Scheduler;
+use crate::{
+    episode::{KeyName, Kind, Op},
+    testbed::{ClusterEvent, Trouble},
+    trace::{Event, FeedViolation, Record},
+};
+use std::collections::BTreeSet;
+
+impl Scheduler<'_> {
+    pub(super) fn subscribe(&mut self, key: Option<KeyName>, is_held: bool) -> Result<(), Trouble> {
+        let of_key = |key| (self.keys.key(key), [self.keys.key(key), b"0".to_vec()].concat());
+        let ranges: BTreeSet<_> = match key {
+            Some(key) => [of_key(key)].into(),
+            None => self.episode.keys().map(|key| self.keys.range(key)).collect(),
+        };
+        self.state.trace.events.push(Event::Subscribed(key, is_held));
+        self.bed.change(ClusterEvent::Subscribe(ranges.into_iter().collect(), is_held))
+    }
+
+    /// Checks the subscriptions once no key is locked. Those that are held, or have stopped, may
+    /// have a wrong view of the locks, so every key is written once more before they go on.
+    pub(super) fn check_feed(&mut self) -> Result<(), Trouble> {
+        let events = &self.state.trace.events;
+        // GC removes versions that a subscription has delivered.
+        if !events.iter().any(|it| matches!(it, Event::Subscribed(..)))
+            || events.iter().any(|it| matches!(it, Event::Collected(..)))
+        {
+            return Ok(());
+        }
+        if !events.iter().any(|it| matches!(it, Event::Subscribed(_, true))) {
+            self.note_feed()?;
+            if self.state.trace.feed.iter().all(|it| !it.is_stall) {
+                return Ok(());
+            }
+        }
+        self.run_alone("writer", Kind::Optimistic, Op::Write)?;
+        self.state.trace.records = self.records()?;
+        if self.state.trace.records.values().flatten().any(Record::is_lock) {
+            return Ok(());
+        }
+        self.note_feed()
+    }
+
+    fn note_feed(&mut self) -> Result<(), Trouble> {
+        for it in self.bed.check_feed(&self.keys.all())? {
+            let mut sentence = it.sentence;
+            for key in self.episode.keys() {
+                sentence = sentence
+                    .replace(&*String::from_utf8_lossy(&self.keys.key(key)), &key.to_string());
+            }
+            let found = &mut self.state.trace.feed;
+            if found.iter().all(|known| known.name != it.name) {
+                found.push(FeedViolation { name: it.name.into(), sentence, is_stall: it.is_stall });
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,133 @@
+//! The subscriptions of one episode to the change feed, and their check against the MVCC records.
+
+use super::{Cluster, other};
+use change_feed::{Checker, REPEATS_OF_A_STALL, Record, Violation, Writes};
+use client::{
+    DirectClient, DirectOptions,
+    direct::{ChangeFeed, FeedProgress},
+};
+use episodes::Trouble;
+use histories::Key;
+use proto::{keys::KeyMode, unreleased::kvrpcpb::Op};
+use std::{
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+use tokio::{
+    task::JoinSet,
+    time::{Instant, sleep},
+};
+
+use crate::stores::{POLL, locked};
+
+/// A subscription has read the region's locks here, and the store has not merged them yet.
+const AFTER_LOCK_SCAN: &str = "before_schedule_resolver_ready";
+/// A held subscription sends nothing to wait for. It has its snapshot well within this time.
+const SNAPSHOT_WITHIN: Duration = Duration::from_millis(25);
+const INITIALIZED_WITHIN: Duration = Duration::from_secs(1);
+const CATCHES_UP_WITHIN: Duration = Duration::from_secs(20);
+
+pub(super) struct Subscriptions {
+    feed: Arc<ChangeFeed>,
+    records: Arc<Mutex<Vec<Record>>>,
+    progress: Vec<Arc<FeedProgress>>,
+    tasks: JoinSet<()>,
+    is_held: bool,
+}
+
+impl Subscriptions {
+    pub(super) fn new(pd: Vec<String>, api_version: client::ApiVersion) -> Self {
+        let client =
+            DirectClient::new(pd, DirectOptions { api_version, ..DirectOptions::default() });
+        let records = Arc::new(Mutex::new(Vec::new()));
+        let sink = Arc::clone(&records);
+        let feed =
+            ChangeFeed::new(client, KeyMode::Transactional, move |it| locked(&sink).push(it));
+        Self {
+            feed: Arc::new(feed),
+            records,
+            progress: Vec::new(),
+            tasks: JoinSet::new(),
+            is_held: false,
+        }
+    }
+
+    fn initialized(&self) -> usize {
+        locked(&self.records).iter().filter(|it| matches!(it, Record::Initialized(_))).count()
+    }
+}
+
+impl Cluster {
+    pub(super) async fn subscribe(
+        &mut self,
+        ranges: Vec<(Key, Key)>,
+        is_held: bool,
+    ) -> Result<(), Trouble> {
+        if is_held {
+            self.subscriptions.is_held = true;
+            self.checked(
+                self.target.set_failpoint_everywhere(AFTER_LOCK_SCAN, Some("pause")).await,
+            )
+            .await?;
+        }
+        let own = &mut self.subscriptions;
+        let (wanted, began) = (own.initialized() + ranges.len(), Instant::now());
+        let (feed, progress) = (Arc::clone(&own.feed), Arc::new(FeedProgress::new(ranges, 0)));
+        own.progress.push(Arc::clone(&progress));
+        own.tasks.spawn(async move { match feed.follow(&progress, Duration::ZERO).await {} });
+        let within = if own.is_held { SNAPSHOT_WITHIN } else { INITIALIZED_WITHIN };
+        while own.initialized() < wanted && began.elapsed() < within {
+            sleep(POLL).await;
+        }
+        Ok(())
+    }
+
+    async fn release_subscriptions(&mut self) -> Result<(), Trouble> {
+        if std::mem::take(&mut self.subscriptions.is_held) {
+            self.target.set_failpoint_everywhere(AFTER_LOCK_SCAN, None).await.map_err(other)?;
+        }
+        Ok(())
+    }
+
+    /// Lets the subscriptions catch up, and compares them with these keys. None may be locked.
+    pub(crate) async fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<Violation>, Trouble> {
+        let released = self.release_subscriptions().await;
+        self.checked(released).await?;
+        let (_, now) = self.timestamp(None).await?;
+        let (own, began) = (&self.subscriptions, Instant::now());
+        own.feed.record(Record::Settled(now));
+        own.progress.iter().for_each(|it| it.forget_repeats());
+        let is_waited_for =
+            |it: &Arc<FeedProgress>| it.behind(now).is_some_and(|n| n <= REPEATS_OF_A_STALL);
+        while own.progress.iter().any(is_waited_for) {
+            if began.elapsed() > CATCHES_UP_WITHIN || !self.target.lost_processes().is_empty() {
+                return self.checked(Err("the change feed did not catch up")).await;
+            }
+            sleep(POLL).await;
+        }
+        let mut writes = Writes::default();
+        for (key, info) in keys.iter().zip(self.records(keys).await?) {
+            for write in info.writes.iter().filter(|it| matches!(it.r#type(), Op::Put | Op::Del)) {
+                let long = info.values.iter().find(|it| it.start_ts == write.start_ts);
+                let value = long.map_or(&write.short_value, |it| &it.value);
+                writes.add_version(
+                    key.clone(),
+                    write.commit_ts,
+                    (write.r#type() == Op::Put).then(|| value.clone()),
+                );
+            }
+        }
+        let mut checker = Checker::new(writes);
+        locked(&own.records).iter().cloned().for_each(|record| checker.observe(record));
+        Ok(checker.finish().violations)
+    }
+
+    pub(super) async fn end_subscriptions(&mut self) {
+        // A store that has crashed has lost the failpoint.
+        let _ = self.release_subscriptions().await;
+        let own = &mut self.subscriptions;
+        own.tasks.shutdown().await;
+        own.progress.clear();
+        locked(&own.records).clear();
+    }
+}

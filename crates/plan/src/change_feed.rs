@@ -1,0 +1,37 @@
+//! The conditions of a plan with subscribers of the change feed.
+
+use crate::{
+    Plan, PlanError,
+    config::{ApiVersion, Config, TargetConfig},
+};
+
+/// The check of a stall counts resolved timestamps, and an episode waits for one.
+pub(crate) const SETTING: &str = "cdc.min-ts-interval=100ms";
+
+impl Plan {
+    /// Rejects a change feed that does not fit the rest of the plan.
+    pub fn check_change_feed(&self) -> Result<(), PlanError> {
+        let Config { target, cluster, workload, .. } = &self.config;
+        let is_v1 = cluster.api_version == ApiVersion::V1;
+        let why = match target {
+            _ if !self.change_feed => return Ok(()),
+            TargetConfig::Embedded | TargetConfig::Simulated => {
+                "needs real TiKV: use --target binaries, playground or attach"
+            }
+            TargetConfig::Attach(attach) if !attach.allow_faults => {
+                "can crash a store that has a bug: pass --allow-faults to confirm"
+            }
+            _ if is_v1 && !workload.name.is_transactional() => {
+                "needs a transactional workload, or --api-version 2 for a raw one"
+            }
+            // TiKV takes such keys for raw ones.
+            _ if is_v1 && workload.prefix.starts_with('r') => {
+                "needs a --prefix that does not begin with r"
+            }
+            _ if workload.transactions.gc => "needs the old versions: omit --gc",
+            _ if workload.lie.is_some() => "does not pass the proxy of --lie: omit one of them",
+            _ => return Ok(()),
+        };
+        Err(PlanError::Config(format!("--change-feed {why}")))
+    }
+}
