@@ -14,6 +14,6 @@ mod runs;
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 2] = [FIRST, "52cc0916"];
+const RELEASES: [&str; 3] = [FIRST, "52cc0916", "df8dd1ec"];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;

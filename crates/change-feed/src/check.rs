@@ -212,6 +212,21 @@ impl Checker {
         subscription.resolved = ts;
     }
 
+    /// Returns true if the open subscriptions have delivered every write, and wait for no commit.
+    pub fn has_everything(&self) -> bool {
+        let has_all = |it: &Subscription| {
+            let mut due = self
+                .writes
+                .versions
+                .keys()
+                .filter(|(ts, key)| *ts > it.resolved && it.range.contains(key));
+            it.is_initialized
+                && it.open_prewrites().is_empty()
+                && due.all(|version| it.delivered.contains(version))
+        };
+        !self.open.is_empty() && self.open.values().all(has_all)
+    }
+
     /// Ends the check. The subscriptions that are still open must have followed all keys from the start.
     pub fn finish(mut self) -> Checked {
         let settled = self.settled.unwrap_or(u64::MAX);
@@ -234,7 +249,9 @@ impl Checker {
                 sentence,
                 is_stall: true,
             });
-        } else if !behind.is_empty() || self.open.is_empty() {
+        } else if self.open.is_empty()
+            || !behind.is_empty() && (self.settled.is_some() || !self.has_everything())
+        {
             self.checked
                 .incomplete
                 .get_or_insert("the feed did not reach the end of the writes".into());

@@ -1,1 +1,135 @@
+//! Each check, on a feed that was recorded on real TiKV and then altered to violate it.
+
 use super::*;
+use histories::jsonl::Text;
+use std::path::{Path, PathBuf};
+
+fn recorded(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("recorded").join(name)
+}
+
+fn records() -> Vec<Record> {
+    let (text, mut records) =
+        (std::fs::read(recorded("change-feed.jsonl")).expect("a feed"), Vec::new());
+    read(&text[..], |record| records.push(record)).expect("well-formed");
+    records
+}
+
+fn checked(
+    alter: impl FnOnce(&mut Vec<Record>),
+    alter_history: impl Fn(&mut histories::Event),
+) -> Checked {
+    let mut writes = Writes::default();
+    for event in histories::jsonl::open(&recorded("history.jsonl")).expect("a history") {
+        let mut event = event.expect("an event");
+        alter_history(&mut event);
+        writes.observe(event);
+    }
+    let (mut checker, mut records) = (Checker::new(writes), records());
+    alter(&mut records);
+    records.into_iter().for_each(|record| checker.observe(record));
+    checker.finish()
+}
+
+fn violated(alter: impl FnOnce(&mut Vec<Record>)) -> Vec<&'static str> {
+    checked(alter, |_| {}).violations.iter().map(|it| it.name).collect()
+}
+
+/// The place of a row of this kind in the main subscriber's first subscription, after its initial scan.
+fn place(records: &[Record], kind: RowKind) -> usize {
+    let start = records.iter().position(|it| *it == Record::Initialized(1)).expect("initialized");
+    let is_committed = |row: &Row| {
+        records.iter().any(|it| matches!(it, Record::Row(1, it) if it.kind == RowKind::Commit && it.start_ts == row.start_ts))
+    };
+    let is_wanted =
+        |it: &Record| matches!(it, Record::Row(1, row) if row.kind == kind && is_committed(row));
+    start + records[start..].iter().position(is_wanted).expect("such a row")
+}
+
+fn change(kind: RowKind, alter: impl FnOnce(&mut Row)) -> Vec<&'static str> {
+    violated(|records| {
+        let at = place(records, kind);
+        let Record::Row(_, row) = &mut records[at] else { unreachable!() };
+        alter(row);
+    })
+}
+
+#[test]
+fn the_recorded_feed_is_complete_and_right() {
+    let checked = checked(|_| {}, |_| {});
+    assert_eq!((checked.violations, checked.incomplete), (Vec::new(), None));
+    assert!(checked.counts["versions"] > 20 && checked.counts["subscriptions"] > 1);
+}
+
+#[test]
+fn an_altered_row_is_found() {
+    let other = || Some(Text(b"other".to_vec()));
+    assert_eq!(change(RowKind::Prewrite, |row| row.value = other())[0], "wrong value");
+    assert_eq!(change(RowKind::Prewrite, |row| row.old_value = other()), ["wrong old value"]);
+    assert_eq!(change(RowKind::Commit, |row| row.commit_ts += 1 << 30)[0], "wrong timestamp");
+    assert_eq!(change(RowKind::Prewrite, |row| row.start_ts += 1)[0], "commit without prewrite");
+    assert_eq!(change(RowKind::Commit, |row| row.kind = RowKind::Rollback), ["missed change"]);
+}
+
+#[test]
+fn an_invented_row_is_found() {
+    for (suffix, name) in [("", "phantom change"), ("~", "key out of range")] {
+        let found = change(RowKind::Commit, |row| {
+            (row.kind, row.value, row.commit_ts) =
+                (RowKind::Committed, Some(Text(b"x".into())), u64::MAX - 1);
+            row.key.0.splice(..0, suffix.bytes());
+        });
+        assert_eq!(found[0], name);
+    }
+}
+
+#[test]
+fn a_write_that_failed_must_not_be_delivered_and_an_undecided_one_may() {
+    use histories::{Outcome, What};
+    for (instead, expected) in [(Outcome::Fail, Some("aborted change")), (Outcome::Info, None)] {
+        let checked = checked(
+            |_| {},
+            |event| {
+                if let What::Complete(_, outcome @ Outcome::Ok(_)) = &mut event.what {
+                    outcome.clone_from(&instead);
+                }
+            },
+        );
+        assert_eq!(checked.violations.first().map(|it| it.name), expected);
+    }
+}
+
+#[test]
+fn a_resolved_timestamp_that_is_early_or_goes_back_is_found() {
+    let found = violated(|records| {
+        let at = place(records, RowKind::Commit);
+        records.insert(at, Record::Resolved { id: 1, ts: u64::MAX - 1 });
+    });
+    assert_eq!(found[..], ["missed change", "late change", "resolved-ts went back"]);
+}
+
+#[test]
+fn a_resolved_timestamp_that_only_repeats_is_a_stall_and_silence_is_no_verdict() {
+    for (repeats, is_stall) in [(REPEATS_OF_A_STALL, true), (REPEATS_OF_A_STALL - 1, false)] {
+        let checked = checked(
+            |records| {
+                let last =
+                    records.iter().rfind(|it| matches!(it, Record::Resolved { .. })).cloned();
+                records.push(Record::Settled(u64::MAX));
+                records.extend(std::iter::repeat_n(last.expect("resolved"), repeats as usize));
+            },
+            |_| {},
+        );
+        assert_eq!(checked.violations.iter().any(|it| it.is_stall), is_stall);
+        assert_eq!(checked.incomplete.is_none(), is_stall);
+    }
+}
+
+#[test]
+fn a_truncated_or_malformed_file_is_refused() {
+    let text = std::fs::read_to_string(recorded("change-feed.jsonl")).expect("a feed");
+    let refusal = |text: &str| read(text.as_bytes(), drop).expect_err("refused");
+    assert_eq!(refusal(text.trim_end().trim_end_matches("\"end\"")), "it is truncated");
+    assert!(refusal(&text[..text.len() - 3]).starts_with("line "));
+    assert!(refusal(&text.replacen("\"version\":1", "\"version\":2", 1)).contains("version 1"));
+}

@@ -152,7 +152,11 @@ pub trait Testbed {
     /// Has the stores advance their resolved timestamps. Returns the safe-ts of each key's region.
     fn advance_safe_ts(&mut self, keys: &[Key]) -> Result<Vec<u64>, Trouble>;
     /// Lets the subscribers catch up, and compares what they received with the keys' records.
-    fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<change_feed::Violation>, Trouble>;
+    fn check_feed(
+        &mut self,
+        keys: &[Key],
+        awaits_resolved: bool,
+    ) -> Result<Vec<change_feed::Violation>, Trouble>;
     /// Ends an episode: stops its clients and restores the cluster. The keys from each of `fresh`
     /// on get a region that has no locks.
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble>;

@@ -218,8 +218,12 @@ impl Testbed for GatedTestbed<'_> {
         self.cluster.runtime.clone().block_on(self.cluster.advance_safe_ts(keys))
     }
 
-    fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<change_feed::Violation>, Trouble> {
-        self.cluster.runtime.clone().block_on(self.cluster.check_feed(keys))
+    fn check_feed(
+        &mut self,
+        keys: &[Key],
+        awaits_resolved: bool,
+    ) -> Result<Vec<change_feed::Violation>, Trouble> {
+        self.cluster.runtime.clone().block_on(self.cluster.check_feed(keys, awaits_resolved))
     }
 
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {

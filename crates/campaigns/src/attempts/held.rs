@@ -120,8 +120,8 @@ impl HeldCluster {
         run: &RunDirectory,
     ) -> Result<Order, CampaignError> {
         write_whole(&run.plan(), &self.with_own_keys(plan).to_json()?)?;
-        // Interleavings go on after a finding, because each episode stands alone.
-        let fail_fast = self.fail_fast && plan.interleave.is_none();
+        // Episodes go on after a finding, because each stands alone.
+        let fail_fast = self.fail_fast && plan.interleave.is_none() && plan.raft_faults.is_none();
         Ok(Order { fail_fast, ..Order::of(run, run.output()) })
     }
 

@@ -180,10 +180,14 @@ impl ChangeFeed {
         };
         let connection = self.client.store(route.leader.store_id).await.map_err(message)?;
         let mut grpc = Grpc::new(connection).max_decoding_message_size(ANSWER_BYTES_MAX);
+        // The requests must last as long as the subscription, and no longer.
+        let (_subscribed, ended) = futures::channel::oneshot::channel::<ChangeDataRequest>();
         let events = async {
             grpc.ready().await.map_err(|error| error.to_string())?;
-            // The end of the requests would end the subscription.
-            let requests = Request::new(stream::iter([request]).chain(stream::pending()));
+            let requests = Request::new(
+                stream::iter([request])
+                    .chain(stream::once(ended).filter_map(|it| std::future::ready(it.ok()))),
+            );
             let path = PathAndQuery::from_static("/cdcpb.ChangeData/EventFeed");
             let codec = ProstCodec::<_, ChangeDataEvent>::default();
             grpc.streaming(requests, path, codec).await.map_err(|it| it.message().to_owned())

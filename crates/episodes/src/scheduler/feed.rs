@@ -8,6 +8,9 @@ use crate::{
 };
 use std::collections::BTreeSet;
 
+/// One episode in so many waits for a resolved timestamp although all rows have come.
+const RESOLVED_ONE_IN: u64 = 8;
+
 impl Scheduler<'_> {
     pub(super) fn subscribe(&mut self, key: Option<KeyName>, is_held: bool) -> Result<(), Trouble> {
         let of_key = |key| (self.keys.key(key), [self.keys.key(key), b"0".to_vec()].concat());
@@ -44,7 +47,8 @@ impl Scheduler<'_> {
     }
 
     fn note_feed(&mut self) -> Result<(), Trouble> {
-        for it in self.bed.check_feed(&self.keys.all())? {
+        let awaits_resolved = self.is_thorough || self.number.is_multiple_of(RESOLVED_ONE_IN);
+        for it in self.bed.check_feed(&self.keys.all(), awaits_resolved)? {
             let mut sentence = it.sentence;
             for key in self.episode.keys() {
                 sentence = sentence

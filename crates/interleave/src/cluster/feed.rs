@@ -8,7 +8,10 @@ use client::{
 };
 use episodes::Trouble;
 use histories::Key;
-use proto::{keys::KeyMode, unreleased::kvrpcpb::Op};
+use proto::{
+    keys::KeyMode,
+    unreleased::kvrpcpb::{MvccInfo, Op},
+};
 use std::{
     sync::{Arc, Mutex},
     time::Duration,
@@ -25,6 +28,7 @@ const AFTER_LOCK_SCAN: &str = "before_schedule_resolver_ready";
 /// A held subscription sends nothing to wait for. It has its snapshot well within this time.
 const SNAPSHOT_WITHIN: Duration = Duration::from_millis(25);
 const INITIALIZED_WITHIN: Duration = Duration::from_secs(1);
+const DELIVERED_WITHIN: Duration = Duration::from_millis(100);
 const CATCHES_UP_WITHIN: Duration = Duration::from_secs(20);
 
 pub(super) struct Subscriptions {
@@ -50,6 +54,25 @@ impl Subscriptions {
             tasks: JoinSet::new(),
             is_held: false,
         }
+    }
+
+    /// A check of the records so far against what the stores hold.
+    fn checker(&self, keys: &[Key], stored: &[MvccInfo]) -> Checker {
+        let mut writes = Writes::default();
+        for (key, info) in keys.iter().zip(stored) {
+            for write in info.writes.iter().filter(|it| matches!(it.r#type(), Op::Put | Op::Del)) {
+                let long = info.values.iter().find(|it| it.start_ts == write.start_ts);
+                let value = long.map_or(&write.short_value, |it| &it.value);
+                writes.add_version(
+                    key.clone(),
+                    write.commit_ts,
+                    (write.r#type() == Op::Put).then(|| value.clone()),
+                );
+            }
+        }
+        let mut checker = Checker::new(writes);
+        locked(&self.records).iter().cloned().for_each(|record| checker.observe(record));
+        checker
     }
 
     fn initialized(&self) -> usize {
@@ -90,11 +113,24 @@ impl Cluster {
     }
 
     /// Lets the subscriptions catch up, and compares them with these keys. None may be locked.
-    pub(crate) async fn check_feed(&mut self, keys: &[Key]) -> Result<Vec<Violation>, Trouble> {
+    /// Resolved timestamps come slowly, so they are awaited only if asked for or if rows are missing.
+    pub(crate) async fn check_feed(
+        &mut self,
+        keys: &[Key],
+        awaits_resolved: bool,
+    ) -> Result<Vec<Violation>, Trouble> {
         let released = self.release_subscriptions().await;
         self.checked(released).await?;
+        let (stored, began) = (self.records(keys).await?, Instant::now());
+        while !awaits_resolved && began.elapsed() < DELIVERED_WITHIN {
+            let checker = self.subscriptions.checker(keys, &stored);
+            if checker.has_everything() {
+                return Ok(checker.finish().violations);
+            }
+            sleep(POLL).await;
+        }
         let (_, now) = self.timestamp(None).await?;
-        let (own, began) = (&self.subscriptions, Instant::now());
+        let own = &self.subscriptions;
         own.feed.record(Record::Settled(now));
         own.progress.iter().for_each(|it| it.forget_repeats());
         let is_waited_for =
@@ -105,21 +141,7 @@ impl Cluster {
             }
             sleep(POLL).await;
         }
-        let mut writes = Writes::default();
-        for (key, info) in keys.iter().zip(self.records(keys).await?) {
-            for write in info.writes.iter().filter(|it| matches!(it.r#type(), Op::Put | Op::Del)) {
-                let long = info.values.iter().find(|it| it.start_ts == write.start_ts);
-                let value = long.map_or(&write.short_value, |it| &it.value);
-                writes.add_version(
-                    key.clone(),
-                    write.commit_ts,
-                    (write.r#type() == Op::Put).then(|| value.clone()),
-                );
-            }
-        }
-        let mut checker = Checker::new(writes);
-        locked(&own.records).iter().cloned().for_each(|record| checker.observe(record));
-        Ok(checker.finish().violations)
+        Ok(own.checker(keys, &stored).finish().violations)
     }
 
     pub(super) async fn end_subscriptions(&mut self) {

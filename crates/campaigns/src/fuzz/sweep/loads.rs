@@ -41,6 +41,17 @@ pub struct Load {
     pub delays: &'static [&'static str],
     /// True for scheduled interleavings, which ignore the other fields.
     pub is_interleaved: bool,
+    /// True for episodes of faults on Raft messages, with each region as a range.
+    pub raft_faults: bool,
+    /// True for subscribers of the change feed, on real TiKV.
+    pub change_feed: bool,
+}
+
+impl Load {
+    /// Returns true if it generates its own faults, and so gains more from time than from variation.
+    pub fn is_generated(&self) -> bool {
+        self.is_interleaved || self.raft_faults
+    }
 }
 
 /// Separates committing an entry from applying it, and lets apply batches grow.
@@ -68,6 +79,8 @@ pub const RAW_CONTENDED: Load = Load {
     gc: false,
     delays: &[],
     is_interleaved: false,
+    raft_faults: false,
+    change_feed: false,
 };
 
 pub const INTERLEAVED: Load = Load {
@@ -77,6 +90,41 @@ pub const INTERLEAVED: Load = Load {
     is_interleaved: true,
     ..RAW_CONTENDED
 };
+
+pub const INTERLEAVED_FEED: Load = Load { change_feed: true, ..INTERLEAVED };
+
+/// A client for each range, slow enough to leave the CPU to Raft and for damage to last.
+pub const RAFT_RAW: Load = Load {
+    operations: &[(Get, 4), (Put, 6), (Delete, 1), (Scan, 1)],
+    keys: 128,
+    value_bytes: 300,
+    regions: 8,
+    busy_clients: 8,
+    idle_clients: 0,
+    op_timeout_ms: 1_000,
+    rate: Some(64),
+    replica_read: ReplicaRead::Former,
+    batch: false,
+    raft_faults: true,
+    ..RAW_CONTENDED
+};
+
+pub const RAFT_TRANSACTIONS: Load = Load {
+    workload: WorkloadName::Table,
+    operations: &[],
+    keys: 48,
+    regions: 6,
+    busy_clients: 12,
+    op_timeout_ms: 2_000,
+    rate: Some(24),
+    replica_read: ReplicaRead::Leader,
+    async_commit: true,
+    change_feed: true,
+    ..RAFT_RAW
+};
+
+/// Under API v2 the stores choose the timestamps of raw writes, and the change feed shows them.
+pub const RAFT_RAW_V2: Load = Load { change_feed: true, keys: 48, ..RAFT_RAW };
 
 /// Scans and batches, which cross the boundaries of regions.
 pub const RAW_RANGES: Load = Load {

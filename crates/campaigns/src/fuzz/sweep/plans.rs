@@ -4,7 +4,7 @@
 
 use super::{
     loads::Load,
-    probes::{FIRST_PASS, Probe, Setup},
+    probes::{FIRST_PASS, Probe, Round, Setup},
 };
 use crate::{CampaignError, fuzz::Space};
 use cluster::profile::Profile;
@@ -17,6 +17,7 @@ use plan::{
         TransactionMode, Transport, WorkloadConfig,
     },
     fits_clients, fits_cluster,
+    raft::RaftFaults,
     stress::{DrawnGroup, GROUPS, Group},
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
@@ -26,6 +27,8 @@ use targets::survey::surveyed;
 
 /// The number of random probes on one cluster, and the length of each.
 const PROBES_PER_ROUND: usize = 4;
+/// With this weight, generated searches get more than half of the time after the first pass.
+const GENERATED_WEIGHT: usize = 8;
 const RANDOM_SECONDS: u64 = 30;
 /// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
 const INTERVAL_MS: u64 = 700;
@@ -61,13 +64,16 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
         random.set_stream(round);
         let fixed = FIRST_PASS.get(round as usize);
         // A cluster with more probes has more workloads to combine.
-        let weighted = || FIRST_PASS.choose_weighted(&mut random, |it| it.probes.len()).ok();
+        let weight = |it: &Round| {
+            if it.probes[0].load.is_generated() { GENERATED_WEIGHT } else { it.probes.len() }
+        };
+        let weighted = || FIRST_PASS.choose_weighted(&mut random, weight).ok();
         let like = fixed.or_else(weighted).unwrap_or(&FIRST_PASS[0]);
         // Stress changes regions and timestamps behind the scheduler's back.
         let is_stressed = !like.probes[0].load.is_interleaved
             && (fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none()));
         let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
-        let is_whole = fixed.is_some() || like.probes[0].load.is_interleaved;
+        let is_whole = fixed.is_some() || like.probes[0].load.is_generated();
         let count = if is_whole { like.probes.len() } else { PROBES_PER_ROUND };
         let step = |at: usize| {
             let probe = match fixed {
@@ -91,7 +97,7 @@ pub fn chosen_steps(seed: u64, space: &Space, names: &[String]) -> impl Iterator
 /// Draws a probe: one of these workloads, with up to three faults or with all of them overlapping.
 fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -> Probe {
     let like = &like[random.random_range(0..like.len())];
-    if like.load.is_interleaved {
+    if like.load.is_generated() {
         return Probe { name: "random", ..like.clone() };
     }
     let (shape, workload) = (shape(setup, &like.load, space), workload(&like.load, space));
@@ -213,6 +219,15 @@ impl Step {
         config.check()?;
         let mut plan = Plan::draw(config)?;
         plan.interleave = self.probe.load.is_interleaved.then(Interleave::default);
+        plan.raft_faults = self.probe.load.raft_faults.then(RaftFaults::default);
+        // Without a change feed this probe would only repeat another.
+        let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
+        plan.change_feed =
+            self.probe.load.change_feed && (is_real || self.probe.load.is_interleaved);
+        // Raw keys have a change feed only under API v2, which the user may have ruled out.
+        plan.change_feed &= plan.config.workload.name.is_transactional()
+            || plan.config.cluster.api_version == ApiVersion::V2;
+        plan.check_change_feed()?;
         if self.setup.invites_stalls {
             plan.liveness.keep_operators = true;
             plan.liveness.idle_regions = if plan.loses_store() { 0 } else { IDLE_REGIONS };
@@ -222,7 +237,6 @@ impl Step {
             plan.liveness.checks = Some(false);
         }
         if self.probe.load.features {
-            let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
             let fits =
                 |it: &TransactionOption| (is_real || it.is_embedded()) && !OWN_CHOICES.contains(it);
             plan.txn_options = TransactionOption::ALL.iter().copied().filter(fits).collect();

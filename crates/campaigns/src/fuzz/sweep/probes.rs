@@ -1,7 +1,7 @@
 //! The first pass of the sweep, as data: clusters, and the probes that share each of them.
 //!
-//! Probes without faults come first, because they are short and find the plainest bugs. Each later
-//! one pairs faults with a workload that they can break.
+//! The generated searches come first, because they have found the most real bugs, and with them the
+//! headline faults. Each later probe pairs faults with a workload that they can break.
 
 use super::loads::{self, Load};
 use cluster::profile::Profile;
@@ -122,6 +122,22 @@ const STALLS: Setup = Setup {
     ..SMALL
 };
 
+/// A spare store for replicas to move to, and background work that is otherwise rare.
+const RAFT: Setup = Setup {
+    stores: 4,
+    stress: &[
+        "log-compaction",
+        "snapshot-ingestion",
+        "snapshot-cleanup",
+        "merge-retries",
+        "stale-peers",
+        "in-memory-locks",
+        "memtables",
+        "raft-engine-rewrite",
+    ],
+    ..SMALL
+};
+
 const FAULTY_DISKS: Setup = Setup {
     disks: DiskMode::Fuse,
     stress: &["memtables", "raft-engine-rewrite", "encryption"],
@@ -131,8 +147,18 @@ const FAULTY_DISKS: Setup = Setup {
 pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("interleavings", 180, loads::INTERLEAVED, "")],
+        probes: &[probe("interleavings", 120, loads::INTERLEAVED, "")],
     },
+    Round { setup: RAFT, probes: &[probe("raft-faults", 130, loads::RAFT_RAW, "")] },
+    Round {
+        setup: Setup { stores: 5, ..SMALL },
+        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+    },
+    Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("interleaved-feed", 90, loads::INTERLEAVED_FEED, "")],
+    },
+    Round { setup: RAFT, probes: &[probe("raft-transactions", 70, loads::RAFT_TRANSACTIONS, "")] },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
         probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
@@ -156,6 +182,10 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: ONE_STORE,
         probes: &[probe("ttl", 6, loads::RAW_TTL, ""), probe("ttl-cas", 5, loads::RAW_TTL_CAS, "")],
+    },
+    Round {
+        setup: Setup { api_version: ApiVersion::V2, stress: &["merge-retries"], ..RAFT },
+        probes: &[probe("raft-api-v2", 45, loads::RAFT_RAW_V2, "")],
     },
     Round {
         setup: SMALL,
@@ -282,8 +312,12 @@ pub const FIRST_PASS: &[Round] = &[
         )],
     },
     Round {
-        setup: Setup { stores: 5, ..SMALL },
-        probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
+        setup: Setup { disks: DiskMode::Fuse, ..RAFT },
+        probes: &[probe("raft-power-failures", 90, loads::RAFT_RAW, "")],
+    },
+    Round {
+        setup: Setup { stress: &["log-compaction", "merge-retries", "hibernation"], ..RAFT },
+        probes: &[probe("raft-hibernation", 90, loads::RAFT_RAW, "")],
     },
     Round { setup: STALLS, probes: &[probe("self-repair", 20, loads::RAW_SLOW, "lose-store")] },
     Round {

@@ -156,7 +156,7 @@ impl Summary {
         add("probes without a verdict", undecided);
         if matches!(&space.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
             let all = FIRST_PASS.iter().flat_map(|round| round.probes);
-            let delayed = all.filter(|it| it.load.is_interleaved || !it.load.delays.is_empty());
+            let delayed = all.filter(|it| it.load.is_generated() || !it.load.delays.is_empty());
             let names = delayed.map(|it| it.name).filter(|name| self.decided.contains(name));
             add("probes weakened (no failpoints to widen races)", names.collect());
         }
