@@ -13,8 +13,9 @@ const WAIT_MS_MAX: u32 = 60_000;
 /// A range needs keys to be split at.
 const KEYS_PER_RANGE_MIN: u64 = 4;
 
-/// Fewer resolved timestamps leave the CPU to Raft.
-pub(crate) const SETTINGS: [&str; 1] = ["resolved-ts.advance-ts-interval=1s"];
+/// Fewer resolved timestamps and statistics leave the CPU to Raft.
+pub(crate) const SETTINGS: [&str; 2] =
+    ["resolved-ts.advance-ts-interval=1s", "raftstore.pd-store-heartbeat-tick-interval=4s"];
 /// The setting with which a removed replica soon asks PD whether it is still a member.
 pub const PROMPT_STALE_CHECK: &str = "raftstore.max-leader-missing-duration=4s";
 /// Settings with which a short lag needs a snapshot. `--stress` draws its own.

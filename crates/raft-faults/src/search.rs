@@ -77,7 +77,7 @@ mod tests {
 
     fn episodes(plan: RaftFaults, seed: u64) -> Vec<Vec<RaftStep>> {
         let mut search = Search::new(plan, seed);
-        let next = |number| {
+        let next = |number: u32| {
             let episode = search.episode();
             search.learn(episode.clone(), number % 7);
             episode

@@ -61,7 +61,7 @@ pub struct Fuzzing {
 /// Runs random or guided plans.
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let is_real = matches!(fuzzing.space.target, TargetConfig::Binaries(_));
-    let known = if is_real { crate::nightly::known_crashes } else { |_: &_, _: &_| None };
+    let known = if is_real { crate::known::known_crashes } else { |_: &_, _: &_| None };
     let options = SweepOptions { jobs: 1, probes: Vec::new(), known };
     let executor = Executor::begin(fuzzing, &options)?;
     let earlier = executor.regressions();

@@ -21,7 +21,7 @@ use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -47,6 +47,8 @@ struct Shared<'a> {
     traffic: Arc<Traffic>,
     stores: Vec<u64>,
     has_failpoints: bool,
+    /// The failpoints that were set. One that is not reached stays for later episodes.
+    delayed: Mutex<BTreeSet<String>>,
     search: Mutex<Search>,
     suspects: Mutex<Suspects>,
     /// Held while a store is restarted. It holds the time before which no step restarts another.
@@ -85,6 +87,7 @@ impl Course<'_> {
             traffic,
             stores: proxies.iter().map(|(store, _)| *store).collect(),
             has_failpoints: !target.offers().defects && target.has_failpoints().await,
+            delayed: Mutex::default(),
             search: Mutex::new(Search::new(faults.clone(), plan.config.seed)),
             suspects: Mutex::new(Suspects::new(workloads.len())),
             restarts: tokio::sync::Mutex::new(Instant::now()),
@@ -97,6 +100,10 @@ impl Course<'_> {
             .collect();
         let work = async {
             workers.recorded_as_work(stop, join_all(ranges.iter().map(Range::run))).await;
+            let delayed = std::mem::take(&mut *locked(&shared.delayed));
+            // A store that is down has lost them.
+            join_all(delayed.iter().map(|point| target.set_failpoint_everywhere(point, None)))
+                .await;
             shared.await_removed_replicas().await;
         };
         tokio::select! {

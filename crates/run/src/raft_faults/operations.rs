@@ -4,6 +4,7 @@
 use super::range::Range;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
+use nemesis::Target;
 use plan::raft::RaftStep;
 use raft_faults::Cast;
 use std::time::Duration;
@@ -63,6 +64,14 @@ impl Range<'_> {
         Some(Cast::new(main.id, stores))
     }
 
+    /// Cancels the operators of episodes that are still running, unless the plan leaves them to PD.
+    pub(super) async fn withdraw_operators(&self) {
+        for region in self.regions().await {
+            // The liveness checks wait for an operator that stays.
+            let _ = self.shared.target().withdraw_request(region.id).await;
+        }
+    }
+
     fn keys_of(&self, region: &PdRegion) -> Vec<Key> {
         let mut keys = self.workload.keys_of_regions();
         keys.retain(|key| {
@@ -86,7 +95,9 @@ impl Range<'_> {
         let neighbour =
             regions.get(at + 1).or_else(|| regions.get(at.checked_sub(1)?)).map(|it| it.id);
         let request = async || match (step, neighbour) {
-            (RaftStep::Split, _) => pd.split_region(main.id, self.middle(main).as_slice()).await,
+            (RaftStep::Split, _) if regions.len() <= REGIONS_MAX => {
+                pd.split_region(main.id, self.middle(main).as_slice()).await
+            }
             (RaftStep::MergeAway, Some(other)) => pd.merge_regions(main.id, other).await,
             (RaftStep::MergeIn, Some(other)) => pd.merge_regions(other, main.id).await,
             (RaftStep::Transfer(to), _) => pd.transfer_leader(main.id, cast.store(*to)).await,
@@ -104,7 +115,10 @@ impl Range<'_> {
         if let Err(refused @ PdHttpError::Refused { .. }) = request().await
             && refused.to_string().contains("already have")
         {
-            let _ = pd.cancel_operator(main.id).await;
+            let is_merge = matches!(step, RaftStep::MergeAway | RaftStep::MergeIn);
+            for region in neighbour.filter(|_| is_merge).into_iter().chain([main.id]) {
+                let _ = pd.cancel_operator(region).await;
+            }
             let _ = request().await;
         }
     }

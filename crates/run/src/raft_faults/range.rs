@@ -4,12 +4,12 @@ use super::{Shared, locked};
 use crate::{inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
 use futures::future::{join, join_all};
-use histories::{FaultEvent, FaultStep, fault::field};
+use histories::{FaultEvent, FaultStep, Key, fault::field};
 use judge::observers::ObserverFindingKind;
 use nemesis::Target;
 use plan::{config::DiskMode, raft::RaftStep};
 use raft_faults::Cast;
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
@@ -19,12 +19,14 @@ use workload::Workload;
 const AWAIT_MAX: Duration = Duration::from_secs(2);
 /// The number of passes of a failpoint that one step delays, so that a hot path stays usable.
 const DELAYED_PASSES: u32 = 3;
+const SET_WITHIN: Duration = Duration::from_millis(50);
 /// A restart holds up all ranges, so they get this long between two.
 const BETWEEN_RESTARTS: Duration = Duration::from_secs(10);
 /// A range whose replicas do not all respond for this long is named in the report. Healthy ones
 /// have taken 25 s under load.
 const HEALS_WITHIN: Duration = Duration::from_secs(40);
-const COMPARE_AGAIN: Duration = Duration::from_millis(200);
+const COMPARE_AGAIN: Duration = Duration::from_millis(300);
+const GLANCE_WITHIN: Duration = Duration::from_secs(3);
 
 pub(super) struct Range<'a> {
     pub shared: &'a Shared<'a>,
@@ -54,6 +56,7 @@ impl<'a> Range<'a> {
         let clients =
             join_all(own.map(|worker| workers.be_busy_while(worker, &stop, is_busy.clone())));
         join(clients, self.episodes()).await;
+        self.withdraw_operators().await;
     }
 
     async fn episodes(&self) {
@@ -70,12 +73,6 @@ impl<'a> Range<'a> {
                 self.step(step, &cast).await;
             }
             traffic.heal(self.number);
-            for step in episode.iter().filter(|_| self.shared.has_failpoints) {
-                if let RaftStep::Delay(point, _) = step {
-                    // A store that is down has lost it.
-                    let _ = self.shared.target().set_failpoint_everywhere(point, None).await;
-                }
-            }
             self.is_busy.send_replace(false);
             is_intact = self.check().await;
             traffic.count("episodes");
@@ -101,8 +98,14 @@ impl<'a> Range<'a> {
                 _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await
             }
             RaftStep::Delay(point, ms) if *has_failpoints => {
+                let (target, point) =
+                    (Arc::clone(&self.shared.course.stage.cluster), point.clone());
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
-                let _ = self.shared.target().set_failpoint_everywhere(point, Some(&actions)).await;
+                locked(&self.shared.delayed).insert(point.clone());
+                // A store that is down misses it, and a busy one gets it late.
+                let set =
+                    async move { target.set_failpoint_everywhere(&point, Some(&actions)).await };
+                let _ = timeout(SET_WITHIN, tokio::spawn(set)).await;
             }
             RaftStep::Delay(..) => {}
             RaftStep::Kill(role) => self.restart(cast.store(*role), false).await,
@@ -145,45 +148,63 @@ impl<'a> Range<'a> {
         let (began, mut is_reported) = (Instant::now(), false);
         // The final comparison of all ranges follows.
         while !*stop.borrow() {
-            let mut stop = stop.subscribe();
-            let comparison = tokio::select! {
-                it = replica_comparison::compare(&read, (start.clone(), end.clone()), &|| Duration::ZERO) => it,
-                _ = stop.wait_for(|it| *it) => break,
-            };
-            if let Some(first) = comparison.differences.first() {
-                let sentence = format!("the replicas of region {} differ", first.region);
-                self.shared.report(
-                    ObserverFindingKind::Context,
-                    "divergence",
-                    &sentence,
-                    Some(self.number),
-                );
-                for what in FaultEvent::new(FaultStep::ReplicaComparison)
-                    .with(field::COMPARISON, comparison)
-                    .pair()
-                {
-                    workers.recording.nemesis(what);
+            match timeout(GLANCE_WITHIN, replicas_agree(&read, start.clone(), &end)).await {
+                Ok(Ok(true)) => break,
+                Ok(Ok(false)) => {
+                    let bounds = (start.clone(), end.clone());
+                    let comparison =
+                        replica_comparison::compare(&read, bounds, &|| Duration::ZERO).await;
+                    let Some(first) = comparison.differences.first() else { continue };
+                    let sentence = format!("the replicas of region {} differ", first.region);
+                    self.shared.report(
+                        ObserverFindingKind::Context,
+                        "divergence",
+                        &sentence,
+                        Some(self.number),
+                    );
+                    for what in FaultEvent::new(FaultStep::ReplicaComparison)
+                        .with(field::COMPARISON, comparison)
+                        .pair()
+                    {
+                        workers.recording.nemesis(what);
+                    }
+                    return false;
                 }
-                return false;
+                failed
+                    if began.elapsed() > HEALS_WITHIN
+                        && !std::mem::replace(&mut is_reported, true) =>
+                {
+                    let why =
+                        failed.ok().and_then(Result::err).unwrap_or_else(|| "no response".into());
+                    let sentence =
+                        format!("a range had not healed after {} s: {why}", HEALS_WITHIN.as_secs());
+                    self.shared.report(
+                        ObserverFindingKind::Context,
+                        "slow healing",
+                        &sentence,
+                        Some(self.number),
+                    );
+                }
+                _ => sleep(COMPARE_AGAIN).await,
             }
-            let Some(missing) = comparison.not_compared.first() else { break };
-            if began.elapsed() > HEALS_WITHIN && !std::mem::replace(&mut is_reported, true) {
-                let region =
-                    missing.region.map_or_else(|| "a range".into(), |it| format!("region {it}"));
-                let sentence = format!(
-                    "{region} had not healed after {} s: {}",
-                    HEALS_WITHIN.as_secs(),
-                    missing.reason
-                );
-                self.shared.report(
-                    ObserverFindingKind::Context,
-                    "slow healing",
-                    &sentence,
-                    Some(self.number),
-                );
-            }
-            sleep(COMPARE_AGAIN).await;
         }
         true
     }
+}
+
+/// Reads `[start, end)` once from every replica. The error says why one did not respond.
+async fn replicas_agree(
+    read: &replica_comparison::Read<'_>,
+    mut start: Key,
+    end: &Key,
+) -> Result<bool, String> {
+    while start < *end {
+        let round = read(start).await?;
+        let pages: Vec<_> = round.pages.into_values().collect::<Result<_, _>>()?;
+        if pages.windows(2).any(|pair| pair[0] != pair[1]) {
+            return Ok(false);
+        }
+        start = round.until;
+    }
+    Ok(true)
 }

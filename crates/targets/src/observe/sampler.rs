@@ -33,6 +33,9 @@ const MANY_REGIONS_EVERY: Duration = Duration::from_secs(10);
 const SHARED_REGIONS_MAX: u32 = 256;
 const SHARED_STORES_MAX: usize = 16;
 const SHARED_METRICS_EVERY: Duration = Duration::from_secs(10);
+/// Real TiKV's page costs a debug build much CPU time, so reads are spaced by the time they take.
+const LARGE_PAGE_BYTES: usize = 32 << 10;
+const REST_PER_READ: u32 = 100;
 
 /// An observer of the stores' processes.
 pub trait Processes: Send + Sync {
@@ -111,13 +114,26 @@ impl Sampler {
             }
         }
         let is_shared = self.shared_range().is_some();
-        let page = if is_shared { "status" } else { "metrics" };
-        let pages = self.ask_stores(&sample.stores, page).await;
+        let began = Instant::now();
+        let has_metrics = !is_shared && self.metrics_round.is_due(began);
+        let pages =
+            self.ask_stores(&sample.stores, if has_metrics { "metrics" } else { "status" }).await;
+        let large = pages.iter().filter(|(_, _, page)| page.len() > LARGE_PAGE_BYTES);
+        if let Some(took) = large.map(|(_, at, _)| *at - began).min() {
+            self.metrics_round.record(
+                true,
+                began,
+                (took * REST_PER_READ).min(SHARED_METRICS_EVERY),
+            );
+        }
         for store in &mut sample.stores {
             store.answers = pages.iter().any(|(id, ..)| *id == store.id);
         }
-        let metrics =
-            if is_shared { self.metrics_if_due(&sample.stores).await } else { Some(pages) };
+        let metrics = if is_shared {
+            self.metrics_if_due(&sample.stores).await
+        } else {
+            has_metrics.then_some(pages)
+        };
         sample.operations = match metrics {
             Some(pages) => {
                 let parse = |(id, at, page): Page| (id, at, prometheus::grpc_durations(&page));
