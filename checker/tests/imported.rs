@@ -23,12 +23,13 @@ fn expected() -> BTreeMap<String, String> {
 
 fn judged(path: &Path, engine: Engine) -> Result<Validity, ReadError> {
     let source = source::stream(path, ReadOptions::default())?;
+    let real_time = !source.lacks_real_time();
     let mut collector = Collector::new();
     source.visit(|event| {
         let line = event.index;
         collector.observe(event).map_err(|reason| ReadError::Malformed { line, reason })
     })?;
-    let options = Options { engine, ..Options::default() };
+    let options = Options { engine, real_time, ..Options::default() };
     Ok(check(&collector.finish(), &options).validity)
 }
 
@@ -56,6 +57,7 @@ fn every_engine_says_what_is_expected_of_imports() {
                 // does not.
                 ("valid" | "unknown", Ok(Validity::Valid)) | ("invalid", Ok(Validity::Invalid)) => {
                 }
+                (ambiguous, Ok(Validity::Invalid)) if ambiguous.starts_with("ambiguous: ") => {}
                 (refused, Err(_)) if refused.starts_with("refused: ") => {}
                 (_, said) => panic!("{name}, {engine:?}: {said:?}, expected {expected}"),
             }

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::io::{self, BufRead};
 
 use crate::compressed;
-use crate::edn::{Dialect, EdnError, Parser};
+use crate::edn::{Dialect, EdnError, Parser, is_comment};
 use crate::error::{ReadError, excerpt};
 use crate::import::text_log::is_event_line;
 use crate::limits::{EVENT_BYTES_MAX, Limit};
@@ -19,6 +19,8 @@ use crate::source::Format;
 const FIRST_BYTES: usize = 64 << 10;
 /// The number of fields of a JSON object that are looked at.
 const FIELDS_MAX: usize = 1_000;
+/// The number of comments and markers that may precede the first event of EDN or JSON.
+const PREAMBLE_MAX: usize = 200;
 
 /// The format of a history, and its layout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -145,11 +147,33 @@ fn guess(text: &str, is_all: bool) -> Recognised {
     if has_event(text, is_all) {
         return Recognised::Is(Format::Log, true);
     }
+    if let Some(format) = after_preamble(text, is_all) {
+        return Recognised::Is(format, true);
+    }
     match recognised {
         Recognised::Perhaps(format, is_lines) if is_all => Recognised::Is(format, is_lines),
         Recognised::Foreign(reason) if is_all => Recognised::Foreign(reason),
         _ => Recognised::More,
     }
+}
+
+/// Detects Jepsen's events in JSON or EDN behind comments, and behind maps that are no events.
+fn after_preamble(mut text: &str, is_all: bool) -> Option<Format> {
+    for _ in 0..PREAMBLE_MAX {
+        text = if text.starts_with(';') || is_comment(text.as_bytes(), Dialect::Json) {
+            text.split_once(['\n', '\r'])?.1
+        } else {
+            let map = text.strip_prefix('[').unwrap_or(text).trim_start();
+            &map[map.starts_with('{').then(|| Object::of(map).end)??..]
+        };
+        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
+        match (json(text, is_all), edn(text, is_all)) {
+            (Recognised::Is(Format::Json, _), _) => return Some(Format::Json),
+            (Recognised::No, Recognised::Is(format, _)) => return Some(format),
+            _ => {}
+        }
+    }
+    None
 }
 
 /// Detects a format of JSON objects by the fields of the first object.

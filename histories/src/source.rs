@@ -15,8 +15,8 @@ use crate::error::ReadError;
 use crate::event::{Event, Header};
 use crate::folder::{self, Holds};
 use crate::import::{
-    self, FilePosition, FilePositions, Imported, Importer, edn_history, read_etcd, read_etcd_files,
-    text_log, tipocket,
+    self, Assumed, Conventions, FilePosition, FilePositions, Imported, Importer, edn_history,
+    read_etcd, read_etcd_files, text_log, tipocket,
 };
 use crate::jsonl::{self, Position, Reader, ValueReader};
 use crate::limits::{ETCD_BYTES_MAX, Limit, MemoryGuard};
@@ -94,7 +94,7 @@ impl Source {
         match self.events {
             Events::Streamed(reader) => reader.visit(listener),
             Events::Values(reader) => reader.visit(listener),
-            Events::Imported(importer) => importer.visit(None, listener),
+            Events::Imported(importer) => importer.visit(None, listener).map(drop),
             Events::Read(events) => {
                 events.into_iter().try_for_each(|event| listener(event?.borrowed()))
             }
@@ -103,15 +103,40 @@ impl Source {
 
     /// Like [`Self::visit`], and returns the positions of an imported history's invocations.
     pub fn visit_with_positions<E: From<ReadError> + Send>(
-        mut self,
+        self,
         listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
     ) -> Result<FilePositions, E> {
+        self.visit_with_assumptions(listener).map(|(positions, _)| positions)
+    }
+
+    /// Like [`Self::visit_with_positions`], and returns what a streamed import inferred.
+    pub fn visit_with_assumptions<E: From<ReadError> + Send>(
+        mut self,
+        listener: impl FnMut(EventRef<'_>) -> Result<(), E> + Send,
+    ) -> Result<(FilePositions, Assumed), E> {
         let mut positions = FilePositions::listed(std::mem::take(&mut self.places));
-        match self.events {
+        let assumed = match self.events {
             Events::Imported(importer) => importer.visit(Some(&mut positions), listener)?,
-            _ => self.visit(listener)?,
+            _ => self.visit(listener).map(|()| Assumed::default())?,
+        };
+        Ok((positions, assumed))
+    }
+
+    /// Reads a streamed history in EDN, JSON or a text log by these conventions. Other formats
+    /// define their own.
+    #[must_use]
+    pub fn assuming(mut self, conventions: Conventions) -> Self {
+        match &mut self.events {
+            Events::Imported(it) if self.format != Format::Tipocket => it.assume(conventions),
+            _ => {}
         }
-        Ok(positions)
+        self
+    }
+
+    /// Returns true if only the operations of each client are ordered, so that the times of
+    /// different clients must not be compared. All operations are transactions then.
+    pub fn lacks_real_time(&self) -> bool {
+        matches!(&self.events, Events::Imported(importer) if importer.lacks_real_time())
     }
 
     /// Returns true if this is a streamed import whose times are only the order of its lines.

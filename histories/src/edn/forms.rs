@@ -1,6 +1,7 @@
 //! Streams the top-level values of a file: one after another, or the elements of one vector or list.
 //!
-//! A value that reaches the end of the window is parsed again once the window has doubled.
+//! A value that reaches the end of the window is parsed again once the window has doubled. Lines
+//! between values that begin with `#` or `//` are comments.
 
 use super::{Dialect, EdnError, Parser};
 use crate::error::ReadError;
@@ -49,6 +50,16 @@ impl<'a> Forms<'a> {
                     self.window.consume(parser.offset() + 1);
                     continue;
                 }
+                (Ok(Some(b'#' | b'/')), _) if is_comment(parser.rest(), self.dialect) => {
+                    let (start, rest) = (parser.offset(), parser.rest().len());
+                    match memchr::memchr2(b'\n', b'\r', parser.rest()) {
+                        Some(length) => self.window.consume(start + length),
+                        None if self.window.extend()? => {}
+                        // Extending dropped only what was consumed.
+                        None => self.window.consume(start + rest),
+                    }
+                    continue;
+                }
                 (Ok(Some(_)), State::Closed) => {
                     EdnError::Unexpected("unexpected data after the end of the history".to_owned())
                 }
@@ -72,6 +83,18 @@ impl<'a> Forms<'a> {
                 EdnError::Unexpected(reason) => Err(ReadError::shape(line, reason)),
             };
         }
+    }
+}
+
+/// Returns true if a text begins with a comment as other languages write it. In EDN, `#` before a
+/// letter or a brace begins a value.
+pub(crate) fn is_comment(text: &[u8], dialect: Dialect) -> bool {
+    match text {
+        [b'/', b'/', ..] | [b'#', b' ' | b'\t' | b'\r' | b'\n' | b'#' | b'!' | b'-' | b'=', ..] => {
+            true
+        }
+        [b'#', ..] => dialect == Dialect::Json,
+        _ => false,
     }
 }
 

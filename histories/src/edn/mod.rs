@@ -12,7 +12,7 @@ mod strings;
 mod tests;
 mod value;
 
-pub(crate) use forms::Forms;
+pub(crate) use forms::{Forms, is_comment};
 pub(crate) use numbers::plain_number;
 pub(crate) use parser::{Dialect, EdnError, Parser};
 pub(crate) use value::{Edn, Kind, NodeId, Tape};

@@ -2,7 +2,8 @@
 //! map after another.
 //!
 //! A map has `:process`, `:type`, `:f`, `:value` and perhaps `:key`, `:error`, `:index` and `:time`.
-//! Other fields are skipped without being stored.
+//! Other fields are skipped without being stored. Maps before the first event that have none of
+//! `:process`, `:f` and `:value` are markers, and are skipped.
 
 use super::Imported;
 use super::importer::{Importer, Syntax};
@@ -29,25 +30,52 @@ pub(crate) fn importer(
     dialect: Dialect,
     independent: Option<bool>,
 ) -> Importer<'_> {
-    let reading =
-        Reading { nil_is_absence: false, failed_cas_observes: false, may_lack_invocations: true };
-    Importer::new(Box::new(Forms::new(window, dialect)), reading, independent)
+    let is_json = dialect == Dialect::Json;
+    let reading = Reading {
+        nil_is_absence: is_json,
+        failed_cas_observes: false,
+        may_lack_invocations: true,
+        has_times: true,
+        is_json,
+    };
+    let maps = Maps { forms: Forms::new(window, dialect), has_begun: false };
+    Importer::new(Box::new(maps), reading, independent)
 }
 
-impl Syntax for Forms<'_> {
+struct Maps<'a> {
+    forms: Forms<'a>,
+    /// True after the first event.
+    has_begun: bool,
+}
+
+impl Syntax for Maps<'_> {
     fn read(&mut self, raw: &mut RawEvent) -> Result<bool, ReadError> {
-        let event = self.next(|parser, line| {
-            raw.reset(line);
-            let text = parser.rest();
-            let fields = Fields::parse(parser, raw)?;
-            let text = &text[..text.len() - parser.rest().len()];
-            Ok(fields.interpret(raw, text).map_err(|reason| raw.malformed(reason)))
-        })?;
-        Ok(event.transpose()?.is_some())
+        // A file of markers alone is rejected for the first one.
+        let mut first_marker = None;
+        loop {
+            let event = self.forms.next(|parser, line| {
+                raw.reset(line);
+                let text = parser.rest();
+                let fields = Fields::parse(parser, raw)?;
+                let text = &text[..text.len() - parser.rest().len()];
+                let is_marker = fields.is_marker(raw);
+                Ok((fields.interpret(raw, text).map_err(|reason| raw.malformed(reason)), is_marker))
+            })?;
+            match event {
+                Some((Err(error), true)) if !self.has_begun => {
+                    _ = first_marker.get_or_insert(error)
+                }
+                Some((event, is_marker)) => {
+                    self.has_begun |= !is_marker;
+                    return event.map(|()| true);
+                }
+                None => return first_marker.map_or(Ok(false), Err),
+            }
+        }
     }
 
     fn source(&mut self) -> &mut dyn std::io::Read {
-        &mut self.window.source
+        &mut self.forms.window.source
     }
 }
 
@@ -57,7 +85,6 @@ struct Fields {
     process: Option<NodeId>,
     kind: NodeId,
     f: NodeId,
-    time: NodeId,
     /// True if the map has `:valid?`.
     is_result: bool,
 }
@@ -74,13 +101,19 @@ impl Fields {
                 b"process" => fields.process.get_or_insert_default(),
                 b"type" => &mut fields.kind,
                 b"f" => &mut fields.f,
-                b"time" => &mut fields.time,
+                b"time" => &mut raw.time,
                 b"key" => &mut raw.key,
                 b"value" => &mut raw.value,
                 b"index" => &mut raw.index,
                 _ => {
-                    let is_nil = matches!(parser.skip()?, b"nil" | b"null");
-                    raw.has_error |= name == b"error" && !is_nil;
+                    match (name, parser.skip()?) {
+                        (_, b"nil" | b"null") => {}
+                        (b"error", error) => {
+                            (raw.has_error, raw.error) = (true, Some(excerpt(error)));
+                        }
+                        (_, b"false") => raw.is_denied |= is_flag_of_success(name),
+                        _ => {}
+                    }
                     fields.is_result |= name == b"valid?";
                     continue;
                 }
@@ -94,6 +127,10 @@ impl Fields {
         Ok(fields)
     }
 
+    fn is_marker(&self, raw: &RawEvent) -> bool {
+        self.process.is_none() && [self.f, raw.value] == [NodeId::default(); 2] && !self.is_result
+    }
+
     /// Completes the event, whose text is for error messages.
     fn interpret(self, raw: &mut RawEvent, text: &[u8]) -> Result<(), MalformedReason> {
         let shape = |reason: String| Err(MalformedReason::Shape(reason));
@@ -104,39 +141,37 @@ impl Fields {
             return shape(format!("an event needs a keyword as its :type: {}", excerpt(text)));
         };
         raw.kind = EventType::named(kind)?;
-        raw.process = match self.process.map(|process| raw.tape.get(process)) {
-            None => RawProcess::Missing,
-            Some(number) if number.kind() == Kind::Number => {
-                let negative = || std::str::from_utf8(number.atom()).ok()?.parse().ok();
-                match raw::unsigned(number.atom()).map(i128::from).or_else(negative) {
-                    Some(process) => RawProcess::Number(process),
-                    None => return shape(format!("{number} is not a client ID")),
+        raw.process =
+            match self.process.map(|process| raw.tape.get(process)).filter(|it| !it.is_nil()) {
+                None => RawProcess::Missing,
+                Some(number) if number.kind() == Kind::Number => {
+                    let negative = || std::str::from_utf8(number.atom()).ok()?.parse().ok();
+                    match raw::unsigned(number.atom()).map(i128::from).or_else(negative) {
+                        Some(process) => RawProcess::Number(process),
+                        None => return shape(format!("{number} is not a client ID")),
+                    }
                 }
-            }
-            Some(_) => RawProcess::Named,
-        };
-        match raw.tape.get(self.time) {
-            time if time.is_nil() => {}
-            time if time.kind() == Kind::Number => raw.set_time(self.time)?,
-            time => {
-                return shape(format!("the :time {time} is not an integer number of nanoseconds"));
-            }
+                Some(_) => RawProcess::Named,
+            };
+        if raw.process == RawProcess::Named {
+            raw.set_name(self.process.unwrap_or_default());
         }
         if raw.tape.get(raw.index).kind() != Kind::Number {
             raw.index = NodeId::default();
         }
         raw.set_f(self.f);
-        if raw.process != RawProcess::Named {
-            // Only operations must have a name.
-            if raw.f.is_empty() && raw.kind != EventType::Info {
-                return shape(format!("an event needs a keyword as its :f: {}", excerpt(text)));
-            }
-        } else if let Some(name) = self.process.map(|process| raw.tape.get(process))
-            && raw.is_known()
-            && name.word() != Some(b"nemesis")
-        {
-            return shape(format!("the :process of a {} is {name}: {}", raw.f, raw::NO_CLIENT));
+        // Only operations must have a name.
+        if raw.process != RawProcess::Named && raw.f.is_empty() && raw.kind != EventType::Info {
+            return shape(format!("an event needs a keyword as its :f: {}", excerpt(text)));
         }
         Ok(())
     }
+}
+
+/// Returns true for the names under which recorders note whether a CAS swapped.
+fn is_flag_of_success(name: &[u8]) -> bool {
+    matches!(
+        name.strip_suffix(b"?").unwrap_or(name),
+        b"swapped" | b"success" | b"succeeded" | b"applied" | b"result" | b"ok"
+    )
 }

@@ -4,8 +4,9 @@
 //! - *rw-register*: `[:w k v]` and `[:r k v]`. A read of `nil` saw absence, a write of `nil` is a
 //!   delete.
 //!
-//! A request may read with `[:r k]`. Under `jepsen.independent` the value is `[key steps]`, and each
-//! such key has registers of its own. A file with both kinds is rejected, because its reads would
+//! `[:r k]` is `[:r k nil]`, and `:read` and `:write` may be spelled out.
+//! Under `jepsen.independent` the value is `[key steps]`, and each such
+//! key has registers of its own. A file with both kinds is rejected, because its reads would
 //! have two meanings.
 
 use super::spelling::Spelling;
@@ -30,6 +31,8 @@ pub(super) struct Transactions {
     has_lists: Option<bool>,
     /// True once a register was given a vector, so that a read of one is not a read of a list.
     writes_vectors: bool,
+    /// True if a completed read had a result; `None` before the first.
+    has_results: Option<bool>,
     spare_bytes: Vec<Vec<u8>>,
     spare_lists: Vec<Vec<Vec<u8>>>,
 }
@@ -52,8 +55,8 @@ impl<'a> MicroOp<'a> {
     fn of(step: Edn<'a>) -> Option<Self> {
         let mut parts = step.elements()?;
         let function = match (parts.len(), parts.next()?.word()?) {
-            (2 | 3, b"r") => Function::Read,
-            (3, b"w") => Function::Write,
+            (2 | 3, b"r" | b"read" | b"get") => Function::Read,
+            (3, b"w" | b"write" | b"put") => Function::Write,
             (3, b"append") => Function::Append,
             _ => return None,
         };
@@ -109,14 +112,21 @@ impl Transactions {
             }
             self.recycle(step);
             if op.function == Function::Read {
-                // Taking a missing result for nil would report a stale read that nobody made.
-                let result = op.value.ok_or_else(|| {
-                    MalformedReason::Shape(format!("the read {text} completes without a result"))
-                })?;
-                committed.seen.push(self.seen(result).ok_or_else(|| not_a_step(text))?);
+                self.has_results = self.has_results.max(Some(op.value.is_some()));
+                let seen = op.value.map_or(Some(Seen::Value(None)), |result| self.seen(result));
+                committed.seen.push(seen.ok_or_else(|| not_a_step(text))?);
             }
         }
         Ok(())
+    }
+
+    /// The reason to doubt that `[:r k]` read nothing, if there is one.
+    pub(super) fn doubt(&self) -> Option<String> {
+        (self.has_results == Some(false)).then(|| {
+            "every read completes without a result: record the results, or pass --nil-reads absent \
+             if all of them found nothing"
+                .to_owned()
+        })
     }
 
     fn step<'a>(

@@ -5,7 +5,7 @@ use std::io::Read;
 use super::convert::{Converter, Stop};
 use super::raw::{EventType, RawEvent, Reading};
 use super::survey::{Operations, Survey};
-use super::{FilePosition, FilePositions, Imported, elle};
+use super::{Assumed, Conventions, FilePosition, FilePositions, Imported, elle};
 use crate::borrowed::{EventRef, WhatRef};
 use crate::compressed;
 use crate::edn::{Dialect, Kind, Parser, Tape};
@@ -32,6 +32,7 @@ pub(crate) struct Importer<'a> {
     surveyed: Vec<RawEvent>,
     /// The error that follows the surveyed events.
     error: Option<ReadError>,
+    reading: Reading,
     converter: Converter,
     /// If true, an error may be a symptom of damage that a later checksum reveals.
     pub(crate) is_compressed: bool,
@@ -64,13 +65,23 @@ impl<'a> Importer<'a> {
             (surveyed, error) = (Vec::new(), Some(rejection));
             Survey::default()
         });
-        let converter = Converter::new(reading, survey);
-        Self { syntax, surveyed, error, converter, is_compressed: false }
+        let converter = Converter::new(reading, survey, Conventions::default());
+        Self { syntax, surveyed, error, reading, converter, is_compressed: false }
+    }
+
+    /// Reads the file by these conventions.
+    pub(crate) fn assume(&mut self, conventions: Conventions) {
+        self.converter = Converter::new(self.reading, self.converter.survey, conventions);
+    }
+
+    /// Returns true if only the operations of each client are ordered.
+    pub(crate) fn lacks_real_time(&self) -> bool {
+        self.converter.lacks_real_time()
     }
 
     /// Returns true if the events have the file's own times, and not only its order.
     pub(crate) fn has_times(&self) -> bool {
-        self.converter.survey.has_times
+        self.converter.clock.has_times()
     }
 
     /// The bytes of the value that every key has at first; `None` for nil. A shell removes quotes,
@@ -95,7 +106,7 @@ impl<'a> Importer<'a> {
         self,
         mut positions: Option<&mut FilePositions>,
         mut listener: impl FnMut(EventRef<'_>) -> Result<(), E>,
-    ) -> Result<(), E> {
+    ) -> Result<Assumed, E> {
         self.each(|event, raw| {
             if let (Some(positions), WhatRef::Invoke(_)) = (&mut positions, event.what) {
                 let [index, time] = [raw.index, raw.time].map(|id| raw.tape.get(id).atom());
@@ -121,8 +132,8 @@ impl<'a> Importer<'a> {
     fn each<E: From<ReadError>>(
         self,
         mut listener: impl FnMut(EventRef<'_>, &RawEvent) -> Result<(), E>,
-    ) -> Result<(), E> {
-        let Self { mut syntax, surveyed, mut error, mut converter, is_compressed } = self;
+    ) -> Result<Assumed, E> {
+        let Self { mut syntax, surveyed, mut error, mut converter, is_compressed, .. } = self;
         let (mut surveyed, mut raw) = (surveyed.into_iter(), RawEvent::default());
         let error = loop {
             if let Some(next) = surveyed.next() {
@@ -130,11 +141,11 @@ impl<'a> Importer<'a> {
             } else {
                 match error.take().map_or_else(|| syntax.read(&mut raw), Err) {
                     Ok(true) => {}
-                    Ok(false) => return Ok(()),
+                    Ok(false) => return Ok(converter.assumed()),
                     Err(error) => break error,
                 }
             }
-            match converter.convert(&raw, &mut |event| listener(event, &raw)) {
+            match converter.convert(&raw, &mut listener) {
                 Ok(()) => {}
                 Err(Stop::Listener(error)) => return Err(error),
                 Err(Stop::Malformed(reason)) => break raw.malformed(reason),

@@ -5,22 +5,24 @@
 //! the reason of an error; and the place of each event in the file. `etcd` has times and keys of
 //! its own, and describes their conversion itself. Facts that the other files lack are filled in:
 //!
-//! - Time is the order of the lines, one nanosecond each: their own tools judge that order. If
-//!   the first events all have increasing times, the file's times are taken, and one that falls
-//!   behind later is moved after its predecessor. A negative time is refused, but for -1: Jepsen writes that
-//!   for events without one.
+//! - Events are ordered by their times, or else by their lines (`clock`). Completions that are
+//!   listed client by client have only each client's order (`sessions`).
 //! - There is one register, the key [`REGISTER`], unless an event names a `:key` or the values are
 //!   pairs of a key and a value (`independent`).
 //! - A list of micro-operations is a transaction, as Elle has them (`elle`).
 //! - `:read`/`:get`, `:write`/`:put`, `:delete` and `:cas` with `[expected new]` are known; any
 //!   other operation of a client is refused. Values keep their type (`spelling`); `nil` is absence.
-//! - In EDN (as Knossos reads it) a read of `nil` asserts nothing and a failed CAS is left out. In
-//!   a text log (as Porcupine reads it) a read of `nil` saw absence, and a CAS that failed without
-//!   an error saw another value than it expected. A CAS that failed with an error was not applied,
+//! - A read of `nil` asserts nothing in EDN (as Knossos reads it), and saw absence elsewhere. A
+//!   failed CAS is left out, except in a text log (as Porcupine reads it), where one that failed
+//!   without an error saw another value than it expected.
+//!   A CAS that failed with an error was not applied,
 //!   and saw nothing.
-//! - An event of a process that is no number is a fault. An `:info` of a process that has nothing
-//!   open, or about another operation than the open one, is a remark and is skipped.
+//! - A named process is a client if it has these operations; its other events are faults. An
+//!   `:info` of a process that has nothing open, or about another operation than the open one, is
+//!   a remark and is skipped.
 
+mod clock;
+mod conventions;
 mod convert;
 pub(crate) mod edn_history;
 mod elle;
@@ -31,6 +33,7 @@ mod independent;
 mod positions;
 mod raw;
 mod registers;
+mod sessions;
 mod spelling;
 mod survey;
 pub(crate) mod text_log;
@@ -40,6 +43,7 @@ mod workloads;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use crate::deprecated::EtcdHistory;
+pub use conventions::{Assumed, Conventions, NilReads, OrderSource};
 pub use edn_history::{read_edn, read_json};
 pub use etcd::read_etcd;
 pub(crate) use etcd::read_etcd_files;

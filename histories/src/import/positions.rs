@@ -45,7 +45,8 @@ impl FilePositions {
     pub(super) fn push(&mut self, event: u64, line: u64, index: &[u8], time: &[u8]) {
         let (last_event, last_line) = std::mem::replace(&mut self.last, (event, line));
         self.push_number(event - last_event);
-        self.push_number(line - last_line);
+        // An invocation may be delivered after those on later lines.
+        self.push_number(line.wrapping_sub(last_line));
         for text in [index, time] {
             self.push_number(text.len() as u64);
             self.packed.extend_from_slice(text);
@@ -67,7 +68,7 @@ impl FilePositions {
         let (mut rest, mut event, mut line) = (self.packed.as_slice(), 0, 0);
         while !rest.is_empty() {
             event += take_number(&mut rest);
-            line += take_number(&mut rest);
+            line = take_number(&mut rest).wrapping_add(line);
             let [index, time] = [(); 2].map(|()| {
                 let length = take_number(&mut rest) as usize;
                 rest.split_off(..length).unwrap_or_default()

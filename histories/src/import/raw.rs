@@ -5,14 +5,10 @@ use std::borrow::Cow;
 use super::elle;
 use crate::edn::{Edn, NodeId, Tape};
 use crate::error::{MalformedReason, ReadError, excerpt};
-use crate::order;
-
-/// The reason against an operation of a process that is no number.
-pub(super) const NO_CLIENT: &str =
-    "a client must be a number; other processes can only report faults";
 
 /// The points on which the formats differ.
 #[derive(Debug, Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Reading {
     /// A read of `nil` saw absence; otherwise it asserts nothing.
     pub(super) nil_is_absence: bool,
@@ -21,6 +17,21 @@ pub(super) struct Reading {
     pub(super) failed_cas_observes: bool,
     /// A file may consist of completions only.
     pub(super) may_lack_invocations: bool,
+    /// Events may have times that order them.
+    pub(super) has_times: bool,
+    /// The syntax is JSON, whose `null` has no conventional meaning.
+    pub(super) is_json: bool,
+}
+
+impl Reading {
+    /// As Porcupine reads a text log.
+    pub(super) const LOG: Self = Self {
+        nil_is_absence: true,
+        failed_cas_observes: true,
+        may_lack_invocations: false,
+        has_times: false,
+        is_json: false,
+    };
 }
 
 /// An event's `:type`.
@@ -34,10 +45,10 @@ pub(super) enum EventType {
 }
 
 /// An event's `:process`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RawProcess {
     Number(i128),
-    /// The nemesis, under any name.
+    /// The nemesis, or a client with a name.
     #[default]
     Named,
     Missing,
@@ -49,15 +60,19 @@ pub(super) struct RawEvent {
     pub(super) tape: Tape,
     pub(super) line: u64,
     pub(super) process: RawProcess,
+    /// The name of a process that may be a client.
+    pub(super) name: NodeId,
     pub(super) kind: EventType,
     pub(super) f: Cow<'static, str>,
     pub(super) key: NodeId,
     pub(super) value: NodeId,
     pub(super) has_error: bool,
+    /// The beginning of the error's text.
+    pub(super) error: Option<String>,
+    /// True if something beside the value says that the operation had no effect.
+    pub(super) is_denied: bool,
     pub(super) index: NodeId,
     pub(super) time: NodeId,
-    /// The time in nanoseconds, if the file has one in that unit.
-    pub(super) time_ns: Option<u64>,
 }
 
 impl EventType {
@@ -77,8 +92,9 @@ impl RawEvent {
     pub(super) fn reset(&mut self, line: u64) {
         self.tape.clear();
         (self.line, self.process, self.kind) = (line, RawProcess::Named, EventType::Info);
-        [self.key, self.value, self.index, self.time] = [NodeId::default(); 4];
-        (self.f, self.has_error, self.time_ns) = (Cow::Borrowed(""), false, None);
+        [self.name, self.key, self.value, self.index, self.time] = [NodeId::default(); 5];
+        (self.f, self.error) = (Cow::Borrowed(""), None);
+        (self.has_error, self.is_denied) = (false, false);
     }
 
     /// Names the operation by its `:f`. Transactions are recognised by their value instead, because
@@ -87,32 +103,32 @@ impl RawEvent {
         let name = self.tape.get(f).word().unwrap_or_default();
         self.f = match known(name) {
             Some(elle::TXN) => elle::TXN.into(),
-            _ if self.process != RawProcess::Named && elle::is_transaction(self.value()) => {
-                elle::TXN.into()
-            }
+            _ if !self.is_nemesis() && elle::is_transaction(self.value()) => elle::TXN.into(),
             Some(known) => known.into(),
             None => excerpt(name).into(),
         };
     }
 
-    /// Takes the time from a number. Jepsen writes -1 where there is none.
-    pub(super) fn set_time(&mut self, id: NodeId) -> Result<(), MalformedReason> {
-        let time = self.tape.get(id);
-        self.time = id;
-        self.time_ns = unsigned(time.atom());
-        match self.time_ns {
-            Some(time_ns) => order::time(time_ns),
-            None if time.atom() == b"-1" => Ok(()),
-            None => Err(MalformedReason::Shape(
-                if time.atom().iter().all(|it| it.is_ascii_digit() || *it == b'-') {
-                    format!(
-                        "the time {time} is negative or too large: it counts nanoseconds from the test's start"
-                    )
-                } else {
-                    format!("the :time {time} is not an integer number of nanoseconds")
-                },
-            )),
+    /// Takes a process that is not a number. A number in quotes is that number.
+    pub(super) fn set_name(&mut self, id: NodeId) {
+        let word = self.tape.get(id).word().unwrap_or_default();
+        if let Some(number) = unsigned(word) {
+            self.process = RawProcess::Number(number.into());
+        } else if !word.to_ascii_lowercase().starts_with(b"nemesis") {
+            self.name = id;
         }
+    }
+
+    pub(super) fn name(&self) -> Edn<'_> {
+        self.tape.get(self.name)
+    }
+
+    pub(super) fn time(&self) -> Edn<'_> {
+        self.tape.get(self.time)
+    }
+
+    fn is_nemesis(&self) -> bool {
+        self.process == RawProcess::Named && self.name().is_nil()
     }
 
     pub(super) fn key(&self) -> Option<Edn<'_>> {
@@ -123,12 +139,13 @@ impl RawEvent {
         self.tape.get(self.value)
     }
 
-    /// Returns true for an operation of a client. Other events of a negative process are faults.
+    /// Returns true for an operation of a client. Other events of a named or negative process, and
+    /// other remarks without a process, are faults.
     pub(super) fn is_client_s(&self) -> bool {
         match self.process {
             RawProcess::Number(process) => process >= 0 || self.is_known(),
-            RawProcess::Missing => true,
-            RawProcess::Named => false,
+            RawProcess::Missing => self.kind != EventType::Info || self.is_known(),
+            RawProcess::Named => !self.is_nemesis() && self.is_known(),
         }
     }
 

@@ -94,6 +94,13 @@ impl Registers {
                 let has_value = self.values.write(value, &mut self.value);
                 (!has_value || self.value == requested, AnswerRef::Done)
             }
+            OperationRef::Cas { .. } if raw.is_denied || pair.is_none() && !is_assent(value) => {
+                let said = if raw.is_denied { "false".to_owned() } else { value.to_string() };
+                return Err(MalformedReason::Shape(format!(
+                    "a cas completes as :ok with {said}, so it may not have swapped: record one \
+                     that did not as :fail, and one that did as :ok with [expected new]"
+                )));
+            }
             OperationRef::Cas { expected, .. } => (
                 pair.is_none_or(|pair| self.repeats_cas(open, pair)),
                 AnswerRef::Cas { swapped: true, previous: expected },
@@ -126,4 +133,9 @@ impl Registers {
         let from = self.values.write(from, &mut self.expected).then_some(self.expected.as_slice());
         from == expected && self.values.write(to, &mut self.value) && self.value == new
     }
+}
+
+/// Returns true for a result that only confirms success.
+fn is_assent(value: Edn<'_>) -> bool {
+    value.is_nil() || value.atom() == b"true" || value.atom().eq_ignore_ascii_case(b"ok")
 }

@@ -10,6 +10,8 @@
 //! | the symbol `a` | `'a` |
 //! | `5` and `"5"`, if the file's first such value is a number | `5` and `"5"` |
 //! | `5` and `"5"`, if it is a string | `#number 5` and `5` |
+//!
+//! The literal spelling, for display, is the canonical EDN of every value.
 
 use crate::edn::{Edn, Kind, plain_number};
 
@@ -18,6 +20,7 @@ use crate::edn::{Edn, Kind, plain_number};
 pub(crate) struct Spelling {
     /// The type that owns the bare spelling of numbers.
     owner: Option<Kind>,
+    pub(super) is_literal: bool,
 }
 
 impl Spelling {
@@ -28,6 +31,7 @@ impl Spelling {
         let (kind, atom) = (value.kind(), value.atom());
         match kind {
             Kind::Nil => return false,
+            _ if self.is_literal => value.write(out),
             Kind::Number => {
                 if !self.owns_numbers(kind) {
                     out.extend_from_slice(b"#number ");

@@ -1,6 +1,8 @@
 //! Infers from the first events of a file what the file does not state about itself.
 
+use super::clock::Times;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
+use super::sessions::Listing;
 use super::{elle, independent, workloads};
 use crate::error::ReadError;
 
@@ -12,8 +14,13 @@ pub(super) struct Survey {
     pub(super) lacks_invocations: bool,
     /// True if no client has a `:process`.
     pub(super) lacks_processes: bool,
-    /// True if every event has a time, and these increase.
-    pub(super) has_times: bool,
+    pub(super) times: Times,
+    /// The layout of a file that has neither invocations nor times.
+    pub(super) listing: Option<Listing>,
+    /// A number above those of all clients.
+    pub(super) free_number: u64,
+    /// True if there is one register that is read with `read`, as in Knossos' histories.
+    pub(super) may_be_from_knossos: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -27,6 +34,8 @@ pub(super) enum Operations {
     Plain,
     /// Single operations, unless a later read names a key.
     SeeminglyPlain,
+    /// The same, but the values may as well be `[key value]`.
+    PerhapsIndependent,
 }
 
 impl Survey {
@@ -55,20 +64,32 @@ impl Survey {
                 read.map(|it| it.tuple().filter(|_| is_keyed).map_or(it, |[_, value]| value));
             return Err(other.malformed(workloads::of_operation(other, read)));
         }
+        workloads::check_unversioned(&requests)?;
+        let has_keys = raws.iter().any(|raw| raw.key().is_some());
+        let results = clients().filter(|raw| raw.is_read() && raw.kind == EventType::Ok);
+        let results: Vec<_> = results.map(RawEvent::value).filter(|it| !it.is_nil()).collect();
         let operations = match (requests.iter().find(|raw| raw.f == elle::TXN), independent) {
             (Some(first), _) => Operations::Transactions(first.line),
             (None, Some(true)) => Operations::Independent,
             (None, Some(false)) => Operations::Plain,
-            (None, None) if raws.iter().any(|raw| raw.key().is_some()) => Operations::Plain,
-            (None, None) if independent::infer(&requests)? => Operations::Independent,
-            (None, None) => Operations::SeeminglyPlain,
+            (None, None) if has_keys => Operations::Plain,
+            (None, None) => independent::infer(&requests, &results)?,
         };
+        let lacks_processes = clients().all(|raw| raw.process == RawProcess::Missing);
+        let times = Times::of(clients().filter(|raw| raw.is_known()));
+        let is_untimed = lacks_invocations && !lacks_processes && !times.are_complete;
+        let numbers = clients().filter_map(|raw| match raw.process {
+            RawProcess::Number(number) => u32::try_from(number).ok(),
+            RawProcess::Named | RawProcess::Missing => None,
+        });
         Ok(Self {
             operations,
             lacks_invocations,
-            lacks_processes: clients().all(|raw| raw.process == RawProcess::Missing),
-            has_times: raws.first().is_some_and(|raw| raw.time_ns.is_some())
-                && raws.is_sorted_by(|a, b| a.time_ns < b.time_ns),
+            lacks_processes,
+            times,
+            listing: is_untimed.then(|| Listing::of(&requests)),
+            free_number: numbers.max().map_or(0, |last| u64::from(last) + 1),
+            may_be_from_knossos: !has_keys && requests.iter().any(|raw| raw.f == "read"),
         })
     }
 }

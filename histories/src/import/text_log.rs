@@ -11,14 +11,14 @@
 //! columns: a process, then its type. Columns are separated by tabs, or by blanks if the logger's
 //! name or the beginning of the line precedes them. Other lines of a log are skipped. A file whose
 //! first event begins its line is a history.txt: only the continuation of an error may stand
-//! between its events.
+//! between its events, or a comment. A value without quotes extends to the end of its column.
 
 use std::borrow::Cow;
 use std::io::Read;
 
 use super::Imported;
 use super::importer::{Importer, Syntax};
-use super::raw::{self, EventType, RawEvent, RawProcess, Reading};
+use super::raw::{EventType, RawEvent, RawProcess, Reading};
 use crate::edn::{Dialect, Edn, EdnError, Kind, Parser};
 use crate::error::{MalformedReason, ReadError, excerpt};
 use crate::limits::{EVENT_BYTES_MAX, Limit};
@@ -35,8 +35,7 @@ pub fn read_text_log(text: &str, independent: Option<bool>) -> Imported {
 }
 
 pub(crate) fn importer(window: Window<'_>, independent: Option<bool>) -> Importer<'_> {
-    let reading =
-        Reading { nil_is_absence: true, failed_cas_observes: true, may_lack_invocations: false };
+    let reading = Reading::LOG;
     Importer::new(Box::new(Log { window, lines: Lines::default() }), reading, independent)
 }
 
@@ -57,8 +56,10 @@ struct Lines {
     is_bare: Option<bool>,
     /// True if the last event had an error, whose text may continue.
     had_error: bool,
-    /// The written numbers, keywords and symbols, each after a space.
+    /// The written numbers, keywords and symbols, each after a newline.
     written: Vec<u8>,
+    /// True once a value of several words without quotes was written.
+    has_phrases: bool,
 }
 
 impl Syntax for Log<'_> {
@@ -109,7 +110,7 @@ impl Lines {
         let line = std::str::from_utf8(bytes);
         let line = line.map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
         let Some(columns) = Columns::of(&line) else {
-            if self.is_bare == Some(true) && !self.had_error && !line.trim().is_empty() {
+            if self.is_bare == Some(true) && !self.had_error && !is_blank_or_comment(&line) {
                 let line = excerpt(bytes.trim_ascii());
                 let reason = format!("not an event (process, type, f and value): {line}");
                 return Err(MalformedReason::Shape(reason));
@@ -118,7 +119,7 @@ impl Lines {
                 .map_or(Ok(false), |kind| Err(MalformedReason::UnknownType(kind.to_owned())));
         };
         self.is_bare.get_or_insert(columns.is_bare);
-        let parsed = columns.event(raw)?;
+        let parsed = columns.event(raw, &mut self.has_phrases)?;
         // Different bytes would become the same replacement character.
         if matches!(line, Cow::Owned(_)) && parsed.contains(char::REPLACEMENT_CHARACTER) {
             return Err(MalformedReason::Shape("the event's value is not UTF-8 text".to_owned()));
@@ -128,7 +129,7 @@ impl Lines {
             let pair = raw.value().tuple().filter(|_| raw.f == "cas");
             for value in pair.as_ref().map_or(&[raw.value()][..], |pair: &[_; 2]| pair) {
                 if is_unterminated(*value) {
-                    self.written.push(b' ');
+                    self.written.push(b'\n');
                     value.write(&mut self.written);
                 }
             }
@@ -144,8 +145,13 @@ impl Lines {
         raw.kind == EventType::Ok
             && !raw.has_error
             && is_unterminated(raw.value())
-            && self.written.split(|byte| *byte == b' ').any(is_longer)
+            && self.written.split(|byte| *byte == b'\n').any(is_longer)
     }
+}
+
+fn is_blank_or_comment(line: &str) -> bool {
+    let line = line.trim_start();
+    line.is_empty() || line.starts_with(['#', ';']) || line.starts_with("//")
 }
 
 /// Returns true if nothing in a value's text marks its end.
@@ -176,11 +182,14 @@ impl<'a> Columns<'a> {
         let is_parted = before.len() < at;
         let begin = before.trim_end_matches(|c: char| !c.is_whitespace()).len();
         let process = &before[begin..];
-        let is_process = process.parse::<i128>().is_ok()
-            || process.len() > 1 && process.starts_with(':')
-            || process == "nemesis";
         let logger = line[..begin].trim();
         let is_bare = logger.is_empty();
+        let is_name = process.starts_with(char::is_alphabetic)
+            && !LOGGERS.iter().any(|it| process.starts_with(it));
+        let is_process = process.parse::<i128>().is_ok()
+            || process.len() > 1 && process.starts_with(':')
+            || process == "nemesis"
+            || is_name && (is_bare || is_logger(logger));
         let is_event = is_parted && is_process && (is_tabbed || is_bare || is_logger(logger));
         let rest = &line[at + kind.len()..];
         is_event.then(|| Self { process, kind: &kind[1..], rest, is_bare })
@@ -188,11 +197,19 @@ impl<'a> Columns<'a> {
 
     /// Parses the event of the columns, and returns the text of its function and value. A failed or
     /// unknown operation may have anything as its value.
-    fn event(&self, raw: &mut RawEvent) -> Result<&'a str, MalformedReason> {
+    fn event(
+        &self,
+        raw: &mut RawEvent,
+        has_phrases: &mut bool,
+    ) -> Result<&'a str, MalformedReason> {
         raw.kind = EventType::named(self.kind.as_bytes())?;
         raw.process = self.process.parse().map_or(RawProcess::Named, RawProcess::Number);
+        if raw.process == RawProcess::Named {
+            let name = raw.tape.atom(Kind::Symbol, self.process.trim_start_matches(':').as_bytes());
+            raw.set_name(name);
+        }
         let mut parser = Parser::new(self.rest.trim_end().as_bytes(), Dialect::Edn);
-        let mut field = |raw: &mut RawEvent| {
+        let field = |parser: &mut Parser<'_>, raw: &mut RawEvent| {
             parser.value(&mut raw.tape).map_err(|error| {
                 MalformedReason::Shape(match error {
                     EdnError::Torn => "the line lacks a field".to_owned(),
@@ -201,31 +218,50 @@ impl<'a> Columns<'a> {
                 })
             })
         };
-        let f = field(raw);
+        let f = field(&mut parser, raw);
         if raw.process == RawProcess::Named {
-            // The text of a fault may go on on the next lines.
-            raw.set_f(f.unwrap_or_default());
-            raw.has_error = true;
-            if raw.is_known() && self.process.trim_start_matches(':') != "nemesis" {
-                let (f, process) = (&raw.f, self.process);
-                let reason = format!("the process of a {f} is {process}: {}", raw::NO_CLIENT);
-                return Err(MalformedReason::Shape(reason));
+            raw.set_f(f.clone().unwrap_or_default());
+            if !raw.is_client_s() {
+                // The text of a fault may go on on the next lines.
+                raw.has_error = true;
+                return Ok("");
             }
-            return Ok("");
         }
         let f = f?;
         if !matches!(raw.tape.get(f).kind(), Kind::Keyword | Kind::Symbol) {
             return Err(MalformedReason::Shape(format!("expected a keyword: {}", raw.tape.get(f))));
         }
         let has_meaning = matches!(raw.kind, EventType::Invoke | EventType::Ok);
-        match field(raw) {
+        let start = parser.offset();
+        match field(&mut parser, raw) {
             Ok(value) => raw.value = value,
             Err(reason) if has_meaning => return Err(reason),
             Err(_) => raw.has_error = true,
         }
         raw.set_f(f);
-        raw.has_error |= !parser.rest().is_empty();
-        Ok(self.rest.get(..parser.offset()).filter(|_| has_meaning).unwrap_or_default())
+        let mut end = parser.offset();
+        let more = self.rest.get(end..).and_then(|it| it.split('\t').next()).unwrap_or_default();
+        let is_phrase = has_meaning
+            && is_unterminated(raw.value())
+            && !more.trim_end().trim_end_matches(',').is_empty();
+        if is_phrase {
+            end += more.len();
+            let phrase = self.rest.get(start..end).unwrap_or_default().trim();
+            *has_phrases |= raw.kind == EventType::Invoke && !raw.is_read();
+            if !*has_phrases && raw.kind == EventType::Ok {
+                return Err(MalformedReason::Shape(format!(
+                    "{} may be one value, or a value and a remark: quote the value, or put a tab \
+                     before the remark",
+                    excerpt(phrase.as_bytes())
+                )));
+            }
+            raw.value = raw.tape.atom(Kind::Symbol, phrase.as_bytes());
+        }
+        let error = self.rest.get(end..).unwrap_or_default().trim();
+        raw.error = (!error.is_empty()).then(|| excerpt(error.as_bytes()));
+        raw.has_error |= raw.error.is_some();
+        raw.is_denied = error == "false";
+        Ok(self.rest.get(..end).filter(|_| has_meaning).unwrap_or_default())
     }
 }
 

@@ -44,8 +44,7 @@ pub fn read_tipocket(text: &str) -> Imported {
 }
 
 pub(crate) fn importer(window: Window<'_>) -> Importer<'_> {
-    let reading =
-        Reading { nil_is_absence: true, failed_cas_observes: true, may_lack_invocations: false };
+    let reading = Reading::LOG;
     Importer::new(Box::new((JsonValues::new(window), Tipocket::default())), reading, Some(false))
 }
 

@@ -1,0 +1,68 @@
+//! Reports the inferences of a conversion that the user should know of.
+
+use super::Converter;
+use crate::error::excerpt;
+use crate::import::conventions::Assumed;
+use crate::import::sessions::Listing;
+use crate::import::survey::Operations;
+use crate::import::{independent, number_in_file};
+
+impl Converter {
+    /// The inferences that were made for the events so far.
+    pub(in crate::import) fn assumed(&self) -> Assumed {
+        let names = self.named.iter().map(|(name, id)| (number_in_file(*id), excerpt(name)));
+        let mut assumed = Assumed { client_names: names.collect(), ..Assumed::default() };
+        self.clock.report(&mut assumed);
+        if self.conventions.order.is_none() && self.has_sessions && self.clients.len() > 1 {
+            self.report_order(&mut assumed);
+        }
+        if self.survey.operations == Operations::PerhapsIndependent {
+            assumed.doubt = Some(independent::doubt());
+        }
+        if self.conventions.nil_reads.is_none() {
+            assumed.doubt = assumed.doubt.or_else(|| self.transactions.doubt());
+            let is_open = self.reading.is_json && self.survey.may_be_from_knossos;
+            assumed.doubt_of_absence = is_open.then(|| {
+                "a read of null decides the verdict: pass --nil-reads absent if it means that the \
+                 register was empty, or --nil-reads unchecked if its result is not known"
+                    .to_owned()
+            });
+        }
+        assumed
+    }
+
+    /// Adds how the operations of different clients were ordered without invocations.
+    fn report_order(&self, assumed: &mut Assumed) {
+        let survey = &self.survey;
+        match survey.listing {
+            _ if self.lacks_real_time() => assumed.notes.push(
+                "the file has no invocations or times and lists one client after another, so only \
+                 each client's own order was checked; --order lines takes the lines as real time"
+                    .to_owned(),
+            ),
+            Some(Listing::Interleaved) => assumed.notes_if_invalid.push(
+                "the file has no invocations or times, so its lines were taken as the order of \
+                 completion; --order sessions checks only each client's own order"
+                    .to_owned(),
+            ),
+            Some(_) => {
+                assumed.doubt = Some(
+                    "the file has no invocations or times: pass --order lines if its lines are in \
+                     the order of completion, or --order sessions if only each client's are"
+                        .to_owned(),
+                );
+            }
+            None if survey.lacks_invocations
+                && survey.times.have_ties
+                && self.clock.contradicts_lines() =>
+            {
+                assumed.doubt = Some(
+                    "the file has no invocations, and equal times leave the order of completions \
+                     open: pass --order sessions, or --order times if the times are exact"
+                        .to_owned(),
+                );
+            }
+            None => {}
+        }
+    }
+}
