@@ -63,6 +63,7 @@ pub struct Collector {
     only: Option<BTreeSet<Key>>,
     /// The part of the keys that this reading is restricted to.
     shard: Shard,
+    ignores_sessions: bool,
 }
 
 /// Decides when the next round of settling is due.
@@ -114,6 +115,20 @@ impl Collector {
     pub fn lacking_times(mut self, lacks_times: bool) -> Self {
         self.history.lacks_times = lacks_times;
         self
+    }
+
+    /// This history, with values that are written as in EDN if `are_literal` is true.
+    #[must_use]
+    pub fn with_literal_values(mut self, are_literal: bool) -> Self {
+        self.history.has_literal_values = are_literal;
+        self
+    }
+
+    /// This history, in which a transaction need not see its own client's earlier ones if
+    /// `ignores_sessions` is true. It matters only without [real time](crate::Options::real_time).
+    #[must_use]
+    pub fn ignoring_sessions(self, ignores_sessions: bool) -> Self {
+        Self { ignores_sessions, ..self }
     }
 
     /// An empty history whose beginning is judged and forgotten on the way, whenever `held_min`
@@ -505,7 +520,13 @@ impl Collector {
     fn when(&self, at: At) -> When {
         let At { invoke, finish, event, client } = at;
         let client = self.history.clients[client as usize];
-        When { invoke, finish, event: u64::from(event), client }
+        When {
+            invoke,
+            finish,
+            event: u64::from(event),
+            client,
+            is_in_session: !self.ignores_sessions,
+        }
     }
 
     fn contradict(&mut self, at: At, sentence: String) {

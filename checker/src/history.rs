@@ -42,6 +42,8 @@ pub struct History {
     pub(crate) is_late: bool,
     /// True if times are only the order of the events, and so are not shown.
     pub(crate) lacks_times: bool,
+    /// True if values are written as in EDN, and so are shown without further quotes.
+    pub(crate) has_literal_values: bool,
     /// The transactions, which are judged apart from all other operations.
     pub(crate) transactions: Recorded,
 }

@@ -79,7 +79,8 @@ pub struct Options {
     /// bytes.
     pub counterexamples_max: u32,
     /// True if transactions must see what had been acknowledged before they began. Snapshot
-    /// isolation alone does not promise it; TiKV does.
+    /// isolation alone does not promise it; TiKV does. If false, they must still see their own
+    /// client's earlier transactions.
     pub real_time: bool,
 }
 

@@ -10,6 +10,7 @@
 //! because a write was left out.
 
 mod core;
+mod culprit;
 mod drawing;
 mod events;
 mod explained;
@@ -59,13 +60,21 @@ pub(crate) fn find(
         engine::judge(calls, Engine::Auto, &nothing).decision
     };
     let is_invalid_at_once = |calls: &[Call]| decide_at_once(calls) == Decision::NotLinearizable;
-    let mut candidate = core::candidate(&key.calls, &is_invalid, &is_invalid_at_once);
-    if is_invalid_at_once(&candidate) {
-        candidate = minimize::shrunk(&candidate, &key.calls, &decide_at_once);
-    }
-    let (minimal, is_minimal) = minimize::minimize(&candidate, &key.calls, &decide);
+    let minimal_of = |calls: &[Call]| {
+        let mut candidate = core::candidate(calls, &is_invalid, &is_invalid_at_once);
+        if is_invalid_at_once(&candidate) {
+            candidate = minimize::shrunk(&candidate, calls, &decide_at_once);
+        }
+        minimize::minimize(&candidate, calls, &decide)
+    };
+    let (mut minimal, mut is_minimal) = minimal_of(&key.calls);
     let names = Names::new(history, key);
+    let suspect = sentence::sentence(&minimal, key, &names).1;
+    if let Some(calls) = culprit::other_than(suspect, &minimal, &key.calls, &is_invalid) {
+        (minimal, is_minimal) = minimal_of(&calls);
+    }
     let (sentence, about) = sentence::sentence(&minimal, key, &names);
+    let about = about.or_else(|| culprit::last_observer(&minimal));
     // Nobody asked for the value that the history began with.
     let invoked = minimal.iter().filter(|call| call.finish != 0);
     Counterexample {
@@ -122,6 +131,9 @@ impl<'a> Names<'a> {
                 let value = unpadded(&text);
                 let cut: String = value.chars().take(SHOWN_CHARACTERS_MAX).collect();
                 let more = if cut.len() < value.len() { "…" } else { "" };
+                if self.history.has_literal_values {
+                    return format!("{cut}{more}");
+                }
                 // Imports quote a string that would otherwise look like a number.
                 if value.len() > 1 && value.starts_with('"') && value.ends_with('"') {
                     return format!("the string {cut}{more}");

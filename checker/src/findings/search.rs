@@ -165,8 +165,12 @@ impl<'a> Search<'a> {
         let failed = self.key.failed.iter().find(|failed| failed.writes == read.expects);
         Some(match failed {
             None => {
-                let sentence = format!("{read_text}: no client wrote that value");
-                self.finding(FindingKind::Phantom, read, &[], sentence)
+                let alike = self.alike(read).map(|write| (FindingRole::OlderWrite, write));
+                let hint =
+                    alike.map(|(_, it)| format!("; {} wrote another type", self.names.long(it)));
+                let hint = hint.unwrap_or_default();
+                let sentence = format!("{read_text}: no client wrote that value{hint}");
+                self.finding(FindingKind::Phantom, read, alike.as_slice(), sentence)
             }
             Some(failed) => {
                 let sentence = format!(
@@ -181,6 +185,17 @@ impl<'a> Search<'a> {
                 )
             }
         })
+    }
+
+    /// The last write before a read's end whose value differs only in type from the one read, as
+    /// `"12"` does from `12`.
+    fn alike(&self, read: &Call) -> Option<&'a Call> {
+        let bare = |value: ValueId| match self.names.bytes(value) {
+            [b'"', bare @ .., b'"'] | [b':', bare @ ..] | [bare @ .., b'.', b'0'] | bare => bare,
+        };
+        let writes = self.key.calls.iter().filter(|it| !it.is_read() && it.invoke <= read.finish);
+        let mut writes = writes.filter(|it| self.history.has_literal_values && it.writes != ABSENT);
+        writes.rfind(|it| bare(it.writes) == bare(read.expects))
     }
 
     /// The time by which the value that a read saw was certainly there.

@@ -23,7 +23,7 @@ const SHOWN_MAX: usize = 8;
 /// The widest drawing, in characters, that shows steps beside each other: a terminal has more.
 const WIDTH_MAX: usize = 88;
 
-/// The part as a counterexample; the marked transaction is the one that the sentence begins with.
+/// The part as a counterexample; the marked transaction is the one that is most to blame.
 pub(super) fn counterexample(
     part: &Part,
     (sentence, marked): (String, Option<u32>),
@@ -115,7 +115,7 @@ fn scanned(parts: &[TakenStep]) -> String {
 
 /// One step of the history, from its parts.
 fn step(parts: &[TakenStep]) -> String {
-    let TakenStep { step, seen, original } = &parts[0];
+    let TakenStep { step, seen, original, .. } = &parts[0];
     let text = |bytes: &Vec<u8>| read_by_people(bytes);
     let key = Text(step.key().clone()).to_string();
     let saw = match seen {
@@ -123,9 +123,7 @@ fn step(parts: &[TakenStep]) -> String {
         Some(Seen::Pairs(_)) => format!(" → {}", scanned(parts)),
         Some(Seen::Value(None)) => " → nothing".to_owned(),
         Some(Seen::Value(Some(value))) => format!(" → {}", text(value)),
-        Some(Seen::List(list)) => {
-            format!(" → {}", shown(&list.iter().map(text).collect::<Vec<_>>()))
-        }
+        Some(Seen::List(_)) => format!(" → {}", list_seen(&parts[0]).unwrap_or_default()),
     };
     match original.as_ref().unwrap_or(step) {
         Step::Read(_) => format!("read {key}{saw}"),
@@ -150,40 +148,65 @@ fn range(scan: &Scan) -> String {
     format!("{reverse}scan [{}, {end}){limit}", Text(scan.start.clone()))
 }
 
-/// A list, without its middle if it is long.
-fn shown(list: &[String]) -> String {
-    match list.len() {
-        0..=SHOWN_MAX => format!("[{}]", list.join(" ")),
-        length => format!("[{} … {}]", list[0], list[length - SHOWN_MAX + 2..].join(" ")),
+/// The list that a step saw in the history. Of a long one only the ends are shown, and the last
+/// elements that the part's transactions appended.
+fn list_seen(step: &TakenStep) -> Option<String> {
+    let (Some(Seen::List(kept)), Some(whole)) = (&step.seen, &step.whole_list) else { return None };
+    let kept = &kept[kept.len().saturating_sub(SHOWN_MAX - 2)..];
+    let mut words: Vec<String> = Vec::new();
+    for (at, element) in whole.iter().enumerate() {
+        if whole.len() <= SHOWN_MAX || at == 0 || at + 1 == whole.len() || kept.contains(element) {
+            words.push(read_by_people(element));
+        } else if words.last().is_some_and(|word| word != "…") {
+            words.push("…".to_owned());
+        }
+    }
+    Some(format!("[{}]", words.join(" ")))
+}
+
+/// The transaction that observed an anomaly, if its form names one.
+pub(super) fn observer(anomaly: &Anomaly) -> Option<u32> {
+    if anomaly.circle.is_empty() {
+        return anomaly.txns.first().copied().filter(|_| anomaly.kind != AnomalyKind::NoOrder);
+    }
+    let missed = anomaly.circle.iter().find(|link| matches!(link.why, Why::Missed(_)));
+    missed.or(anomaly.circle.iter().find(|link| reader(link).is_some())).and_then(reader)
+}
+
+/// The transaction whose read a link rests on.
+fn reader(link: &Link) -> Option<u32> {
+    match link.why {
+        Why::Missed(_) => Some(link.from),
+        Why::Saw(_) => Some(link.to),
+        _ => None,
     }
 }
 
-/// A sentence on an anomaly of a whole part, and the transaction that it begins with.
+/// A sentence on an anomaly of a whole part. It begins with the marked transaction if it can.
 pub(super) fn sentence(
-    recorded: &Recorded,
+    (part, recorded): (&Part, &Recorded),
     found: &Found,
     anomaly: &Anomaly,
-) -> (String, Option<u32>) {
+    marked: Option<u32>,
+) -> String {
     let order = order(recorded.all.iter().map(|txn| (txn.invoke, txn.event)));
-    let names = Names { recorded, found, order };
-    let first = anomaly.txns.first().copied();
+    let names = Names { part, recorded, found, order };
     if let Some(clock) = anomaly.clock {
         let said = names.of_clock(clock, anomaly);
         if found.versions.unsure > 0 || clock == Clock::IgnoredLock {
-            return (said, first);
+            return said;
         }
-        return (
-            format!(
-                "the results are consistent with some order, but not with timestamp order: {said}"
-            ),
-            first,
+        return format!(
+            "the results are consistent with some order, but not with timestamp order: {said}"
         );
     }
     if !anomaly.circle.is_empty() {
-        let about = anomaly.circle.iter().find(|link| matches!(link.why, Why::Missed(_)));
-        let about = about.map(|link| link.from);
-        // The sentence begins with whoever missed something.
-        let begin = anomaly.circle.iter().position(|link| Some(link.from) == about).unwrap_or(0);
+        // What the marked transaction missed comes first, or else what it saw.
+        let rank = |at: &usize| {
+            let link = &anomaly.circle[*at];
+            (reader(link) != marked, !matches!(link.why, Why::Missed(_)))
+        };
+        let begin = (0..anomaly.circle.len()).min_by_key(rank).unwrap_or(0);
         let links = anomaly.circle[begin..].iter().chain(&anomaly.circle[..begin]);
         let links: Vec<String> = links.map(|link| names.link(link)).collect();
         let so = match anomaly.kind {
@@ -202,12 +225,19 @@ pub(super) fn sentence(
             Some((first, rest @ [_, ..])) => format!("{first}, but {}", rest.join(", and ")),
             _ => links.concat(),
         };
-        return (format!("{said}{so}"), about);
+        return format!("{said}{so}");
     }
-    (names.single(anomaly), first)
+    let mut anomaly = anomaly.clone();
+    let is_symmetric =
+        matches!(anomaly.kind, AnomalyKind::IncompatibleOrder | AnomalyKind::LostUpdate);
+    if is_symmetric && marked.is_some() && anomaly.txns.get(1).copied() == marked {
+        anomaly.txns.swap(0, 1);
+    }
+    names.single(&anomaly)
 }
 
 struct Names<'a> {
+    part: &'a Part,
     recorded: &'a Recorded,
     found: &'a Found,
     order: Vec<usize>,
@@ -230,14 +260,21 @@ impl Names<'_> {
         }
     }
 
-    fn saw(&self, saw: Saw) -> String {
-        match saw {
+    /// The result of a read as the history has it: a list with the elements that the part lacks.
+    fn saw(&self, read: &Read) -> String {
+        let kept = self.recorded.list(read.saw).iter().map(|it| self.recorded.value_bytes(*it));
+        let is_it = |it: &&TakenStep| {
+            it.step.key() == self.recorded.key_bytes(read.key)
+                && match &it.seen {
+                    Some(Seen::List(list)) => list.iter().take(kept.len()).eq(kept.clone()),
+                    seen => seen.is_some() && kept.len() == 0,
+                }
+        };
+        let list = self.part.0[read.txn as usize].steps.iter().find(is_it).and_then(list_seen);
+        list.unwrap_or_else(|| match read.saw {
             Saw::Value(value) => self.value(value),
-            Saw::Unsaid => "something".to_owned(),
-            Saw::List { .. } => shown(
-                &self.recorded.list(saw).iter().map(|value| self.value(*value)).collect::<Vec<_>>(),
-            ),
-        }
+            Saw::Unsaid | Saw::List { .. } => "something".to_owned(),
+        })
     }
 
     /// A transaction's read of a key, as the beginning of a sentence.
@@ -250,7 +287,7 @@ impl Names<'_> {
 
     /// A read in the words of the step that it comes from.
     fn observed(&self, read: &Read) -> String {
-        let (txn, key, saw) = (self.txn(read.txn), self.key(read.key), self.saw(read.saw));
+        let (txn, key, saw) = (self.txn(read.txn), self.key(read.key), self.saw(read));
         match read.via {
             Via::Get => format!("{txn} saw {key} = {saw}"),
             Via::Scan if read.saw == Saw::Value(ABSENT) => format!("{txn}'s scan found no {key}"),

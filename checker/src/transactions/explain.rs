@@ -3,6 +3,7 @@
 //! In: an anomaly, and the transactions that it names. Out: an [`Anomalous`]. It judges parts again
 //! and again, and decides nothing itself.
 
+mod culprit;
 mod cycle;
 
 use std::cell::Cell;
@@ -10,11 +11,12 @@ use std::cell::Cell;
 use histories::{Key, Seen, Step};
 
 use super::absence::Deletes;
-use super::part::Part;
+use super::part::{Part, Taken};
 use super::recorded::Recorded;
 use super::versions::Versions;
 use super::{Anomaly, Clock, Effort, Found, circle, description, timestamps};
 use crate::verdict::{Anomalous, AnomalyKind};
+use culprit::Culprit;
 
 /// The most transactions of a history that is made smaller as a whole.
 pub(super) const WHOLE_MAX: usize = 300;
@@ -78,19 +80,44 @@ pub(super) fn explained_by(
         },
     };
     let is_minimal = part.minimize(|part| is_anomalous(part, false)) && !effort.is_spent();
+    described((recorded, versions), &part, is_minimal, (look, effort))
+        .or_else(|| reported.is_empty().then(|| unexplained(&part, anomaly.kind)))
+}
+
+/// Describes the anomaly of a minimal part, and marks the transaction that is most to blame.
+fn described(
+    whole: (&Recorded, &Versions),
+    part: &Part,
+    is_minimal: bool,
+    (look, effort): (&Look<'_>, &Effort),
+) -> Option<Anomalous> {
+    let once = || Effort { left: Cell::new(effort.each), ..effort.clone() };
     let recorded = part.recorded();
-    let once = Effort { left: Cell::new(effort.each), ..effort.clone() };
-    let (found, anomalies) = look(&recorded, &once);
-    let Some(smallest) = anomalies.iter().min_by_key(|found| found.kind) else {
-        return reported.is_empty().then(|| unexplained(&part, anomaly.kind));
-    };
-    let mut sentence = description::sentence(&recorded, &found, smallest);
-    if part.0.iter().any(|taken| taken.has_cut_list) {
-        sentence.0.push_str("; lists are shown without other transactions' elements");
+    let (found, anomalies) = look(&recorded, &once());
+    let smallest = anomalies.iter().min_by_key(|found| found.kind)?;
+    let mut marked = description::observer(smallest);
+    let is_about_reads = matches!(smallest.clock, None | Some(Clock::Changed));
+    if is_about_reads && !found.anomalies.is_empty() {
+        let effort = once();
+        let is_anomalous =
+            |part: &Part| !effort.is_spent() && !look(&part.recorded(), &effort).1.is_empty();
+        let needs_clock = matches!(smallest.kind, AnomalyKind::StaleRead | AnomalyKind::RealTime);
+        match culprit::find(whole, part, marked, is_anomalous) {
+            // Another transaction's correct read only looks stale beside the wrong one.
+            Some(Culprit { at, alone: Some(mut alone) }) if needs_clock && Some(at) != marked => {
+                let is_minimal = alone.minimize(is_anomalous) && !effort.is_spent();
+                return described(whole, &alone, is_minimal, (look, &effort));
+            }
+            Some(Culprit { at, .. }) => marked = Some(at),
+            None => {}
+        }
     }
-    let counterexample = description::counterexample(&part, sentence, !is_minimal);
+    let last_reader = || part.0.iter().rposition(Taken::reads).map(|at| at as u32);
+    let marked = marked.or_else(last_reader).or(smallest.txns.first().copied());
+    let sentence = description::sentence((part, &recorded), &found, smallest, marked);
+    let counterexample = description::counterexample(part, (sentence, marked), !is_minimal);
     let cycle = cycle::of(&recorded, &found.versions, smallest);
-    let kind = if found.anomalies.is_empty() { smallest.kind } else { specific(&part, smallest) };
+    let kind = if found.anomalies.is_empty() { smallest.kind } else { specific(part, smallest) };
     Some(Anomalous { kind, counterexample, cycle })
 }
 
@@ -120,6 +147,7 @@ fn specific(part: &Part, anomaly: &Anomaly) -> AnomalyKind {
 fn unexplained(part: &Part, kind: AnomalyKind) -> Anomalous {
     let sentence =
         format!("{kind}; the anomaly involves these transactions and others that are not shown");
-    let counterexample = description::counterexample(part, (sentence, None), true);
+    let marked = part.0.iter().rposition(Taken::reads).map(|at| at as u32);
+    let counterexample = description::counterexample(part, (sentence, marked), true);
     Anomalous { kind, counterexample, cycle: Vec::new() }
 }

@@ -4,7 +4,8 @@
 //!
 //! 1. [`versions`]: what each read saw, after [`lowering`] all steps to reads and writes.
 //!    Values that nobody wrote, writes that failed, and lists
-//!    that contradict each other are wrong whatever the order is.
+//!    that contradict each other are wrong whatever the order is. Without timestamps, [`sources`]
+//!    and [`serial`] deal with values that were written more than once.
 //! 2. [`timestamps`]: where they are known they name the only order, and it is looked at once.
 //!    [`placement`] fits the transactions without one into it.
 //! 3. [`order`]: where they are missing, or explain something wrongly, any order will do. If the
@@ -29,8 +30,10 @@ mod part;
 mod placement;
 mod prove;
 mod recorded;
+mod serial;
 mod settle;
 mod skew;
+mod sources;
 mod stale;
 mod timeline;
 mod timestamps;
@@ -52,6 +55,7 @@ use crate::verdict::{
 use absence::Deletes;
 use graph::Circle;
 use order::{Demands, Order, Why};
+use sources::Choice;
 use timestamps::{Judged, Right};
 use versions::Versions;
 
@@ -169,6 +173,8 @@ struct Found {
     against_timestamps: Vec<Anomaly>,
     undecided: Option<String>,
     limit: Option<Undecided>,
+    /// True if the sources of some reads are only one of several possibilities.
+    has_guesses: bool,
     /// For each version the next one, as far as it is certain.
     next: Vec<versions::Version>,
 }
@@ -189,6 +195,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     let deletes = || {
         deletes.get_or_init(|| Deletes::of(recorded, &found.versions.accesses, options.real_time))
     };
+    let repeated = Cell::new(0);
     let explain = |anomalies: &[Anomaly], most: usize, look: &explain::Look<'_>| {
         let mut explained: Vec<Anomalous> = Vec::new();
         for anomaly in first_of_each(anomalies).into_iter().take(most) {
@@ -202,6 +209,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
                         && it.counterexample.operations == one.counterexample.operations
                 })
             };
+            repeated.set(repeated.get() + usize::from(one.as_ref().is_some_and(|it| !is_new(it))));
             explained.extend(one.filter(is_new));
         }
         explained
@@ -216,7 +224,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     // One wrong read may be noticed in two ways.
     let different: BTreeSet<_> =
         found.anomalies.iter().map(|it| (it.kind, &it.txns, it.key)).collect();
-    let more = different.len().saturating_sub(anomalies.len()) as u64;
+    let more = different.len().saturating_sub(anomalies.len() + repeated.get()) as u64;
     // Where only a large part of the history shows it, the timestamps name who missed what.
     if anomalies.iter().all(|it| it.counterexample.may_be_smaller) {
         anomalies.extend(explain(&found.against_timestamps, most.min(1), &find_anomalies));
@@ -263,7 +271,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
 
 /// The write skews of a history in which nothing is wrong.
 fn skews(recorded: &Recorded, found: &Found) -> Vec<Anomaly> {
-    let is_right = found.anomalies.is_empty();
+    let is_right = found.anomalies.is_empty() && !found.has_guesses;
     if !is_right {
         return Vec::new();
     }
@@ -283,13 +291,43 @@ fn first_of_each(anomalies: &[Anomaly]) -> Vec<&Anomaly> {
 
 /// Looks for what is wrong.
 fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
-    let mut versions = Versions::of(recorded);
+    let (versions, choice) = sources::versions(recorded, options, effort);
+    let mut found = find_in(recorded, versions, options, effort);
+    if !found.anomalies.is_empty() {
+        return found;
+    }
+    match choice {
+        Choice::Made => found.has_guesses = true,
+        Choice::Refuted(anomaly) => found.anomalies.push(anomaly),
+        Choice::None => {}
+    }
+    let has_mixed_keys = found.versions.accesses.kinds.contains(&accesses::Kind::Mixed);
+    if found.versions.unjudged > 0 && !has_mixed_keys && sources::is_plain(recorded) {
+        match serial::first_difference(recorded) {
+            None => (found.undecided, found.has_guesses) = (None, true),
+            Some((txn, key)) if options.real_time && serial::is_only_order(recorded) => {
+                found.anomalies.push(Anomaly::new(AnomalyKind::NoOrder, key, [txn]));
+            }
+            Some(_) => {}
+        }
+    }
+    found
+}
+
+/// Looks for what is wrong with the reads whose versions are known.
+fn find_in(
+    recorded: &Recorded,
+    mut versions: Versions,
+    options: &Options,
+    effort: &Effort,
+) -> Found {
     let mut found = Found {
         anomalies: std::mem::take(&mut versions.anomalies),
         timestamps: Timestamps::Unused,
         against_timestamps: Vec::new(),
         undecided: None,
         limit: None,
+        has_guesses: false,
         next: Vec::new(),
         versions,
     };
@@ -306,7 +344,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         }
         return found;
     }
-    let judged = timestamps::judge(recorded, &found.versions, options.real_time);
+    let judged = by_timestamps(recorded, &found.versions, options);
     if let Judged::Right(Right { next, is_chosen, .. }) = judged {
         found.timestamps = Timestamps::Right;
         let certain = is_chosen.then(|| order::certain(&found.versions, &BTreeSet::new()));
@@ -320,8 +358,9 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         return found;
     }
     let is_absent = matches!(judged, Judged::Absent);
-    let order = |real_time: bool, timestamps: bool| {
-        let demands = Demands { real_time: real_time && options.real_time, timestamps };
+    let order = |has_clock: bool, timestamps: bool| {
+        let demands = if has_clock { Demands::of(options) } else { Demands::NONE };
+        let demands = Demands { timestamps, ..demands };
         search(recorded, &found.versions, demands, options, effort)
     };
     let by_timestamps = match judged {
@@ -387,6 +426,16 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
         };
     }
     found
+}
+
+/// Judges the timestamps. They know real time but not sessions, which are left to the graph.
+fn by_timestamps(recorded: &Recorded, versions: &Versions, options: &Options) -> Judged {
+    match timestamps::judge(recorded, versions, options.real_time) {
+        Judged::Right(_) if !options.real_time && !timestamps::keep_sessions(recorded) => {
+            Judged::Unclear
+        }
+        judged => judged,
+    }
 }
 
 /// Searches for an order. Real time confines the search, so an order that respects it is looked for

@@ -14,6 +14,7 @@
 //! | [`Why::Replaced`] | commit of a version's writer | start of the next version's writer |
 //! | [`Why::RealTime`] | commit, acknowledged | start, invoked later, unless it reads the past |
 //!
+//! Without real time, those edges remain between the transactions of one client (a *session*).
 //! A read at the maximum timestamp has real-time edges only with the accesses to its own key.
 //!
 //! A transaction that locked what it read saw the state at its commit; then the edge is about that
@@ -27,6 +28,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::call::NEVER;
+use crate::options::Options;
 
 use super::chains::{self, Ordered};
 use super::circle::involved;
@@ -66,8 +68,20 @@ const MISSED: u32 = 16;
 pub(super) struct Demands {
     /// A transaction sees all that had been acknowledged before it began.
     pub(super) real_time: bool,
+    /// A transaction sees its own client's earlier ones.
+    pub(super) sessions: bool,
     /// The order is that of the timestamps.
     pub(super) timestamps: bool,
+}
+
+impl Demands {
+    /// Nothing but the answers.
+    pub(super) const NONE: Self = Self { real_time: false, sessions: false, timestamps: false };
+
+    /// What the user demands, without timestamps.
+    pub(super) fn of(options: &Options) -> Self {
+        Self { real_time: options.real_time, sessions: !options.real_time, timestamps: false }
+    }
 }
 
 /// The answer to the search.
@@ -141,7 +155,7 @@ pub(super) fn certain_circles(
     lost: &BTreeSet<u32>,
     budget: &Cell<u64>,
 ) -> Vec<Circle<Why>> {
-    let demands = Demands { real_time: false, timestamps: false };
+    let demands = Demands::NONE;
     let next = certain(versions, lost);
     let mut search = Search::new(recorded, versions, demands, budget);
     let graph = search.graph(&next);
@@ -193,6 +207,9 @@ impl<'a> Search<'a> {
             search.clock(ends, begins, Why::RealTime);
             search.latest_reads();
         }
+        if demands.sessions {
+            search.sessions();
+        }
         if demands.timestamps {
             search.timestamps();
         }
@@ -203,6 +220,22 @@ impl<'a> Search<'a> {
     fn committed(&self) -> impl Iterator<Item = u32> + use<'a> {
         let committed = (0..).zip(&self.versions.is_committed);
         committed.filter(|(_, is_committed)| **is_committed).map(|(txn, _)| txn)
+    }
+
+    /// Orders the transactions of each client by the events that invoked them.
+    fn sessions(&mut self) {
+        let mut sessions: BTreeMap<u64, [Vec<(u64, u32)>; 2]> = BTreeMap::new();
+        for number in self.committed() {
+            let txn = &self.recorded.all[number as usize];
+            if txn.is_in_session && !txn.is_latest {
+                let [ends, begins] = sessions.entry(txn.client).or_default();
+                ends.extend((txn.finish != NEVER).then_some((txn.event, commit(number))));
+                begins.extend(txn.stale_ms.is_none().then_some((txn.event, start(number))));
+            }
+        }
+        for [ends, begins] in sessions.into_values() {
+            self.clock(ends, begins, Why::RealTime);
+        }
     }
 
     /// Orders in real time the accesses to each key that was read at the maximum timestamp.

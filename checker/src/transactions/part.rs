@@ -12,6 +12,7 @@
 //! condition is left out becomes a write. Both remember the original step, to be shown.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use histories::{
     Answer, Committed, Event, Key, Mode, Operation, Outcome, Process, Scan, Seen, Step,
@@ -39,8 +40,6 @@ pub(super) struct Taken {
     /// Its times, timestamps, client, event and fate.
     pub(super) txn: Txn,
     pub(super) steps: Vec<TakenStep>,
-    /// True if it saw a list of which elements are left out.
-    pub(super) has_cut_list: bool,
 }
 
 /// A step with what it saw.
@@ -50,11 +49,13 @@ pub(super) struct TakenStep {
     pub(super) seen: Option<Seen>,
     /// The step of the history, if this one is only a part of it.
     pub(super) original: Option<Step>,
+    /// The list that it saw in the history, of which `seen` may lack elements.
+    pub(super) whole_list: Option<Rc<[Value]>>,
 }
 
 impl TakenStep {
     fn new(step: Step, seen: Option<Seen>) -> Self {
-        Self { step, seen, original: None }
+        Self { step, seen, original: None, whole_list: None }
     }
 
     /// Turns an insert into a plain write. Returns false for any other step.
@@ -122,12 +123,21 @@ impl Part {
         Taking::new(recorded, versions, &takes, BTreeSet::from([(txn, key)])).part(&txns)
     }
 
+    /// The part in which only the transaction of this event reads.
+    pub(super) fn with_reads_of(mut self, event: u64) -> Self {
+        for taken in self.0.iter_mut().filter(|taken| taken.txn.event != event) {
+            taken.steps.retain(|it| it.step.is_write());
+            taken.steps.iter_mut().for_each(|step| _ = step.drop_condition());
+        }
+        self
+    }
+
     /// The part as a history to judge.
     pub(super) fn recorded(&self) -> Recorded {
         let mut recorded = Recorded::default();
         for taken in &self.0 {
-            let Txn { invoke, finish, event, client, .. } = taken.txn;
-            let when = When { invoke, finish, event, client };
+            let Txn { invoke, finish, event, client, is_in_session, .. } = taken.txn;
+            let when = When { invoke, finish, event, client, is_in_session };
             let request = taken.request();
             match taken.txn.fate {
                 Fate::Unknown => recorded.unknown(when, &request),
@@ -213,12 +223,11 @@ impl Part {
         let written: BTreeSet<(&Key, Option<&Value>)> =
             written.map(|step| (step.key(), step.value())).collect();
         for taken in &mut self.0 {
-            let has_cut_list = &mut taken.has_cut_list;
             for step in taken.steps.iter_mut().filter(|it| written.contains(&(it.step.key(), None)))
             {
                 step.drop_condition();
             }
-            taken.steps.retain_mut(|TakenStep { step, seen, original }| match seen {
+            taken.steps.retain_mut(|TakenStep { step, seen, original, .. }| match seen {
                 None => {
                     !matches!(step, Step::AssertAbsent(key) if written.contains(&(&*key, None)))
                 }
@@ -229,12 +238,7 @@ impl Part {
                 }
                 Some(Seen::Value(value)) => !written.contains(&(step.key(), value.as_ref())),
                 Some(Seen::List(list)) => {
-                    let length = list.len();
                     list.retain(|value| !written.contains(&(step.key(), Some(value))));
-                    *has_cut_list |= list.len() < length;
-                    if list.is_empty() {
-                        *seen = Some(Seen::Value(None));
-                    }
                     true
                 }
             });
@@ -273,14 +277,13 @@ impl Part {
     }
 }
 
-fn list_length(seen: Option<&Seen>) -> usize {
-    match seen {
-        Some(Seen::List(list)) => list.len(),
-        _ => 0,
-    }
-}
-
 impl Taken {
+    /// Returns true if it observed anything.
+    pub(super) fn reads(&self) -> bool {
+        let has_condition = |step: &Step| matches!(step, Step::Insert(..) | Step::AssertAbsent(_));
+        self.steps.iter().any(|it| it.seen.is_some() || has_condition(&it.step))
+    }
+
     /// Removes a step. A pessimistic transaction locks what it appends to, and sees its newest
     /// state from then on; without the append these reads would say something else, so they go too.
     fn remove(&mut self, place: usize) -> Step {
@@ -326,7 +329,7 @@ struct Taking<'a> {
     versions: &'a Versions,
     /// Returns true if what a transaction did to a key is taken.
     takes: &'a dyn Fn(u32, u32) -> bool,
-    /// The transactions and keys whose reads of absence need no further deletes.
+    /// The transactions and keys whose reads need no further writes of the same value, or deletes.
     explained: BTreeSet<(u32, u32)>,
     /// The keys of which a delete is left out.
     lacking: BTreeSet<u32>,
@@ -338,8 +341,13 @@ impl<'a> Taking<'a> {
         recorded: &'a Recorded,
         versions: &'a Versions,
         takes: &'a dyn Fn(u32, u32) -> bool,
-        explained: BTreeSet<(u32, u32)>,
+        mut explained: BTreeSet<(u32, u32)>,
     ) -> Self {
+        for ((txn, key), writers) in &versions.possible {
+            if takes(*txn, *key) && writers.iter().all(|writer| takes(*writer, *key)) {
+                explained.insert((*txn, *key));
+            }
+        }
         let mut lacking = BTreeSet::new();
         if versions.accesses.deleted.contains(&true) {
             for (txn, _) in (0..).zip(&recorded.all).filter(|(_, it)| it.fate != Fate::Failed) {
@@ -353,19 +361,15 @@ impl<'a> Taking<'a> {
 
     fn part(&self, txns: &BTreeSet<u32>) -> Part {
         let all = txns.iter().map(|txn| {
-            let (mut steps, mut has_cut_list) = (Vec::new(), false);
+            let mut steps = Vec::new();
             for act in self.recorded.acts(*txn as usize) {
                 if let What::Scan(scan) = act.what {
                     steps.extend(self.scan(*txn, &self.recorded.scans[scan as usize]));
                     continue;
                 }
-                let Some(step) = self.step(*txn, act) else { continue };
-                if let What::Read { saw: Saw::List { length, .. }, .. } = act.what {
-                    has_cut_list |= list_length(step.seen.as_ref()) < length as usize;
-                }
-                steps.push(step);
+                steps.extend(self.step(*txn, act));
             }
-            Taken { txn: self.recorded.all[*txn as usize], steps, has_cut_list }
+            Taken { txn: self.recorded.all[*txn as usize], steps }
         });
         Part(all.collect())
     }
@@ -390,7 +394,12 @@ impl<'a> Taking<'a> {
             let end = [&start[..], &[0]].concat();
             let step = Step::Scan(Box::new(Scan { start, end, limit: 0, ..scan.request }));
             let pairs = (read.1 != ABSENT).then(|| pair(&read)).into_iter().collect();
-            TakenStep { step, seen: Some(Seen::Pairs(pairs)), original: Some(whole.clone()) }
+            TakenStep {
+                step,
+                seen: Some(Seen::Pairs(pairs)),
+                original: Some(whole.clone()),
+                whole_list: None,
+            }
         };
         reads.map(narrow).collect()
     }
@@ -429,18 +438,24 @@ impl<'a> Taking<'a> {
             Saw::List { .. } => {
                 let list = self.recorded.list(saw).iter().filter(|value| keeps(**value));
                 let list: Vec<Value> = list.map(|value| bytes(*value)).collect();
-                Some(if list.is_empty() { Seen::Value(None) } else { Seen::List(list) })
+                Some(Seen::List(list))
             }
         };
         let is_left_out = seen.is_none() && saw != Saw::Unsaid;
         let step = if locked { Step::ReadLocked(key) } else { Step::Read(key) };
-        (!is_left_out).then(|| TakenStep::new(step, seen))
+        let whole = self.recorded.list(saw);
+        let whole_list = (!whole.is_empty()).then(|| whole.iter().map(|it| bytes(*it)).collect());
+        (!is_left_out).then(|| TakenStep { whole_list, ..TakenStep::new(step, seen) })
     }
 
     /// Returns true if every write that a transaction's read may have seen is taken.
     fn keeps(&self, txn: u32, key: u32, value: ValueId) -> bool {
         match value {
             ABSENT => !self.lacking.contains(&key) || self.explained.contains(&(txn, key)),
+            value if self.versions.accesses.wrote[value as usize] == Wrote::Many => {
+                self.explained.contains(&(txn, key))
+                    && self.versions.possible.contains_key(&(txn, key))
+            }
             value => self.has(key, value),
         }
     }

@@ -11,7 +11,7 @@ use super::order::{self, Demands, Order};
 use super::part::Part;
 use super::recorded::{Fate, Recorded, Txn};
 use super::versions::Versions;
-use super::{Clock, Effort, timestamps};
+use super::{Clock, Effort, sources, timestamps};
 use crate::options::Options;
 use crate::verdict::{AnomalyKind, Timestamps, TransactionsVerdict, Validity};
 
@@ -58,7 +58,8 @@ fn order_of_all(
     verdict: &TransactionsVerdict,
     options: &Options,
 ) -> Option<TransactionsProof> {
-    let versions = Versions::of(recorded);
+    let effort = Effort::whole(recorded, options);
+    let (versions, _) = sources::versions(recorded, options, &effort);
     let proof = if verdict.real_time {
         TransactionsProof::Order
     } else {
@@ -83,8 +84,7 @@ fn order_of_all(
     if versions.unsure > 0 && !(timestamps && are_ordered()) {
         return None;
     }
-    let demands = Demands { real_time: verdict.real_time, timestamps };
-    let effort = Effort::whole(recorded, options);
+    let demands = Demands { timestamps, ..Demands::of(options) };
     let Order::Found(next) = super::search(recorded, &versions, demands, options, &effort) else {
         return None;
     };

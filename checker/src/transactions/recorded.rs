@@ -53,6 +53,8 @@ pub(super) struct Txn {
     pub(super) for_update_ts: Option<NonZeroU64>,
     pub(super) event: u64,
     pub(super) client: ClientId,
+    /// True if it must see its client's earlier transactions, even without real time.
+    pub(super) is_in_session: bool,
     pub(super) fate: Fate,
     pub(super) is_pessimistic: bool,
     /// True if it is one read at the maximum timestamp.
@@ -133,6 +135,7 @@ pub(crate) struct When {
     pub(crate) finish: u64,
     pub(crate) event: u64,
     pub(crate) client: ClientId,
+    pub(crate) is_in_session: bool,
 }
 
 impl Recorded {
@@ -199,7 +202,7 @@ impl Recorded {
         let is_latest =
             request.mode == Mode::Latest && matches!(request.steps[..], [Step::Read(_)]);
         let answer = answer.filter(|_| !is_latest);
-        let When { invoke, finish, event, client } = when;
+        let When { invoke, finish, event, client, is_in_session } = when;
         self.all.push(Txn {
             invoke,
             finish,
@@ -208,6 +211,7 @@ impl Recorded {
             for_update_ts: answer.and_then(|it| NonZeroU64::new(it.for_update_ts?)),
             event,
             client,
+            is_in_session,
             fate,
             is_latest,
             is_pessimistic: request.mode == Mode::Pessimistic,

@@ -122,7 +122,7 @@ impl Recorded {
             txn.fate = Fate::Later;
         }
         let before = std::mem::replace(&mut self.settled.cut_ts, cut_ts);
-        let right = self.right(true);
+        let right = self.right();
         for txn in self.all.iter_mut().filter(|txn| txn.fate == Fate::Later) {
             txn.fate = Fate::Committed;
         }
@@ -138,7 +138,7 @@ impl Recorded {
     /// The verdict on a history of which something was forgotten. If it is not valid, the history
     /// must be read again.
     pub(super) fn judge_rest(&self, options: &Options) -> TransactionsVerdict {
-        let right = if self.settled.is_over { None } else { self.right(options.real_time) };
+        let right = if self.settled.is_over { None } else { self.right() };
         let Some((versions, right)) = right else {
             let undecided =
                 "the history must be read again, without forgetting anything".to_owned();
@@ -181,8 +181,9 @@ impl Recorded {
         (latest < TS_MAX).then_some(latest.saturating_sub(self.settled.age))
     }
 
-    /// The order of what is held, if it is right beyond doubt.
-    fn right(&self, real_time: bool) -> Option<(Versions, Right)> {
+    /// The order of what is held, if it is right beyond doubt: in real time, which implies the
+    /// order of each session.
+    fn right(&self) -> Option<(Versions, Right)> {
         let versions = Versions::of(self);
         let accesses = &versions.accesses;
         let is_twice = |value: &u32| accesses.wrote[*value as usize] == Wrote::Many;
@@ -192,7 +193,7 @@ impl Recorded {
         if is_unclear || !versions.anomalies.is_empty() {
             return None;
         }
-        match timestamps::judge(self, &versions, real_time) {
+        match timestamps::judge(self, &versions, true) {
             Judged::Right(right) => Some((versions, right)),
             _ => None,
         }

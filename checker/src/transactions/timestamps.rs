@@ -77,8 +77,7 @@ const UNKNOWN: Moment = Moment::MAX;
 
 /// Judges the timestamps of a history without other anomalies.
 pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -> Judged {
-    let committed = || recorded.all.iter().filter(|txn| txn.fate == Fate::Committed);
-    if committed().all(|txn| txn.start_ts.is_none() && txn.commit_ts.is_none()) {
+    if are_absent(recorded) {
         return Judged::Absent;
     }
     let mut judged = Judged::Unclear;
@@ -103,6 +102,28 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         violations = differing_snapshots(recorded, versions);
     }
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
+}
+
+/// Returns true if no transaction has a timestamp.
+pub(super) fn are_absent(recorded: &Recorded) -> bool {
+    let mut committed = recorded.all.iter().filter(|txn| txn.fate == Fate::Committed);
+    committed.all(|txn| txn.start_ts.is_none() && txn.commit_ts.is_none())
+}
+
+/// Returns true if the timestamps show that each transaction started after its client's previous
+/// one.
+pub(super) fn keep_sessions(recorded: &Recorded) -> bool {
+    let mut ended = std::collections::BTreeMap::new();
+    let txns = recorded.all.iter().filter(|txn| txn.is_in_session && !txn.is_latest);
+    txns.filter(|txn| txn.fate != Fate::Failed && txn.stale_ms.is_none()).all(|txn| {
+        let end = txn.commit_ts.or(txn.start_ts);
+        match txn.fate {
+            Fate::Unknown => true,
+            _ => ended.insert(txn.client, end).is_none_or(|before| {
+                before.zip(txn.start_ts).is_some_and(|(before, start)| before <= start)
+            }),
+        }
+    })
 }
 
 /// Returns true if the dependency graph knows less of the reads than the timestamps do.

@@ -11,6 +11,8 @@
 //! if somebody saw one of its writes. If nobody did, it is left out: without it every other answer
 //! is as right as with it, for nobody saw it, and one writer less is in the way.
 
+use std::collections::BTreeMap;
+
 use crate::call::{ABSENT, ValueId};
 use crate::verdict::AnomalyKind;
 
@@ -43,11 +45,19 @@ pub(super) struct Versions {
     /// The number of reads that timestamps do not judge either: lists with an element that was
     /// appended twice, and keys that are lists and single values.
     pub(super) unjudged: u64,
+    /// For a reader and a key whose value does not tell, all writers that it may have seen, where
+    /// [these are known](super::sources).
+    pub(super) possible: BTreeMap<(u32, u32), Vec<u32>>,
     pub(super) anomalies: Vec<Anomaly>,
 }
 
 impl Versions {
     pub(super) fn of(recorded: &Recorded) -> Self {
+        Self::with_sources(recorded, &[])
+    }
+
+    /// The versions if each read saw the version at its index in `sources`, where that has one.
+    pub(super) fn with_sources(recorded: &Recorded, sources: &[Version]) -> Self {
         let mut accesses = Accesses::of(recorded);
         let anomalies = std::mem::take(&mut accesses.anomalies);
         let versions = accesses.writes.len() + recorded.key_count as usize;
@@ -61,15 +71,21 @@ impl Versions {
             accesses,
             unsure: 0,
             unjudged: 0,
+            possible: BTreeMap::new(),
             anomalies,
         };
         versions.find_longest();
         for read in 0..versions.accesses.reads.len() {
             let before = versions.anomalies.len();
-            let seen = versions.saw(recorded, read).unwrap_or_else(|anomaly| {
-                versions.anomalies.push(anomaly);
-                NONE
-            });
+            let source = sources.get(read).copied().filter(|source| *source != NONE);
+            if let Some(writer) = source.and_then(|source| versions.writer(source)) {
+                versions.is_committed[writer as usize] = true;
+            }
+            let seen =
+                source.map_or_else(|| versions.saw(recorded, read), Ok).unwrap_or_else(|anomaly| {
+                    versions.anomalies.push(anomaly);
+                    NONE
+                });
             versions.unsure += u64::from(seen == NONE);
             let Read { key, saw, .. } = versions.accesses.reads[read];
             let is_judged = seen != NONE || versions.anomalies.len() > before;

@@ -130,7 +130,8 @@ pub struct Participant {
 pub enum FindingRole {
     /// It shows the anomaly.
     Observer,
-    /// It wrote the older value that the observer found.
+    /// It wrote the older value that the observer found; for a phantom, the same text as another
+    /// type.
     OlderWrite,
     /// It had replaced that value.
     NewerWrite,

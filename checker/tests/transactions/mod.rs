@@ -131,7 +131,10 @@ fn every_counterexample_is_wrong_by_itself_and_nothing_in_it_is_too_much() {
             let again = judged(found.events.clone(), real_time);
             assert_eq!(again.validity, Validity::Invalid, "seed {seed}: {found:#?}");
             assert_eq!(again.anomalies[0].kind, kind, "seed {seed}: {found:#?}");
-            assert_eq!(again.anomalies[0].counterexample.drawing, found.drawing, "seed {seed}");
+            // A drawing shows whole lists, and the events only the elements that matter.
+            let again = &again.anomalies[0].counterexample;
+            assert_eq!(again.operations.len(), found.operations.len(), "seed {seed}");
+            assert!(history.lists || again.drawing == found.drawing, "seed {seed}: {found:#?}");
         }
     }
 }

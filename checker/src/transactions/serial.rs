@@ -1,0 +1,52 @@
+//! Runs the committed transactions one after the other, for lists with repeated elements, whose
+//! reads name no versions.
+//!
+//! In: a history without timestamps. Out: nothing if that explains every read, which proves the
+//! history valid; or the first read that it does not explain. That read is wrong if real time
+//! allows no other order.
+
+use super::lowering::{Access, Lowering};
+use super::recorded::{Fate, Recorded, Saw};
+use crate::call::{ABSENT, ValueId};
+
+/// The first transaction whose read of a key differs from the serial run, and that key.
+pub(super) fn first_difference(recorded: &Recorded) -> Option<(u32, u32)> {
+    let mut order: Vec<usize> = (0..recorded.all.len()).collect();
+    order.retain(|txn| recorded.all[*txn].fate == Fate::Committed);
+    order.sort_by_key(|txn| (recorded.all[*txn].invoke, recorded.all[*txn].event));
+    let mut state: Vec<Vec<ValueId>> = vec![Vec::new(); recorded.key_count as usize];
+    let (lowering, mut accesses) = (Lowering::of(recorded), Vec::new());
+    for txn in order {
+        lowering.lower(txn, &mut accesses);
+        for (key, access) in &accesses {
+            let held = &mut state[*key as usize];
+            let is_right = match *access {
+                Access::Read { saw: Saw::Value(ABSENT), .. } => held.is_empty(),
+                Access::Read { saw: Saw::Value(value), .. } => *held == [value],
+                Access::Read { saw: saw @ Saw::List { .. }, .. } => held == recorded.list(saw),
+                Access::Read { saw: Saw::Unsaid, .. } | Access::Lock => true,
+                Access::Write(value) => {
+                    *held = Vec::from_iter((value != ABSENT).then_some(value));
+                    true
+                }
+                Access::Append(value) => {
+                    held.push(value);
+                    true
+                }
+            };
+            if !is_right {
+                return Some((txn as u32, *key));
+            }
+        }
+    }
+    None
+}
+
+/// Returns true if every outcome is known, and no two committed transactions overlap.
+pub(super) fn is_only_order(recorded: &Recorded) -> bool {
+    let txns = recorded.all.iter().filter(|txn| txn.fate != Fate::Failed);
+    let mut spans: Vec<(u64, u64)> = txns.clone().map(|txn| (txn.invoke, txn.finish)).collect();
+    spans.sort_unstable();
+    txns.into_iter().all(|txn| txn.fate == Fate::Committed)
+        && spans.windows(2).all(|pair| pair[0].1 < pair[1].0)
+}
