@@ -75,6 +75,8 @@ fn everything_is_said_on_demand() {
     let dir = tempfile::tempdir().expect("a directory");
     let said = text(&simulate(dir.path(), &["--details"]).stdout);
     let (details, ending) = said.split_once("\nVALID    ").expect("an ending");
+    assert!(said.lines().all(|line| line.chars().count() <= 100), "{said}");
+    let details = &details.replace("\n  ", " ");
     let rows =
         [excerpt::messages(details, &["fault 0", "VALID"]), excerpt::message(ending, "faults ")];
     assert_snapshot!("details", excerpt::without_numbers(&rows.join("\n")));

@@ -87,7 +87,8 @@ fn code_of(verdict: &str) -> i32 {
 fn assert_said(output: &Output, verdict: &str, of: &str) {
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(code_of(verdict)), "{of} ({verdict}): {said}");
-    if let Some(message) = verdict.strip_prefix("refused: ") {
+    if let Some(message) = verdict.strip_prefix("refused: ").or(verdict.strip_prefix("ambiguous: "))
+    {
         assert!(said.contains(message), "{of}: {said}");
         assert_eq!(said.trim().lines().count(), 1, "{of}: {said}");
     }

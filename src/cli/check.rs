@@ -37,11 +37,16 @@ pub struct CheckArgs {
     #[arg(long, value_name = "BYTES", default_value_t = checker::Budget::default().bytes)]
     #[arg(hide_short_help = true)]
     pub budget_bytes: u64,
-    /// Transactions must see what had been acknowledged before they began; =false for plain
-    /// snapshot isolation
+    /// Transactions must see what had been acknowledged before they began; =false for only
+    /// their own client's transactions
     #[arg(long, value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
     #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "true", hide_short_help = true)]
     pub real_time: bool,
+    /// Without real time, transactions must see their own client's earlier ones; =false for plain
+    /// snapshot isolation
+    #[arg(long, value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
+    #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "true", hide_short_help = true)]
+    pub session_order: bool,
     /// Print the results as JSON
     #[arg(long)]
     pub json: bool,
@@ -97,6 +102,13 @@ pub enum EngineName {
 }
 
 impl CheckArgs {
+    /// Returns the further settings of the judge.
+    pub fn assumptions(&self) -> judge::Assumptions {
+        let mut assumptions = self.reading.assumptions();
+        assumptions.ignores_sessions = !self.session_order;
+        assumptions
+    }
+
     /// Returns the options of the judge.
     pub fn judging(&self) -> Judging {
         Judging {

@@ -152,8 +152,13 @@ fn is_named(arg: &Arg, name: &str) -> bool {
 
 fn applied(command: clap::Command, settings: &[Setting]) -> clap::Command {
     settings.iter().fold(command, |command, Setting { command: name, flag, values, .. }| {
-        command
-            .mut_subcommand(name, |it| it.mut_arg(flag, |arg| arg.default_values(values.clone())))
+        let set = |it: clap::Command| it.mut_arg(flag, |arg| arg.default_values(values.clone()));
+        let command = command.mut_subcommand(name, set);
+        // `plan draw` prints the plan that `test` would run.
+        match name.as_str() {
+            "test" => command.mut_subcommand("plan", |plan| plan.mut_subcommand("draw", set)),
+            _ => command,
+        }
     })
 }
 
@@ -217,6 +222,14 @@ mod tests {
             panic!("not a self-test")
         };
         assert!(args.quick);
+    }
+
+    #[test]
+    fn plan_draw_takes_the_table_of_test() {
+        let cli = parsed("[test]\nstores = 7\n", &["plan", "draw"]).expect("usable");
+        let Command::Plan(plan) = cli.command else { panic!("not a plan") };
+        let super::super::plan::PlanCommand::Draw(args) = plan.command else { panic!("no draw") };
+        assert_eq!(args.shape.stores, 7);
     }
 
     #[test]

@@ -1,7 +1,10 @@
 //! The flags for reading a history, for every command that reads foreign histories.
 
 use clap::{Args, ValueEnum};
-use histories::{Format, ReadOptions};
+use histories::{
+    Format, ReadOptions,
+    import::{Conventions, NilReads, OrderSource},
+};
 
 /// The flags for reading a history.
 #[derive(Debug, Clone, Copy, Default, Args)]
@@ -19,6 +22,32 @@ pub struct ReadArgs {
         default_missing_value = "true"
     )]
     pub independent: Option<bool>,
+    /// What orders the operations in EDN, JSON and text logs [default: detected]
+    #[arg(long, value_enum, hide_short_help = true)]
+    pub order: Option<OrderName>,
+    /// What a register's read of nil or null means [default: unchecked in EDN, otherwise absent]
+    #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
+    pub nil_reads: Option<NilReadsName>,
+}
+
+/// What orders the operations of a file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum OrderName {
+    /// The :time of each event; equal times are concurrent
+    Times,
+    /// The order of the lines
+    Lines,
+    /// Only the order of each client's own lines
+    Sessions,
+}
+
+/// The meaning of a read of nil.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum NilReadsName {
+    /// The key was absent
+    Absent,
+    /// The result is not known, as in Knossos
+    Unchecked,
 }
 
 /// A history's format.
@@ -39,6 +68,28 @@ pub enum FormatName {
 }
 
 impl ReadArgs {
+    /// Returns the user's choices on the meaning of an imported file.
+    pub fn conventions(self) -> Conventions {
+        let mut conventions = Conventions::default();
+        conventions.order = self.order.map(|order| match order {
+            OrderName::Times => OrderSource::Times,
+            OrderName::Lines => OrderSource::Lines,
+            OrderName::Sessions => OrderSource::Sessions,
+        });
+        conventions.nil_reads = self.nil_reads.map(|meaning| match meaning {
+            NilReadsName::Absent => NilReads::Absent,
+            NilReadsName::Unchecked => NilReads::Unchecked,
+        });
+        conventions
+    }
+
+    /// Returns the same for the judge.
+    pub fn assumptions(self) -> judge::Assumptions {
+        let mut assumptions = judge::Assumptions::default();
+        assumptions.conventions = self.conventions();
+        assumptions
+    }
+
     /// Returns the options of the reader.
     pub fn options(self) -> ReadOptions {
         let format = self.format.map(|format| match format {

@@ -1,6 +1,6 @@
 //! The flags of `verify`.
 
-use crate::failure::Exit;
+use crate::{cli::reading::ReadArgs, failure::Exit};
 use clap::Args;
 use std::path::PathBuf;
 
@@ -12,4 +12,7 @@ pub struct VerifyArgs {
     pub proof: PathBuf,
     /// The run directory or history file that the proof refers to
     pub history: PathBuf,
+    /// The flags for reading the history
+    #[command(flatten)]
+    pub reading: ReadArgs,
 }

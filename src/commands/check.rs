@@ -39,7 +39,9 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         let judged = history(path).and_then(|history| {
             let judging = Judging { named: !path.is_dir(), ..args.judging() };
             Ok(reading_progress::during(path, |watch| {
-                pool.install(|| judge::assess(&history, &judging, watch))
+                pool.install(|| {
+                    judge::assess_assuming(&history, &judging, args.assumptions(), watch)
+                })
             })?)
         });
         match judged {
@@ -111,7 +113,7 @@ fn proof(args: &CheckArgs, paths: &[&Path]) -> Result<Vec<u8>, Failure> {
     };
     let judging = Judging { named: !path.is_dir(), ..args.judging() };
     let mut lines = Vec::new();
-    for proof in judge::prove(&history(path)?, &judging)? {
+    for proof in judge::prove_assuming(&history(path)?, &judging, args.assumptions())? {
         serde_json::to_writer(&mut lines, &proof).map_err(Failure::software)?;
         lines.push(b'\n');
     }

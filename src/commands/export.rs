@@ -11,7 +11,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use histories::{
-    Key, ReadError, ReadOptions,
+    Key, ReadError,
     export::{Keys, Splitter, edn, elle},
     jsonl::Text,
 };
@@ -31,7 +31,7 @@ pub fn command(args: &ExportArgs) -> Result<Exit, Failure> {
     if let Some(file) = args.out.as_ref().filter(|it| it.extension().is_some_and(is_parquet)) {
         return parquet(args, &path, file);
     }
-    let (keys, transactions) = read(&path, args.reading.options(), !args.history.is_dir())?;
+    let (keys, transactions) = read(&path, args)?;
     if let Some(transactions) = transactions {
         return whole(args, &keys, &transactions);
     }
@@ -70,7 +70,8 @@ fn parquet(args: &ExportArgs, history: &Path, file: &Path) -> Result<Exit, Failu
     } else {
         histories::source::stream
     };
-    let source = open(history, args.reading.options());
+    let source =
+        open(history, args.reading.options()).map(|it| it.assuming(args.reading.conventions()));
     let rows = super::parquet_file::write(
         source.map_err(|error| judge::unreadable(history, &error))?,
         history,
@@ -112,11 +113,13 @@ fn whole(args: &ExportArgs, keys: &Keys, text: &str) -> Result<Exit, Failure> {
 }
 
 /// Returns the calls on each key, and the transactions as text if there are any.
-fn read(path: &Path, options: ReadOptions, named: bool) -> Result<(Keys, Option<String>), Failure> {
+fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failure> {
     let refused = |error: ReadError| judge::unreadable(path, &error);
     let (mut splitter, mut transactions) = (Splitter::default(), elle::ElleText::default());
+    let named = !args.history.is_dir();
     let open = if named { histories::source::stream } else { histories::source::stream_found };
-    let source = open(path, options).map_err(refused)?;
+    let source =
+        open(path, args.reading.options()).map_err(refused)?.assuming(args.reading.conventions());
     let visited = source.visit(|event| {
         splitter.observe(event);
         transactions.observe(event);

@@ -12,6 +12,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use judge::{Judging, counterexamples};
+use std::sync::OnceLock;
 use terminal::complain;
 
 /// At most this many invalid keys are minimized.
@@ -31,7 +32,8 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         ..Judging::default()
     };
     judging.options.counterexamples_max = KEYS_MAX;
-    let judgement = judge::judge(&check::history(&args.history)?, &judging)?;
+    let (history, assumptions) = (check::history(&args.history)?, args.reading.assumptions());
+    let judgement = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
     let all = counterexamples::all(&judgement);
     let Some((of, found)) = all.into_iter().min_by_key(|(_, found)| found.events.len()) else {
         terminal::result(format_args!(

@@ -9,7 +9,7 @@ use crate::{
     commands::quantity,
     failure::{Exit, Failure},
 };
-use histories::{ReadError, ReadOptions, source};
+use histories::{ReadError, source};
 use std::{
     fs::File,
     io::{BufRead, BufReader},
@@ -23,9 +23,9 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
         Failure::new(Exit::NoInput, format!("cannot read {}: {error}", path.display()))
     };
     let mut calls = Calls::default();
-    source::stream(&history, ReadOptions::default())
+    source::stream(&history, args.reading.options())
         .and_then(|source| {
-            source.visit(|event| {
+            source.assuming(args.reading.conventions()).visit(|event| {
                 calls.push(event);
                 Ok::<(), ReadError>(())
             })

@@ -48,6 +48,12 @@ pub struct Details {
     /// What the subscribers of the change feed received, and its violations.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_feed: Option<ObserverReport>,
+    /// What was inferred about an imported file, each with the flag that overrides it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumed: Vec<String>,
+    /// The operations of another tool's nemesis, in the order of time. Not part of the file.
+    #[serde(skip)]
+    pub nemesis: Vec<crate::foreign_faults::NemesisOperation>,
 }
 
 impl Details {

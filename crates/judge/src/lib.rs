@@ -11,6 +11,7 @@
 
 pub mod anomalies;
 mod assessment;
+mod assumptions;
 mod bounded_numbers;
 pub mod chances;
 mod change_feed;
@@ -24,8 +25,10 @@ pub mod ended_processes;
 pub mod endless_calls;
 mod error;
 pub mod experiment;
+mod failed_transactions;
 mod fault_effect;
 pub mod faults_seen;
+pub mod foreign_faults;
 pub mod interleavings;
 mod internals;
 mod judgement;
@@ -52,7 +55,11 @@ mod vacuity;
 pub mod versions;
 
 pub use assessment::{Assessment, Details};
+pub use assumptions::Assumptions;
 pub use error::JudgeError;
 pub use fault_effect::FaultJudged;
 pub use judgement::{Judgement, KeysJudged, KeysListed, Places, RunVerdict, read_verdict};
-pub use reading::{Judging, assess, assess_run, judge, judge_watched, of_run, prove, unreadable};
+pub use reading::{
+    Judging, assess, assess_assuming, assess_run, judge, judge_watched, of_run, prove,
+    prove_assuming, unreadable,
+};

@@ -1,7 +1,7 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, JudgeError,
+    Assessment, Assumptions, JudgeError, assumptions,
     change_feed::FeedCheck,
     check::Check,
     conclusion::{Found, conclude},
@@ -10,8 +10,10 @@ use crate::{
     ended_processes::EndedFinder,
     endless_calls::EndlessFinder,
     experiment::ExperimentFinder,
+    failed_transactions,
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
+    foreign_faults::NemesisFinder,
     interleavings::InterleavingFinder,
     internals::InternalsFinder,
     judgement::{Judgement, Places},
@@ -28,8 +30,11 @@ use crate::{
 };
 use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    FaultStep, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
-    fault::field, import::FilePositions, jsonl::Position,
+    FaultStep, Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value,
+    WhatRef,
+    fault::field,
+    import::{Assumed, FilePositions},
+    jsonl::Position,
 };
 use plan::key_range::CountedRange;
 use std::{
@@ -110,12 +115,23 @@ pub fn assess(
     judging: &Judging,
     watch: &OnceLock<Position>,
 ) -> Result<Assessment, JudgeError> {
-    let mut source = opened(path, judging)?;
+    assess_assuming(path, judging, Assumptions::default(), watch)
+}
+
+/// Like [`assess`], with further settings.
+pub fn assess_assuming(
+    path: &Path,
+    judging: &Judging,
+    assumptions: Assumptions,
+    watch: &OnceLock<Position>,
+) -> Result<Assessment, JudgeError> {
+    let mut source = opened(path, judging, assumptions)?;
+    let judging = &fitted(judging, &source);
     watch.get_or_init(|| source.position.clone());
     let header = with_target(source.header.clone(), path);
     let initial = judging.initial.as_ref().and_then(|initial| source.initial(initial));
     let lacks_times = source.lacks_times();
-    let mut collector = collector(path, judging, initial).lacking_times(lacks_times);
+    let mut collector = prepared(collector(path, judging, initial), &source, assumptions);
     let mut faults = FaultFinder::default();
     let mut leaders = LeadersUnderFaults::default();
     let mut recovery = RecoveryFinder::default();
@@ -136,7 +152,7 @@ pub fn assess(
         .and_then(|range| serde_json::from_value::<CountedRange>(range).ok())
         .map(CountFinder::new);
     let mut idle_clients = BTreeSet::new();
-    let visited = source.visit_with_positions(|event| {
+    let visited = source.visit_with_assumptions(|event| {
         if let WhatRef::Invoke(operation) = event.what
             && !judging.model.admits(operation)
         {
@@ -172,9 +188,9 @@ pub fn assess(
         }
         collector.observe(event).map_err(Refusal::Event)
     });
-    let positions = visited.map_err(|refusal| refused(path, &refusal))?;
+    let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
     let traffic = traffic.finish();
-    let checked = checked(path, judging, collector)?;
+    let checked = checked(path, judging, assumptions, collector)?;
     let faults: Vec<FaultJudged> =
         faults.finish().into_iter().map(|seen| judged(seen, &traffic)).collect();
     // Only a run of ours says when its faults struck.
@@ -206,17 +222,36 @@ pub fn assess(
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
-    judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
-    let mut assessment = Assessment::from(judgement);
+    let mut assessment = explained((path, judging, assumptions), judgement, assumed)?;
     for check in checks {
         check.finish(&mut assessment);
     }
     Ok(assessment)
 }
 
+/// Completes a judgement with what its file adds to it, or rejects it if the file is ambiguous.
+fn explained(
+    (path, judging, assumptions): (&Path, &Judging, Assumptions),
+    mut judgement: Judgement,
+    assumed: Assumed,
+) -> Result<Assessment, JudgeError> {
+    judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
+    if let Some(ambiguity) = assumptions::ambiguity(&assumed, &judgement) {
+        return Err(JudgeError::MalformedHistory(format!("{}: {ambiguity}", path.display())));
+    }
+    if let Some(transactions) = &mut judgement.checked.transactions {
+        let again = || can_reread(path).then(|| opened(path, judging, assumptions).ok())?;
+        failed_transactions::add_errors(&mut transactions.anomalies, again);
+    }
+    let mut assessment = Assessment::from(judgement);
+    assessment.details.assumed = assumptions::notes(assumed, &assessment);
+    Ok(assessment)
+}
+
 /// The checks of a history, in the order in which they finish.
 fn checks(header: &histories::Header, history: &Path) -> Vec<Box<dyn Check>> {
     let mut checks: Vec<Box<dyn Check>> = vec![
+        Box::new(NemesisFinder::of(header)),
         Box::new(InternalsFinder::default()),
         Box::new(InterleavingFinder::of(header)),
         Box::new(crate::observers::RaftFinder::of(header)),
@@ -295,11 +330,33 @@ pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
     }
 }
 
-fn opened(path: &Path, judging: &Judging) -> Result<Source, JudgeError> {
+fn opened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Result<Source, JudgeError> {
     let open =
         if judging.named { histories::source::stream } else { histories::source::stream_found };
-    let source = open(path, judging.reading);
+    let mut conventions = assumptions.conventions;
+    conventions.literal_values = true;
+    let source = open(path, judging.reading).map(|source| source.assuming(conventions));
     source.map_err(|error| refused(path, &Refusal::Read(error)))
+}
+
+/// The settings for a source. Real time cannot be demanded of a file that has none.
+fn fitted(judging: &Judging, source: &Source) -> Judging {
+    let mut judging = judging.clone();
+    judging.options.real_time &= !source.lacks_real_time();
+    judging
+}
+
+/// A collector that knows how to take the events of a source.
+fn prepared(collector: Collector, source: &Source, assumptions: Assumptions) -> Collector {
+    collector
+        .lacking_times(source.lacks_times())
+        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
+        .ignoring_sessions(assumptions.ignores_sessions)
+}
+
+/// A pipe can be read only once.
+fn can_reread(path: &Path) -> bool {
+    (path.is_file() || path.is_dir()) && path != Path::new("-")
 }
 
 /// The collector of the calls. It forgets judged calls on the way if the history can be read again
@@ -307,24 +364,26 @@ fn opened(path: &Path, judging: &Judging) -> Result<Source, JudgeError> {
 fn collector(path: &Path, judging: &Judging, initial: Option<Value>) -> Collector {
     let collector = match initial {
         Some(value) => Collector::with_initial(value),
-        // A pipe can be read only once.
-        None if !(path.is_file() || path.is_dir()) || judging.options.engine != Engine::Auto => {
-            Collector::new()
-        }
+        None if !can_reread(path) || judging.options.engine != Engine::Auto => Collector::new(),
         None => Collector::settling(Collector::HELD_CALLS),
     };
     collector.of_shard(judging.shard)
 }
 
 /// The checker's verdict. If it needs forgotten calls, the history is read a second time.
-fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdict, JudgeError> {
+fn checked(
+    path: &Path,
+    judging: &Judging,
+    assumptions: Assumptions,
+    collector: Collector,
+) -> Result<Verdict, JudgeError> {
     let history = collector.finish();
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
     drop(history);
     let collect = |collector: Collector| {
-        let source = opened(path, judging)?;
-        let mut collector = collector.lacking_times(source.lacks_times());
+        let source = opened(path, judging, assumptions)?;
+        let mut collector = prepared(collector, &source, assumptions);
         let visited = source
             .visit(|event| collector.observe(event).map_err(Refusal::Event))
             .map_err(|refusal| refused(path, &refusal));
@@ -343,8 +402,19 @@ fn checked(path: &Path, judging: &Judging, collector: Collector) -> Result<Verdi
 /// Returns the proof of each key's verdict, and of that on transactions. The history is read and
 /// judged once more, and nothing of it is forgotten on the way.
 pub fn prove(path: &Path, judging: &Judging) -> Result<Vec<ProofLine>, JudgeError> {
-    let mut collector = Collector::new();
-    opened(path, judging)?
+    prove_assuming(path, judging, Assumptions::default())
+}
+
+/// Like [`prove`], with further settings.
+pub fn prove_assuming(
+    path: &Path,
+    judging: &Judging,
+    assumptions: Assumptions,
+) -> Result<Vec<ProofLine>, JudgeError> {
+    let source = opened(path, judging, assumptions)?;
+    let judging = fitted(judging, &source);
+    let mut collector = prepared(Collector::new(), &source, assumptions);
+    source
         .visit(|event| collector.observe(event).map_err(Refusal::Event))
         .map_err(|refusal| refused(path, &refusal))?;
     let history = collector.finish();

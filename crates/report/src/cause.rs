@@ -11,6 +11,7 @@ use super::{
     figures::{
         about, count, counted, fine_moment, length, lengths, listed, moment, moments, ranges, value,
     },
+    foreign_faults,
     frame::{EndingRow, JOINT, cut},
     transactions,
 };
@@ -19,7 +20,7 @@ use checker::{
 };
 use histories::{FaultStep, jsonl::Text};
 use judge::{
-    Judgement,
+    Details, Judgement,
     counterexamples::{places, size_note},
     experiment::Weight,
     faults_seen::{FaultSeen, StoreFaultStep},
@@ -226,12 +227,12 @@ pub fn in_short(judgement: &Judgement) -> String {
 }
 
 /// Returns the rows of each cause. `room` is the width of a drawing in columns.
-pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
+pub fn rows(judgement: &Judgement, details: &Details, room: usize) -> Vec<EndingRow> {
     let (groups, clock) = (groups(judgement), Clock::of(judgement));
     let mut rows = Vec::new();
     let undrawn = || judgement.checked.keys.iter().find(|key| key.validity == Validity::Invalid);
     if let Some(group) = groups.first() {
-        rows.extend(of_group(judgement, group, room));
+        rows.extend(of_group(judgement, details, group, room));
     } else if let Some(key) = undrawn() {
         rows.extend(of_key(judgement, key));
     }
@@ -248,7 +249,12 @@ pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
             ),
         ));
     }
-    rows.extend(transactions::rows(judgement, room, if rows.is_empty() { "what" } else { "also" }));
+    rows.extend(transactions::rows(
+        judgement,
+        details,
+        room,
+        if rows.is_empty() { "what" } else { "also" },
+    ));
     rows.extend(of_scans(judgement, if rows.is_empty() { "what" } else { "also" }));
     for contradiction in judgement.checked.contradictions.iter().take(2) {
         let label = if rows.is_empty() { "what" } else { "also" };
@@ -263,7 +269,12 @@ pub fn rows(judgement: &Judgement, room: usize) -> Vec<EndingRow> {
 }
 
 /// Returns the rows of one example of a group in full.
-fn of_group(judgement: &Judgement, group: &Group<'_>, room: usize) -> Vec<EndingRow> {
+fn of_group(
+    judgement: &Judgement,
+    details: &Details,
+    group: &Group<'_>,
+    room: usize,
+) -> Vec<EndingRow> {
     let example = example(judgement, group);
     let clock = Clock::of(judgement);
     let mut rows = vec![EndingRow::prose("what", what(example, clock))];
@@ -282,7 +293,7 @@ fn of_group(judgement: &Judgement, group: &Group<'_>, room: usize) -> Vec<Ending
     rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     if clock.is_real {
         rows.push(EndingRow::prose("when", when(judgement, group)));
-        rows.push(EndingRow::prose("why?", why(judgement, Span::of(example))));
+        rows.push(EndingRow::prose("why?", why(judgement, details, Span::of(example))));
         rows.extend(servers(judgement, example).map(|it| EndingRow::prose("servers", it)));
     }
     rows.extend(drawing::draw(example, room).into_iter().map(EndingRow::drawn));
@@ -403,7 +414,13 @@ fn what(finding: &Finding, clock: Clock) -> String {
             newer.client,
             length(newer.invoke_ns.saturating_sub(observer.finish_ns.unwrap_or(0)))
         ),
-        (FindingKind::Phantom, None) => format!("{saw}, but no client wrote that value"),
+        (FindingKind::Phantom, None) => {
+            let alike = finding.participant(FindingRole::OlderWrite).map(|it| {
+                let wrote = it.wrote.as_ref().map(value).unwrap_or_default();
+                format!("; client {} wrote {wrote}, which is of another type", it.client)
+            });
+            format!("{saw}, but no client wrote that value{}", alike.unwrap_or_default())
+        }
         (FindingKind::Dirty, _) => match finding.participant(FindingRole::FailedWrite) {
             Some(failed) => format!(
                 "{saw}; the only write of that value, by client {}, was reported as failed",
@@ -537,7 +554,7 @@ fn done(step: &FaultStep) -> &'static str {
 /// Returns a sentence on the store that led until a fault hit it, and on its successor. Returns
 /// none if the fault before this finding hit no leader.
 pub fn who_led(judgement: &Judgement, finding: &Finding) -> Option<String> {
-    let why = why(judgement, Span::of(finding)).replace(JOINT, " ");
+    let why = why(judgement, &Details::default(), Span::of(finding)).replace(JOINT, " ");
     let led: Vec<&str> = why.split("; ").filter(|part| part.contains(" led ")).collect();
     (!led.is_empty()).then(|| format!("{}.", led.join("; ")))
 }
@@ -594,9 +611,12 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
 }
 
 /// Returns the preceding events of the fault that was in force or had just ended.
-pub fn why(judgement: &Judgement, span: Span) -> String {
+pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
     let Span { invoked_ns, answered_ns } = span;
     let Some(fault) = fault_near(judgement, span) else {
+        if let Some(around) = foreign_faults::around(&details.nemesis, answered_ns) {
+            return around;
+        }
         let when = if judgement.faults.is_empty() { "" } else { " at that time or shortly before" };
         return format!("no fault was active{when}");
     };
@@ -643,6 +663,8 @@ fn preceded(fault: &FaultSeen, until_ns: u64) -> Option<String> {
                 let moved = fault.leader_moves.iter().find(|it| {
                     it.region == region && it.from == stores.first().copied() && it.to.is_some()
                 });
+                // A move that was first seen after the response may have happened after it.
+                let moved = moved.filter(|it| it.seen_ns <= until_ns);
                 if let Some((to, seen_ns)) = moved.and_then(|it| Some((it.to?, it.seen_ns))) {
                     parts.push(format!("store-{to} led it by {}", about(seen_ns)));
                 }

@@ -7,7 +7,7 @@ use super::{
     experiment,
     faults::{effects, never_led},
     figures::counted,
-    frame::JOINT,
+    frame::{Form, JOINT, wrapped},
     notes, verdict,
 };
 use judge::{FaultJudged, Judgement, counterexamples};
@@ -15,8 +15,8 @@ use judge::{FaultJudged, Judgement, counterexamples};
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;
 
-/// Returns all lines.
-pub fn lines(judgement: &Judgement) -> Vec<String> {
+/// Returns all lines, wrapped to the width of the form.
+pub fn lines(judgement: &Judgement, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
     lines.push(operations(judgement));
     lines.extend(judgement.faults.iter().take(FAULTS_LISTED_MAX).map(fault));
@@ -37,7 +37,19 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
     lines.extend(allowed.map(super::transactions::allowed));
     lines.extend(counterexamples::lines(judgement));
     lines.push(String::new());
-    lines
+    lines.iter().flat_map(|line| fitted(line, form)).collect()
+}
+
+/// Wraps a line of prose with a hanging indent. Drawings stay whole.
+fn fitted(line: &str, form: Form) -> Vec<String> {
+    if line.chars().count() <= form.width || line.contains('├') {
+        return vec![line.to_owned()];
+    }
+    let text = line.trim_start();
+    let indent = &line[..line.len() - text.len()];
+    let hanging = std::iter::once("").chain(std::iter::repeat("  "));
+    let lines = wrapped(text, form.width.saturating_sub(indent.len() + 2)).into_iter().zip(hanging);
+    lines.map(|(line, hanging)| format!("{indent}{hanging}{line}")).collect()
 }
 
 fn operations(judgement: &Judgement) -> String {

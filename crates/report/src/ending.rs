@@ -117,7 +117,7 @@ fn rows(
         // A page draws the sequences below.
         rows.extend(interleavings::findings(episodes, around, room.columns));
         if judgement.checked.validity == Validity::Invalid && episodes.findings.len() != 1 {
-            rows.extend(cause::rows(judgement, room.drawing));
+            rows.extend(cause::rows(judgement, details, room.drawing));
         }
         rows.extend(context(judgement).chain(interleavings::totals(episodes)));
         rows.extend(files(around));
@@ -152,7 +152,7 @@ fn rows(
     let stalls = liveness.map_or_else(|| progress::reasons(judgement), progress::violations);
     match judgement.validity {
         Validity::Invalid => {
-            let mut causes = cause::rows(judgement, room.drawing);
+            let mut causes = cause::rows(judgement, details, room.drawing);
             causes.extend(internals::differences(judgement));
             causes.extend(stalls);
             let is_first = causes.is_empty() && judgement.crashes.is_empty();
@@ -188,13 +188,16 @@ fn rows(
     rows.extend(internals::rows(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
-    if !allowed.is_empty() && judgement.validity != Validity::Valid {
-        let text = format!("allowed anomalies, shown by --details: {}", allowed.join(", "));
+    if !allowed.is_empty() {
+        let text = format!("{} occurred, which is allowed; --details shows it", listed(&allowed));
         rows.push(EndingRow::prose("note", text));
     }
+    rows.extend(labelled("note", details.assumed.clone()));
     if let Some(reads) = judgement.unchecked_reads {
         let reads = counted(reads, "read");
-        let text = format!("not checked: {reads} of nil, which asserts nothing in Jepsen's format");
+        let text = format!(
+            "not checked: {reads} of nil; --nil-reads absent checks that the key was absent"
+        );
         rows.push(EndingRow::prose("note", text));
     }
     // Its advice is wrong if the cluster did not fail over.
@@ -382,7 +385,7 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
         None => judgement.key_counts.before.is_none() || judgement.key_counts.after.is_none(),
     };
     Some(if judgement.unchecked_reads == Some(ok) {
-        "reads of nil assert nothing: record absence as another value, and pass that as --initial"
+        "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
     } else if ok == 0 || uncounted && judgement.ended_early.is_none() {
         format!("see {logs} for why the cluster was unavailable")

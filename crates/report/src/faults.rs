@@ -5,10 +5,7 @@
 //! to an experiment are its setting and no faults. A gap is called expected where the fault left no
 //! majority, and its absence where it left one.
 
-use super::{
-    figures::{count, counted, length},
-    frame::cut,
-};
+use super::figures::{count, counted, length};
 use judge::{FaultJudged, Judgement};
 use std::collections::BTreeMap;
 
@@ -16,8 +13,6 @@ use std::collections::BTreeMap;
 const ROWS_MAX: usize = 6;
 /// The columns between two columns of the table.
 const GUTTER: usize = 2;
-/// The least room for the effects beside the other columns.
-const EFFECT_ROOM_MIN: usize = 22;
 /// Shorter times without a success do not count as gaps: a user would not notice them.
 const GAP_MIN_NS: u64 = 1_000_000_000;
 
@@ -59,18 +54,14 @@ pub fn table(judgement: &Judgement, room: usize) -> Vec<String> {
     let longest = |column: usize| {
         rows.iter().map(|row: &[String; 3]| row[column].chars().count()).max().unwrap_or(0)
     };
-    // The effects give way to kinds and gaps.
-    let left = room.saturating_sub(longest(0) + longest(2) + 2 * GUTTER);
-    let effect_room = longest(1).min(left);
-    let columns = [longest(0), effect_room].map(|it| if it > 0 { it + GUTTER } else { 0 });
-    let has_columns = room >= longest(0) + longest(2) + 2 * GUTTER
-        && effect_room >= longest(1).min(EFFECT_ROOM_MIN);
+    let columns = [longest(0), longest(1)].map(|it| if it > 0 { it + GUTTER } else { 0 });
+    let has_columns = room >= columns[0] + columns[1] + longest(2);
     let mut lines: Vec<String> = rows
         .iter()
         .map(|[kind, effect, gap]| {
             if has_columns {
                 let [first, second] = columns;
-                format!("{kind:first$}{effect:second$}{gap}", effect = cut(effect, effect_room))
+                format!("{kind:first$}{effect:second$}{gap}")
             } else {
                 let parts = [kind, effect, gap].into_iter().filter(|part| !part.is_empty());
                 parts.cloned().collect::<Vec<_>>().join(", ")

@@ -89,6 +89,36 @@ fn unconfirmed_faults_are_not_counted() {
     }
 }
 
+fn judgement(name: &str) -> judge::Judgement {
+    let text = std::fs::read_to_string(folder().join(format!("{name}.json"))).expect("a verdict");
+    serde_json::from_str(&text).expect("a verdict")
+}
+
+#[test]
+fn the_effects_of_faults_are_never_cut() {
+    let words = |room| -> Vec<String> {
+        let lines = crate::faults::table(&judgement("valid"), room).join(" ");
+        lines.split([' ', ',']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+    };
+    for room in 40..120 {
+        assert_eq!(words(room), words(200), "in {room} columns");
+    }
+}
+
+#[test]
+fn a_leader_change_after_the_response_is_not_given_as_its_cause() {
+    let mut judgement = judgement("invalid");
+    let form = Form { width: 120, colour: false };
+    let names_successor = |judgement: &judge::Judgement| {
+        ending(judgement, &RunContext::default(), form).concat().contains("led it by")
+    };
+    assert!(names_successor(&judgement));
+    for moved in judgement.faults.iter_mut().flat_map(|it| &mut it.seen.leader_moves) {
+        moved.seen_ns += 60_000_000_000;
+    }
+    assert!(!names_successor(&judgement));
+}
+
 #[test]
 fn an_ending_fits_a_screen() {
     for name in NAMES {

@@ -11,6 +11,7 @@ mod ending;
 mod error;
 mod faults;
 mod figures;
+mod foreign_faults;
 mod frame;
 #[cfg(test)]
 mod goldens;
@@ -59,7 +60,7 @@ pub fn print(judgement: &Judgement, around: &RunContext, output: Output) {
 /// Like [`print()`], with the details of an assessment.
 pub fn print_with(judgement: &Judgement, more: &Details, around: &RunContext, output: Output) {
     if output.details {
-        details::lines(judgement).into_iter().for_each(terminal::result);
+        details::lines(judgement, Form::of_stdout()).into_iter().for_each(terminal::result);
     }
     // A terminal has lines on how it went above it.
     if std::io::stdout().is_terminal() {

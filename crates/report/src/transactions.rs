@@ -11,14 +11,15 @@ use super::{
 };
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
-    Judgement,
+    Details, Judgement,
     counterexamples::{cycle_line, places, size_note},
 };
+use std::collections::BTreeSet;
 
 /// The maximal number of characters shown of a sentence.
 const SENTENCE_MAX: usize = 400;
-/// The maximal number of anomalies named beside the first.
-const NAMED_MAX: usize = 2;
+/// The labels of the anomalies that are named beside the first.
+const LABELS: [&str; 2] = ["also", ""];
 
 /// Returns the reason for a valid verdict.
 pub fn valid(judgement: &Judgement, transactions: &TransactionsVerdict) -> String {
@@ -64,17 +65,28 @@ pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
     (!kinds.is_empty()).then(|| format!("{} among {of}", listed(&kinds)))
 }
 
-/// Returns the first anomaly in full, and a line for each of a few others.
-pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<EndingRow> {
+/// Returns the first anomaly in full, and a line for each of a few other kinds.
+pub fn rows(
+    judgement: &Judgement,
+    details: &Details,
+    room: usize,
+    label: &'static str,
+) -> Vec<EndingRow> {
     let Some(transactions) = &judgement.checked.transactions else { return Vec::new() };
     let mut rows = Vec::new();
-    let mut anomalies = transactions.ranked().into_iter();
+    let mut anomalies = transactions.ranked();
+    let mut kinds = BTreeSet::new();
+    anomalies.retain(|anomaly| kinds.insert(anomaly.kind));
+    let repeated = transactions.anomalies.len() - anomalies.len();
+    let mut anomalies = anomalies.into_iter();
     if let Some(anomaly) = anomalies.next() {
         let (found, known) = (&anomaly.counterexample, judgement.evidence_for(anomaly));
         rows.push(EndingRow::prose(label, cut(&found.sentence, SENTENCE_MAX)));
         rows.extend(places(found, &judgement.places).map(|it| EndingRow::prose("", it)));
         rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
-        rows.extend(known.into_iter().flat_map(|it| evidence::context(judgement, found, it)));
+        rows.extend(
+            known.into_iter().flat_map(|it| evidence::context(judgement, details, found, it)),
+        );
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
         if !anomaly.cycle.is_empty() {
             // Lines break only between edges.
@@ -84,11 +96,11 @@ pub fn rows(judgement: &Judgement, room: usize, label: &'static str) -> Vec<Endi
         }
         rows.extend(known.into_iter().flat_map(evidence::tables));
     }
-    for Anomalous { kind, counterexample, .. } in anomalies.by_ref().take(NAMED_MAX) {
+    for (label, Anomalous { kind, counterexample, .. }) in LABELS.into_iter().zip(&mut anomalies) {
         let sentence = cut(&counterexample.sentence, SENTENCE_MAX);
-        rows.push(EndingRow::prose("also", format!("{kind}: {sentence}")));
+        rows.push(EndingRow::prose(label, format!("{kind}: {sentence}")));
     }
-    match anomalies.count() as u64 + transactions.more {
+    match (anomalies.count() + repeated) as u64 + transactions.more {
         0 => {}
         more => rows.push(EndingRow::prose("", format!("and {more} more, with --details"))),
     }

@@ -63,7 +63,7 @@ impl Syntax for Maps<'_> {
             })?;
             match event {
                 Some((Err(error), true)) if !self.has_begun => {
-                    _ = first_marker.get_or_insert(error)
+                    first_marker.get_or_insert(error);
                 }
                 Some((event, is_marker)) => {
                     self.has_begun |= !is_marker;
@@ -145,8 +145,10 @@ impl Fields {
             match self.process.map(|process| raw.tape.get(process)).filter(|it| !it.is_nil()) {
                 None => RawProcess::Missing,
                 Some(number) if number.kind() == Kind::Number => {
-                    let negative = || std::str::from_utf8(number.atom()).ok()?.parse().ok();
-                    match raw::unsigned(number.atom()).map(i128::from).or_else(negative) {
+                    // Data frames write whole numbers with a point.
+                    let digits = number.atom().strip_suffix(b".0").unwrap_or(number.atom());
+                    let negative = || std::str::from_utf8(digits).ok()?.parse().ok();
+                    match raw::unsigned(digits).map(i128::from).or_else(negative) {
                         Some(process) => RawProcess::Number(process),
                         None => return shape(format!("{number} is not a client ID")),
                     }

@@ -89,7 +89,12 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
                 @let (reason, ending) = crate::ending_html(judgement, page.details, &around);
-                strong { (crate::ending::word(judgement)) } " " (reason) (ending)
+                strong { (crate::ending::word(judgement)) } " " (reason)
+                @if transactions::come_first(page) {
+                    details { summary { "Summary of the run" } (ending) }
+                } @else {
+                    (ending)
+                }
                 // The first line is the verdict, which stands above.
                 @let lines = crate::verdict(judgement);
                 @if lines.len() > 1 {

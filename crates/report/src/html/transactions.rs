@@ -8,6 +8,7 @@ mod cycle;
 mod evidence;
 
 use super::{
+    body::PageContent,
     facts::{Facts, WholeOperation, shown},
     spacetime::{self, Picture},
     stores_said,
@@ -22,15 +23,39 @@ use judge::{
     counterexamples::{cycle_line, size_note},
 };
 use maud::{Markup, html};
+use std::collections::BTreeSet;
 
 /// The maximal number of anomalies shown.
 const SHOWN_MAX: usize = 5;
-/// The most pairs of a scan that are named.
+/// The most pairs of a scan, or elements of a list, that are named.
 const PAIRS_MAX: usize = 3;
 
-/// Returns the sections, one for each anomaly.
+/// Returns true if an anomaly of transactions is the first thing below the verdict. Its section
+/// says what the summary would, so the summary is folded.
+pub fn come_first(page: &PageContent<'_>) -> bool {
+    page.causes.is_empty()
+        && page.details.interleavings.is_none()
+        && anomalies(page.judgement).next().is_some()
+}
+
+/// Returns the sections, one for each anomaly. All but the first of each kind are folded.
 pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
-    html! { @for (number, anomaly) in (1..).zip(anomalies(judgement)) {
+    let mut kinds = BTreeSet::new();
+    let numbered = (1..).zip(anomalies(judgement));
+    let (first, more): (Vec<_>, Vec<_>) = numbered.partition(|(_, it)| kinds.insert(it.kind));
+    html! {
+        (sections(judgement, facts, &first))
+        @if !more.is_empty() {
+            details {
+                summary { "More anomalies of the same kinds (" (more.len()) ")" }
+                (sections(judgement, facts, &more))
+            }
+        }
+    }
+}
+
+fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalous)]) -> Markup {
+    html! { @for &(number, anomaly) in anomalies {
         @let Anomalous { kind, counterexample: found, cycle } = anomaly;
         @let known = judgement.evidence_for(anomaly);
         @let (operations, clash) = (&found.operations, found.about.as_slice());
@@ -141,9 +166,11 @@ fn response(seen: &Seen) -> String {
     match seen {
         Seen::Value(None) => "nothing".to_owned(),
         Seen::Value(Some(seen)) => value(seen),
+        // A counterexample keeps only the elements that its own transactions appended.
+        Seen::List(list) if list.is_empty() => "[other elements]".to_owned(),
         Seen::List(list) => {
-            let end = list.last().map_or_else(String::new, |value| shown(value));
-            format!("{} elements to {end}", list.len())
+            let end = list[list.len().saturating_sub(PAIRS_MAX)..].iter().map(|it| shown(it));
+            format!("a list with {}", end.collect::<Vec<_>>().join(" "))
         }
         Seen::Pairs(pairs) => {
             let pair =

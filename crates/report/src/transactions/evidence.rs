@@ -11,7 +11,7 @@ use crate::{
 };
 use checker::Counterexample;
 use judge::{
-    Judgement,
+    Details, Judgement,
     transaction_evidence::{Evidence, Excerpt, Involved, ServedBy},
 };
 
@@ -28,6 +28,7 @@ const VALUE_MAX: usize = 20;
 /// Returns the rows `where`, `when`, `why?` and `servers`.
 pub fn context(
     judgement: &Judgement,
+    details: &Details,
     found: &Counterexample,
     evidence: &Evidence,
 ) -> Vec<EndingRow> {
@@ -40,9 +41,9 @@ pub fn context(
     let mut all = std::iter::once((number, txn)).chain(others);
     let why = match all.find(|(_, it)| cause::fault_near(judgement, span(it)).is_some()) {
         Some((other, it)) if other != number => {
-            format!("around T{other}: {}", cause::why(judgement, span(it)))
+            format!("around T{other}: {}", cause::why(judgement, details, span(it)))
         }
-        _ => cause::why(judgement, span(txn)),
+        _ => cause::why(judgement, details, span(txn)),
     };
     rows.push(EndingRow::prose("why?", why));
     let servers = servers(judgement, evidence).into_iter().enumerate();

@@ -1,0 +1,71 @@
+//! What is assumed about a history beyond [`Judging`](crate::Judging): the user's [`Assumptions`],
+//! and the consequences of an import's own inferences for its verdict.
+
+use crate::{Judgement, counterexamples};
+use checker::{Counterexample, Validity};
+use histories::{
+    Answer, Outcome, Process, What,
+    import::{Assumed, Conventions, number_in_file},
+};
+use std::collections::BTreeSet;
+
+/// The most clients whose names are listed.
+const NAMES_MAX: usize = 12;
+
+/// Further settings for reading and judging a history.
+#[derive(Debug, Clone, Copy, Default)]
+#[non_exhaustive]
+pub struct Assumptions {
+    /// The meaning of an imported file.
+    pub conventions: Conventions,
+    /// True if, without real time, a transaction need not see its own client's earlier ones.
+    pub ignores_sessions: bool,
+}
+
+/// The reason that a verdict must not be reported, because another reading of the file may be valid.
+pub(crate) fn ambiguity(assumed: &Assumed, judgement: &Judgement) -> Option<String> {
+    if judgement.checked.validity != Validity::Invalid {
+        return None;
+    }
+    let all = counterexamples::all(judgement);
+    let if_all = |doubt: &Option<String>, need: fn(&Counterexample) -> bool| {
+        doubt.clone().filter(|_| !all.is_empty() && all.iter().all(|(_, found)| need(found)))
+    };
+    let doubt = assumed.doubt.clone().or_else(|| if_all(&assumed.doubt_of_absence, reads_absence));
+    doubt.or_else(|| if_all(&assumed.doubt_of_ties, has_tie))
+}
+
+fn reads_absence(found: &Counterexample) -> bool {
+    let mut events = found.events.iter();
+    events.any(|it| matches!(it.what, What::Complete(_, Outcome::Ok(Answer::Got(None)))))
+}
+
+/// Returns true if an operation begins a nanosecond after one of another client ended.
+fn has_tie(found: &Counterexample) -> bool {
+    let (begins, ends): (Vec<_>, Vec<_>) =
+        found.events.iter().partition(|it| matches!(it.what, What::Invoke(_)));
+    begins.iter().any(|begin| {
+        ends.iter().any(|end| end.process != begin.process && end.time_ns + 1 == begin.time_ns)
+    })
+}
+
+/// The sentences that belong beside a verdict.
+pub(crate) fn notes(assumed: Assumed, judgement: &Judgement) -> Vec<String> {
+    let mut notes = assumed.notes;
+    if judgement.checked.validity != Validity::Invalid {
+        return notes;
+    }
+    notes.extend(assumed.notes_if_invalid);
+    let all = counterexamples::all(judgement);
+    let events = all.iter().flat_map(|(_, found)| &found.events);
+    let shown = events.filter_map(|event| match event.process {
+        Process::Client(client) => Some(number_in_file(client)),
+        Process::Nemesis => None,
+    });
+    let participants = judgement.checked.findings.iter().flat_map(|it| &it.participants);
+    let clients: BTreeSet<i64> = shown.chain(participants.map(|it| it.client)).collect();
+    let name = |it: &i64| Some(format!("client {it} is {}", assumed.client_names.get(it)?));
+    let names: Vec<String> = clients.iter().filter_map(name).take(NAMES_MAX).collect();
+    notes.extend((!names.is_empty()).then(|| names.join(", ")));
+    notes
+}
