@@ -13,6 +13,7 @@ pub mod coverage;
 mod error;
 pub mod fuzz;
 mod jobs;
+mod known;
 mod merged_shards;
 pub mod nightly;
 pub mod parts;

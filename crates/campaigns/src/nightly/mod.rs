@@ -26,7 +26,7 @@ mod summary;
 mod swept;
 mod table;
 
-pub use known::known_crashes;
+pub use crate::known::known_crashes;
 pub use merge::{Merging, merge};
 pub use settings::{NightSettings, Span};
 
