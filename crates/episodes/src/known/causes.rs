@@ -91,6 +91,20 @@ pub(super) fn overlaps_rollback(trace: &Trace) -> bool {
     })
 }
 
+/// A rollback of such a lock writes no record of its own.
+pub(super) fn starts_at_a_commit(trace: &Trace) -> bool {
+    let locks = done(trace, Method::Prewrite).chain(done(trace, Method::Flush));
+    locks.into_iter().any(|lock| {
+        records(trace, lock.key.key)
+            .any(|it| it.commit_ts == lock.start_ts && it.start_ts != lock.start_ts)
+    })
+}
+
+pub(super) fn merges_a_stale_feed_lock(trace: &Trace) -> bool {
+    trace.crash.as_ref().is_some_and(|it| it.contains("left: MiniLock"))
+        && trace.events.iter().any(|it| matches!(it, Event::Subscribed(..)))
+}
+
 pub(super) fn rolls_back_under_a_lock(trace: &Trace) -> bool {
     let is_covered = |key: &Vec<Record>| {
         key.iter().any(Record::is_lock) && key.iter().any(|it| it.op == Some(KeyOp::Rollback))

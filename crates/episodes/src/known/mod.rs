@@ -8,9 +8,9 @@ mod causes;
 use crate::{
     check::{
         Symptom::{
-            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, GcFails, LostCommit,
+            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, FeedStops, GcFails, LostCommit,
             OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew, StuckClient,
-            TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongRead,
+            TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongFeed, WrongRead,
         },
         Violation,
     },
@@ -42,6 +42,8 @@ const OF_A_TORN_COMMIT: &[Symptom] = &[
     GcFails,
     StuckClient,
     UnexpectedError,
+    WrongFeed,
+    FeedStops,
 ];
 
 /// All known bugs.
@@ -82,6 +84,20 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         is_in: causes::overlaps_rollback,
     },
     KnownBug {
+        name: "feed-overlapped-rollback",
+        cause: "The change feed misses a rollback whose timestamp already has a commit record, and \
+                keeps its lock",
+        symptoms: &[FeedStops],
+        is_in: causes::starts_at_a_commit,
+    },
+    KnownBug {
+        name: "feed-lock-panic",
+        cause: "A key is locked again while a new subscription merges its lock scan, and the \
+                change feed missed the end of the scanned lock (tikv#19048)",
+        symptoms: &[Crash],
+        is_in: causes::merges_a_stale_feed_lock,
+    },
+    KnownBug {
         name: "foreign-rollback",
         cause: "The resolved-ts observer forgets a key's lock when another transaction writes a \
                 rollback record on that key",
@@ -100,6 +116,8 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
             SafeTsStops,
             OrphanValue,
             TrackedLock,
+            WrongFeed,
+            FeedStops,
         ],
         is_in: causes::flushes_lock_over_write,
     },

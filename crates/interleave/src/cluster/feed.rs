@@ -27,6 +27,8 @@ use crate::stores::{POLL, locked};
 const AFTER_LOCK_SCAN: &str = "before_schedule_resolver_ready";
 /// A held subscription sends nothing to wait for. It has its snapshot well within this time.
 const SNAPSHOT_WITHIN: Duration = Duration::from_millis(25);
+/// A store's first subscription also opens a connection and starts its scan workers.
+const FIRST_SNAPSHOT_WITHIN: Duration = Duration::from_millis(400);
 const INITIALIZED_WITHIN: Duration = Duration::from_secs(1);
 const DELIVERED_WITHIN: Duration = Duration::from_millis(100);
 const CATCHES_UP_WITHIN: Duration = Duration::from_secs(20);
@@ -37,6 +39,7 @@ pub(super) struct Subscriptions {
     progress: Vec<Arc<FeedProgress>>,
     tasks: JoinSet<()>,
     is_held: bool,
+    is_first: bool,
 }
 
 impl Subscriptions {
@@ -53,6 +56,7 @@ impl Subscriptions {
             progress: Vec::new(),
             tasks: JoinSet::new(),
             is_held: false,
+            is_first: true,
         }
     }
 
@@ -62,6 +66,8 @@ impl Subscriptions {
         for (key, info) in keys.iter().zip(stored) {
             for write in info.writes.iter().filter(|it| matches!(it.r#type(), Op::Put | Op::Del)) {
                 let long = info.values.iter().find(|it| it.start_ts == write.start_ts);
+                // An earlier flush of the transaction may have left a long value behind.
+                let long = long.filter(|_| write.short_value.is_empty());
                 let value = long.map_or(&write.short_value, |it| &it.value);
                 writes.add_version(
                     key.clone(),
@@ -98,7 +104,11 @@ impl Cluster {
         let (feed, progress) = (Arc::clone(&own.feed), Arc::new(FeedProgress::new(ranges, 0)));
         own.progress.push(Arc::clone(&progress));
         own.tasks.spawn(async move { match feed.follow(&progress, Duration::ZERO).await {} });
-        let within = if own.is_held { SNAPSHOT_WITHIN } else { INITIALIZED_WITHIN };
+        let within = match (own.is_held, std::mem::take(&mut own.is_first)) {
+            (true, true) => FIRST_SNAPSHOT_WITHIN,
+            (true, false) => SNAPSHOT_WITHIN,
+            (false, _) => INITIALIZED_WITHIN,
+        };
         while own.initialized() < wanted && began.elapsed() < within {
             sleep(POLL).await;
         }
