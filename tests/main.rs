@@ -43,6 +43,7 @@ mod pages;
 mod place;
 mod plans;
 mod proofs;
+mod raft_faults;
 mod real_tikv;
 mod releases;
 mod server_settings;

@@ -4,6 +4,7 @@
 //! `bench/run` makes the tables of docs/benchmarks.md in one run. This program makes histories from
 //! a seed, runs each measurement in a process of its own, and prints Markdown.
 
+mod change_feed;
 mod child;
 mod engine;
 mod files;
@@ -98,6 +99,18 @@ enum Command {
         #[arg(long, value_enum, value_name = "KIND")]
         write: Option<imports::Kind>,
     },
+    /// `jepsen-tikv check` on a history with and without its change feed
+    ChangeFeed {
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
+        #[arg(long)]
+        program: Option<PathBuf>,
+        /// Sizes in rows of the feed
+        #[arg(long, value_delimiter = ',', default_value = "1000000,10000000")]
+        sizes: Vec<u64>,
+        /// Number of repetitions
+        #[arg(long, default_value_t = 1)]
+        repetitions: u32,
+    },
     /// Small registers with repeated values and many lost responses, compared with Porcupine
     Simulated {
         /// The shapes of the histories
@@ -148,6 +161,9 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Imports { operations, write: Some(kind), .. } => {
             Ok(imports::write(kind, operations, &mut BufWriter::new(std::io::stdout().lock()))?)
+        }
+        Command::ChangeFeed { program, sizes, repetitions } => {
+            change_feed::print(&program_or_sibling(program)?, &sizes, repetitions)
         }
         Command::Simulated { shapes } => simulated::print(&shapes),
         Command::Transactions { shape, repetitions, write: None } => {

@@ -20,16 +20,20 @@ mod campaigns_attempts_held {
     use ::campaigns::attempts::held::{HeldCluster, Order, serve};
 }
 mod campaigns_bisect {
-    use ::campaigns::bisect::{Version, command};
+    use ::campaigns::bisect::{Version, command, command_for};
 }
 mod campaigns_coverage {
     use ::campaigns::coverage::{CoverageMap, RunsCounted, TargetCoverage, count, possible, take};
 }
 mod campaigns_fuzz {
-    use ::campaigns::fuzz::{FuzzProfile, Fuzzing, Space, command, compare};
+    use ::campaigns::fuzz::{
+        FuzzProfile, Fuzzing, Space, SweepOptions, command, compare, probe_names, sweep,
+    };
 }
 mod campaigns_nightly {
-    use ::campaigns::nightly::{Merging, NightSettings, Nightly, Span, command, merge};
+    use ::campaigns::nightly::{
+        Merging, NightSettings, Nightly, Span, command, known_crashes, merge,
+    };
 }
 mod campaigns_nightly_matrix {
     use ::campaigns::nightly::matrix::{
@@ -63,26 +67,33 @@ mod campaigns_when {
 mod checker {
     use ::checker::{
         Anomalous, AnomalyKind, Budget, CallKind, Collector, Content, Contradiction,
-        Counterexample, DecidedBy, Engine, Explained, Finding, FindingKind, FindingRole, History,
-        KeyCount, KeyProof, KeyVerdict, Model, OlderState, OperationCounts, Operations, Options,
-        Participant, Proof, ProofLine, ReadAgain, Searched, Stretch, Timestamps, TransactionsProof,
-        TransactionsVerdict, Undecided, Validity, Verdict, check, prove,
+        Counterexample, DecidedBy, Dependency, DependencyKind, Engine, Explained, Finding,
+        FindingKind, FindingRole, History, KeyCount, KeyProof, KeyVerdict, Model, OlderState,
+        OperationCounts, Operations, Options, Participant, Proof, ProofLine, ReadAgain, Searched,
+        Stretch, Timestamps, TransactionsProof, TransactionsVerdict, Undecided, Validity, Verdict,
+        check, prove, split_tag, with_tag_apart,
     };
 }
 mod client {
     use ::client::{
         Abandoning, Answer, ApiVersion, Attempt, Cause, ClientError, DirectClient, DirectOptions,
         DirectTransactions, OpenTransaction, Operation, Outcome, PdHttp, PdHttpError, Program,
-        ProgramClient, ProgramOptions, RawKv, ReadFrom, RegionErrorKind, Reply, Request,
-        RequestOutcome, Response, RpcAttempt, Security, SecurityError, StartProgram, TikvClient,
-        TikvClientOptions, TimestampClient, TransactionalClient, TransactionalOptions, http_client,
-        spoken_api, use_ring,
+        ProgramClient, ProgramOptions, RawKv, ReadFrom, RegionErrorKind, ReplicaReads, Reply,
+        Request, RequestOutcome, Response, RpcAttempt, Security, SecurityError, StartProgram,
+        TikvClient, TikvClientOptions, TimestampClient, TransactionalClient, TransactionalOptions,
+        http_client, spoken_api, use_ring,
     };
 }
 mod client_direct {
     use ::client::direct::{
-        Abandoning, Connection, ConnectionError, Connector, Dial, Dialed, DirectClient,
-        DirectOptions, DirectTransactions, ReadFrom, Tcp, Tls,
+        Abandoning, BatchCommands, BatchCounts, Connection, ConnectionError, Connector, Dial,
+        Dialed, DirectClient, DirectOptions, DirectTransactions, LATE_BY_MAX, ReadFrom,
+        ReplicaPages, ReplicaScan, Tcp, Tls, TransactionEffect, TransactionFeatures,
+    };
+}
+mod client_direct_mvcc {
+    use ::client::direct::mvcc::{
+        MvccInfo, MvccLock, MvccResponse, MvccValue, MvccWrite, Op, is_unsupported,
     };
 }
 mod client_fate {
@@ -91,8 +102,11 @@ mod client_fate {
 mod client_pd_http {
     use ::client::pd_http::{
         Epoch, Member, MemberHealth, PdHttp, PdHttpError, PdMember, PdPeer, PdRegion, PdStore,
-        Peer, PeerRole, PlacementRule, Region, Store, to_hex,
+        Peer, PeerRole, PlacementRule, Region, ServerBuild, Store, to_hex,
     };
+}
+mod cluster {
+    use ::cluster::{api_version, defects, foreign_requests, profile, read_mode};
 }
 mod cluster_api_version {
     use ::cluster::api_version::ApiVersion;
@@ -128,7 +142,9 @@ mod cluster_simulation {
     };
 }
 mod cluster_store {
-    use ::cluster::store::{StoreConfig, StoreError, StoreRequest, StoreResponse, run};
+    use ::cluster::store::{
+        StoreConfig, StoreError, StoreRequest, StoreResponse, disk_reserve_bytes, run,
+    };
 }
 mod cluster_store_calls {
     use ::cluster::store::calls::{MESSAGE_BYTES_MAX, forward};
@@ -144,7 +160,7 @@ mod histories {
         Answer, AnswerRef, Attempt, ClientId, Committed, Event, EventRef, FaultEvent, FaultStep,
         Format, Header, Isolation, Key, MalformedReason, Mode, OpenOperation, Operation,
         OperationRef, Outcome, OutcomeRef, Process, ReadError, ReadOptions, Record, RecordError,
-        RecordedEvent, Recorder, RecorderHandle, RecorderOptions, Seen, Shard, Source, Step,
+        RecordedEvent, Recorder, RecorderHandle, RecorderOptions, Scan, Seen, Shard, Source, Step,
         StepKind, Transaction, Value, What, WhatRef,
     };
 }
@@ -172,7 +188,10 @@ mod histories_export_elle {
     use ::histories::export::elle::ElleText;
 }
 mod histories_fault {
-    use ::histories::fault::{FaultEvent, FaultStep, StepKind};
+    use ::histories::fault::{
+        ExitDiagnosis, ExitKind, FaultEvent, FaultStep, ModeEffect, NotCompared, ReplicaComparison,
+        ReplicaDifference, ReplicaEntry, ServerActivity, StepKind,
+    };
 }
 mod histories_fault_field {
     use ::histories::fault::field::{
@@ -188,8 +207,8 @@ mod histories_fault_field {
 }
 mod histories_import {
     use ::histories::import::{
-        EtcdHistory, FilePosition, Imported, REGISTER, number_in_file, read_edn, read_etcd,
-        read_text_log, read_tipocket,
+        EtcdHistory, FilePosition, FilePositions, Imported, REGISTER, number_in_file, read_edn,
+        read_etcd, read_json, read_text_log, read_tipocket,
     };
 }
 mod histories_json_numbers {
@@ -206,6 +225,9 @@ mod histories_jsonl_exchange {
 mod histories_jsonl_segments {
     use ::histories::jsonl::segments::{compressed_segment_path, segment_path};
 }
+mod histories_log_fields {
+    use ::histories::log_fields::{group, unquoted};
+}
 mod histories_open_operation {
     use ::histories::open_operation::OpenOperation;
 }
@@ -217,7 +239,8 @@ mod histories_order {
 }
 mod histories_plain_file {
     use ::histories::plain_file::{
-        open, open_with, read, read_named, read_named_to_string, read_to_string, too_large,
+        open, open_with, read, read_named, read_named_to_string, read_settings, read_to_string,
+        too_large, without_mark,
     };
 }
 mod histories_recorder {
@@ -227,10 +250,12 @@ mod histories_recorder {
     };
 }
 mod histories_source {
-    use ::histories::source::{Format, ReadOptions, Source, is_history_folder, open, open_found};
+    use ::histories::source::{
+        Format, ReadOptions, Source, is_history_folder, open, open_found, stream, stream_found,
+    };
 }
 mod histories_transaction {
-    use ::histories::transaction::{Committed, Isolation, Mode, Seen, Step, Transaction};
+    use ::histories::transaction::{Committed, Isolation, Mode, Scan, Seen, Step, Transaction};
 }
 mod jepsen_tikv {
     use ::jepsen_tikv::main;
@@ -249,7 +274,7 @@ mod judge_chances {
 }
 mod judge_counterexamples {
     use ::judge::counterexamples::{
-        all, distinct, file_name, lines, places, size_note, write, write_one,
+        all, cycle_line, distinct, file_name, lines, places, size_note, write, write_one,
     };
 }
 mod judge_coverage {
@@ -257,6 +282,9 @@ mod judge_coverage {
         CoverageCell, LeaseSeen, OperationFate, RegionState, RunCoverage, ServerEvent,
         ServerEventCounts, Sometimes, VictimRole, add_counts,
     };
+}
+mod judge_crashes {
+    use ::judge::crashes::ServerCrash;
 }
 mod judge_ended_early {
     use ::judge::ended_early::{EarlyFinder, EndedEarly, Why};
@@ -282,6 +310,9 @@ mod judge_leaders_under_faults {
 mod judge_logs {
     use ::judge::logs::LogLine;
 }
+mod judge_mvcc {
+    use ::judge::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
+}
 mod judge_not_whole {
     use ::judge::not_whole::{NotWhole, NotWholeFinder};
 }
@@ -306,19 +337,28 @@ mod judge_timestamps {
 mod judge_traffic {
     use ::judge::traffic::{OutcomeCounts, Served, Traffic, Window};
 }
+mod judge_transaction_evidence {
+    use ::judge::transaction_evidence::{
+        Evidence, Excerpt, ExcerptRow, Involved, ServedBy, TransactionOutcome,
+    };
+}
 mod judge_transactions {
     use ::judge::transactions::{PromiseFinder, TransactionsSeen, WorkloadPromise};
 }
+mod judge_versions {
+    use ::judge::versions::TestedVersion;
+}
 mod nemesis {
     use ::nemesis::{
-        Action, BendableClocks, Capabilities, ClockError, DiskErrors, DisksToHurt, Disturbance,
-        FAULTS_MAX, FailingOperation, FaultKind, FaultRecord, Faults, FaultsError, HealReport,
-        Hurt, JournalError, Machine, NemesisReport, NetworkPlace, Observer, PauseError,
-        PausedProcesses, Pds, Pending, Place, PlannedFault, Possible, ProcessIdentity,
-        ProcessState, Region, RegionChange, RegionId, RemoteHost, Role, ScheduleConfig,
-        SeenProcess, Shape, SharedState, SignalError, Signalled, StepRequest, Store, StoreId,
-        StoreRole, Target, TargetError, Whereabouts, Whom, clock_off, clock_pace, did_you_mean,
-        heal, left_paused, region_change, run, schedule,
+        Action, BendableClocks, Capabilities, Capability, ClockError, Confirmation, DiskErrors,
+        DisksToHurt, Disturbance, FAULTS_MAX, FailingOperation, Failpoint, Family, FaultKind,
+        FaultRecord, FaultSpec, Faults, FaultsError, HealReport, Hurt, JournalError, Layer,
+        Machine, NemesisReport, NetworkPlace, Observer, Operation, PauseError, PausedProcesses,
+        Pds, Pending, Place, PlannedFault, Possible, ProcessIdentity, ProcessState, Region,
+        RegionChange, RegionId, RemoteHost, Requests, Role, ScheduleConfig, Search, SeenProcess,
+        Shape, SharedState, SignalError, Signalled, StepRequest, Store, StoreId, StoreRole, Target,
+        TargetError, Topology, Victim, Victims, VotersLost, Whereabouts, Whom, clock_off,
+        clock_pace, did_you_mean, heal, left_paused, region_change, run, schedule,
     };
 }
 mod pages {
@@ -334,22 +374,27 @@ mod pages_serving {
 }
 mod plan {
     use ::plan::{
-        Branch, FaultKind, Plan, PlanError, can_suffer, fits_clients, fits_cluster, hash,
-        names_disk_faults,
+        Branch, Confirmation, FaultKind, Plan, PlanError, can_suffer, fits_clients,
+        fits_clients_or_is_named, fits_cluster, hash, names_disk_faults, names_fault_requiring,
+        stress,
     };
 }
 mod plan_config {
     use ::plan::config::{
         ATTACHED_PREFIX, ApiVersion, AtomicMode, AttachConfig, BinariesConfig, ClientName,
-        ClusterShape, Config, DefectSpec, DiskMode, Distribution, FaultTimes, Found, GroupsNeeded,
-        Lie, NemesisConfig, NetworkMode, Offers, OperationName, OperationWeights, PlaygroundConfig,
-        ReplicaRead, SecurityConfig, TargetConfig, TransactionConfig, TransactionMode,
-        WorkloadConfig, WorkloadName, default_name, defect_named, parse_weight, shell_word,
-        value_name,
+        ClusterShape, Config, DefectSpec, DiskMode, Distribution, FailpointAction, FaultTimes,
+        Found, GroupsNeeded, Lie, NemesisConfig, NetworkMode, Offers, OperationName,
+        OperationWeights, OwnFailpoint, PlaygroundConfig, ReplicaRead, SecurityConfig,
+        ServerSetting, Servers, SettingError, TargetConfig, TransactionConfig, TransactionFeature,
+        TransactionMode, Transport, WorkloadConfig, WorkloadName, WorkloadSpec, default_name,
+        defect_named, parse_weight, shell_word, value_name,
     };
 }
 mod plan_config_bounds {
     use ::plan::config::bounds::{BOUNDS, WEEK_MS, command_line, flag, most, property};
+}
+mod plan_config_stress {
+    use ::plan::config::stress::{DrawnGroup, GROUPS, Group, Need, Stress, Version};
 }
 mod plan_key_range {
     use ::plan::key_range::{CountedRange, ONE_MORE, PAGE_KEYS, next_start};
@@ -420,7 +465,7 @@ mod run_directory_plain_file {
     use ::run_directory::plain_file::{
         CLUSTER_BYTES_MAX, Fresh, JOURNAL_BYTES_MAX, PLAN_BYTES_MAX, SMALL_BYTES_MAX,
         VERDICT_BYTES_MAX, each_line, json, open, open_with, read, read_named,
-        read_named_to_string, read_to_string, write, write_whole,
+        read_named_to_string, read_settings, read_to_string, write, write_whole,
     };
 }
 mod run_directory_run_archive {
@@ -438,7 +483,7 @@ mod targets_clocks {
     };
 }
 mod targets_consent {
-    use ::targets::consent::{ask, ask_for_check, is_given};
+    use ::targets::consent::{ask, ask_for_check, ask_for_check_of, is_given};
 }
 mod targets_heal {
     use ::targets::heal::{Healed, before_a_run, command, heal, heal_record, left_in};
@@ -460,7 +505,8 @@ mod targets_means {
 }
 mod targets_observe {
     use ::targets::observe::{
-        ProcessSeen, ProcessWord, Processes, Sample, Sampler, StoreSeen, changes, range,
+        ActivityCounter, ProcessSeen, ProcessWord, Processes, Sample, Sampler, StoreSeen, changes,
+        range,
     };
 }
 mod targets_observed_cluster {
@@ -472,7 +518,10 @@ mod targets_processes {
     };
 }
 mod targets_server_log {
-    use ::targets::server_log::TikvLogFormat;
+    use ::targets::server_log::{TikvLogFormat, fatal};
+}
+mod targets_shared {
+    use ::targets::shared::{KeyMode, SharedCluster, key_mode};
 }
 mod targets_state {
     use ::targets::state::{
@@ -480,7 +529,12 @@ mod targets_state {
     };
 }
 mod targets_survey {
-    use ::targets::survey::{refuse_other_api, refuse_place, surveyed};
+    use ::targets::survey::{
+        has_failpoints, refuse_other_api, refuse_place, reject_bad_settings, surveyed, tikv_version,
+    };
+}
+mod targets_tiup {
+    use ::targets::tiup::{Component, server};
 }
 mod targets_under_test {
     use ::targets::under_test::UnderTest;

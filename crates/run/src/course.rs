@@ -187,7 +187,7 @@ impl Course<'_> {
             }
             if let Some(inspection) = &inspection {
                 self.progress.phase("comparing the replicas", None);
-                inspection.compare_replicas(recording).await;
+                inspection.compare_replicas(recording, is_whole).await;
             }
         };
         tokio::select! {

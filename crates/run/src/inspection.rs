@@ -19,7 +19,7 @@ use targets::{observe::ActivityCounter, under_test::UnderTest};
 /// The time for which a replica that does not respond is tried again. A debug build that panics
 /// can hang for half a minute before it logs the cause and exits.
 const PATIENCE: Duration = Duration::from_secs(45);
-/// The same once a process has exited and stays down.
+/// The same once a process has exited and stays down, or the wait for a healthy cluster has failed.
 const PATIENCE_AFTER_LOSS: Duration = Duration::from_secs(2);
 /// The intended size of a page, and its largest number of keys.
 const PAGE_BYTES: usize = 4 << 20;
@@ -43,7 +43,7 @@ impl<'a> Inspection<'a> {
     }
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
-    pub async fn compare_replicas(&self, recording: &Recording) {
+    pub async fn compare_replicas(&self, recording: &Recording, is_whole: bool) {
         if self.stage.plan.config.cluster.stores == 1 {
             return;
         }
@@ -51,7 +51,7 @@ impl<'a> Inspection<'a> {
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
         let read = pages(self.stage, &client, end.clone());
         let patience = || {
-            if self.stage.cluster.lost_processes().is_empty() {
+            if is_whole && self.stage.cluster.lost_processes().is_empty() {
                 PATIENCE
             } else {
                 PATIENCE_AFTER_LOSS

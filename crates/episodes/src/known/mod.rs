@@ -8,9 +8,10 @@ mod causes;
 use crate::{
     check::{
         Symptom::{
-            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, FeedStops, GcFails, LostCommit,
-            OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew, StuckClient,
-            TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongFeed, WrongRead,
+            self, Anomaly, BrokenLock, Crash, FailedCommit, FalseRejection, FeedStops, GcFails,
+            LostCommit, OrphanValue, PessimisticLockAfterGc, SafeTsStops, SafeTsTooNew,
+            StuckClient, TornCommit, TrackedLock, UnexpectedError, UnresolvableLock, WrongFeed,
+            WrongRead,
         },
         Violation,
     },

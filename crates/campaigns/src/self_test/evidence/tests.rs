@@ -115,7 +115,7 @@ fn the_page_has_the_table_as_it_is() {
     let page = std::fs::read_to_string(path).expect("a page");
     for defect in Defect::every() {
         let row = of(defect);
-        let line = format!("| `{}` | {} | {} |\n", defect.name(), row.evidence, row.reason);
+        let line = format!("| `{}` | {} |\n", defect.name(), row.evidence);
         assert!(page.contains(&line), "docs/self-test.md lacks\n{line}");
     }
 }

@@ -1,0 +1,41 @@
+//! `test --raft-faults` on the embedded cluster, and the flags that it and `--change-feed` reject.
+
+use crate::place::Place;
+use serde_json::Value;
+
+#[test]
+#[ignore = "long: two runs"]
+fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
+    let place = Place::new();
+    let (code, said) = place.run("test --raft-faults --regions 6 --time 20 --seed 1");
+    assert_eq!(code, Some(0), "{said}");
+    let (code, checked) = place.run("check runs/latest --json");
+    assert_eq!(code, Some(0), "{checked}");
+    let checked: Value = serde_json::from_str(&checked).expect("JSON");
+    for counted in ["messages", "episodes", "filters"] {
+        assert!(checked["raft_faults"]["counts"][counted].as_u64() > Some(0), "{said}");
+    }
+
+    let (code, said) =
+        place.run("test --raft-faults --defect forgetful-snapshot --time 90 --fail-fast --seed 1");
+    assert_eq!(code, Some(1), "{said}");
+    assert_eq!(place.servers(), Vec::<String>::new());
+}
+
+#[test]
+fn flags_that_an_observer_cannot_honour_are_rejected() {
+    let place = Place::new();
+    let programs = place.programs();
+    for (flags, cause) in [
+        ("--raft-faults --nemesis split".to_owned(), "omit --nemesis"),
+        ("--raft-faults --workload bank".to_owned(), "its own clients"),
+        ("--raft-faults --keys 5".to_owned(), "at least 4 keys"),
+        ("--change-feed --workload bank".to_owned(), "needs real TiKV"),
+        (format!("--change-feed {programs}"), "a transactional workload"),
+        (format!("--change-feed --workload bank --gc {programs}"), "omit --gc"),
+    ] {
+        let (code, said) = place.run(&format!("test {flags}"));
+        assert_eq!(code, Some(64), "{said}");
+        assert!(said.split_whitespace().collect::<Vec<_>>().join(" ").contains(cause), "{said}");
+    }
+}
