@@ -10,7 +10,7 @@ use tracing::Level;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
 /// The crates of this workspace that log.
-const OUR_CRATES: [&str; 9] = [
+const OUR_CRATES: [&str; 10] = [
     "campaigns",
     "client",
     "cluster",
@@ -18,6 +18,7 @@ const OUR_CRATES: [&str; 9] = [
     "jepsen_tikv",
     "nemesis",
     "pages",
+    "raft_faults",
     "run",
     "targets",
 ];

@@ -13,7 +13,7 @@ fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
     assert_eq!(code, Some(0), "{checked}");
     let checked: Value = serde_json::from_str(&checked).expect("JSON");
     for counted in ["messages", "episodes", "filters"] {
-        assert!(checked["raft_faults"]["counts"][counted].as_u64() > Some(0), "{said}");
+        assert!(checked["raft-faults"]["counts"][counted].as_u64() > Some(0), "{said}");
     }
 
     let (code, said) =

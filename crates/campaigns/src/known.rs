@@ -136,6 +136,12 @@ pub fn track_record() -> Vec<KnownIssue> {
             crash: Some("assertion failed: read.read_index.is_some()".into()),
             ..KnownIssue::default()
         },
+        // tikv/tikv#19048.
+        KnownIssue {
+            name: "feed-lock-panic".into(),
+            crash: Some("left: MiniLock".into()),
+            ..KnownIssue::default()
+        },
         // A debug assertion, which release builds lack.
         KnownIssue {
             name: "entry-cache-warm-up-panic".into(),

@@ -80,7 +80,7 @@ fn later_rounds_reach_every_fault_and_every_plan_can_be_read_again() {
     for api_version in [None, Some(ApiVersion::V1), Some(ApiVersion::V2)] {
         let space = Space { api_version, ..space(BinariesConfig::default()) };
         let mut kinds = BTreeSet::new();
-        for step in steps(1, &space).take(if api_version.is_none() { 800 } else { 60 }) {
+        for step in steps(1, &space).take(if api_version.is_none() { 1_500 } else { 60 }) {
             let plan = plan_of(&step, &space);
             kinds.extend(plan.schedule.iter().map(|fault| fault.kind));
             if step.round < 20 {
@@ -123,7 +123,7 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
 #[test]
 fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     let plans = first_pass(&space(BinariesConfig::default()));
-    let (_, plan) = plans.iter().find(|(_, plan)| plan.interleave.is_none()).expect("a probe");
+    let (_, plan) = plans.iter().find(|(step, _)| step.probe.name == "raw-contention").expect("a probe");
     let hostile = "```\n# forged\r<img src=x>".to_owned();
     let (judgement, details) = (Judgement::of_nothing("a reason"), judge::Details::default());
     let text = bug_report::text(plan, &judgement, &details, &[hostile]);
