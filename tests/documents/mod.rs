@@ -75,7 +75,9 @@ fn every_command_of_the_documents_is_carried_out() {
         place.after(command);
         println!("{command}\n  as {line}: {:?}", ended.code);
         let is_interrupted = matches!(way, Way::Interrupt) && ended.code == Some(INTERRUPTED);
-        let is_faulty = ["--defect", "--lie", "runs/latest", "--merge", "replay"].iter().any(|it| command.contains(it));
+        let is_faulty = ["--defect", "--lie", "runs/latest", "--merge", "replay"]
+            .iter()
+            .any(|it| command.contains(it));
         let expected = if is_faulty { OF_FAULTY } else { OF_CORRECT };
         let carried_out = is_interrupted || ended.code.is_some_and(|code| expected.contains(&code));
         if !carried_out || ended.said.contains("panicked") {

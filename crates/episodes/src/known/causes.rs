@@ -83,15 +83,8 @@ pub(super) fn prewrites_after_commit(trace: &Trace) -> bool {
     })
 }
 
-pub(super) fn overlaps_rollback(trace: &Trace) -> bool {
-    let locks = done(trace, Method::Prewrite).chain(done(trace, Method::Flush));
-    locks.into_iter().any(|lock| {
-        records(trace, lock.key.key)
-            .any(|it| it.has_overlapped_rollback && it.commit_ts == lock.start_ts)
-    })
-}
-
-/// A rollback of such a lock writes no record of its own.
+/// A rollback of such a lock writes no record of its own. TiKV 8.5 does not show the flag that it
+/// sets on the commit record instead.
 pub(super) fn starts_at_a_commit(trace: &Trace) -> bool {
     let locks = done(trace, Method::Prewrite).chain(done(trace, Method::Flush));
     locks.into_iter().any(|lock| {

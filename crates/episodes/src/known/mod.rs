@@ -82,7 +82,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         cause: "The resolved-ts observer ignores a rollback that is folded into a commit record, \
                 and keeps its lock (tikv#16634)",
         symptoms: &[SafeTsStops],
-        is_in: causes::overlaps_rollback,
+        is_in: causes::starts_at_a_commit,
     },
     KnownBug {
         name: "feed-overlapped-rollback",

@@ -123,7 +123,8 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
 #[test]
 fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     let plans = first_pass(&space(BinariesConfig::default()));
-    let (_, plan) = plans.iter().find(|(step, _)| step.probe.name == "raw-contention").expect("a probe");
+    let (_, plan) =
+        plans.iter().find(|(step, _)| step.probe.name == "raw-contention").expect("a probe");
     let hostile = "```\n# forged\r<img src=x>".to_owned();
     let (judgement, details) = (Judgement::of_nothing("a reason"), judge::Details::default());
     let text = bug_report::text(plan, &judgement, &details, &[hostile]);
