@@ -125,6 +125,17 @@ impl Injection {
         length_ms: u64,
     ) -> Result<Vec<StoreId>, Ended> {
         let (region, about, disturbance) = self.resolve(how).await?;
+        self.begin_resolved(&region, about, disturbance, length_ms).await
+    }
+
+    /// Begins a disturbance whose region and victims are chosen.
+    pub(crate) async fn begin_resolved(
+        &mut self,
+        region: &Region,
+        about: Vec<StoreId>,
+        disturbance: Disturbance,
+        length_ms: u64,
+    ) -> Result<Vec<StoreId>, Ended> {
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };

@@ -74,22 +74,46 @@ impl Faults {
     /// The fault that is never healed. A run injects it before those of its schedule.
     pub const LOSE_STORE: &str = "lose-store";
 
-    /// All names that [`Faults::parse`] knows.
-    pub fn known_names() -> Vec<&'static str> {
-        let kinds = FaultKind::ALL.into_iter().map(FaultKind::name);
-        std::iter::once("none").chain(kinds).chain([Self::LOSE_STORE, "mix"]).collect()
+    /// `kill-one`, widened to all servers on the store's host.
+    pub const KILL_HOST: &str = "kill-host";
+    /// `kill-one`, widened to all servers on the hosts of the store's zone.
+    pub const KILL_ZONE: &str = "kill-zone";
+    /// The faults that kill a [`FailureDomain`](crate::FailureDomain).
+    pub const DOMAINS: [&str; 2] = [Self::KILL_HOST, Self::KILL_ZONE];
+
+    /// Returns the name that leaves a fault out of `mix`.
+    pub fn exclusion(name: &str) -> String {
+        format!("no-{name}")
     }
 
-    /// Parses names of faults; `none` adds none, `mix` adds all and lets them overlap.
+    /// Returns the fault that a name leaves out of `mix`.
+    pub fn excluded(name: &str) -> Option<&str> {
+        let is_fault = |it: &&str| FaultKind::named(it).is_some() || Self::DOMAINS.contains(it);
+        name.strip_prefix("no-").filter(is_fault)
+    }
+
+    /// All names that [`Faults::parse`] knows, apart from exclusions.
+    pub fn known_names() -> Vec<&'static str> {
+        let kinds = FaultKind::ALL.into_iter().map(FaultKind::name);
+        let others = Self::DOMAINS.into_iter().chain([Self::LOSE_STORE, "mix"]);
+        std::iter::once("none").chain(kinds).chain(others).collect()
+    }
+
+    /// Parses names of faults; `none` adds none, `mix` adds all but those excluded by `no-NAME`,
+    /// and lets them overlap.
     pub fn parse<S: AsRef<str>>(names: &[S]) -> Result<Self, FaultsError> {
         let mut faults = Self { kinds: Vec::new(), overlap: false };
         for name in names.iter().map(|name| name.as_ref().trim()) {
             match FaultKind::named(name) {
                 Some(kind) => faults.kinds.push(kind),
                 None if name == "mix" => {
-                    faults.kinds.extend(FaultKind::ALL);
+                    let excluded = names.iter().filter_map(|it| Self::excluded(it.as_ref().trim()));
+                    let is_kept = |kind: &FaultKind| excluded.clone().all(|it| it != kind.name());
+                    faults.kinds.extend(FaultKind::ALL.into_iter().filter(is_kept));
                     faults.overlap = true;
                 }
+                None if Self::DOMAINS.contains(&name) => faults.kinds.push(FaultKind::KillOne),
+                None if Self::excluded(name).is_some() => {}
                 None if name == "none" || name == Self::LOSE_STORE => {}
                 None => return Err(FaultsError::Unknown(name.to_owned())),
             }

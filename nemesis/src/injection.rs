@@ -38,6 +38,7 @@ pub(crate) async fn inject(
         random: ChaCha8Rng::seed_from_u64(planned.draw.into()),
         taken: Vec::new(),
         disturbance: None,
+        domain: None,
         disk_errors: DiskErrors::default(),
         before: Vec::new(),
         leaders_stay: false,
@@ -55,6 +56,8 @@ pub(crate) struct Injection {
     pub(crate) taken: Vec<(StoreId, Down)>,
     /// The current disturbance of this fault.
     pub(crate) disturbance: Option<Disturbance>,
+    /// The name of the host or zone that this fault kills.
+    pub(crate) domain: Option<String>,
     /// The errors that disks give which this fault lets fail.
     pub(crate) disk_errors: DiskErrors,
     /// The workload's regions when the fault began.
@@ -140,7 +143,7 @@ impl Injection {
             .with(field::STORES, whom)
             .with(field::LENGTH_MS, length_ms);
         let request = StepRequest { at_ns: self.begin(begun), at: Instant::now() };
-        let mut effect = None;
+        let mut effect = self.domain.take().map(|domain| format!("killed {domain}"));
         let mut noted = |(seen, description)| {
             effect = description;
             seen
@@ -158,7 +161,7 @@ impl Injection {
             hurt.state = Some(seen.state);
         }
         let mut ended = request.seen(step.clone(), &done);
-        if let Some(effect) = effect {
+        if let Some(effect) = effect.filter(|_| done.is_ok()) {
             ended.set(field::CHANGED, effect.clone());
             self.record.effects.push(effect);
         }

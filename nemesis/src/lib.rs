@@ -58,6 +58,6 @@ pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,
 };
 pub use target::{
-    BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,
-    Target, TargetError,
+    BendableClocks, Capabilities, FailureDomain, Pds, Pending, Region, RegionId, SeenProcess,
+    Store, StoreId, Target, TargetError,
 };

@@ -8,7 +8,10 @@
 #![expect(clippy::disallowed_types, reason = "the time of a signal to a real process")]
 
 use crate::{
-    action::DiskErrors, disturbance::Disturbance, families::Operation, process::ProcessState,
+    action::DiskErrors,
+    disturbance::{Disturbance, NetworkPlace},
+    families::Operation,
+    process::ProcessState,
 };
 use serde::Serialize;
 use std::{pin::Pin, sync::Arc, time::Instant};
@@ -63,6 +66,25 @@ pub struct Pds {
     pub count: u32,
     /// The leader, counted from 1; `None` = nobody leads now.
     pub leader: Option<u32>,
+}
+
+/// Servers that fail together: those of a host, or of a zone.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FailureDomain {
+    /// The domain in words: `host 10.0.1.5`.
+    pub name: String,
+    /// Its stores.
+    pub stores: Vec<StoreId>,
+    /// One of its PD members. When the fault kills that one, the target kills the others too.
+    pub pd: Option<NetworkPlace>,
+}
+
+impl FailureDomain {
+    /// Creates a domain.
+    pub fn new(name: String, stores: Vec<StoreId>, pd: Option<NetworkPlace>) -> Self {
+        Self { name, stores, pd }
+    }
 }
 
 /// The clocks of a target's processes that can be bent.
@@ -154,6 +176,11 @@ pub trait Target: Send + Sync {
 
     /// Kills stores (SIGKILL) and waits until each is gone.
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
+
+    /// The servers that a fault kills together with one store; `None` = only that store.
+    fn failure_domain(&self, _fault: usize, _store: StoreId) -> Option<FailureDomain> {
+        None
+    }
 
     /// Starts killed stores again, on their old data and address, and waits until each serves. A
     /// store that runs is left as it is.

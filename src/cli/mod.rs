@@ -45,6 +45,7 @@ mod suggested;
 mod target;
 mod target_check;
 mod test;
+mod topology;
 mod transactions;
 mod verify;
 mod watching;

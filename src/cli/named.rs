@@ -5,7 +5,10 @@
 //! values, or one sentence that names the missing flag. At a terminal the user is asked instead.
 //! Starts nothing, and contacts nobody.
 
-use super::target::{on_path, program, second_binary, servers};
+use super::{
+    target::{on_path, program, second_binary, servers},
+    topology::TopologyArgs,
+};
 use crate::failure::Failure;
 use clap::Args;
 use plan::{
@@ -36,6 +39,8 @@ pub struct NamedArgs {
     /// attach: PD endpoints; one is enough
     #[arg(long, value_delimiter = ',', value_name = "HOST:PORT")]
     pub pd: Vec<String>,
+    #[command(flatten)]
+    hosts: TopologyArgs,
     /// attach: ssh destination of a store's host, for sending signals (may be repeated)
     #[arg(long, value_delimiter = ',', value_name = "USER@HOST")]
     pub ssh: Vec<String>,
@@ -178,15 +183,21 @@ impl NamedArgs {
 
     fn attached(&self, attach: &mut AttachConfig) -> Result<Missing, Failure> {
         let mut missing = Vec::new();
-        if self.pd.is_empty() {
-            missing.push(format!("--pd {}", shell_word(&attach.pd.join(","))));
+        if self.hosts.given().is_some() {
+            (attach.kill_command, attach.start_command, attach.security) = (None, None, None);
+        } else if let Some(planned) = attach.topology() {
+            missing.push(format!("--{} {}", planned.flag(), shell_word(&planned.value())));
         } else {
-            attach.pd.clone_from(&self.pd);
-        }
-        if self.ssh.is_empty() && !attach.ssh.is_empty() {
-            missing.push(format!("--ssh {}", shell_word(&attach.ssh.join(","))));
-        } else {
-            attach.ssh.clone_from(&self.ssh);
+            if self.pd.is_empty() {
+                missing.push(format!("--pd {}", shell_word(&attach.pd.join(","))));
+            } else {
+                attach.pd.clone_from(&self.pd);
+            }
+            if self.ssh.is_empty() && !attach.ssh.is_empty() {
+                missing.push(format!("--ssh {}", shell_word(&attach.ssh.join(","))));
+            } else {
+                attach.ssh.clone_from(&self.ssh);
+            }
         }
         let ssh: Vec<String> = self.ssh_command.split_whitespace().map(str::to_owned).collect();
         if self.ssh_command == "ssh" && attach.ssh_command != ssh && !attach.ssh.is_empty() {
@@ -221,6 +232,7 @@ impl NamedArgs {
                 ));
             }
         }
+        self.hosts.apply(attach)?;
         attach.allow_faults = self.allow_faults;
         attach.allow_mixed_apis = self.allow_mixed_apis;
         Ok(missing)
@@ -233,6 +245,7 @@ impl NamedArgs {
             ("--upgrade-to", self.upgrade_to.is_some(), "binaries"),
             ("--version", self.version.is_some(), "binaries or playground"),
             ("--pd", !self.pd.is_empty(), "attach"),
+            (self.hosts.given().unwrap_or_default(), self.hosts.given().is_some(), "attach"),
             ("--ssh", !self.ssh.is_empty(), "attach"),
             ("--ssh-command", self.ssh_command != "ssh", "attach"),
             ("--kill-command", self.kill_command.is_some(), "attach"),

@@ -1,6 +1,6 @@
 //! The flags that name the cluster under test, which several commands share.
 
-use super::server_settings::ServerSettingsArgs;
+use super::{server_settings::ServerSettingsArgs, topology::TopologyArgs};
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
 use plan::config::{
@@ -61,6 +61,8 @@ pub struct TargetArgs {
     #[arg(long, value_delimiter = ',', value_name = "N|HOST:PORT", hide_short_help = true)]
     #[arg(visible_alias = "pd-count")]
     pub pd: Vec<String>,
+    #[command(flatten)]
+    hosts: TopologyArgs,
     /// attach: ssh destination of a store's host, for sending signals (may be repeated)
     #[arg(long, value_delimiter = ',', value_name = "USER@HOST")]
     #[arg(hide_short_help = true)]
@@ -155,8 +157,10 @@ impl TargetArgs {
     }
 
     fn attach(&self) -> Result<AttachConfig, Failure> {
-        if self.pd.is_empty() {
-            return Err(Failure::usage("--target attach needs a PD endpoint: pass --pd HOST:PORT"));
+        if self.pd.is_empty() && self.hosts.given().is_none() {
+            return Err(Failure::usage(
+                "--target attach needs a PD endpoint: pass --pd HOST:PORT, --tiup-cluster NAME or --topology FILE",
+            ));
         }
         for endpoint in &self.pd {
             let bare = endpoint.rsplit_once("://").map_or(endpoint.as_str(), |(_, bare)| bare);
@@ -179,7 +183,7 @@ impl TargetArgs {
                 ));
             }
         };
-        Ok(AttachConfig {
+        let mut attach = AttachConfig {
             pd: self.pd.clone(),
             ssh: self.ssh.clone(),
             ssh_command: self.ssh_command.split_whitespace().map(str::to_owned).collect(),
@@ -190,7 +194,9 @@ impl TargetArgs {
             keep_keys: self.keep_keys,
             security,
             found: None,
-        })
+        };
+        self.hosts.apply(&mut attach)?;
+        Ok(attach)
     }
 
     /// Returns the prefix of every key.
@@ -224,6 +230,7 @@ impl TargetArgs {
             ("--region-split-size", self.region_split_size.is_some(), &[binaries, playground]),
             ("--version", self.version.is_some(), &[binaries, playground]),
             ("--pd", self.pds().is_err(), &[attach]),
+            (self.hosts.given().unwrap_or_default(), self.hosts.given().is_some(), &[attach]),
             ("--ssh", !self.ssh.is_empty(), &[attach]),
             ("--ssh-command", self.ssh_command != "ssh", &[attach]),
             ("--kill-command", self.kill_command.is_some(), &[attach]),

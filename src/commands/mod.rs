@@ -23,6 +23,7 @@ pub mod run_steps;
 pub mod serve;
 pub mod target_check;
 mod target_check_apis;
+mod target_check_hosts;
 pub mod test;
 pub mod transactions_check;
 pub mod verify;

@@ -37,11 +37,18 @@ fn list(width: usize) -> Vec<String> {
             None => groups.push((offered, vec![fault])),
         }
     }
-    let all = "All faults that the target supports, overlapping.";
+    let all = "All faults that the target supports, overlapping. Add no-NAME to leave one out.";
     groups[0].1.extend([("mix", all.to_owned()), ("none", "No fault.".to_owned())]);
     let loss =
         "Kills a leader's store for good; PD must replace its replicas. Needs a spare store.";
     groups.push(("embedded, binaries".into(), vec![(nemesis::Faults::LOSE_STORE, loss.into())]));
+    let host = "Kills all stores and PD members on one host, and restarts them.";
+    let zone = "Kills all stores and PD members in one zone, and restarts them.";
+    let domains = nemesis::Faults::DOMAINS.into_iter().zip([host.into(), zone.into()]);
+    groups.push((
+        "attach with --tiup-cluster or --topology (docs/hosts.md has more)".into(),
+        domains.collect(),
+    ));
     let mut lines = vec![
         "Faults for --nemesis NAME[,NAME…], grouped by the targets that support them".to_owned(),
     ];

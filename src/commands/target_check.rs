@@ -13,6 +13,7 @@ use crate::{
             CheckResult::{self, Bad, Good, Limits},
         },
         target_check_apis::{self, SkippedApis},
+        target_check_hosts,
         transactions_check::transactions,
     },
     failure::{Exit, Failure},
@@ -71,6 +72,7 @@ impl Table {
 pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     let config = args.config()?;
     heal::before_a_run()?;
+    let can_kill = target_check_hosts::print(&config.target)?;
     let (config, skipped) = target_check_apis::survey(config)?;
     let plan = Plan::draw(config)?;
     consent::ask_for_check_of(&plan, skipped.transactions.is_none())?;
@@ -86,7 +88,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
         }
         let mut table = Table::default();
         let checked = tokio::select! {
-            checked = check(&config, &skipped, &target, &mut table) => checked,
+            checked = check(&config, (&skipped, can_kill), &target, &mut table) => checked,
             () = interrupt.at_least(Urgency::Early) => {
                 Err(Failure::new(Exit::Interrupted, "interrupted; the cluster is unchanged"))
             }
@@ -110,7 +112,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
 
 async fn check(
     config: &Config,
-    skipped: &SkippedApis,
+    (skipped, can_kill): (&SkippedApis, bool),
     target: &UnderTest,
     table: &mut Table,
 ) -> Result<(), Failure> {
@@ -139,7 +141,7 @@ async fn check(
     table.add("transfer a leader", transfer(target).await);
     table.add("max-replicas up and down", replicas(config, target, stores.len()).await);
     table.add("stop and resume a store", pause(config, target).await);
-    table.add("kill and start a store", kill(target).await);
+    table.add("kill and start a store", kill(target, can_kill).await);
     pages(target, table).await;
     Ok(())
 }
@@ -370,8 +372,8 @@ async fn pause(config: &Config, target: &UnderTest) -> Tried {
     }
 }
 
-async fn kill(target: &UnderTest) -> Tried {
-    if !target.offers().faults.kill {
+async fn kill(target: &UnderTest, can_kill: bool) -> Tried {
+    if !target.offers().faults.kill || !can_kill {
         return Ok(Limits("the tester cannot restart stores that it did not start".into()));
     }
     let store = follower(target).await?;

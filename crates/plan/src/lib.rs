@@ -31,7 +31,7 @@ pub use nemesis::{Confirmation, FaultKind};
 use crate::{
     config::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
-        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
+        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig, topology::fit,
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
@@ -234,9 +234,14 @@ impl Plan {
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
         let kinds: BTreeSet<FaultKind> = self.schedule.iter().map(|fault| fault.kind).collect();
+        let is_named = |name: &&str| self.config.nemesis.faults.iter().any(|it| it == name);
+        let domains = Faults::DOMAINS.into_iter().filter(is_named).collect::<Vec<_>>();
         let names = kinds
             .into_iter()
-            .map(FaultKind::name)
+            .flat_map(|kind| match kind {
+                FaultKind::KillOne if !domains.is_empty() => domains.clone(),
+                _ => vec![kind.name()],
+            })
             .chain(self.loses_store().then_some(Faults::LOSE_STORE));
         self.config.nemesis.faults = names.map(Into::into).collect();
     }
@@ -469,7 +474,7 @@ fn possible_in<S: AsRef<str>>(
     let network = network && shape.network != NetworkMode::Direct;
     let delays = shape.network != NetworkMode::Namespaces;
     // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_requested = || simulated || names_disk_faults(names);
+    let is_requested = || simulated || target.has_topology() || names_disk_faults(names);
     let disks = match shape.disk_faults {
         _ if !disks => DisksToHurt::Untouched,
         DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
@@ -522,8 +527,7 @@ fn drift_ppm_max(config: &Config) -> u32 {
 }
 
 fn faults(config: &Config) -> Result<Faults, PlanError> {
-    let faults = Faults::parse(&config.nemesis.faults);
-    let mut faults = faults.and_then(|faults| faults.fit(&possible(config)))?;
+    let mut faults = fit(&config.nemesis.faults, &config.target, &possible(config))?;
     let is_unfit = |kind: FaultKind| {
         !fits_clients_or_is_named(
             kind.name(),
@@ -583,10 +587,7 @@ pub fn fits_cluster<S: AsRef<str>>(
     shape: &ClusterShape,
     names: &[S],
 ) -> Result<(), PlanError> {
-    Faults::parse(names)
-        .and_then(|faults| faults.fit(&possible_in(target, shape, names)))
-        .map(|_| ())
-        .map_err(PlanError::Faults)
+    fit(names, target, &possible_in(target, shape, names)).map(|_| ())
 }
 
 /// Refuses a scenario that needs more than the target has.

@@ -10,7 +10,7 @@ use crate::{
     config::{ClientName, bounds::WEEK_MS},
 };
 use histories::json_numbers::quoted_as_written;
-use nemesis::{Action, FAULTS_MAX, Faults};
+use nemesis::{Action, FAULTS_MAX};
 use run_directory::plain_file::{self, PLAN_BYTES_MAX};
 use serde::Deserialize;
 use serde_json::Value;
@@ -170,8 +170,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
             );
         }
         // `mix` leaves out faults that do not fit; a schedule must not contain them.
-        let fit =
-            Faults::parse(&[fault.kind.name()]).and_then(|it| it.fit(&possible(&plan.config)));
+        let fit = crate::fit(&[fault.kind.name()], &plan.config.target, &possible(&plan.config));
         if let Err(error) = fit
             && !is_made_possible_by_replicas(plan)
         {

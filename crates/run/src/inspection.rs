@@ -28,16 +28,20 @@ const PAGE_KEYS_MAX: usize = 1024;
 /// The inspection of one run.
 pub struct Inspection<'a> {
     stage: &'a Stage<'a, UnderTest>,
-    activity: ActivityCounter,
+    /// `None` on a cluster that others use, since their work would be counted too.
+    activity: Option<ActivityCounter>,
 }
 
 impl<'a> Inspection<'a> {
-    /// Begins to count. Returns `None` for the embedded cluster, and for a cluster that others use.
+    /// Begins to count. Returns `None` for the embedded cluster, and for an attached one without a
+    /// topology.
     pub async fn begin(stage: &'a Stage<'a, UnderTest>) -> Option<Self> {
         match stage.plan.config.target {
             TargetConfig::Binaries(_) | TargetConfig::Playground(_) => {
-                Some(Self { stage, activity: ActivityCounter::begin(stage.cluster.pd()).await })
+                let activity = Some(ActivityCounter::begin(stage.cluster.pd()).await);
+                Some(Self { stage, activity })
             }
+            ref target if target.has_topology() => Some(Self { stage, activity: None }),
             TargetConfig::Embedded | TargetConfig::Simulated | TargetConfig::Attach(_) => None,
         }
     }
@@ -66,13 +70,14 @@ impl<'a> Inspection<'a> {
 
     /// Records the counts.
     pub async fn finish(self, recording: &Recording) {
+        let Some(activity) = self.activity else { return };
         let stress = match &self.stage.plan.config.target {
             TargetConfig::Binaries(programs) => {
                 targets::survey::stress_in_force(programs).map(|it| it.name.clone()).collect()
             }
             _ => Vec::new(),
         };
-        let activity = ServerActivity { stress, counts: self.activity.finish().await };
+        let activity = ServerActivity { stress, counts: activity.finish().await };
         // A safe point that no store acted on has tested nothing.
         if self.stage.plan.config.workload.transactions.gc {
             let times = activity.counts.get(ServerActivity::GC_VERSIONS).copied().unwrap_or(0);

@@ -3,7 +3,7 @@
 //! In: a plan. Out: sentences on stdout, and the confirmation: from the flag, or typed at the
 //! terminal.
 
-use crate::UnderTestError;
+use crate::{UnderTestError, hosts};
 use nemesis::{Capability, FaultKind};
 use plan::{
     Plan,
@@ -17,6 +17,9 @@ pub fn ask(plan: &Plan) -> Result<(), UnderTestError> {
     for sentence in sentences(plan, attach) {
         terminal::result(sentence);
     }
+    let mut kinds: Vec<FaultKind> = plan.schedule.iter().map(|fault| fault.kind).collect();
+    kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
+    hosts::consent(attach, &kinds)?.iter().for_each(terminal::result);
     if !plan.is_destructive() || attach.allow_faults {
         return Ok(());
     }
@@ -35,6 +38,7 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
     lines.truncate(2);
     lines.push("will pause one store briefly, move one leader, and raise max-replicas by two and restore it".into());
     lines.extend(kill_commands(attach));
+    lines.extend(hosts::consent(attach, &[FaultKind::KillOne])?);
     lines.extend(lasting_effects(attach, transactions, true));
     lines.iter().for_each(terminal::result);
     if attach.allow_faults { Ok(()) } else { typed() }

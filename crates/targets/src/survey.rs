@@ -9,7 +9,8 @@ use super::{
     means::mode_here, network::refuse_without_namespaces,
 };
 use crate::{
-    UnderTestError, failpoints,
+    ClusterProcesses, UnderTestError, failpoints,
+    hosts::Hosts,
     shared::{SharedCluster, key_mode},
 };
 use client::PdHttp;
@@ -42,12 +43,19 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     let attach = attach.clone();
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
     let surveyed: Result<Config, UnderTestError> = runtime.block_on(async move {
-        let cluster = AttachedCluster::find(&attach, security.as_ref()).await?;
-        let endpoints = super::cluster_processes::ClusterProcesses::pd_endpoints(&cluster);
+        let (endpoints, stores, unknown) = if attach.topology().is_some() {
+            let hosts = Hosts::find(&attach, security.as_ref()).await?;
+            hosts.restrict(&config.target, &mut config.nemesis.faults)?;
+            let pds = hosts.members().count();
+            config.cluster.pds = pds as u32;
+            (hosts.pd_endpoints(), hosts.servers.len() - pds, Vec::new())
+        } else {
+            let cluster = AttachedCluster::find(&attach, security.as_ref()).await?;
+            (cluster.pd_endpoints(), cluster.stores().len(), cluster.unknown)
+        };
         let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, security.as_ref())?;
         let rules = pd.placement_rules().await?;
-        config.cluster.stores =
-            super::cluster_processes::ClusterProcesses::stores(&cluster).len() as u32;
+        config.cluster.stores = stores as u32;
         let (start, end) = Workload::prefix_range_of_regions(&config);
         config.cluster.replicas = match pd.first_regions(&start, Some(&end), 1).await?.first() {
             Some(region) => pd.voters_wanted(region.id).await?,
@@ -61,8 +69,8 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         }
         refuse_taken_prefix(&config, &shared).await?;
         let found = Found {
-            pause: cluster.unknown.is_empty(),
-            why_not: cluster.unknown.first().cloned(),
+            pause: unknown.is_empty(),
+            why_not: unknown.first().cloned(),
             max_replicas: rules.iter().all(client::pd_http::PlacementRule::is_default),
         };
         let mut attach = attach;

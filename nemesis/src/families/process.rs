@@ -4,7 +4,7 @@ use crate::{
     action::{Action, Whom},
     capability::Capability,
     disturb::{Aim, Disturbing},
-    disturbance::Disturbance,
+    disturbance::{Disturbance, NetworkPlace},
     injection::{Ended, Injection},
     select::choose,
     shared_state::{Down, SharedState},
@@ -172,9 +172,28 @@ impl Injection {
         whom: Whom,
         length_ms: u64,
     ) -> Result<(), Ended> {
-        let (region, stores) = self.take(how, whom).await?;
+        let (region, mut stores) = self.take(how, whom).await?;
+        let pd = match (how, whom) {
+            (Down::Killed, Whom::One) => self.take_domain(&mut stores),
+            _ => None,
+        };
         self.hurt(how, &region, &stores, length_ms).await?;
+        if let Some(pd) = pd {
+            self.begin_resolved(&region, Vec::new(), Disturbance::PdKilled(pd), length_ms).await?;
+        }
         self.hold(length_ms).await
+    }
+
+    /// Takes the other stores of the first one's failure domain, and returns its PD member.
+    fn take_domain(&mut self, stores: &mut Vec<StoreId>) -> Option<NetworkPlace> {
+        let domain = self.shared.target.failure_domain(self.record.fault, *stores.first()?)?;
+        let ((), others) = self.shared.take(Down::Killed, |down| {
+            Some(((), domain.stores.iter().copied().filter(|it| !down.contains(it)).collect()))
+        })?;
+        self.taken.extend(others.iter().map(|store| (*store, Down::Killed)));
+        stores.extend(others);
+        self.domain = Some(domain.name);
+        domain.pd
     }
 
     /// Finds a region with stores of these roles and takes these stores.

@@ -223,6 +223,10 @@ impl StoreAnswer {
         !self.store.labels.iter().any(|it| it.key == "engine" && it.value.starts_with("tiflash"))
     }
 
+    pub(super) fn labels(self) -> (u64, std::collections::BTreeMap<String, String>) {
+        (self.store.id, self.store.labels.into_iter().map(|it| (it.key, it.value)).collect())
+    }
+
     pub(super) fn build(self) -> ServerBuild {
         ServerBuild { component: "tikv", version: self.store.version, commit: self.store.git_hash }
     }

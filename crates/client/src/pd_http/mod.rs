@@ -20,6 +20,7 @@ use futures::{FutureExt, future::BoxFuture};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use std::{
+    collections::BTreeMap,
     collections::BTreeSet,
     sync::{
         Arc,
@@ -118,6 +119,14 @@ impl PdHttp {
         let mut stores: Vec<PdStore> = tikv.map(PdStore::from).collect();
         stores.sort_by_key(|store| store.id);
         Ok(stores)
+    }
+
+    /// The labels of each store.
+    pub async fn store_labels(
+        &self,
+    ) -> Result<BTreeMap<u64, BTreeMap<String, String>>, PdHttpError> {
+        let answer: StoresAnswer = self.get("stores").await?;
+        Ok(answer.stores.into_iter().map(StoreAnswer::labels).collect())
     }
 
     /// The stores that are up and report that they are busy.

@@ -36,7 +36,9 @@ impl Config {
         flag("seed", self.seed.to_string(), String::new());
         flag("stores", shape.stores.to_string(), other.stores.to_string());
         flag("replicas", shape.replicas.to_string(), other.replicas.to_string());
-        flag("pd", shape.pds.to_string(), other.pds.to_string());
+        if !self.target.has_topology() {
+            flag("pd", shape.pds.to_string(), other.pds.to_string());
+        }
         flag("regions", shape.regions.to_string(), other.regions.to_string());
         flag("region-max-keys", optional(shape.region_max_keys), optional(other.region_max_keys));
         flag("api-version", value_name(&shape.api_version), value_name(&other.api_version));

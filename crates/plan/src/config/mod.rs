@@ -13,6 +13,7 @@ mod operations;
 mod settings;
 pub mod stress;
 mod target;
+pub(crate) mod topology;
 mod transactions;
 mod transport;
 mod workloads;
@@ -27,6 +28,7 @@ pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
+pub use topology::TopologySource;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
 pub use workloads::{WorkloadName, WorkloadSpec};
@@ -460,7 +462,8 @@ impl Config {
             )));
         }
         let is_simulated = self.target == TargetConfig::Simulated;
-        if self.cluster.pds > 1 && !self.target.is_started_here() && !is_simulated {
+        let controls_pd = self.target.is_started_here() || self.target.has_topology();
+        if self.cluster.pds > 1 && !controls_pd && !is_simulated {
             return Err(PlanError::Config(format!(
                 "--pd {} needs processes that the run starts; --target {} has none: omit it",
                 self.cluster.pds,

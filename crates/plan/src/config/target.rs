@@ -93,7 +93,8 @@ pub struct PlaygroundConfig {
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
     pub pd: Vec<String>,
-    /// The ssh destinations for sending signals: `user@host`.
+    /// The ssh destinations for sending signals: `user@host`. Or one entry that names a topology:
+    /// `tiup-cluster=NAME` or `topology=FILE`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
@@ -280,16 +281,17 @@ impl TargetConfig {
                 Offers { faults, defects: false }
             }
             Self::Attach(attach) => {
-                let found = attach.found.as_ref();
+                let (found, has_hosts) = (attach.found.as_ref(), self.has_topology());
                 let faults = nemesis::Capabilities {
                     pause: found.is_none_or(|found| found.pause),
-                    kill: attach.kill_command.is_some() && attach.start_command.is_some(),
+                    kill: has_hosts
+                        || attach.kill_command.is_some() && attach.start_command.is_some(),
                     schedule: true,
                     max_replicas: found.is_none_or(|found| found.max_replicas),
-                    pd: false,
-                    network: false,
+                    pd: has_hosts,
+                    network: has_hosts,
                     clocks: BendableClocks::None,
-                    disks: false,
+                    disks: has_hosts,
                     processor: false,
                     groups: false,
                     simulated: false,
@@ -322,7 +324,7 @@ impl TargetConfig {
                     host.starts_with('-')
                         || host.contains(|c: char| c.is_whitespace() || c.is_control())
                 };
-                if let Some(host) = it.ssh.iter().find(strange) {
+                if let Some(host) = it.ssh.iter().find(strange).filter(|_| !self.has_topology()) {
                     return Err(PlanError::Config(format!(
                         "--ssh {host:?} is not a valid host: use the form user@host"
                     )));
@@ -397,8 +399,13 @@ impl TargetConfig {
                 names
             }
             Self::Attach(it) => {
-                let mut names = vec![("pd", it.pd.join(","))];
-                names.extend(it.ssh.iter().map(|host| ("ssh", host.clone())));
+                let mut names = Vec::new();
+                if let Some(topology) = it.topology() {
+                    names.push((topology.flag(), topology.value()));
+                } else {
+                    names.push(("pd", it.pd.join(",")));
+                    names.extend(it.ssh.iter().map(|host| ("ssh", host.clone())));
+                }
                 if it.ssh_command != ["ssh"] {
                     names.push(("ssh-command", it.ssh_command.join(" ")));
                 }

@@ -301,7 +301,7 @@ const READS_PER_S: &str = "blkio.throttle.read_iops_device";
 const WRITES_PER_S: &str = "blkio.throttle.write_iops_device";
 
 /// The operations a second of a disk that is so many times as slow as usual.
-fn per_s(times: u64) -> u64 {
+pub fn per_s(times: u64) -> u64 {
     (USUAL_PER_S / times.max(1)).max(PER_S_MIN)
 }
 

@@ -9,7 +9,9 @@
 mod by_hand;
 
 use crate::{
-    UnderTestError, groups, small_disks,
+    UnderTestError, groups,
+    hosts::{RecordedHost, in_parallel},
+    small_disks,
     state::{LeftRecord, Started, StateDirectory, TesterRecord, warn_of_unreadable},
     undo::Undo,
     user_commands::{self, KilledStore},
@@ -27,6 +29,8 @@ const GONE_WITHIN: Duration = Duration::from_secs(5);
 const SERVES_WITHIN: Duration = Duration::from_mins(2);
 /// The time in which PD must answer at all.
 const PD_ANSWERS_WITHIN: Duration = Duration::from_secs(2);
+/// The same if PD's hosts had faults until a moment ago.
+const PD_ELECTS_WITHIN: Duration = Duration::from_secs(20);
 
 /// The result of healing, in sentences.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -145,8 +149,9 @@ impl Healed {
         changed.groups = self.remove_groups(left);
         changed.mounts = self.unmount(left);
         changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
+        changed.hosts = self.undo_on_hosts(left);
         if let Some(undo) = &record.attached
-            && self.put_back(undo, left)
+            && self.put_back(undo, left, changed.hosts.len() < record.hosts.len())
         {
             changed.attached = None;
         }
@@ -159,6 +164,27 @@ impl Healed {
             false => changed.write(&left.folder),
         };
         self.failed.extend(noted.err().map(|failure| failure.to_string()));
+    }
+
+    /// Undoes the faults that the hosts' timers have not undone yet. Returns the hosts that are left.
+    fn undo_on_hosts(&mut self, left: &LeftRecord) -> Vec<RecordedHost> {
+        let (hosts, place) = (&left.record.hosts, left.record.directory.display());
+        let mut kept = Vec::new();
+        for (host, undone) in hosts.iter().zip(in_parallel(hosts, RecordedHost::undo)) {
+            match undone {
+                Ok(done) => self
+                    .done
+                    .extend(done.into_iter().map(|it| format!("{it}, left by the run of {place}"))),
+                Err(why) => {
+                    self.failed.push(format!(
+                        "could not undo the faults on {why}; if that host no longer exists, remove {}",
+                        left.folder.display()
+                    ));
+                    kept.push(host.clone());
+                }
+            }
+        }
+        kept
     }
 
     /// Removes the control groups of ended processes. Returns those that are left.
@@ -252,11 +278,12 @@ impl Healed {
 
     /// Undoes the changes of a killed tester to a cluster that somebody else started. Returns true
     /// on success.
-    fn put_back(&mut self, undo: &Undo, left: &LeftRecord) -> bool {
+    fn put_back(&mut self, undo: &Undo, left: &LeftRecord, had_faults: bool) -> bool {
         let place = left.record.directory.display();
+        let patience = if had_faults { PD_ELECTS_WITHIN } else { PD_ANSWERS_WITHIN };
         let carried_out = tokio::runtime::Runtime::new()
             .map_err(UnderTestError::System)
-            .and_then(|runtime| runtime.block_on(undo.carry_out(PD_ANSWERS_WITHIN)));
+            .and_then(|runtime| runtime.block_on(undo.carry_out(patience)));
         match carried_out {
             Ok(done) => {
                 self.done

@@ -8,7 +8,7 @@ use super::{
     directory::{self, StateDirectory},
     record::{LOCK, Started, TesterRecord, remove},
 };
-use crate::{UnderTestError, undo::Undo, user_commands::KilledStore};
+use crate::{UnderTestError, hosts::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::StoreId;
 use std::{
     fs::{DirBuilder, File, OpenOptions},
@@ -109,6 +109,11 @@ impl OwnRecord {
     /// Notes the directories over which small disks are about to be mounted, or are left.
     pub fn note_mounts(&self, mounts: Vec<PathBuf>) -> Result<(), UnderTestError> {
         self.change(|record| record.mounts = mounts)
+    }
+
+    /// Notes the hosts on which faults are about to be injected, or are left.
+    pub(crate) fn note_hosts(&self, hosts: Vec<RecordedHost>) -> Result<(), UnderTestError> {
+        self.change(|record| record.hosts = hosts)
     }
 
     /// Notes the changes to undo; `None` = they are undone.

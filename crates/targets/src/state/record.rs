@@ -4,7 +4,7 @@
 //! because it lies in the state directory.
 
 use super::directory::{self, StateDirectory};
-use crate::{UnderTestError, undo::Undo, user_commands::KilledStore};
+use crate::{UnderTestError, hosts::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::{Machine, ProcessIdentity, ProcessState, Whereabouts};
 use run_directory::plain_file::{self, CLUSTER_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -49,6 +49,9 @@ pub struct TesterRecord {
     /// The directories over which the tester mounted small disks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mounts: Vec<PathBuf>,
+    /// The hosts on which faults may be active.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) hosts: Vec<RecordedHost>,
 }
 
 /// A process that a tester started.
@@ -96,6 +99,7 @@ impl TesterRecord {
             killed: Vec::new(),
             groups: Vec::new(),
             mounts: Vec::new(),
+            hosts: Vec::new(),
         })
     }
 
@@ -107,9 +111,9 @@ impl TesterRecord {
 
     /// Returns true if nothing is left to end or to undo.
     pub fn is_settled(&self) -> bool {
-        let Self { started, attached, killed, groups, mounts, .. } = self;
+        let Self { started, attached, killed, groups, mounts, hosts, .. } = self;
         let is_undone = attached.is_none() && groups.is_empty() && mounts.is_empty();
-        is_undone && started.is_empty() && killed.is_empty()
+        is_undone && started.is_empty() && killed.is_empty() && hosts.is_empty()
     }
 
     /// Writes the record into its folder atomically.

@@ -5,8 +5,10 @@
 //! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
 //! would keep PD from being started.
 
-use super::{UnderTest, faults::failed, full_disks::UsageLog};
-use crate::{cluster_processes::ClusterProcesses, disks::EndedDisturbance, locks::lock};
+use super::{UnderTest, faults::failed, full_disks::UsageLog, hosts::on};
+use crate::{
+    cluster_processes::ClusterProcesses, disks::EndedDisturbance, hosts::Hosts, locks::lock,
+};
 use nemesis::{Disturbance, NetworkPlace, ProcessIdentity, ProcessState, StoreId, TargetError};
 use std::{
     collections::BTreeMap,
@@ -26,7 +28,7 @@ const TURN_PATIENCE: Duration = Duration::from_mins(2);
 #[derive(Debug, Default)]
 pub(super) struct Disturbances {
     down: Mutex<BTreeMap<usize, PdDown>>,
-    /// The fault that lets the disk of a PD hang.
+    /// The fault that lets the disk of a PD hang, or has a PD on a host down.
     hung: Mutex<BTreeMap<usize, OwnedRwLockWriteGuard<()>>>,
     /// The faults that have filled a disk.
     pub(super) full: Mutex<BTreeMap<usize, UsageLog>>,
@@ -68,6 +70,13 @@ impl UnderTest {
         fault: usize,
         what: Disturbance,
     ) -> Result<(), TargetError> {
+        if let Some(hosts) = self.hosts.as_ref().filter(|_| Hosts::injects(&what)) {
+            if what.hurts_pd() {
+                let turn = self.disturbances.turn().await?;
+                lock(&self.disturbances.hung).insert(fault, turn);
+            }
+            return on(hosts, move |hosts| hosts.disturb(fault, &what)).await;
+        }
         let (place, killed) = match what {
             Disturbance::PdPaused(place) => (place, false),
             Disturbance::PdKilled(place) => (place, true),
@@ -190,6 +199,12 @@ impl UnderTest {
         &self,
         fault: usize,
     ) -> Result<Option<String>, TargetError> {
+        if let Some(hosts) = self.hosts.as_ref().filter(|hosts| hosts.has(fault)) {
+            let touched = on(hosts, move |hosts| hosts.end(fault)).await;
+            // A host that is out of reach must not keep stores on other hosts from starting.
+            let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
+            return Ok(if of_pd { self.with_leader(touched?).await } else { touched? });
+        }
         let of_pd = |it: &PdDown| (it.process.clone(), it.killed, it.name.clone());
         let Some((process, killed, name)) = lock(&self.disturbances.down).get(&fault).map(of_pd)
         else {

@@ -4,13 +4,15 @@
 //! In: stores by id. Out: the observed states of their processes. Blocking calls run off the
 //! runtime.
 
-use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
-use crate::{UnderTestError, cluster_processes::ClusterProcesses, disks, locks::lock};
+use super::{ASK_AGAIN, POLL, StorePlace, UnderTest, hosts::on_stores};
+use crate::{
+    UnderTestError, cluster_processes::ClusterProcesses, disks, hosts::Hosts, locks::lock,
+};
 use client::pd_http::{PdHttpError, PdRegion};
 use disk::Lost;
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, Operation, PausedProcesses, Pds, Pending,
+    Capabilities, DiskErrors, Disturbance, FailureDomain, Operation, PausedProcesses, Pds, Pending,
     ProcessIdentity, ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId,
     Target, TargetError,
 };
@@ -96,7 +98,7 @@ impl Target for UnderTest {
         let store = |(id, place): (&StoreId, &StorePlace)| Store {
             id: *id,
             address: place.address.clone(),
-            pid: place.process.as_ref().map(|process| process.pid),
+            pid: place.process.as_ref().map(|process| process.pid).or(self.pid_on_host(*id)),
         };
         let stores = lock(&self.places).iter().map(store).collect();
         Box::pin(async { Ok(stores) })
@@ -124,15 +126,28 @@ impl Target for UnderTest {
     }
 
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        Box::pin(self.signal(stores, PausedProcesses::pause))
+        match &self.hosts {
+            Some(hosts) => Box::pin(on_stores(hosts, stores, |_, server| server.pause())),
+            None => Box::pin(self.signal(stores, PausedProcesses::pause)),
+        }
     }
 
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        Box::pin(self.signal(stores, PausedProcesses::resume))
+        match &self.hosts {
+            Some(hosts) => Box::pin(on_stores(hosts, stores, |_, server| server.resume())),
+            None => Box::pin(self.signal(stores, PausedProcesses::resume)),
+        }
+    }
+
+    fn failure_domain(&self, fault: usize, store: StoreId) -> Option<FailureDomain> {
+        self.hosts.as_ref()?.failure_domain(fault, store)
     }
 
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         Box::pin(async move {
+            if let Some(hosts) = &self.hosts {
+                return on_stores(hosts, stores, |_, server| server.kill()).await;
+            }
             let before = self.known_processes(&stores)?;
             let killed = stores.clone();
             self.change(move |cluster| cluster.kill_stores(&killed)).await?;
@@ -183,6 +198,9 @@ impl Target for UnderTest {
         Box::pin(async move {
             let started = stores.clone();
             let _pd_runs = self.disturbances.with_pd().await?;
+            if let Some(hosts) = &self.hosts {
+                return on_stores(hosts, stores, Hosts::start).await;
+            }
             self.change(move |cluster| cluster.start_killed_stores(&started)).await?;
             let processes = self.known_processes(&stores)?;
             Ok(seen(stores, processes, ProcessState::Running))
@@ -244,7 +262,8 @@ impl Target for UnderTest {
                 return Ok(Pds { count: 1, leader: Some(1) });
             }
             let leader = self.pd.pd_leader().await.map_err(failed)?;
-            Ok(Pds { count, leader: leader.as_deref().and_then(member_named) })
+            let leads = |member: &u32| leader == Some(self.member_name(*member));
+            Ok(Pds { count, leader: (1..=count).find(leads) })
         })
     }
 
@@ -252,7 +271,7 @@ impl Target for UnderTest {
         Box::pin(async {
             let Pds { count, leader } = self.pds().await?;
             let leader = leader.ok_or_else(|| failed("PD has no leader"))?;
-            let to = format!("pd{}", leader % count + 1);
+            let (from, to) = (self.member_name(leader), self.member_name(leader % count + 1));
             self.pd.transfer_pd_leader(&to).await.map_err(failed)?;
             let moved = async {
                 while self.pd.pd_leader().await.ok().flatten().as_ref() != Some(&to) {
@@ -260,7 +279,7 @@ impl Target for UnderTest {
                 }
             };
             let moved = tokio::time::timeout(TRANSFER_WITHIN, moved).await;
-            Ok(moved.ok().map(|()| format!("{to} leads PD instead of pd{leader}")))
+            Ok(moved.ok().map(|()| format!("{to} leads PD instead of {from}")))
         })
     }
 
@@ -282,6 +301,7 @@ impl Target for UnderTest {
 
     fn resume_all_now(&self) {
         self.paused.resume_all();
+        self.hosts.iter().for_each(|hosts| hosts.undo_now());
     }
 }
 
@@ -304,11 +324,6 @@ fn middle_key(keys: &[Key], region: &PdRegion) -> Option<Key> {
     let first = keys.partition_point(|key| *key < region.start_key);
     let end = keys.partition_point(|key| region.end_key.as_ref().is_none_or(|end| key < end));
     (end >= first + 2).then(|| keys[first.midpoint(end)].clone())
-}
-
-/// The number of a member of PD that was started here, from its name.
-fn member_named(name: &str) -> Option<u32> {
-    name.strip_prefix("pd")?.parse().ok()
 }
 
 /// The states of stores' processes. Where none is known, the cluster has confirmed `otherwise`.

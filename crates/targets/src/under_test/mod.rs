@@ -9,6 +9,7 @@ mod disturbances;
 mod failpoints;
 mod faults;
 mod full_disks;
+mod hosts;
 mod late_exits;
 mod operations;
 mod progress;
@@ -26,6 +27,7 @@ use crate::{
     clocks::{Clocks, refuse_without_library},
     disks::Disks,
     groups::{Groups, refuse_without_groups},
+    hosts::{HostCluster, Hosts},
     lies::Lies,
     locks::lock,
     means::refuse_without_disks,
@@ -81,6 +83,8 @@ pub struct UnderTest {
     /// The processes of PD's members, if they were started here; kept beside the cluster for the
     /// same reason.
     pd_processes: Mutex<Vec<Option<ProcessIdentity>>>,
+    /// The hosts on which faults are injected, if a topology names them.
+    hosts: Option<Arc<Hosts>>,
     disturbances: Disturbances,
     failpoints: failpoints::Failpoints,
     operations: operations::Operations,
@@ -170,13 +174,34 @@ impl UnderTest {
         run: &RunDirectory,
         range: (Key, Key),
     ) -> Result<Self, UnderTestError> {
-        let target = TargetConfig::Attach(attach.clone());
-        let security = super::security(&target)?;
+        let security = super::security(&config.target)?;
+        if attach.topology().is_some() {
+            let hosts = Hosts::find(attach, security.as_ref()).await?;
+            let (endpoints, faults) = (hosts.pd_endpoints(), config.nemesis.faults.clone());
+            let begin = move |record| HostCluster::begin(hosts, &faults, record);
+            return Self::join((attach, config), run, range, (endpoints, security), begin).await;
+        }
         let mut cluster = AttachedCluster::find(attach, security.as_ref()).await?;
+        let endpoints = cluster.pd_endpoints();
+        let begin = move |record| {
+            cluster.keep_record(record);
+            Ok(cluster)
+        };
+        Self::join((attach, config), run, range, (endpoints, security), begin).await
+    }
+
+    /// Begins a run on the cluster that was found at these endpoints.
+    async fn join<C: ClusterProcesses + 'static>(
+        (attach, config): (&AttachConfig, &Config),
+        run: &RunDirectory,
+        range: (Key, Key),
+        (endpoints, security): (Vec<String>, Option<Security>),
+        begin: impl FnOnce(Arc<OwnRecord>) -> Result<C, UnderTestError> + Send + 'static,
+    ) -> Result<Self, UnderTestError> {
         let mode = key_mode(config.workload.name);
         // Campaigns run plans that no survey has seen, and every run passes here.
         if !attach.allow_mixed_apis {
-            let (endpoints, api_version) = (cluster.pd_endpoints(), config.cluster.api_version);
+            let api_version = config.cluster.api_version;
             let shared = SharedCluster::new(&endpoints, security.as_ref(), api_version)?;
             shared.reject_mixed_apis(mode, &config.workload.prefix).await?;
         }
@@ -184,8 +209,8 @@ impl UnderTest {
         let staleness_ms = config.workload.transactions.read_staleness_ms;
         tokio::time::sleep(Duration::from_millis(staleness_ms.into())).await;
         let record = OwnRecord::of_run(run.path())?;
-        cluster.keep_record(Arc::clone(&record));
-        let mut found = Self::of(target.offers(), record, range, || Ok(cluster)).await?;
+        let own = Arc::clone(&record);
+        let mut found = Self::of(config.target.offers(), record, range, || begin(own)).await?;
         found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
@@ -359,7 +384,7 @@ impl UnderTest {
         for (store, place) in &places {
             network.note_called(*store, &place.address);
         }
-        let clocks = cluster.clocks();
+        let (clocks, hosts) = (cluster.clocks(), cluster.hosts());
         let (disks, groups) = (Disks::of(cluster.disks()), Arc::new(Groups::of(cluster.groups())));
         let small_disks = SmallDisks::of(cluster.small_disks());
         Ok(Self {
@@ -370,6 +395,7 @@ impl UnderTest {
             paused: Arc::new(paused),
             places: Arc::new(Mutex::new(places)),
             pd_processes,
+            hosts,
             disturbances: Disturbances::default(),
             failpoints: failpoints::Failpoints::default(),
             operations: operations::Operations::default(),
@@ -432,6 +458,7 @@ impl UnderTest {
             let place = ended.store.and_then(|store| places.get(&store));
             let process = place.and_then(|place| place.process.as_ref());
             process.is_some_and(|process| process.state() != ProcessState::Gone)
+                || self.is_back_on_host(&ended.name)
         };
         lock(&self.ended)
             .all
@@ -527,6 +554,9 @@ impl Processes for UnderTest {
     }
 
     fn look(&self) -> Vec<ProcessSeen> {
+        if let Some(hosts) = &self.hosts {
+            return hosts::last_seen(hosts);
+        }
         let places = lock(&self.places);
         let seen = |(store, place): (&StoreId, &StorePlace)| ProcessSeen {
             store: *store,

@@ -1,0 +1,208 @@
+//! The lifetime of a run on hosts: records them for `heal`, renews their leases, watches their
+//! servers, and undoes everything at the end.
+
+use super::{
+    Hosts,
+    domains::Scope,
+    in_parallel,
+    server::{SERVES_WITHIN, Server, state_named},
+    shell::{Login, Shell},
+};
+use crate::{
+    UnderTestError,
+    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    locks::lock,
+    state::OwnRecord,
+    user_commands,
+};
+use nemesis::{ProcessIdentity, StoreId};
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        mpsc::{self, RecvTimeoutError, Sender},
+    },
+    thread::JoinHandle,
+    time::Duration,
+};
+
+/// The time between two renewals of a lease, each of which also looks at the servers.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+
+/// A host on which a run may have left faults. The host itself knows which.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct RecordedHost {
+    login: Login,
+    /// The addresses of its servers, by name.
+    servers: BTreeMap<String, String>,
+}
+
+impl RecordedHost {
+    /// Undoes the faults that are left, and returns them in words.
+    pub fn undo(&self) -> Result<Vec<String>, String> {
+        let undone = self.undo_through(&Shell::new(self.login.clone())?)?;
+        self.await_servers(&undone).map(|()| undone)
+    }
+
+    fn undo_through(&self, shell: &Shell) -> Result<Vec<String>, String> {
+        let (undone, host) = (shell.call(&["undo_all"])?, &self.login.host);
+        let describe = |(kind, name): (&str, &str)| match kind {
+            "pause" => Some(format!("resumed {name} on {host}")),
+            "kill" => Some(format!("restarted {name} on {host}")),
+            "disk" => Some(format!("removed the I/O limit of {name} on {host}")),
+            "network" => Some(format!("removed the rules of a network fault on {host}")),
+            _ => None,
+        };
+        Ok(undone.0.lines().filter_map(|line| describe(line.split_once('-')?)).collect())
+    }
+
+    /// Waits until the servers that were reported as restarted listen.
+    fn await_servers(&self, undone: &[String]) -> Result<(), String> {
+        let host = &self.login.host;
+        self.servers.iter().try_for_each(|(name, address)| {
+            let serves = !undone.contains(&format!("restarted {name} on {host}"))
+                || user_commands::await_serving(address, true, SERVES_WITHIN);
+            serves
+                .then_some(())
+                .ok_or_else(|| format!("{host}: {name} does not listen at {address}"))
+        })
+    }
+}
+
+/// A cluster on hosts, during a run.
+#[derive(Debug)]
+pub struct HostCluster {
+    hosts: Arc<Hosts>,
+    record: Arc<OwnRecord>,
+    /// A thread for each host, which ends when its sender is dropped.
+    watchers: Vec<(Sender<()>, JoinHandle<()>)>,
+}
+
+impl HostCluster {
+    /// Records the hosts and begins to watch them. `faults` are the names of the run's faults.
+    pub fn begin(
+        hosts: Hosts,
+        faults: &[String],
+        record: Arc<OwnRecord>,
+    ) -> Result<Self, UnderTestError> {
+        *lock(&hosts.scopes) = Scope::of(faults, hosts.has_zones());
+        record.note_hosts(hosts.by_host().iter().map(|servers| recorded(servers)).collect())?;
+        let logs = record.directory().join("logs");
+        hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs));
+        let hosts = Arc::new(hosts);
+        let watch = |index: usize| {
+            let (hosts, (stop, stopped)) = (Arc::clone(&hosts), mpsc::channel());
+            let thread = std::thread::Builder::new().spawn(move || {
+                while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
+                    look(&hosts.by_host()[index]);
+                }
+            });
+            Ok((stop, thread.map_err(UnderTestError::System)?))
+        };
+        let watchers =
+            (0..hosts.by_host().len()).map(watch).collect::<Result<_, UnderTestError>>()?;
+        Ok(Self { hosts, record, watchers })
+    }
+
+    fn each_store<T: Send>(
+        &self,
+        stores: &[StoreId],
+        act: impl Fn(&Server) -> Result<T, String> + Sync,
+    ) -> Result<(), UnderTestError> {
+        self.hosts.each_store(stores, act).map(drop).map_err(UnderTestError::Process)
+    }
+}
+
+fn recorded(servers: &[&Server]) -> RecordedHost {
+    let address = |it: &&Server| (it.name.clone(), it.inspected.instance.address.clone());
+    let login = servers[0].inspected.shell.login.clone();
+    RecordedHost { login, servers: servers.iter().map(address).collect() }
+}
+
+/// Renews a host's lease, and notes the states of its servers.
+fn look(servers: &[&Server]) {
+    let running: Vec<_> = servers.iter().filter_map(|it| Some((it, it.process().ok()?))).collect();
+    let processes = running.iter().flat_map(|(_, it)| [it.pid.as_str(), it.start.as_str()]);
+    match servers[0].call(&std::iter::once("look").chain(processes).collect::<Vec<_>>()) {
+        Ok(reply) => {
+            for ((server, process), state) in
+                running.iter().zip(reply.0.lines().filter_map(state_named))
+            {
+                server.observe(process, state);
+            }
+            servers.iter().for_each(|server| server.find_successor());
+        }
+        Err(error) => tracing::warn!(%error, "cannot reach a host"),
+    }
+}
+
+impl Hosts {
+    /// Undoes all faults without waiting for servers to start.
+    pub(crate) fn undo_now(&self) {
+        in_parallel(&self.by_host(), |servers| servers[0].call(&["undo_all"]));
+    }
+}
+
+impl ClusterProcesses for HostCluster {
+    fn pd_endpoints(&self) -> Vec<String> {
+        self.hosts.pd_endpoints()
+    }
+
+    fn stores(&self) -> BTreeMap<StoreId, StorePlace> {
+        let place = |it: &Server| {
+            Some((
+                it.store()?,
+                StorePlace { address: it.known_as.clone(), status: None, process: None },
+            ))
+        };
+        self.hosts.servers.iter().filter_map(place).collect()
+    }
+
+    fn pds(&self) -> Vec<Option<ProcessIdentity>> {
+        self.hosts.members().map(|_| None).collect()
+    }
+
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
+        self.each_store(stores, Server::kill)
+    }
+
+    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
+        self.each_store(stores, |server| self.hosts.start(server))
+    }
+
+    fn hosts(&self) -> Option<Arc<Hosts>> {
+        Some(Arc::clone(&self.hosts))
+    }
+
+    fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {
+        self.hosts.servers.iter().flat_map(Server::take_exits).collect()
+    }
+
+    fn terminate(&mut self) {
+        if self.watchers.is_empty() {
+            return;
+        }
+        let threads: Vec<_> = self.watchers.drain(..).map(|(_stop, thread)| thread).collect();
+        let left = in_parallel(&self.hosts.by_host(), |servers| {
+            let host = recorded(servers);
+            let undone = host.undo_through(&servers[0].inspected.shell).and_then(|undone| {
+                undone.iter().for_each(terminal::note);
+                servers.iter().for_each(|server| server.copy_logs());
+                host.await_servers(&undone)
+            });
+            let why = undone.err()?;
+            terminal::note(format_args!("{why}; run `jepsen-tikv heal` to retry"));
+            Some(host)
+        });
+        threads.into_iter().for_each(|thread| drop(thread.join()));
+        terminal::complain(self.record.note_hosts(left.into_iter().flatten().collect()));
+    }
+}
+
+impl Drop for HostCluster {
+    fn drop(&mut self) {
+        self.terminate();
+    }
+}

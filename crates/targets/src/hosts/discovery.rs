@@ -1,0 +1,156 @@
+//! Matches the servers of a topology with those that PD knows, and finds the faults that they allow.
+
+use super::{
+    Hosts,
+    inventory::{self, Ability, Inspected},
+    server::Server,
+    topology::{Instance, Role, Topology, ZONE_LABELS},
+};
+use crate::UnderTestError;
+use client::{PdHttp, Security};
+use nemesis::{Capability, FaultKind, Faults, NetworkPlace, Victim};
+use plan::config::{AttachConfig, TargetConfig};
+use std::{
+    net::{SocketAddr, ToSocketAddrs},
+    time::Duration,
+};
+
+const PD_PATIENCE: Duration = Duration::from_secs(5);
+
+/// The servers of a topology, each with its inspection or the reason why it failed.
+struct Listed(Vec<(Instance, Result<Inspected, String>)>);
+
+impl Listed {
+    /// Finds the server that has one of these addresses.
+    fn find(&self, role: Role, addresses: &[String]) -> Option<usize> {
+        let bare = addresses.iter().map(|it| it.rsplit("://").next().unwrap_or(it));
+        let bare: Vec<&str> = bare.map(|it| it.trim_end_matches('/')).collect();
+        let position = |is_it: &dyn Fn(&str) -> bool| {
+            self.0.iter().position(|(it, _)| it.role == role && is_it(&it.address))
+        };
+        position(&|address| bare.contains(&address)).or_else(|| {
+            let wanted: Vec<SocketAddr> = bare.iter().flat_map(|it| resolve(it)).collect();
+            position(&|address| resolve(address).iter().any(|it| wanted.contains(it)))
+        })
+    }
+
+    fn server(
+        &self,
+        index: Option<usize>,
+        (place, known_as): (NetworkPlace, String),
+        zone: Option<String>,
+    ) -> Result<Server, UnderTestError> {
+        let Some((instance, inspected)) = index.map(|index| &self.0[index]) else {
+            return Err(UnderTestError::Unsuited(format!(
+                "PD knows the server {known_as}, which is not in the topology: add it"
+            )));
+        };
+        let inspected = inspected.clone().map_err(UnderTestError::Process)?;
+        let mut addresses = Vec::new();
+        for address in std::iter::once(&instance.address).chain(&instance.peer_address) {
+            let resolved = resolve(address);
+            if resolved.is_empty() {
+                return Err(UnderTestError::Process(format!("cannot resolve {address}")));
+            }
+            addresses.extend(resolved);
+        }
+        Ok(Server::new((place, known_as), inspected, addresses, zone.or(instance.zone.clone())))
+    }
+}
+
+fn resolve(address: &str) -> Vec<SocketAddr> {
+    address.to_socket_addrs().into_iter().flatten().collect()
+}
+
+impl Hosts {
+    /// Finds every PD member, and every store that is not down or already empty and leaving.
+    pub async fn find(
+        attach: &AttachConfig,
+        security: Option<&Security>,
+    ) -> Result<Self, UnderTestError> {
+        let no_topology = || UnderTestError::Unexpected("the target has no topology".into());
+        let topology = Topology::read(&attach.topology().ok_or_else(no_topology)?)?;
+        let pd = PdHttp::of_members(&topology.pd_endpoints(), PD_PATIENCE, security)?;
+        let (members, mut stores) = (pd.members().await?, pd.tikv_stores().await?);
+        stores.retain(|it| {
+            matches!((&*it.state, it.regions), ("Up" | "Disconnected", _) | ("Offline", 1..))
+        });
+        let labels = pd.store_labels().await?;
+        let attach = attach.clone();
+        let find = move || {
+            let hosts = inventory::take(&attach)?;
+            let listed = Listed(hosts.into_iter().flat_map(|host| host.servers).collect());
+            let mut members: Vec<_> = members
+                .into_iter()
+                .map(|it| (listed.find(Role::Pd, &it.client_urls), it.name))
+                .collect();
+            members.sort();
+            let members = members.into_iter().zip(1..).map(|((index, name), number)| {
+                listed.server(index, (NetworkPlace::Member(number), name), None)
+            });
+            let stores = stores.into_iter().map(|store| {
+                let zone =
+                    ZONE_LABELS.iter().find_map(|it| labels.get(&store.id)?.get(*it).cloned());
+                let index = listed.find(Role::Tikv, std::slice::from_ref(&store.address));
+                listed.server(index, (NetworkPlace::Store(store.id), store.address), zone)
+            });
+            members.chain(stores).collect::<Result<_, _>>().map(Self::of)
+        };
+        tokio::task::spawn_blocking(find).await?
+    }
+
+    /// Rejects a named fault that the hosts do not allow, and excludes such faults from `mix`.
+    pub fn restrict(
+        &self,
+        target: &TargetConfig,
+        faults: &mut Vec<String>,
+    ) -> Result<(), UnderTestError> {
+        let is_mix = faults.iter().any(|name| name == "mix");
+        let mut excluded: Vec<(String, Vec<&str>)> = Vec::new();
+        for name in Faults::known_names() {
+            let Err(why) = self.allows(name) else { continue };
+            if faults.iter().any(|it| it == name) {
+                return Err(UnderTestError::NoMeans(format!(
+                    "nemesis {name} cannot be used here: {why}"
+                )));
+            }
+            let exclusion = Faults::exclusion(name);
+            if is_mix && !faults.contains(&exclusion) && plan::can_suffer(target, name).is_ok() {
+                faults.push(exclusion);
+                match excluded.iter_mut().find(|(reason, _)| *reason == why) {
+                    Some((_, names)) => names.push(name),
+                    None => excluded.push((why, vec![name])),
+                }
+            }
+        }
+        for (why, names) in excluded {
+            terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
+        }
+        Ok(())
+    }
+
+    fn allows(&self, fault: &str) -> Result<(), String> {
+        let require = |ability, of_stores: bool, of_pd: bool| {
+            let is_victim = |it: &&Server| if it.store().is_some() { of_stores } else { of_pd };
+            self.servers.iter().filter(is_victim).try_for_each(|it| it.require(ability))
+        };
+        if fault == Faults::KILL_ZONE && !self.has_zones() {
+            return Err(format!(
+                "not every store has one of the labels {}",
+                ZONE_LABELS.join(", ")
+            ));
+        }
+        if [Faults::KILL_HOST, Faults::KILL_ZONE].contains(&fault) {
+            return require(Ability::Kill, true, true);
+        }
+        let Some(kind) = FaultKind::named(fault) else { return Ok(()) };
+        let of_pd = kind.spec().victims.roles().contains(&Victim::Pd);
+        match kind {
+            FaultKind::KillPd | FaultKind::KillPdLeader => require(Ability::Kill, false, true),
+            _ if kind.requires(Capability::Kill) => require(Ability::Kill, true, false),
+            _ if kind.hurts_network() => require(Ability::Network, true, true),
+            _ if kind.hurts_disks() => require(Ability::Disk, !of_pd, of_pd),
+            _ => Ok(()),
+        }
+    }
+}

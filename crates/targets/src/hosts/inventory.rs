@@ -1,0 +1,117 @@
+//! Logs in to the hosts of a topology, and finds out what can be done to each server.
+//!
+//! In: a topology and the user's ssh command. Out: a connection to each host and the facts about
+//! its servers, or the reason why there are none. Changes nothing, and does not need PD.
+
+use super::{
+    in_parallel,
+    shell::{Login, Reply, Shell, Transport},
+    topology::{Instance, Topology},
+};
+use crate::UnderTestError;
+use plan::config::AttachConfig;
+use std::sync::Arc;
+
+/// Something that may be impossible for a server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Ability {
+    Kill,
+    Network,
+    Disk,
+    Log,
+}
+
+/// A server of the topology, as its host describes it.
+#[derive(Debug, Clone)]
+pub struct Inspected {
+    pub instance: Instance,
+    pub shell: Arc<Shell>,
+    /// The output of `scripts/inspect.sh`.
+    pub facts: Reply,
+    shares_host: bool,
+}
+
+/// One host.
+#[derive(Debug)]
+pub struct Host {
+    pub name: String,
+    pub servers: Vec<(Instance, Result<Inspected, String>)>,
+}
+
+impl Ability {
+    pub const ALL: [Self; 4] = [Self::Kill, Self::Network, Self::Disk, Self::Log];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Kill => "kill",
+            Self::Network => "network",
+            Self::Disk => "disk",
+            Self::Log => "log",
+        }
+    }
+}
+
+impl Inspected {
+    /// Returns the reason why the server lacks an ability.
+    pub fn lacks(&self, ability: Ability) -> Option<&str> {
+        let is_ambiguous =
+            ability == Ability::Network && self.shares_host && self.facts.get("sockets").is_none();
+        self.facts.get(&format!("no-{}", ability.name())).or(is_ambiguous.then_some(
+            "telling its packets from those of the host's other servers needs a systemd service, \
+             cgroup v2, Linux 5.13 and nftables 0.9.9",
+        ))
+    }
+}
+
+/// Returns a name for a run that other users of a host cannot predict.
+#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
+pub fn new_run() -> String {
+    format!("{:016x}", rand::random::<u64>())
+}
+
+/// Inspects every host of a target that has a topology.
+pub fn take(attach: &AttachConfig) -> Result<Vec<Host>, UnderTestError> {
+    let Some(source) = attach.topology() else { return Ok(Vec::new()) };
+    if attach.ssh_command.is_empty() {
+        return Err(UnderTestError::Unsuited("--ssh-command is empty".into()));
+    }
+    let topology = Topology::read(&source)?;
+    Ok(in_parallel(&topology.by_host(), |instances| {
+        let shell = log_in(&topology, instances[0], &attach.ssh_command).map(Arc::new);
+        let inspect = |instance: &Instance| {
+            let (shell, port) = (shell.clone()?, instance.port.to_string());
+            let Instance { role, data_dir, log_file, .. } = instance;
+            let facts = shell.call(&["inspect", &port, role.name(), data_dir, log_file])?;
+            let shares_host = instances.len() > 1;
+            Ok(Inspected { instance: instance.clone(), shell, facts, shares_host })
+        };
+        let servers = instances.iter().map(|it| ((*it).clone(), inspect(it))).collect();
+        Host { name: instances[0].login.0.clone(), servers }
+    }))
+}
+
+fn log_in(topology: &Topology, instance: &Instance, ssh: &[String]) -> Result<Shell, String> {
+    let (host, port) = instance.login.clone();
+    let options = [
+        ("-l", topology.user.clone()),
+        ("-p", port.map(|port| port.to_string())),
+        ("-i", topology.key.as_ref().map(|key| key.display().to_string())),
+    ];
+    let options = options.into_iter().filter_map(|(flag, value)| Some([flag.into(), value?]));
+    let transport = match topology.is_local {
+        true => Transport::Local,
+        false => Transport::Ssh(ssh.iter().cloned().chain(options.flatten()).collect()),
+    };
+    let mut shell = Shell::new(Login { host, transport, sudo: false, run: new_run() })?;
+    let privileges = shell.call(&["privileges"]).map_err(|why| {
+        // tiup does not record host keys.
+        let advice = if why.contains("Host key") {
+            "log in once with ssh, or pass --ssh-command 'ssh -o StrictHostKeyChecking=accept-new'"
+        } else {
+            "ssh must be able to log in without a password"
+        };
+        format!("{}; {advice}", why.trim_end_matches('.'))
+    })?;
+    shell.login.sudo = privileges.0.lines().any(|line| line == "sudo");
+    Ok(shell)
+}

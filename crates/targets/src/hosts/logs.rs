@@ -1,0 +1,67 @@
+//! Copies what a server logs during a run into the run directory, where it is diagnosed and checked
+//! like the log of a local server.
+
+use super::shell::Shell;
+use std::{fs::OpenOptions, io::Write, path::PathBuf};
+
+/// The largest part that is fetched at once. Of a longer one, the end is kept.
+const BYTES_MAX: u64 = 32 << 20;
+
+/// A file on a host, and how far it was copied.
+#[derive(Debug)]
+pub struct LogCopy {
+    remote: String,
+    inode: String,
+    offset: String,
+    local: PathBuf,
+}
+
+impl LogCopy {
+    /// Begins at `INODE SIZE PATH`, as `scripts/inspect.sh` prints it.
+    pub fn from_mark(mark: &str, local: PathBuf) -> Option<Self> {
+        let mut words = mark.splitn(3, ' ').map(str::to_owned);
+        Some(Self { inode: words.next()?, offset: words.next()?, remote: words.next()?, local })
+    }
+
+    /// Appends the new part of the file to the copy.
+    pub fn update(&mut self, shell: &Shell) -> Result<(), String> {
+        let max = BYTES_MAX.to_string();
+        let bytes = shell.bytes(&["read_log", &self.remote, &self.inode, &self.offset, &max])?;
+        let mut parts = bytes.splitn(2, |byte| *byte == b'\n');
+        let mark = String::from_utf8_lossy(parts.next().unwrap_or_default());
+        let numbers = |(inode, size): (&str, &str)| {
+            Some((inode.parse::<u64>().ok()?.to_string(), size.parse::<u64>().ok()?.to_string()))
+        };
+        let mark = mark.split_once(' ').and_then(numbers);
+        let mark = mark.ok_or("the login shell prints text of its own")?;
+        if let Some(text) = parts.next().filter(|text| !text.is_empty()) {
+            let file = OpenOptions::new().create(true).append(true).open(&self.local);
+            file.and_then(|mut file| file.write_all(text))
+                .map_err(|error| format!("{}: {error}", self.local.display()))?;
+        }
+        (self.inode, self.offset) = mark;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::{fs, os::unix::fs::MetadataExt};
+
+    #[test]
+    fn only_new_lines_are_copied_across_a_rotation() {
+        let (dir, shell) = (tempfile::tempdir().expect("a directory"), Shell::local());
+        let [log, old, local] = ["it's $a.log", "old.log", "copy"].map(|it| dir.path().join(it));
+        fs::write(&log, "before\none\n").expect("written");
+        let mark = format!("{} 7 {}", log.metadata().expect("a file").ino(), log.display());
+        let mut copy = LogCopy::from_mark(&mark, local.clone()).expect("a mark");
+        copy.update(&shell).expect("copied");
+        fs::write(&log, "before\none\ntwo\n").expect("written");
+        fs::rename(&log, old).expect("rotated");
+        fs::write(&log, "three\n").expect("written");
+        copy.update(&shell).expect("copied");
+        copy.update(&shell).expect("copied");
+        assert_eq!(fs::read_to_string(local).expect("a copy"), "one\ntwo\nthree\n");
+    }
+}

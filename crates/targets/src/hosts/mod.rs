@@ -1,0 +1,53 @@
+//! A running cluster whose hosts a topology names: faults and evidence on each of them.
+//!
+//! `topology` reads the file, `inventory` inspects the hosts, and `discovery` matches their servers
+//! with PD's. `shell` is how a host is reached, and `scripts/` is what is done there. Invariants:
+//! - a host has recorded how to undo a fault, and its timer runs, before the fault is injected;
+//! - the undo record names a host before anything is changed there;
+//! - text from a topology, PD or a host reaches a shell only as a quoted argument.
+
+mod cluster;
+mod describe;
+mod discovery;
+mod domains;
+mod faults;
+mod inventory;
+mod logs;
+mod rules;
+mod server;
+mod servers;
+mod shell;
+mod topology;
+
+pub(crate) use cluster::{HostCluster, RecordedHost};
+pub(crate) use describe::consent;
+pub use describe::{HostCheck, check};
+pub(crate) use server::Server;
+pub(crate) use servers::Hosts;
+
+use crate::UnderTestError;
+use plan::config::{AttachConfig, TopologySource};
+use topology::Topology;
+
+/// Makes a topology the source of a target's hosts, PD endpoints and, unless given, certificates.
+pub fn use_topology(
+    attach: &mut AttachConfig,
+    source: &TopologySource,
+) -> Result<(), UnderTestError> {
+    let topology = Topology::read(source)?;
+    attach.set_topology(source);
+    attach.pd = topology.pd_endpoints();
+    if attach.security.is_none() {
+        attach.security = topology.security()?;
+    }
+    Ok(())
+}
+
+/// Does something for each item at the same time.
+pub(crate) fn in_parallel<T: Sync, R: Send>(items: &[T], act: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = items.iter().map(|item| scope.spawn(|| act(item))).collect();
+        let results = threads.into_iter().map(std::thread::ScopedJoinHandle::join);
+        results.map(|it| it.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+    })
+}

@@ -1,0 +1,108 @@
+//! The nftables rules of a network fault. Pure.
+//!
+//! Every rule names the address and port of a server, so ssh and other services never match. Where
+//! the host supports it, a rule also names the cgroup of the socket, so that it applies to one
+//! server and not to its neighbours or to clients on the same host. Only a socket's own host knows
+//! its cgroup, so a connection is always filtered on the host that opened it.
+
+use nemesis::{Disturbance, NetworkPlace};
+use std::net::SocketAddr;
+
+/// A server, as rules see it.
+#[derive(Debug, Clone, Copy)]
+pub struct Peer<'a> {
+    pub place: NetworkPlace,
+    pub addresses: &'a [SocketAddr],
+}
+
+/// The table of one fault, without rules.
+pub fn definition(table: &str) -> String {
+    let chain = |hook| format!("chain {hook} {{ type filter hook {hook} priority -10; }}");
+    let (input, output) = (chain("input"), chain("output"));
+    format!("table inet {table} {{\ncounter dropped {{ packets 0 bytes 0 }}\n{input}\n{output}\n}}")
+}
+
+/// The rules for the connections that the server at `own` opens. `sockets` matches its sockets, or
+/// is empty.
+pub fn of_server(
+    (table, what): (&str, &Disturbance),
+    (own, sockets): (NetworkPlace, &str),
+    peers: &[Peer<'_>],
+) -> String {
+    let mut rules = Vec::new();
+    for peer in peers.iter().filter(|peer| peer.place != own) {
+        let mut rule = |chain: &str, condition: &str| {
+            let end = if chain == "output" { 'd' } else { 's' };
+            rules.extend(peer.addresses.iter().map(|address| {
+                let (ip, port) = (address.ip(), address.port());
+                let family = if ip.is_ipv4() { "ip" } else { "ip6" };
+                let words = [
+                    &format!("add rule inet {table} {chain}"),
+                    &format!("{family} {end}addr {ip} tcp {end}port {port}"),
+                    sockets,
+                    condition,
+                    "counter name dropped drop",
+                ];
+                words.into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ")
+            }));
+        };
+        let between_stores =
+            matches!((own, peer.place), (NetworkPlace::Store(_), NetworkPlace::Store(_)));
+        match what {
+            Disturbance::Cut(cuts) => {
+                let is_cut =
+                    |from, to| cuts.iter().any(|it| covers(it.0, from) && covers(it.1, to));
+                if is_cut(own, peer.place) {
+                    rule("output", "");
+                }
+                if is_cut(peer.place, own) {
+                    rule("input", "");
+                }
+            }
+            Disturbance::Lose { lost_per_mille, .. } if between_stores => {
+                rule("output", &format!("numgen random mod 1000 < {lost_per_mille}"));
+            }
+            Disturbance::SlowNetwork { kib_per_s } if between_stores => {
+                rule("output", &format!("limit rate over {kib_per_s} kbytes/second"));
+            }
+            _ => {}
+        }
+    }
+    rules.join("\n")
+}
+
+/// Returns true if a place of a fault stands for a server. `Pd` stands for every member.
+pub fn covers(place: NetworkPlace, server: NetworkPlace) -> bool {
+    place == server || place == NetworkPlace::Pd && matches!(server, NetworkPlace::Member(_))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use NetworkPlace::{Member, Pd, Store};
+
+    fn rules(what: &Disturbance, own: NetworkPlace) -> String {
+        let addresses = ["10.0.0.1:2379", "10.0.0.1:20160", "[fd00::2]:20161"];
+        let addresses = addresses.map(|it| [it.parse().expect("an address")]);
+        let peers = [Member(1), Store(1), Store(2)].into_iter().zip(&addresses);
+        let peers: Vec<_> = peers.map(|(place, addresses)| Peer { place, addresses }).collect();
+        of_server(("t", what), (own, "OWN"), &peers)
+            .replace("add rule inet t ", "")
+            .replace(" counter name dropped drop", "")
+    }
+
+    #[test]
+    fn a_cut_is_filtered_in_one_direction_where_each_connection_was_opened() {
+        let cut = Disturbance::Cut(vec![(Store(1), Pd)]);
+        assert_eq!(rules(&cut, Store(1)), "output ip daddr 10.0.0.1 tcp dport 2379 OWN");
+        assert_eq!(rules(&cut, Member(1)), "input ip saddr 10.0.0.1 tcp sport 20160 OWN");
+        assert_eq!(rules(&cut, Store(2)), "");
+    }
+
+    #[test]
+    fn only_links_between_stores_are_slow() {
+        let slow = Disturbance::SlowNetwork { kib_per_s: 8 };
+        let rule = "output ip6 daddr fd00::2 tcp dport 20161 OWN limit rate over 8 kbytes/second";
+        assert_eq!((&*rules(&slow, Store(1)), &*rules(&slow, Member(1))), (rule, ""));
+    }
+}

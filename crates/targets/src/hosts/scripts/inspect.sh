@@ -1,0 +1,106 @@
+# Describes a host and its servers in lines of "KEY VALUE", and changes nothing. A key that begins
+# with "no-" gives the reason why something cannot be done.
+
+has() { command -v "$1" >/dev/null; }
+
+privileges() {
+  if [ "$uid" = 0 ]; then
+    echo root
+  elif sudo -n sh -c : 2>/dev/null; then
+    echo sudo
+  fi
+}
+
+needs_root() { [ "$uid" != 0 ] && echo "$1 it needs root or sudo without a password"; }
+
+# path_flag NAME DEFAULT
+path_flag() {
+  value=$(tr '\0' '\n' <"/proc/$pid/cmdline" | sed -n -e "s/^$1=//p" -e "/^$1\$/{n;p;}" | head -n 1)
+  case $value in
+  '') printf '%s\n' "$2" ;;
+  /*) printf '%s\n' "$value" ;;
+  *) printf '%s\n' "$(readlink "/proc/$pid/cwd")/$value" ;;
+  esac
+}
+
+# Sets $cgroup if the server has one of its own in cgroup v2.
+inspect_unit() {
+  path=$(sed -n -e 's/^0:://p' -e 's/^[0-9]*:name=systemd://p' "/proc/$pid/cgroup" |
+    grep '\.service$' | head -n 1)
+  unit=${path##*/} cgroup=
+  owner=$(printf '%s\n' "$path" | sed -n 's|.*/user@\([0-9]*\)\.service/.*|\1|p')
+  owner=${owner:-system}
+  # Stopping a unit that merely contains the server, such as sshd's, would stop much more.
+  if [ -z "$unit" ] || [ "$(property "$unit" "$owner" MainPID 2>/dev/null)" != "$pid" ]; then
+    echo "no-kill it is not the main process of a systemd service"
+    return
+  fi
+  printf '%s\n' "unit $unit" "owner $owner"
+  [ ! -e "/sys/fs/cgroup$path/cgroup.events" ] || cgroup=$path
+  printf '%s\n' "cgroup $cgroup"
+  [ "$owner" = "$uid" ] || ! needs_root no-kill || return
+  for relation in RequiredBy BoundBy ConsistsOf; do
+    others=$(property "$unit" "$owner" $relation | tr ' ' '\n' | grep '\.service$' | head -n 1)
+    [ -z "$others" ] || printf '%s\n' "no-kill stopping $unit would also stop $others"
+  done
+}
+
+# nft only checks these rules.
+accepts() {
+  echo "table inet jepsen_tikv_$run { chain c { type filter hook output priority 0; $1; }; }" |
+    nft -c -f - 2>&1
+}
+
+inspect_network() {
+  ! needs_root no-network || return
+  has nft || { echo "no-network nft is missing: install nftables" && return; }
+  why=$(accepts counter) || { echo "no-network nft failed: $why" | head -n 1 && return; }
+  case $cgroup in '' | *[!A-Za-z0-9/._@-]*) return ;; esac
+  level=$(printf %s "$cgroup" | tr -cd / | wc -c)
+  match="socket cgroupv2 level $level \"${cgroup#/}\""
+  ! accepts "$match" >/dev/null || echo "sockets $match"
+}
+
+inspect_disk() {
+  ! needs_root no-disk || return
+  device=/sys/dev/block/$(findmnt -n -f -o MAJ:MIN -T "$1" 2>/dev/null | tr -d ' ')
+  # Only whole disks can be throttled.
+  [ ! -e "$device/partition" ] || device=$device/..
+  root=$(blkio_root)
+  if [ -z "$1" ]; then
+    echo "no-disk its data directory is unknown: set data_dir in the topology"
+  elif [ ! -e "$device/dev" ]; then
+    printf '%s\n' "no-disk $1 is not on a block device"
+  elif [ -w "$root/blkio.throttle.write_iops_device" ] ||
+    { [ -z "$root" ] && [ -n "$cgroup" ] && [ -w "/sys/fs/cgroup$cgroup/io.max" ]; }; then
+    echo "device $(cat "$device/dev")"
+  elif [ -z "$root" ] && [ -n "$cgroup" ]; then
+    printf '%s\n' "no-disk run: systemctl set-property --runtime $unit IOAccounting=yes"
+  else
+    echo "no-disk it has no cgroup that can limit I/O"
+  fi
+}
+
+# inspect_log KEY FILE
+inspect_log() { [ -f "$2" ] && [ -r "$2" ] && printf '%s\n' "$1 $(stat -L -c '%i %s' "$2") $2"; }
+
+# inspect PORT tikv|pd DATA_DIR LOG_FILE
+inspect() {
+  for program in ss setsid awk; do has $program || fail "$program is missing"; done
+  pid=$(listeners "$1")
+  case $pid in
+  '') fail "no process that this user can see listens on port $1" ;;
+  *[!0-9]*) fail "several processes listen on port $1" ;;
+  esac
+  identify "$pid" || fail "the process on port $1 has exited"
+  read -r program <"/proc/$pid/comm"
+  case $program in *"$2"*) ;; *) fail "port $1 belongs to $program, not to $2-server" ;; esac
+  echo "process $pid $start"
+  inspect_unit
+  inspect_network
+  inspect_disk "$(path_flag --data-dir "$3")"
+  inspect_log log "$(path_flag --log-file "$4")" ||
+    echo "no-log its log file is unknown or unreadable: set log_dir in the topology"
+  inspect_log output "$(readlink "/proc/$pid/fd/2")"
+  return 0
+}

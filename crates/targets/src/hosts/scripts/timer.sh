@@ -1,0 +1,91 @@
+# Records how to undo each fault, and undoes all of them when the tester's lease expires.
+#
+# A fault is a file in $dir with one word per line: the function that undoes it, and its arguments.
+# One timer runs while $dir exists. A lease that is about to expire cannot be renewed, so the timer
+# never undoes a fault that is still being injected.
+
+PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+export LC_ALL=C
+
+fail() {
+  printf '%s\n' "$*" >&2
+  exit 1
+}
+
+# main RUN LEASE_SECONDS FUNCTION ARGUMENT...
+main() {
+  run=$1 lease=$2 uid=$(id -u)
+  shift 2
+  # /run is in memory, so a hung disk cannot block the timer.
+  if [ "$uid" = 0 ]; then dir=/run/jepsen-tikv-$run; else dir=/tmp/jepsen-tikv-$run; fi
+  if [ -L "$dir" ] || { [ -e "$dir" ] && [ ! -O "$dir" ]; }; then
+    fail "$dir belongs to another user"
+  fi
+  "$@"
+}
+
+# within TENTHS_OF_SECONDS COMMAND...
+within() {
+  tenths=$1
+  shift
+  until "$@"; do
+    [ $((tenths -= 1)) -gt 0 ] || return 1
+    sleep 0.1
+  done
+}
+
+# Sets $now, and succeeds if the lease is younger than $1 seconds.
+is_leased() {
+  IFS=. read -r now _ </proc/uptime
+  { read -r renewed <"$dir/lease"; } 2>/dev/null && [ $((now - renewed)) -lt "$1" ]
+}
+
+write_lease() { echo "$now" >"$dir/lease.$$" && mv "$dir/lease.$$" "$dir/lease"; }
+
+renew() { is_leased $((lease - 3)) && write_lease; }
+
+timer() {
+  echo $$ >"$dir/timer"
+  while is_leased "$lease"; do sleep 1; done
+  within 600 undo_all >/dev/null
+}
+
+has_timer() { { read -r timer <"$dir/timer" && kill -0 "$timer"; } 2>/dev/null; }
+
+start_timer() {
+  is_leased 0
+  write_lease && printf '%s\n' "$library" 'main "$@"' >"$dir/timer.sh" || exit 1
+  set -- /bin/sh "$dir/timer.sh" "$run" "$lease" timer
+  # A unit outlives the login even with KillUserProcesses=yes.
+  [ "$uid" = 0 ] && systemd-run --quiet -p DefaultDependencies=no "$@" 2>/dev/null && return
+  setsid "$@" </dev/null >/dev/null 2>&1 &
+}
+
+# arm FAULT FUNCTION ARGUMENT...
+arm() {
+  file=$dir/$1
+  shift
+  if mkdir -m 700 "$dir" 2>/dev/null; then start_timer; fi
+  within 100 has_timer || fail "cannot start the undo timer in $dir"
+  renew || fail "the host's timer is undoing all faults, because the connection was lost"
+  printf '%s\n' "$@" >"$file.new" && mv "$file.new" "$file.fault" || exit 1
+}
+
+# undo FAULT
+undo() (
+  file=$dir/$1.fault
+  set --
+  { while IFS= read -r word; do set -- "$@" "$word"; done <"$file"; } 2>/dev/null
+  [ $# = 0 ] || { "$@" && rm -f "$file"; }
+)
+
+# Prints the faults that it undid. Disks sort first, which lets their processes exit and start.
+undo_all() {
+  left=0
+  for fault in "$dir"/*.fault; do
+    [ -e "$fault" ] || continue
+    fault=${fault##*/}
+    if undo "${fault%.fault}"; then echo "${fault%.fault}"; else left=1; fi
+  done
+  [ $left = 0 ] && rm -rf "$dir"
+}

@@ -1,0 +1,227 @@
+//! Runs the functions of `scripts/` on a host. This is all that depends on how a host is reached.
+//!
+//! In: a function and its arguments. Out: its output, or one line that says why it failed. The
+//! remote command is always `sh -s`. The scripts and the quoted arguments go to its standard input,
+//! so the login shell never sees them and nothing is installed.
+
+use crate::locks::lock;
+use serde::{Deserialize, Serialize};
+use std::{
+    io::{Read, Seek, Write},
+    os::unix::process::CommandExt,
+    process::{Child, Command, Stdio},
+    sync::Mutex,
+    time::{Duration, Instant},
+};
+use tempfile::TempDir;
+
+const LIBRARY: &str = concat!(
+    include_str!("scripts/timer.sh"),
+    include_str!("scripts/processes.sh"),
+    include_str!("scripts/network.sh"),
+    include_str!("scripts/disk.sh"),
+    include_str!("scripts/logs.sh"),
+    include_str!("scripts/inspect.sh"),
+);
+/// The time without contact after which a host undoes its faults.
+pub const LEASE: Duration = Duration::from_secs(20);
+/// The longest call. A kill waits for up to 30 s.
+const PATIENCE: Duration = Duration::from_mins(1);
+const CONNECT_WITHIN: Duration = Duration::from_secs(10);
+const POLL: Duration = Duration::from_millis(5);
+const SSH_OPTIONS: [&str; 6] = [
+    "-T",
+    "-oBatchMode=yes",
+    "-oConnectTimeout=10",
+    "-oServerAliveInterval=3",
+    "-oServerAliveCountMax=3",
+    "-oControlPersist=no",
+];
+
+/// How a host is reached.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Transport {
+    /// The host is this machine.
+    Local,
+    /// The ssh program with its options.
+    Ssh(Vec<String>),
+}
+
+/// All that is needed to reach a run's faults on a host. The undo record stores it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Login {
+    pub host: String,
+    pub transport: Transport,
+    pub sudo: bool,
+    /// Distinguishes the files, tables and cgroups of one run from those of others.
+    pub run: String,
+}
+
+/// A connection to a host.
+#[derive(Debug)]
+pub struct Shell {
+    pub login: Login,
+    /// The directory of ssh's control socket.
+    sockets: TempDir,
+    /// The ssh process that all calls share. It exits when its input ends, also if the tester dies.
+    master: Mutex<Option<Child>>,
+}
+
+/// A function's output: lines of a key and a value.
+#[derive(Debug, Clone, Default)]
+pub struct Reply(pub String);
+
+impl Reply {
+    /// Returns the first value of a key.
+    pub fn get(&self, key: &str) -> Option<&str> {
+        self.0.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(' '))
+    }
+
+    pub fn number(&self, key: &str) -> Option<u64> {
+        self.get(key)?.parse().ok()
+    }
+}
+
+impl Shell {
+    pub fn new(login: Login) -> Result<Self, String> {
+        // The path of a socket is limited to about 100 bytes, which TMPDIR may exceed.
+        let sockets = TempDir::with_prefix_in("jepsen-tikv-ssh-", "/tmp")
+            .map_err(|error| format!("cannot create a directory in /tmp: {error}"))?;
+        Ok(Self { login, sockets, master: Mutex::default() })
+    }
+
+    /// Calls a function that prints text.
+    pub fn call(&self, words: &[&str]) -> Result<Reply, String> {
+        self.bytes(words).map(|bytes| Reply(String::from_utf8_lossy(&bytes).into_owned()))
+    }
+
+    /// Calls a function. An error begins with the host's name.
+    pub fn bytes(&self, words: &[&str]) -> Result<Vec<u8>, String> {
+        let called = script(&self.login.run, words).and_then(|script| {
+            self.connect();
+            let shell: &[&str] =
+                if self.login.sudo { &["sudo", "-n", "sh", "-s"] } else { &["sh", "-s"] };
+            output(self.command("no", shell), &script).map_err(|error| error.to_string())
+        });
+        called.map_err(|why| format!("{}: {why}", self.login.host))
+    }
+
+    fn command(&self, is_master: &str, remote: &[&str]) -> Command {
+        let mut words: Vec<String> = Vec::new();
+        if let Transport::Ssh(ssh) = &self.login.transport {
+            words.extend(ssh.iter().cloned().chain(SSH_OPTIONS.map(String::from)));
+            words.push(format!("-oControlMaster={is_master}"));
+            words.push(format!("-oControlPath={}/ssh", self.sockets.path().display()));
+            words.extend(["--".into(), self.login.host.clone()]);
+        }
+        words.extend(remote.iter().map(ToString::to_string));
+        let mut command = Command::new(&words[0]);
+        // Ctrl-C must not end the connections through which faults are then healed.
+        command.args(&words[1..]).process_group(0);
+        command
+    }
+
+    /// Starts the shared connection unless it is up. Without it, a call connects by itself and
+    /// reports the error.
+    fn connect(&self) {
+        let mut master = lock(&self.master);
+        let runs = |master: &mut Option<Child>| {
+            master.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
+        };
+        if self.login.transport == Transport::Local || runs(&mut master) {
+            return;
+        }
+        let socket = self.sockets.path().join("ssh");
+        let _ = std::fs::remove_file(&socket);
+        let mut command = self.command("yes", &["cat"]);
+        command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        *master = command.spawn().ok();
+        let deadline = Instant::now() + CONNECT_WITHIN;
+        while !socket.exists() && runs(&mut master) && Instant::now() < deadline {
+            std::thread::sleep(POLL);
+        }
+    }
+}
+
+impl Drop for Shell {
+    fn drop(&mut self) {
+        if let Some(mut master) = lock(&self.master).take() {
+            let _ = (master.kill(), master.wait());
+        }
+    }
+}
+
+/// The script of one call. The shell runs it only once it has read the closing brace, so a broken
+/// connection cannot run part of a call.
+fn script(run: &str, words: &[&str]) -> Result<String, String> {
+    let lease = LEASE.as_secs().to_string();
+    let call = shlex::try_join(["main", run, &lease].into_iter().chain(words.iter().copied()));
+    let (call, library) = (call.map_err(|it| it.to_string())?, LIBRARY.replace('\'', r"'\''"));
+    Ok(format!("{{ library='{library}'\neval \"$library\"\n{call}\n}} </dev/null\n"))
+}
+
+/// Runs a command to its end. Files replace pipes, which a shared connection would keep open.
+fn output(mut command: Command, input: &str) -> std::io::Result<Vec<u8>> {
+    let file = || rustix::fs::memfd_create("ssh", rustix::fs::MemfdFlags::CLOEXEC);
+    let [mut stdin, mut stdout, mut stderr] = [file()?, file()?, file()?].map(std::fs::File::from);
+    stdin.write_all(input.as_bytes())?;
+    stdin.rewind()?;
+    command.stdin(stdin).stdout(stdout.try_clone()?).stderr(stderr.try_clone()?);
+    let mut child = command.spawn().map_err(|error| {
+        std::io::Error::other(format!("cannot start {}: {error}", command.get_program().display()))
+    })?;
+    let deadline = Instant::now() + PATIENCE;
+    let status = loop {
+        if let Some(status) = child.try_wait()? {
+            break status;
+        }
+        if Instant::now() >= deadline {
+            let _ = (child.kill(), child.wait());
+            let seconds = PATIENCE.as_secs();
+            return Err(std::io::Error::other(format!("no response within {seconds} s")));
+        }
+        std::thread::sleep(POLL);
+    };
+    let (file, mut bytes) = (if status.success() { &mut stdout } else { &mut stderr }, Vec::new());
+    file.rewind()?;
+    file.read_to_end(&mut bytes)?;
+    if status.success() {
+        return Ok(bytes);
+    }
+    // nft ends an error with the rule and a line of carets.
+    let text = String::from_utf8_lossy(&bytes);
+    let line = text.lines().find(|line| line.contains("Error: "));
+    let line = line.or_else(|| text.lines().rfind(|line| !line.trim().is_empty()));
+    Err(std::io::Error::other(line.map_or_else(|| status.to_string(), |it| it.trim().into())))
+}
+
+#[cfg(test)]
+impl Shell {
+    /// This machine.
+    pub fn local() -> Self {
+        let (host, run) = ("here".into(), super::inventory::new_run());
+        Self::new(Login { host, transport: Transport::Local, sudo: false, run }).expect("a shell")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn arguments_stay_data() {
+        for text in
+            ["a b", "$(echo x)", "`echo x`", "it's", "\"; echo x; \"", "a\nb", "*", "\\", ""]
+        {
+            let reply = Shell::local().call(&["printf", "<%s>", text]).expect("a reply");
+            assert_eq!(reply.0, format!("<{text}>"));
+        }
+    }
+
+    #[test]
+    fn an_error_names_the_host_and_the_cause() {
+        assert_eq!(Shell::local().call(&["fail", "no disk"]).expect_err("fails"), "here: no disk");
+    }
+}

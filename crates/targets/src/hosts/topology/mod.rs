@@ -1,0 +1,225 @@
+//! Reads a cluster's hosts from tiup's `meta.yaml`, or from a topology file in tiup's format.
+//!
+//! In: YAML. Out: a [`Topology`] with tiup's defaults filled in, or an error that names the field.
+//! Components and fields that the tester does not need are ignored. Contacts no host.
+
+#[cfg(test)]
+mod tests;
+mod yaml;
+
+use crate::UnderTestError;
+use plan::config::{SecurityConfig, TopologySource};
+use std::path::{Path, PathBuf};
+use yaml::Node;
+
+/// The labels that can name a zone, in order of preference.
+pub const ZONE_LABELS: [&str; 3] = ["zone", "az", "dc"];
+const BYTES_MAX: u64 = 4 << 20;
+
+/// A cluster's servers, and how to log in to their hosts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Topology {
+    /// `None` leaves the choice to ssh.
+    pub user: Option<String>,
+    pub key: Option<PathBuf>,
+    /// True for `ssh_type: none`: every server is on this machine.
+    pub is_local: bool,
+    pub has_tls: bool,
+    /// The directory of the file, in which tiup keeps keys and certificates.
+    directory: PathBuf,
+    /// PD's members, then the stores.
+    pub servers: Vec<Instance>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    Pd,
+    Tikv,
+}
+
+/// One server.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Instance {
+    pub role: Role,
+    /// The host and port for ssh.
+    pub login: (String, Option<u16>),
+    /// The port on which it serves clients.
+    pub port: u16,
+    /// The address that clients call, `host:port`.
+    pub address: String,
+    /// The address that other PD members call.
+    pub peer_address: Option<String>,
+    /// Used if the command line of the server does not name them.
+    pub data_dir: String,
+    pub log_file: String,
+    pub zone: Option<String>,
+}
+
+impl Role {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Pd => "pd",
+            Self::Tikv => "tikv",
+        }
+    }
+}
+
+impl Topology {
+    pub fn read(source: &TopologySource) -> Result<Self, UnderTestError> {
+        let path = match source {
+            TopologySource::TiupCluster(name) => tiup_file(name)?,
+            file => PathBuf::from(file.value()),
+        };
+        let read = || {
+            // A link to the file is followed, and its keys are looked for next to the original.
+            let path = std::fs::canonicalize(&path).map_err(|it| it.to_string())?;
+            let bytes = run_directory::plain_file::read(&path, BYTES_MAX);
+            Self::parse(&bytes.map_err(|it| it.to_string())?, path.parent().unwrap_or(&path))
+        };
+        read().map_err(|why| {
+            UnderTestError::Unsuited(format!("cannot use the topology {}: {why}", path.display()))
+        })
+    }
+
+    fn parse(bytes: &[u8], directory: &Path) -> Result<Self, String> {
+        let document = yaml::document(bytes)?;
+        let file = Node::root(&document);
+        let topology = Some(file.get("topology")).filter(Node::exists).unwrap_or(file.clone());
+        let global = topology.get("global");
+        let user = file.get("user").name()?.or(global.get("user").name()?);
+        let mut servers = Vec::new();
+        for role in [Role::Pd, Role::Tikv] {
+            let (list, before) = (topology.get(&format!("{}_servers", role.name())), servers.len());
+            for server in list.items()? {
+                let instance = instance(role, &server, &global, user.as_deref())?;
+                if servers.iter().any(|it: &Instance| it.address == instance.address) {
+                    return Err(server.error(&format!("repeats the address {}", instance.address)));
+                }
+                servers.push(instance);
+            }
+            if servers.len() == before {
+                return Err(list.error("is missing or empty: list each server as `- host: NAME`"));
+            }
+        }
+        let key = match global.get("ssh_key").text()? {
+            Some(key) => Some(match key.strip_prefix("~/").zip(std::env::home_dir()) {
+                Some((key, home)) => home.join(key),
+                None => directory.join(key),
+            }),
+            None => Some(directory.join("ssh/id_rsa")).filter(|key| key.exists()),
+        };
+        if let Some(key) = key.as_ref().filter(|key| !key.is_file()) {
+            return Err(global.get("ssh_key").error(&format!("{} is not a file", key.display())));
+        }
+        Ok(Self {
+            user,
+            key,
+            is_local: global.get("ssh_type").text()?.as_deref() == Some("none"),
+            has_tls: global.get("enable_tls").flag()?,
+            directory: directory.to_owned(),
+            servers,
+        })
+    }
+
+    pub fn pd_endpoints(&self) -> Vec<String> {
+        let members = self.servers.iter().filter(|it| it.role == Role::Pd);
+        members.map(|it| it.address.clone()).collect()
+    }
+
+    /// The client certificate that tiup generates for a cluster with TLS.
+    pub fn security(&self) -> Result<Option<SecurityConfig>, UnderTestError> {
+        let [ca, cert, key] =
+            ["ca.crt", "client.crt", "client.pem"].map(|it| self.directory.join("tls").join(it));
+        if self.has_tls && !ca.exists() {
+            return Err(UnderTestError::Unsuited(format!(
+                "the topology enables TLS, but {} does not exist: pass --ca, --cert and --key",
+                ca.display()
+            )));
+        }
+        Ok(self.has_tls.then_some(SecurityConfig { ca, cert, key }))
+    }
+
+    /// The servers by host, in the order of the file.
+    pub fn by_host(&self) -> Vec<Vec<&Instance>> {
+        let mut hosts: Vec<Vec<&Instance>> = Vec::new();
+        for server in &self.servers {
+            match hosts.iter_mut().find(|host| host[0].login == server.login) {
+                Some(host) => host.push(server),
+                None => hosts.push(vec![server]),
+            }
+        }
+        hosts
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
+fn tiup_file(name: &str) -> Result<PathBuf, UnderTestError> {
+    let home = std::env::var_os("TIUP_HOME").filter(|it| !it.is_empty()).map(PathBuf::from);
+    let home = home.unwrap_or_else(|| std::env::home_dir().unwrap_or_default().join(".tiup"));
+    let clusters = home.join("storage/cluster/clusters");
+    let entries = std::fs::read_dir(&clusters).into_iter().flatten().flatten();
+    let mut names: Vec<String> = entries.map(|it| it.file_name().display().to_string()).collect();
+    if names.iter().any(|it| it == name) {
+        return Ok(clusters.join(name).join("meta.yaml"));
+    }
+    names.sort();
+    let advice = match names.as_slice() {
+        [] => "run as the user who deployed it, set TIUP_HOME, or pass --topology FILE".into(),
+        names => format!("it has {}", names.join(", ")),
+    };
+    let clusters = clusters.display();
+    Err(UnderTestError::Unsuited(format!("tiup has no cluster {name:?} in {clusters}: {advice}")))
+}
+
+fn instance(
+    role: Role,
+    server: &Node<'_>,
+    global: &Node<'_>,
+    user: Option<&str>,
+) -> Result<Instance, String> {
+    let host = server.get("host").host()?;
+    let host = host.ok_or_else(|| server.error("has no host: write `- host: NAME`"))?;
+    let ssh_port = server.get("ssh_port").port()?.or(global.get("ssh_port").port()?);
+    let endpoint = |port_key: &str, default: u16, advertised: &str| {
+        let port = server.get(port_key).port()?.unwrap_or(default);
+        let own =
+            if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
+        let address = server.get(advertised).address()?.unwrap_or(own);
+        // Faults block this address.
+        if address.ends_with(&format!(":{}", ssh_port.unwrap_or(22))) {
+            return Err(server.error(&format!("uses the ssh port for {address}")));
+        }
+        Ok((port, address))
+    };
+    let ((port, address), peer_address) = match role {
+        Role::Pd => (
+            endpoint("client_port", 2379, "advertise_client_addr")?,
+            Some(endpoint("peer_port", 2380, "advertise_peer_addr")?.1),
+        ),
+        Role::Tikv => (endpoint("port", 20160, "advertise_addr")?, None),
+    };
+    let own_name = format!("{}-{port}", role.name());
+    let deploy_dir = match server.get("deploy_dir").text()? {
+        Some(own) => PathBuf::from(own),
+        None => Path::new(global.get("deploy_dir").text()?.as_deref().unwrap_or("deploy"))
+            .join(&own_name),
+    };
+    let deploy_dir = Path::new("/home").join(user.unwrap_or("tidb")).join(deploy_dir);
+    let directory = |key: &str, default: &str| {
+        Ok::<_, String>(match (server.get(key).text()?, global.get(key).text()?) {
+            (None, Some(shared)) if shared.starts_with('/') => Path::new(&shared).join(&own_name),
+            (own, shared) => deploy_dir.join(own.or(shared).as_deref().unwrap_or(default)),
+        })
+    };
+    let label = |name: &&str| server.get("config").dotted(&format!("server.labels.{name}"));
+    Ok(Instance {
+        role,
+        login: (server.get("manage_host").host()?.unwrap_or(host), ssh_port),
+        port,
+        address,
+        peer_address,
+        data_dir: directory("data_dir", "data")?.display().to_string(),
+        log_file: format!("{}/{}.log", directory("log_dir", "log")?.display(), role.name()),
+        zone: ZONE_LABELS.iter().find_map(label).map_or(Ok(None), |it| it.text())?,
+    })
+}

@@ -1,0 +1,82 @@
+use super::*;
+
+const META: &str = "\
+user: admin
+tidb_version: v8.5.4
+topology:
+  global: { user: admin, ssh_port: 22, enable_tls: yes, deploy_dir: /deploy, data_dir: /data }
+  tidb_servers:
+    - host: 10.0.0.9
+  tikv_servers:
+    - &first
+      host: 10.0.0.1
+      manage_host: mgmt-1
+      ssh_port: '2222'
+      config: { server.labels: { zone: z1 } }
+    - <<: *first
+      port: 20161
+      advertise_addr: tikv.example:443
+      log_dir: logs
+      config: { server: { labels.dc: 2 } }
+  pd_servers:
+    - host: fd00::1
+      advertise_peer_addr: https://[fd00::2]:2390/
+";
+const SMALL: &str = "pd_servers:\n- host: a\ntikv_servers:\n- host: a\n";
+
+fn parse(text: impl AsRef<[u8]>) -> Result<Topology, String> {
+    Topology::parse(text.as_ref(), Path::new("/nonexistent"))
+}
+
+#[test]
+fn meta_yaml_is_read_with_the_defaults_of_tiup() {
+    let topology = parse(META).expect("valid");
+    assert!(topology.has_tls && topology.user.as_deref() == Some("admin"));
+    let [pd, first, second] = &topology.servers[..] else { panic!("{topology:?}") };
+    assert_eq!(topology.pd_endpoints(), ["[fd00::1]:2379"]);
+    assert_eq!(pd.peer_address.as_deref(), Some("[fd00::2]:2390"));
+    assert_eq!((&*first.address, &*first.data_dir), ("10.0.0.1:20160", "/data/tikv-20160"));
+    assert_eq!(first.log_file, "/deploy/tikv-20160/log/tikv.log");
+    assert_eq!(second.log_file, "/deploy/tikv-20161/logs/tikv.log");
+    assert_eq!((&*second.address, second.port), ("tikv.example:443", 20161));
+    assert_eq!(second.login, ("mgmt-1".into(), Some(2222)));
+    assert_eq!((first.zone.as_deref(), second.zone.as_deref()), (Some("z1"), Some("2")));
+    assert_eq!(topology.by_host(), [vec![pd], vec![first, second]]);
+    assert!(topology.security().expect_err("no files").to_string().contains("pass --ca"));
+}
+
+#[test]
+fn the_encoding_does_not_matter() {
+    let windows = format!("\u{feff}---\r\n{}...\r\n", SMALL.replace('\n', " # é\r\n"));
+    let utf16: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let plain = parse(SMALL).expect("valid");
+    assert_eq!((&plain.user, &plain.key, plain.by_host().len()), (&None, &None, 1));
+    for variant in [windows.into_bytes(), utf16, [b"# \xe9\n", SMALL.as_bytes()].concat()] {
+        assert_eq!(parse(variant).as_ref(), Ok(&plain));
+    }
+}
+
+#[test]
+fn an_error_names_the_field() {
+    for (more, error) in [
+        ("- host: -oProxyCommand=x", "tikv_servers[1].host is \"-oProxyCommand=x\", not a host"),
+        ("- host: b;reboot", "tikv_servers[1].host is \"b;reboot\", not a host"),
+        ("- host: b:20160", "without user or port"),
+        ("- b", "tikv_servers[1] has no host"),
+        ("- host: a", "tikv_servers[1] repeats the address a:20160"),
+        ("  port: 70000", "tikv_servers[0].port is \"70000\", not a port"),
+        ("  port: 22", "tikv_servers[0] uses the ssh port"),
+        ("  log_dir: \"a\\nb\"", "tikv_servers[0].log_dir has a control character"),
+        ("global: { user: $(id) }", "global.user is \"$(id)\", not a user name"),
+        ("global: { ssh_key: key }", "global.ssh_key /nonexistent/key is not a file"),
+        ("global: { enable_tls: maybe }", "not true or false"),
+        ("\t- host: b", "not valid YAML"),
+        ("---\na: b", "expected one YAML mapping"),
+    ] {
+        let found = parse(format!("{SMALL}{more}\n")).expect_err(more);
+        assert!(found.contains(error), "{more}: {found}");
+    }
+    assert!(
+        parse("pd_servers:\n- host: a").expect_err("no").starts_with("tikv_servers is missing")
+    );
+}

@@ -1,0 +1,146 @@
+//! Typed access to a YAML document, with errors that give the path of the field.
+//!
+//! Like tiup's parser, it follows merge keys (`<<`) and takes `yes` and `on` for true.
+
+use std::net::Ipv6Addr;
+use yaml_rust2::{Yaml, YamlLoader};
+
+/// Parses the only document of a file in UTF-8 or UTF-16.
+pub fn document(bytes: &[u8]) -> Result<Yaml, String> {
+    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
+        String::from_utf16_lossy(
+            &bytes.as_chunks().0.iter().map(|it| unit(*it)).collect::<Vec<_>>(),
+        )
+    };
+    let text = match bytes {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        // Comments may be in any encoding.
+        _ => String::from_utf8_lossy(bytes).into_owned(),
+    };
+    let mut documents = YamlLoader::load_from_str(text.trim_start_matches('\u{feff}'))
+        .map_err(|error| format!("it is not valid YAML: {error}"))?;
+    documents.retain(|it| !it.is_null() && !it.is_badvalue());
+    match documents.pop() {
+        Some(document @ Yaml::Hash(_)) if documents.is_empty() => Ok(document),
+        _ => Err("expected one YAML mapping with pd_servers and tikv_servers".into()),
+    }
+}
+
+/// A value that may be absent.
+#[derive(Debug, Clone)]
+pub struct Node<'a> {
+    path: String,
+    value: &'a Yaml,
+}
+
+fn field<'a>(value: &'a Yaml, key: &str) -> Option<&'a Yaml> {
+    Some(&value[key]).filter(|it| !it.is_badvalue()).or_else(|| match &value["<<"] {
+        Yaml::Array(merged) => merged.iter().find_map(|it| field(it, key)),
+        merged @ Yaml::Hash(_) => field(merged, key),
+        _ => None,
+    })
+}
+
+impl<'a> Node<'a> {
+    pub fn root(value: &'a Yaml) -> Self {
+        Self { path: String::new(), value }
+    }
+
+    pub fn get(&self, key: &str) -> Self {
+        let path = if self.path.is_empty() { key.into() } else { format!("{}.{key}", self.path) };
+        Self { path, value: field(self.value, key).unwrap_or(&Yaml::Null) }
+    }
+
+    /// Finds `a.b.c`, whichever of its dots are written as nesting.
+    pub fn dotted(&self, path: &str) -> Option<Self> {
+        let nested = |(at, _)| self.get(&path[..at]).dotted(&path[at + 1..]);
+        Some(self.get(path))
+            .filter(Self::exists)
+            .or_else(|| path.match_indices('.').find_map(nested))
+    }
+
+    pub fn exists(&self) -> bool {
+        !self.value.is_null()
+    }
+
+    pub fn error(&self, problem: &str) -> String {
+        format!("{} {problem}", self.path)
+    }
+
+    pub fn items(&self) -> Result<Vec<Self>, String> {
+        let item = |(index, value)| Self { path: format!("{}[{index}]", self.path), value };
+        match self.value {
+            Yaml::Null => Ok(Vec::new()),
+            Yaml::Array(items) => Ok(items.iter().enumerate().map(item).collect()),
+            _ => Err(self.error("is not a list: begin each server with `- host:`")),
+        }
+    }
+
+    /// Returns a scalar as text; `None` if it is absent or empty.
+    pub fn text(&self) -> Result<Option<String>, String> {
+        let text = match self.value {
+            Yaml::Null => String::new(),
+            Yaml::String(text) | Yaml::Real(text) => text.trim().to_owned(),
+            Yaml::Integer(number) => number.to_string(),
+            Yaml::Boolean(flag) => flag.to_string(),
+            _ => return Err(self.error("is not a single value")),
+        };
+        if text.contains(|it: char| it.is_control() || it == char::REPLACEMENT_CHARACTER) {
+            return Err(self.error("has a control character, or is not in UTF-8"));
+        }
+        Ok(Some(text).filter(|it| !it.is_empty()))
+    }
+
+    fn parsed<T>(
+        &self,
+        what: &str,
+        parse: impl Fn(&str) -> Option<T>,
+    ) -> Result<Option<T>, String> {
+        let Some(text) = self.text()? else { return Ok(None) };
+        parse(&text).map(Some).ok_or_else(|| self.error(&format!("is {text:?}, not {what}")))
+    }
+
+    pub fn flag(&self) -> Result<bool, String> {
+        let flag = self.parsed("true or false", |text| match &*text.to_lowercase() {
+            "true" | "yes" | "on" | "y" => Some(true),
+            "false" | "no" | "off" | "n" => Some(false),
+            _ => None,
+        });
+        flag.map(Option::unwrap_or_default)
+    }
+
+    /// To tiup, 0 means the default.
+    pub fn port(&self) -> Result<Option<u16>, String> {
+        Ok(self.parsed("a port", |text| text.parse().ok())?.filter(|port| *port != 0))
+    }
+
+    pub fn name(&self) -> Result<Option<String>, String> {
+        self.parsed("a user name", |text| is_word(text, "._-@").then(|| text.into()))
+    }
+
+    pub fn host(&self) -> Result<Option<String>, String> {
+        self.parsed("a host name or IP address without user or port", host)
+    }
+
+    /// Returns `host:port`, without the scheme of a URL.
+    pub fn address(&self) -> Result<Option<String>, String> {
+        self.parsed("HOST:PORT", |text| {
+            let bare = text.split_once("://").map_or(text, |it| it.1).trim_end_matches('/');
+            let (name, port) = bare.rsplit_once(':')?;
+            host(name).and(port.parse::<u16>().ok()).map(|port| format!("{name}:{port}"))
+        })
+    }
+}
+
+fn host(text: &str) -> Option<String> {
+    let bare = text.strip_prefix('[').and_then(|it| it.strip_suffix(']')).unwrap_or(text);
+    (is_word(text, "._-") || bare.parse::<Ipv6Addr>().is_ok()).then(|| bare.into())
+}
+
+/// Returns true if ssh can take the text for neither an option nor a command.
+fn is_word(text: &str, others: &str) -> bool {
+    !text.is_empty()
+        && !text.starts_with('-')
+        && text.chars().all(|it| it.is_ascii_alphanumeric() || others.contains(it))
+}

@@ -1,0 +1,40 @@
+//! The flags that name the topology of an attached cluster.
+
+use crate::failure::Failure;
+use clap::Args;
+use plan::config::{AttachConfig, TopologySource};
+use std::path::PathBuf;
+
+/// The flags that name a topology (docs/hosts.md).
+#[derive(Debug, Default, Args)]
+pub struct TopologyArgs {
+    /// attach: take PD, hosts, ssh key and TLS from this cluster of `tiup cluster`, and inject
+    /// faults on its hosts
+    #[arg(long, value_name = "NAME", hide_short_help = true)]
+    #[arg(conflicts_with_all = ["topology", "pd", "ssh", "kill_command", "start_command"])]
+    tiup_cluster: Option<String>,
+    /// attach: the same from a topology file in tiup's format
+    #[arg(long, value_name = "FILE", hide_short_help = true)]
+    #[arg(conflicts_with_all = ["pd", "ssh", "kill_command", "start_command"])]
+    topology: Option<PathBuf>,
+}
+
+impl TopologyArgs {
+    /// Returns the flag that was given.
+    pub fn given(&self) -> Option<&'static str> {
+        let of_tiup = self.tiup_cluster.as_ref().map(|_| "--tiup-cluster");
+        of_tiup.or(self.topology.as_ref().map(|_| "--topology"))
+    }
+
+    /// Reads the topology into a target, if one was given.
+    pub fn apply(&self, attach: &mut AttachConfig) -> Result<(), Failure> {
+        let source = match (&self.tiup_cluster, &self.topology) {
+            (Some(name), _) => TopologySource::TiupCluster(name.clone()),
+            (None, Some(file)) => {
+                TopologySource::File(std::path::absolute(file).map_err(Failure::usage)?)
+            }
+            (None, None) => return Ok(()),
+        };
+        Ok(targets::hosts::use_topology(attach, &source)?)
+    }
+}
