@@ -27,6 +27,7 @@ mod fuzz_targets;
 mod hardening;
 mod home;
 mod hostile;
+mod hosts;
 mod import_meanings;
 mod import_reports;
 mod imports;

@@ -1,0 +1,177 @@
+//! Faults on a cluster of several hosts, each with its own systemd and sshd.
+
+mod testbed;
+
+use crate::place::{Place, assert_confirmed, history_lines};
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
+};
+use serde_json::{Value, json};
+use std::{fs, io::Write, process::Child};
+use testbed::{HOSTS, TOPOLOGY, Testbed, with_testbed};
+
+/// Longer than any test.
+const FOR_GOOD_MS: u64 = 3_000_000;
+
+fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
+    (fields["action"], fields["length_ms"]) = (name.into(), length_ms.into());
+    fields
+}
+
+/// Waits until the latest run has completed each of these steps for the fault at this place.
+fn await_steps(testbed: &Testbed, tester: &mut Child, steps: &[(usize, &str)]) {
+    let place = &testbed.place;
+    place.await_that(&format!("{steps:?}"), || {
+        assert_eq!(tester.try_wait().expect("a status"), None, "{}", place.said());
+        let history = history_lines(&place.latest());
+        let count = |(fault, step): &(usize, &str)| {
+            history.iter().filter(|it| it["f"] == *step && it["value"]["fault"] == *fault).count()
+        };
+        place.said().contains("clients and faults") && steps.iter().all(|it| count(it) == 2)
+    });
+}
+
+fn interrupt(mut tester: Child) -> Option<i32> {
+    kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
+    tester.wait().expect("a status").code()
+}
+
+/// Injects these faults in turn, each with the step that heals it and words of its effect.
+fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str, &str)]) {
+    let schedule: Vec<_> = faults.iter().map(|it| (it.0, it.1.clone(), false)).collect();
+    let mut tester = testbed.replay(nemesis, &schedule);
+    for (fault, (_, _, healing, _)) in faults.iter().enumerate() {
+        await_steps(testbed, &mut tester, &[(fault, healing)]);
+    }
+    let (code, said) = (interrupt(tester), testbed.place.said());
+    crate::place::assert_valid_unless_vacuous(code, &said);
+    let effects: Vec<_> = faults.iter().map(|it| (it.0, it.3)).collect();
+    assert_confirmed(&testbed.place, &effects, &said);
+    assert!(said.contains("  198.18.50.4: tikv-20160, tikv-20161"), "{said}");
+    assert!(said.contains("replicas of 1 region agree"), "{said}");
+}
+
+#[test]
+#[ignore = "needs root, systemd, sshd and nftables"]
+fn network_and_disk_faults_show_their_effects() {
+    let cut = |kind, shape: &str| {
+        (kind, action("partition", 1_500, json!({"shape": shape})), "stop-partition", "dropped")
+    };
+    let loss = json!({"lost_per_mille": 300, "twice_per_mille": 0, "late_per_mille": 0,
+                      "late_ms_max": 1});
+    let (leader, slow) = (json!({"whom": "leader"}), json!({"whom": "leader", "times": 400}));
+    let faults = [
+        cut("partition-leader", "leader"),
+        cut("partition-halves", "halves"),
+        cut("partition-ring", "ring"),
+        cut("partition-bridge", "bridge"),
+        cut("partition-one-way", "one-way"),
+        cut("partition-pd", "pd"),
+        cut("partition-pd-leader", "pd-leader"),
+        ("lose-messages", action("lose-messages", 1_500, loss), "stop-loss", "dropped"),
+        (
+            "slow-network",
+            action("slow-network", 1_500, json!({"kib_per_s": 4})),
+            "stop-slow-network",
+            "above 4 KiB/s",
+        ),
+        ("slow-disk", action("slow-disk", 1_500, slow), "stop-slow-disk", "2 IOPS, was blocked"),
+        ("hung-disk", action("hung-disk", 1_500, leader), "stop-hung-disk", "without I/O"),
+    ];
+    with_testbed(|testbed| assert_effects(testbed, "mix", &faults));
+}
+
+#[test]
+#[ignore = "needs root, systemd, sshd and nftables"]
+fn process_faults_show_their_effects_and_a_crash_is_diagnosed() {
+    let (one, leader) = (|| json!({"whom": "one"}), || json!({"leader": true}));
+    let faults = [
+        ("pause-one", action("pause", 500, one()), "resume", ""),
+        ("kill-one", action("kill", 500, one()), "start", "killed host 198.18.50."),
+        ("kill-one", action("kill", 500, one()), "start", "killed zone "),
+        ("kill-pd-leader", action("kill-pd", 500, leader()), "start-pd", "was down"),
+        ("pause-pd-leader", action("pause-pd", 500, leader()), "resume-pd", "was paused"),
+    ];
+    with_testbed(|testbed| {
+        let check = testbed.command(&format!("target-check --target attach {TOPOLOGY}")).output();
+        let check = check.expect("it runs");
+        let rows = String::from_utf8_lossy(&check.stdout);
+        assert!(check.status.success(), "{check:?}");
+        assert_eq!(rows.matches(": pause, kill, network, disk, log").count(), 4, "{rows}");
+        assert_effects(testbed, "mix", &faults);
+        assert_crash_is_diagnosed(testbed);
+    });
+}
+
+fn assert_crash_is_diagnosed(testbed: &Testbed) {
+    let (mut tester, place) = (testbed.replay("none", &[]), &testbed.place);
+    await_steps(testbed, &mut tester, &[]);
+    let log =
+        fs::File::options().append(true).open(testbed.path("bed/host4/tikv-20161/log/tikv.log"));
+    let record = "[2026/01/01 00:00:00.000 +00:00] [FATAL] [lib.rs:1] [\"index out of range\"]";
+    writeln!(log.expect("a log"), "{record}").expect("written");
+    testbed.on(4, "systemctl kill -s ABRT tikv-20161");
+    place.await_that("the crash", || place.said().contains("index out of range"));
+    testbed.on(4, "systemctl restart tikv-20161");
+    assert_eq!(interrupt(tester), Some(1), "{}", place.said());
+}
+
+/// Kills a tester while it has a fault of every mechanism active.
+fn abandon_faults(testbed: &Testbed) {
+    let lasting = |kind, name, fields| (kind, action(name, FOR_GOOD_MS, fields), true);
+    let faults = [
+        lasting("partition-pd", "partition", json!({"shape": "pd"})),
+        lasting("slow-disk", "slow-disk", json!({"whom": "one", "times": 10})),
+        lasting("kill-pd", "kill-pd", json!({"leader": false})),
+        lasting("pause-two", "pause", json!({"whom": "two-followers"})),
+        lasting("kill-all", "kill", json!({"whom": "all"})),
+    ];
+    let mut tester = testbed.replay("mix", &faults);
+    let steps = ["start-partition", "start-slow-disk", "kill-pd", "pause", "kill"];
+    await_steps(testbed, &mut tester, &steps.into_iter().enumerate().collect::<Vec<_>>());
+    // The stores of host 4 are cut off from PD, but other programs there reach its live members.
+    assert!(HOSTS.iter().all(|host| testbed.on(*host, "nft list tables").contains("jepsen_tikv")));
+    let reach =
+        "for pd in 1 2 3; do timeout 20 bash -c \": </dev/tcp/198.18.50.$pd/2379\" && echo; done";
+    assert_eq!(testbed.on(4, reach), "\n\n", "{}", testbed.place.said());
+    tester.kill().expect("killed");
+    tester.wait().expect("a status");
+}
+
+#[test]
+#[ignore = "needs root, systemd, sshd and nftables"]
+fn hosts_recover_from_a_killed_tester_by_heal_and_by_themselves() {
+    with_testbed(|testbed| {
+        let place = &testbed.place;
+        abandon_faults(testbed);
+        let (code, said) = place.run("heal");
+        assert_eq!(code, Some(0), "{said}");
+        for undone in
+            ["resumed store-", "restarted store-", "restarted pd", "I/O limit", "rules of"]
+        {
+            assert!(said.contains(undone), "{undone}: {said}");
+        }
+        assert!(testbed.is_clean(), "{said}");
+
+        abandon_faults(testbed);
+        assert!(!testbed.is_clean());
+        place.await_that("the hosts' timers", || testbed.is_clean());
+        let (code, said) = place.run("heal");
+        assert!(code == Some(0) && !said.contains(" on 198.18.50."), "{said}");
+    });
+}
+
+#[test]
+fn a_plan_cannot_name_a_topology() {
+    let place = Place::new();
+    let (_, drawn) = place.run("plan draw --nemesis none");
+    let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
+    plan["config"]["target"] = json!({"kind": "attach", "pd": ["127.0.0.1:1"], "keep-keys": false,
+        "ssh": ["topology=hosts.yaml"], "ssh-command": ["ssh"]});
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    for flags in ["", "--pd 127.0.0.1:1 --allow-faults"] {
+        let (code, said) = place.run(&format!("replay plan.json {flags}"));
+        assert!(code == Some(64) && said.contains("--topology hosts.yaml"), "{said}");
+    }
+}
