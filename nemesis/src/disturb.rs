@@ -140,11 +140,14 @@ impl Injection {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };
         let store = |id: &StoreId| StoreSaid { role: Some(role(*id)), ..StoreSaid::id(*id) };
-        let begun = disturbance
+        let mut begun = disturbance
             .beginning()
             .with(field::REGION, region.id)
             .with(field::STORES, about.iter().map(store).collect::<Vec<_>>())
             .with(field::LENGTH_MS, length_ms);
+        if self.shared.target.hits_shared_disk(&disturbance) {
+            begun.set(field::SHARED_DISK, true);
+        }
         let mut ended = FaultEvent::new(begun.step.clone());
         // Noted first: a disturbance that was half done must be ended too.
         self.shared.note_disturbed(self.record.fault, &disturbance);

@@ -262,6 +262,11 @@ pub trait Target: Send + Sync {
         })
     }
 
+    /// Returns true if a disturbance throttles a disk that other servers use too.
+    fn hits_shared_disk(&self, _what: &Disturbance) -> bool {
+        false
+    }
+
     /// Checks that an operation makes sense and is safe now. The error gives the reason if not.
     fn may_operate(&self, _operation: Operation, _store: Option<StoreId>) -> Pending<'_, ()> {
         Box::pin(async { Err(TargetError::Unsupported("perform administrative operations")) })

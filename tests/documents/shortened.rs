@@ -93,6 +93,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
         _ => {}
     }
     let way = match subcommand {
+        _ if given("--tiup-cluster") || given("--topology") => {
+            Way::Elsewhere("tests/hosts runs it on hosts made of namespaces")
+        }
         "test" | "monitor" if given("attach") && given("bank") => {
             Way::Elsewhere("tests/attach runs it on a cluster without raw keys")
         }

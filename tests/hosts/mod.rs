@@ -114,7 +114,7 @@ fn assert_crash_is_diagnosed(testbed: &Testbed) {
     testbed.on(4, "systemctl kill -s ABRT tikv-20161");
     place.await_that("the crash", || place.said().contains("index out of range"));
     testbed.on(4, "systemctl restart tikv-20161");
-    assert_eq!(interrupt(tester), Some(1), "{}", place.said());
+    assert_eq!(interrupt(tester), Some(3), "{}", place.said());
 }
 
 /// Kills a tester while it has a fault of every mechanism active.

@@ -26,7 +26,8 @@ unit() {
   local units=$dir/host$1/units name=$2
   shift 2
   printf '%s\n' '[Unit]' DefaultDependencies=no '[Service]' "ExecStart=$*" Restart=always \
-    RestartSec=15s IOAccounting=yes StandardOutput=null >"$units/$name.service"
+    RestartSec=15s IOAccounting=yes StandardOutput=null Environment=TMPDIR=/run \
+    >"$units/$name.service"
   echo "Wants=$name.service" >>"$units/default.target"
 }
 
@@ -150,7 +151,7 @@ remove() {
       for device in $(cut -d' ' -f1 "$file"); do echo "$device 0" >"$file"; done
     done
   done
-  [ -z "${holder:-}" ] || kill -KILL "$holder" 2>/dev/null || true
+  [ -z "${holder:-}" ] || { kill -KILL "$holder" && wait "$holder"; } 2>/dev/null || true
   for group in "${groups[@]}"; do
     for _ in $(seq 300); do
       find "$group" -depth -type d -delete 2>/dev/null && break

@@ -73,7 +73,9 @@ impl Impairments {
             }
             FaultStep::StartAbandoning => Vec::new(),
             _ if step.step.kind() != StepKind::Disturbs => Vec::new(),
-            _ if stores.is_empty() => vec![Effect::Everything],
+            _ if stores.is_empty() || step.get(field::SHARED_DISK) == Some(true) => {
+                vec![Effect::Everything]
+            }
             _ => vec![Effect::Degraded(stores)],
         };
         for effect in effects {

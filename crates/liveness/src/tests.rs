@@ -143,6 +143,16 @@ fn only_the_users_objective_bounds_a_leader_with_a_hung_disk() {
 }
 
 #[test]
+fn a_hung_disk_that_other_servers_share_may_stall_any_region() {
+    let stuck = |is_shared: bool| {
+        let fields = json!({ "stores": [{ "id": 9 }], "shared-disk": is_shared });
+        let steps = ["start-hung-disk", "stop-hung-disk"];
+        plain().fault("hung-disk", steps, [10, 90], fields).outage([10, 90], |_| {}).stuck()
+    };
+    assert!(stuck(true).is_empty() && !stuck(false).is_empty());
+}
+
+#[test]
 fn only_a_clean_partition_obliges_its_majority() {
     let cut = |pairs: &[(u64, u64)]| {
         let place = |id: u64| if id == 0 { json!("pd") } else { json!(id) };

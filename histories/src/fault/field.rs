@@ -76,6 +76,8 @@ fields! {
     WAITED "waited" bool = Json::as_bool;
     /// True if a disk is only almost full.
     ALMOST "almost" bool = Json::as_bool;
+    /// True if other servers use the disk that a fault throttles, and may stall with its victim.
+    SHARED_DISK "shared-disk" bool = Json::as_bool;
 
     /// The cut connections, sender first.
     CUTS "cuts" Vec<Cut> = |value| list(value, |cut| Some(Cut::read(cut)));

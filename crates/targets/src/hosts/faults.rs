@@ -36,6 +36,17 @@ impl Hosts {
         }
     }
 
+    /// Returns true if a disturbance throttles a disk that another server uses too. The file
+    /// system's journal can then make that one wait as well.
+    pub fn hits_shared_disk(&self, what: &Disturbance) -> bool {
+        let Some(victim) = disk_of(what).and_then(|it| self.server(it).ok()) else { return false };
+        // An unknown device may be the same one.
+        let shares = |it: &&Server| {
+            it.host() == victim.host() && ["", victim.fact("device")].contains(&it.fact("device"))
+        };
+        self.servers.iter().filter(shares).count() > 1
+    }
+
     /// Returns true if a fault has a disturbance here.
     pub fn has(&self, fault: usize) -> bool {
         lock(&self.active).contains_key(&fault)

@@ -287,6 +287,10 @@ impl Target for UnderTest {
         Box::pin(self.begin_disturbance(fault, what))
     }
 
+    fn hits_shared_disk(&self, what: &Disturbance) -> bool {
+        self.hosts.as_ref().is_some_and(|hosts| hosts.hits_shared_disk(what))
+    }
+
     fn may_operate(&self, operation: Operation, store: Option<StoreId>) -> Pending<'_, ()> {
         Box::pin(self.check_operation(operation, store))
     }
