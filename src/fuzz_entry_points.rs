@@ -26,6 +26,11 @@ pub fn profile(text: &str) {
     let _ = fuzz::FuzzProfile::parse(text);
 }
 
+/// Parses a topology.
+pub fn topology(text: &str) {
+    targets::hosts::is_topology(text.as_bytes());
+}
+
 /// Parses a jepsen-tikv.toml.
 pub fn defaults(text: &str) {
     if let Ok(command) = defaults::with_text(defaults::command(), text) {

@@ -76,6 +76,7 @@ fn what_the_program_reads_of_the_seeds_is_read_without_a_panic() {
         jepsen_tikv::fuzz_entry_points::nightly(&text);
         jepsen_tikv::fuzz_entry_points::profile(&text);
         jepsen_tikv::fuzz_entry_points::defaults(&text);
+        jepsen_tikv::fuzz_entry_points::topology(&text);
     }
     for text in read("pd_answers") {
         client::pd_http::fuzz_entry_points::answers(&text);

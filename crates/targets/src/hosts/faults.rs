@@ -94,7 +94,7 @@ impl Hosts {
         let effect = match &what {
             Disturbance::PdPaused(place) => {
                 let server = self.server(*place)?;
-                let was_paused = server.state() == ProcessState::Paused;
+                let was_paused = server.check() == Ok(ProcessState::Paused);
                 server.resume()?;
                 was_paused.then(|| format!("{} on {} was paused", server.name, server.host()))
             }
@@ -225,4 +225,27 @@ fn unthrottle(server: &Server, blocked_min: u64, limit: &str) -> Result<Option<S
     let blocked = reply.number("blocked").filter(|blocked| *blocked >= blocked_min);
     Ok(blocked
         .map(|it| format!("{name} on {host}, {limit}, was blocked in {it} of {SAMPLES} samples")))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::hosts::shell::Shell;
+    use std::fs;
+
+    /// A plain file stands in for `io.max`, which a machine with cgroup v1 does not have.
+    #[test]
+    fn a_limit_of_cgroup_v2_is_set_and_restored() {
+        let (group, shell) = (tempfile::tempdir().expect("a directory"), Shell::local());
+        let (file, before) =
+            (group.path().join("io.max"), "8:0 rbps=max wbps=9 riops=max wiops=7\n");
+        fs::write(&file, before).expect("written");
+        let throttle = format!(
+            "blkio_root() {{ :; }}; identify $$; throttle s $$ $start '/../../..{}' 8:0 iops 5",
+            group.path().display()
+        );
+        shell.call(&["eval", &throttle]).expect("throttled");
+        assert_eq!(fs::read_to_string(&file).expect("read"), "8:0 riops=5 wiops=5\n");
+        assert_eq!(shell.call(&["undo_all"]).expect("undone").0, "disk-s\n");
+        assert_eq!(fs::read_to_string(&file).expect("read"), before);
+    }
 }

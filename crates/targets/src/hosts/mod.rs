@@ -43,6 +43,12 @@ pub fn use_topology(
     Ok(())
 }
 
+/// Parses a topology, for fuzz targets.
+#[doc(hidden)]
+pub fn is_topology(text: &[u8]) -> bool {
+    Topology::parse(text, std::path::Path::new("/nonexistent")).is_ok()
+}
+
 /// Does something for each item at the same time.
 pub(crate) fn in_parallel<T: Sync, R: Send>(items: &[T], act: impl Fn(&T) -> R + Sync) -> Vec<R> {
     std::thread::scope(|scope| {

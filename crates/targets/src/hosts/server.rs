@@ -143,7 +143,16 @@ impl Server {
 
     pub fn resume(&self) -> Result<ProcessState, String> {
         // Its exit is reported by itself, and systemd restarts it.
-        if self.process().is_err() { Ok(ProcessState::Gone) } else { self.act("resume", &[]) }
+        if self.process().is_err() {
+            self.call(&["undo", &format!("pause-{}", self.name)])?;
+            return Ok(ProcessState::Gone);
+        }
+        self.act("resume", &[])
+    }
+
+    /// Asks the host for the state.
+    pub fn check(&self) -> Result<ProcessState, String> {
+        self.act("check", &[])
     }
 
     /// Kills the process, and keeps systemd from restarting it.

@@ -50,6 +50,9 @@ pause() {
   state "$2" "$3"
 }
 
+# check SERVER PID START
+check() { state "$2" "$3"; }
+
 # resume SERVER PID START
 resume() { undo "pause-$1" && state "$2" "$3"; }
 

@@ -81,7 +81,7 @@ impl Topology {
         })
     }
 
-    fn parse(bytes: &[u8], directory: &Path) -> Result<Self, String> {
+    pub fn parse(bytes: &[u8], directory: &Path) -> Result<Self, String> {
         let document = yaml::document(bytes)?;
         let file = Node::root(&document);
         let topology = Some(file.get("topology")).filter(Node::exists).unwrap_or(file.clone());

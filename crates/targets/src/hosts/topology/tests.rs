@@ -57,6 +57,15 @@ fn the_encoding_does_not_matter() {
 }
 
 #[test]
+fn a_document_that_would_exhaust_memory_is_rejected() {
+    let doubling = (1..60).map(|it| format!("a{it}: &a{it} [*a{0}, *a{0}]", it - 1));
+    let aliases = format!("a0: &a0 x\n{}", doubling.collect::<Vec<_>>().join("\n"));
+    for text in [aliases, "- ".repeat(100_000)] {
+        assert!(parse(text).expect_err("too large").contains("nested too deeply"));
+    }
+}
+
+#[test]
 fn an_error_names_the_field() {
     for (more, error) in [
         ("- host: -oProxyCommand=x", "tikv_servers[1].host is \"-oProxyCommand=x\", not a host"),

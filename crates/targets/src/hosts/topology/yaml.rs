@@ -2,8 +2,12 @@
 //!
 //! Like tiup's parser, it follows merge keys (`<<`) and takes `yes` and `on` for true.
 
-use std::net::Ipv6Addr;
-use yaml_rust2::{Yaml, YamlLoader};
+use std::{collections::BTreeMap, net::Ipv6Addr};
+use yaml_rust2::{Event, ScanError, Yaml, YamlLoader, parser::Parser};
+
+const DEPTH_MAX: usize = 64;
+/// The largest size of a document in bytes, once its aliases are expanded.
+const EXPANDED_MAX: usize = 64 << 20;
 
 /// Parses the only document of a file in UTF-8 or UTF-16.
 pub fn document(bytes: &[u8]) -> Result<Yaml, String> {
@@ -18,13 +22,43 @@ pub fn document(bytes: &[u8]) -> Result<Yaml, String> {
         // Comments may be in any encoding.
         _ => String::from_utf8_lossy(bytes).into_owned(),
     };
-    let mut documents = YamlLoader::load_from_str(text.trim_start_matches('\u{feff}'))
-        .map_err(|error| format!("it is not valid YAML: {error}"))?;
+    let text = text.trim_start_matches('\u{feff}');
+    let invalid = |error: ScanError| format!("it is not valid YAML: {error}");
+    if !is_bounded(text).map_err(invalid)? {
+        return Err("it is nested too deeply, or its aliases expand too far".into());
+    }
+    let mut documents = YamlLoader::load_from_str(text).map_err(invalid)?;
     documents.retain(|it| !it.is_null() && !it.is_badvalue());
     match documents.pop() {
         Some(document @ Yaml::Hash(_)) if documents.is_empty() => Ok(document),
         _ => Err("expected one YAML mapping with pd_servers and tikv_servers".into()),
     }
+}
+
+/// Returns true if loading is safe. The loader recurses, and copies the value of every alias.
+fn is_bounded(text: &str) -> Result<bool, ScanError> {
+    let mut parser = Parser::new_from_str(text);
+    let (mut size, mut open, mut anchors) = (0, Vec::new(), BTreeMap::new());
+    while size <= EXPANDED_MAX && open.len() <= DEPTH_MAX {
+        let before = size;
+        size += size_of::<Yaml>();
+        match parser.next_token()?.0 {
+            Event::StreamEnd => return Ok(true),
+            Event::Alias(anchor) => size += anchors.get(&anchor).unwrap_or(&0),
+            Event::Scalar(text, _, anchor, _) => {
+                size += text.len();
+                anchors.insert(anchor, size - before);
+            }
+            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+                open.push((anchor, before))
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                anchors.extend(open.pop().map(|(anchor, begin)| (anchor, size - begin)));
+            }
+            _ => {}
+        }
+    }
+    Ok(false)
 }
 
 /// A value that may be absent.
