@@ -43,6 +43,7 @@ impl RecordedHost {
     /// Undoes the faults that are left, and returns them in words.
     pub fn undo(&self) -> Result<Vec<String>, String> {
         let undone = self.undo_through(&Shell::new(self.login.clone())?)?;
+        self.login.remove_socket_directory();
         self.await_servers(&undone).map(|()| undone)
     }
 

@@ -29,6 +29,8 @@ pub const LEASE: Duration = Duration::from_secs(20);
 const PATIENCE: Duration = Duration::from_mins(1);
 const CONNECT_WITHIN: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(5);
+/// The path of a socket is limited to about 100 bytes, which `TMPDIR` may exceed.
+const SOCKETS: &str = "/tmp";
 const SSH_OPTIONS: [&str; 6] = [
     "-T",
     "-oBatchMode=yes",
@@ -73,6 +75,21 @@ pub struct Shell {
 #[derive(Debug, Clone, Default)]
 pub struct Reply(pub String);
 
+impl Login {
+    fn socket_prefix(&self) -> String {
+        format!("jepsen-tikv-ssh-{}-", self.run)
+    }
+
+    /// Removes the empty socket directory that a killed tester left.
+    pub fn remove_socket_directory(&self) {
+        let entries = std::fs::read_dir(SOCKETS).into_iter().flatten().flatten();
+        let prefix = self.socket_prefix();
+        for entry in entries.filter(|it| it.file_name().to_string_lossy().starts_with(&prefix)) {
+            let _ = std::fs::remove_dir(entry.path());
+        }
+    }
+}
+
 impl Reply {
     /// Returns the first value of a key.
     pub fn get(&self, key: &str) -> Option<&str> {
@@ -86,9 +103,8 @@ impl Reply {
 
 impl Shell {
     pub fn new(login: Login) -> Result<Self, String> {
-        // The path of a socket is limited to about 100 bytes, which TMPDIR may exceed.
-        let sockets = TempDir::with_prefix_in("jepsen-tikv-ssh-", "/tmp")
-            .map_err(|error| format!("cannot create a directory in /tmp: {error}"))?;
+        let sockets = TempDir::with_prefix_in(login.socket_prefix(), SOCKETS)
+            .map_err(|error| format!("cannot create a directory in {SOCKETS}: {error}"))?;
         Ok(Self { login, sockets, master: Mutex::default() })
     }
 
