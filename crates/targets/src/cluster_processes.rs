@@ -9,7 +9,6 @@ use crate::{
     clocks::Clocks,
     exits::{IncarnationLog, ProcessExit},
     groups::Group,
-    hosts::Hosts,
     network::Network,
     small_disks::SmallDisk,
 };
@@ -66,11 +65,6 @@ pub trait ClusterProcesses: std::any::Any + Send + std::fmt::Debug {
 
     /// The network between the processes, if it can be disturbed.
     fn network(&self) -> Option<Arc<Network>> {
-        None
-    }
-
-    /// The hosts of the processes, if faults are injected there.
-    fn hosts(&self) -> Option<Arc<Hosts>> {
         None
     }
 

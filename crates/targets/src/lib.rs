@@ -20,6 +20,7 @@ mod failpoints;
 mod groups;
 pub mod heal;
 mod held_port;
+mod host_shell;
 pub mod hosts;
 pub mod internal;
 mod lies;

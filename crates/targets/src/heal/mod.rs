@@ -10,7 +10,8 @@ mod by_hand;
 
 use crate::{
     UnderTestError, groups,
-    hosts::{RecordedHost, in_parallel},
+    host_shell::RecordedHost,
+    hosts::in_parallel,
     small_disks,
     state::{LeftRecord, Started, StateDirectory, TesterRecord, warn_of_unreadable},
     undo::Undo,

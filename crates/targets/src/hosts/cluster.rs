@@ -5,18 +5,16 @@ use super::{
     Hosts,
     domains::Scope,
     in_parallel,
-    server::{SERVES_WITHIN, Server, state_named},
-    shell::{Login, Shell},
+    server::{Server, state_named},
 };
 use crate::{
     UnderTestError,
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    host_shell::RecordedHost,
     locks::lock,
     state::OwnRecord,
-    user_commands,
 };
 use nemesis::{ProcessIdentity, StoreId};
-use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
     sync::{
@@ -30,48 +28,6 @@ use std::{
 /// The time between two renewals of a lease, each of which also looks at the servers.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// A host on which a run may have left faults. The host itself knows which.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct RecordedHost {
-    login: Login,
-    /// The addresses of its servers, by name.
-    servers: BTreeMap<String, String>,
-}
-
-impl RecordedHost {
-    /// Undoes the faults that are left, and returns them in words.
-    pub fn undo(&self) -> Result<Vec<String>, String> {
-        let undone = self.undo_through(&Shell::new(self.login.clone())?)?;
-        self.login.remove_socket_directory();
-        self.await_servers(&undone).map(|()| undone)
-    }
-
-    fn undo_through(&self, shell: &Shell) -> Result<Vec<String>, String> {
-        let (undone, host) = (shell.call(&["undo_all"])?, &self.login.host);
-        let describe = |(kind, name): (&str, &str)| match kind {
-            "pause" => Some(format!("resumed {name} on {host}")),
-            "kill" => Some(format!("restarted {name} on {host}")),
-            "disk" => Some(format!("removed the I/O limit of {name} on {host}")),
-            "network" => Some(format!("removed the rules of a network fault on {host}")),
-            _ => None,
-        };
-        Ok(undone.0.lines().filter_map(|line| describe(line.split_once('-')?)).collect())
-    }
-
-    /// Waits until the servers that were reported as restarted listen.
-    fn await_servers(&self, undone: &[String]) -> Result<(), String> {
-        let host = &self.login.host;
-        self.servers.iter().try_for_each(|(name, address)| {
-            let serves = !undone.contains(&format!("restarted {name} on {host}"))
-                || user_commands::await_serving(address, true, SERVES_WITHIN);
-            serves
-                .then_some(())
-                .ok_or_else(|| format!("{host}: {name} does not listen at {address}"))
-        })
-    }
-}
-
 /// A cluster on hosts, during a run.
 #[derive(Debug)]
 pub struct HostCluster {
@@ -84,7 +40,7 @@ pub struct HostCluster {
 impl HostCluster {
     /// Records the hosts and begins to watch them. `faults` are the names of the run's faults.
     pub fn begin(
-        hosts: Hosts,
+        hosts: Arc<Hosts>,
         faults: &[String],
         record: Arc<OwnRecord>,
     ) -> Result<Self, UnderTestError> {
@@ -92,7 +48,6 @@ impl HostCluster {
         record.note_hosts(hosts.by_host().iter().map(|servers| recorded(servers)).collect())?;
         let logs = record.directory().join("logs");
         hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs));
-        let hosts = Arc::new(hosts);
         let watch = |index: usize| {
             let (hosts, (stop, stopped)) = (Arc::clone(&hosts), mpsc::channel());
             let thread = std::thread::Builder::new().spawn(move || {
@@ -133,7 +88,9 @@ fn look(servers: &[&Server]) {
             {
                 server.observe(process, state);
             }
-            servers.iter().for_each(|server| server.find_successor());
+            for server in servers {
+                server.find_successor();
+            }
         }
         Err(error) => tracing::warn!(%error, "cannot reach a host"),
     }
@@ -173,10 +130,6 @@ impl ClusterProcesses for HostCluster {
         self.each_store(stores, |server| self.hosts.start(server))
     }
 
-    fn hosts(&self) -> Option<Arc<Hosts>> {
-        Some(Arc::clone(&self.hosts))
-    }
-
     fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {
         self.hosts.servers.iter().flat_map(Server::take_exits).collect()
     }
@@ -190,14 +143,18 @@ impl ClusterProcesses for HostCluster {
             let host = recorded(servers);
             let undone = host.undo_through(&servers[0].inspected.shell).and_then(|undone| {
                 undone.iter().for_each(terminal::note);
-                servers.iter().for_each(|server| server.copy_logs());
+                for server in servers {
+                    server.copy_logs();
+                }
                 host.await_servers(&undone)
             });
             let why = undone.err()?;
             terminal::note(format_args!("{why}; run `jepsen-tikv heal` to retry"));
             Some(host)
         });
-        threads.into_iter().for_each(|thread| drop(thread.join()));
+        for thread in threads {
+            drop(thread.join());
+        }
         terminal::complain(self.record.note_hosts(left.into_iter().flatten().collect()));
     }
 }

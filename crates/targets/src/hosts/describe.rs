@@ -2,10 +2,9 @@
 
 use super::{
     inventory::{self, Ability, Host},
-    shell::LEASE,
     topology::{Instance, Topology},
 };
-use crate::UnderTestError;
+use crate::{UnderTestError, host_shell::LEASE};
 use nemesis::{Capability, FaultKind};
 use plan::config::AttachConfig;
 

@@ -229,7 +229,7 @@ fn unthrottle(server: &Server, blocked_min: u64, limit: &str) -> Result<Option<S
 
 #[cfg(test)]
 mod tests {
-    use crate::hosts::shell::Shell;
+    use crate::host_shell::Shell;
     use std::fs;
 
     /// A plain file stands in for `io.max`, which a machine with cgroup v1 does not have.

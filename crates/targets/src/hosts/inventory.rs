@@ -5,10 +5,12 @@
 
 use super::{
     in_parallel,
-    shell::{Login, Reply, Shell, Transport},
     topology::{Instance, Topology},
 };
-use crate::UnderTestError;
+use crate::{
+    UnderTestError,
+    host_shell::{Login, Reply, Shell, Transport, new_run},
+};
 use plan::config::AttachConfig;
 use std::sync::Arc;
 
@@ -26,7 +28,7 @@ pub enum Ability {
 pub struct Inspected {
     pub instance: Instance,
     pub shell: Arc<Shell>,
-    /// The output of `scripts/inspect.sh`.
+    /// The output of `inspect.sh`.
     pub facts: Reply,
     shares_host: bool,
 }
@@ -63,12 +65,6 @@ impl Inspected {
     }
 }
 
-/// Returns a name for a run that other users of a host cannot predict.
-#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
-pub fn new_run() -> String {
-    format!("{:016x}", rand::random::<u64>())
-}
-
 /// Inspects every host of a target that has a topology.
 pub fn take(attach: &AttachConfig) -> Result<Vec<Host>, UnderTestError> {
     let Some(source) = attach.topology() else { return Ok(Vec::new()) };
@@ -98,9 +94,10 @@ fn log_in(topology: &Topology, instance: &Instance, ssh: &[String]) -> Result<Sh
         ("-i", topology.key.as_ref().map(|key| key.display().to_string())),
     ];
     let options = options.into_iter().filter_map(|(flag, value)| Some([flag.into(), value?]));
-    let transport = match topology.is_local {
-        true => Transport::Local,
-        false => Transport::Ssh(ssh.iter().cloned().chain(options.flatten()).collect()),
+    let transport = if topology.is_local {
+        Transport::Local
+    } else {
+        Transport::Ssh(ssh.iter().cloned().chain(options.flatten()).collect())
     };
     let mut shell = Shell::new(Login { host, transport, sudo: false, run: new_run() })?;
     let privileges = shell.call(&["privileges"]).map_err(|why| {

@@ -1,7 +1,7 @@
 //! Copies what a server logs during a run into the run directory, where it is diagnosed and checked
 //! like the log of a local server.
 
-use super::shell::Shell;
+use crate::host_shell::Shell;
 use std::{fs::OpenOptions, io::Write, path::PathBuf};
 
 /// The largest part that is fetched at once. Of a longer one, the end is kept.
@@ -17,7 +17,7 @@ pub struct LogCopy {
 }
 
 impl LogCopy {
-    /// Begins at `INODE SIZE PATH`, as `scripts/inspect.sh` prints it.
+    /// Begins at `INODE SIZE PATH`, as `inspect.sh` prints it.
     pub fn from_mark(mark: &str, local: PathBuf) -> Option<Self> {
         let mut words = mark.splitn(3, ' ').map(str::to_owned);
         Some(Self { inode: words.next()?, offset: words.next()?, remote: words.next()?, local })

@@ -1,7 +1,7 @@
 //! A running cluster whose hosts a topology names: faults and evidence on each of them.
 //!
 //! `topology` reads the file, `inventory` inspects the hosts, and `discovery` matches their servers
-//! with PD's. `shell` is how a host is reached, and `scripts/` is what is done there. Invariants:
+//! with PD's. Every call to a host goes through `host_shell`. Invariants:
 //! - a host has recorded how to undo a fault, and its timer runs, before the fault is injected;
 //! - the undo record names a host before anything is changed there;
 //! - text from a topology, PD or a host reaches a shell only as a quoted argument.
@@ -16,10 +16,9 @@ mod logs;
 mod rules;
 mod server;
 mod servers;
-mod shell;
 mod topology;
 
-pub(crate) use cluster::{HostCluster, RecordedHost};
+pub(crate) use cluster::HostCluster;
 pub(crate) use describe::consent;
 pub use describe::{HostCheck, check};
 pub(crate) use server::Server;

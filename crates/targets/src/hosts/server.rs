@@ -5,11 +5,11 @@
 use super::{
     inventory::{Ability, Inspected},
     logs::LogCopy,
-    shell::Reply,
 };
 use crate::{
     cluster_processes::EndedProcess,
     exits::{Circumstances, IncarnationLog},
+    host_shell::{Reply, SERVES_WITHIN},
     locks::lock,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
@@ -18,11 +18,9 @@ use std::{
     net::SocketAddr,
     path::{Path, PathBuf},
     sync::Mutex,
-    time::{Duration, Instant},
+    time::Instant,
 };
 
-/// The time in which a started server must listen.
-pub const SERVES_WITHIN: Duration = Duration::from_mins(2);
 /// `ExecMainCode` of a process that was killed by a signal, without and with a core dump.
 const SIGNALLED: [u64; 2] = [2, 3];
 

@@ -8,7 +8,7 @@ use super::{
     directory::{self, StateDirectory},
     record::{LOCK, Started, TesterRecord, remove},
 };
-use crate::{UnderTestError, hosts::RecordedHost, undo::Undo, user_commands::KilledStore};
+use crate::{UnderTestError, host_shell::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::StoreId;
 use std::{
     fs::{DirBuilder, File, OpenOptions},

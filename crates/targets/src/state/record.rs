@@ -4,7 +4,7 @@
 //! because it lies in the state directory.
 
 use super::directory::{self, StateDirectory};
-use crate::{UnderTestError, hosts::RecordedHost, undo::Undo, user_commands::KilledStore};
+use crate::{UnderTestError, host_shell::RecordedHost, undo::Undo, user_commands::KilledStore};
 use nemesis::{Machine, ProcessIdentity, ProcessState, Whereabouts};
 use run_directory::plain_file::{self, CLUSTER_BYTES_MAX};
 use serde::{Deserialize, Serialize};

@@ -176,10 +176,13 @@ impl UnderTest {
     ) -> Result<Self, UnderTestError> {
         let security = super::security(&config.target)?;
         if attach.topology().is_some() {
-            let hosts = Hosts::find(attach, security.as_ref()).await?;
+            let hosts = Arc::new(Hosts::find(attach, security.as_ref()).await?);
             let (endpoints, faults) = (hosts.pd_endpoints(), config.nemesis.faults.clone());
-            let begin = move |record| HostCluster::begin(hosts, &faults, record);
-            return Self::join((attach, config), run, range, (endpoints, security), begin).await;
+            let watched = Arc::clone(&hosts);
+            let begin = move |record| HostCluster::begin(watched, &faults, record);
+            let found =
+                Self::join((attach, config), run, range, (endpoints, security), begin).await?;
+            return Ok(Self { hosts: Some(hosts), ..found });
         }
         let mut cluster = AttachedCluster::find(attach, security.as_ref()).await?;
         let endpoints = cluster.pd_endpoints();
@@ -384,7 +387,7 @@ impl UnderTest {
         for (store, place) in &places {
             network.note_called(*store, &place.address);
         }
-        let (clocks, hosts) = (cluster.clocks(), cluster.hosts());
+        let clocks = cluster.clocks();
         let (disks, groups) = (Disks::of(cluster.disks()), Arc::new(Groups::of(cluster.groups())));
         let small_disks = SmallDisks::of(cluster.small_disks());
         Ok(Self {
@@ -395,7 +398,7 @@ impl UnderTest {
             paused: Arc::new(paused),
             places: Arc::new(Mutex::new(places)),
             pd_processes,
-            hosts,
+            hosts: None,
             disturbances: Disturbances::default(),
             failpoints: failpoints::Failpoints::default(),
             operations: operations::Operations::default(),

@@ -50,7 +50,7 @@ fn is_bounded(text: &str) -> Result<bool, ScanError> {
                 anchors.insert(anchor, size - before);
             }
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                open.push((anchor, before))
+                open.push((anchor, before));
             }
             Event::SequenceEnd | Event::MappingEnd => {
                 anchors.extend(open.pop().map(|(anchor, begin)| (anchor, size - begin)));

@@ -4,6 +4,10 @@
 //! remote command is always `sh -s`. The scripts and the quoted arguments go to its standard input,
 //! so the login shell never sees them and nothing is installed.
 
+mod recorded;
+
+pub use recorded::{RecordedHost, SERVES_WITHIN};
+
 use crate::locks::lock;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -74,6 +78,12 @@ pub struct Shell {
 /// A function's output: lines of a key and a value.
 #[derive(Debug, Clone, Default)]
 pub struct Reply(pub String);
+
+/// Returns a name for a run that other users of a host cannot predict.
+#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
+pub fn new_run() -> String {
+    format!("{:016x}", rand::random::<u64>())
+}
 
 impl Login {
     fn socket_prefix(&self) -> String {
@@ -217,7 +227,7 @@ fn output(mut command: Command, input: &str) -> std::io::Result<Vec<u8>> {
 impl Shell {
     /// This machine.
     pub fn local() -> Self {
-        let (host, run) = ("here".into(), super::inventory::new_run());
+        let (host, run) = ("here".into(), new_run());
         Self::new(Login { host, transport: Transport::Local, sudo: false, run }).expect("a shell")
     }
 }
