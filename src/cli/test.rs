@@ -31,6 +31,7 @@ pub enum Switch {
 #[command(after_long_help = Exit::table())]
 #[command(mut_arg("stores", |it| it.default_value_if("interleave", "true", "1").default_value_if("raft_faults", "true", "4")))]
 #[command(mut_arg("regions", |it| it.default_value_if("raft_faults", "true", "12")))]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct TestArgs {
     /// The cluster under test
     #[command(flatten)]

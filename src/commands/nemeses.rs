@@ -162,7 +162,15 @@ fn reference_lines() -> Vec<String> {
     }
     let legend = "The [legend](nemeses.md#where-each-works) explains the cells.";
     lines.extend(["", "## Targets", "", legend, ""].map(str::to_owned));
-    lines.extend(matrix_lines());
+    let mut groups: Vec<(Vec<String>, String)> = Vec::new();
+    for line in matrix_lines() {
+        let (name, cells) = line[1..].split_once('|').unwrap_or_default();
+        match groups.iter_mut().find(|(_, same)| same == cells) {
+            Some((names, _)) => names.push(name.trim().to_owned()),
+            None => groups.push((vec![name.trim().to_owned()], cells.to_owned())),
+        }
+    }
+    lines.extend(groups.iter().map(|(names, cells)| format!("| {} |{cells}", names.join(", "))));
     lines
 }
 

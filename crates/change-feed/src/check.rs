@@ -3,6 +3,7 @@
 
 use crate::{
     REPEATS_OF_A_STALL,
+    raw::Covered,
     record::{Record, Row},
     subscription::Subscription,
     writes::{Content, Fate, Writes},
@@ -45,6 +46,7 @@ pub struct Checker {
     open: BTreeMap<u64, Subscription>,
     /// The value of every version that was delivered, by key and commit timestamp.
     versions: HashMap<Key, BTreeMap<u64, Version>>,
+    covered: Covered,
     settled: Option<u64>,
     checked: Checked,
 }
@@ -60,8 +62,8 @@ impl Checker {
     /// A check against these writes.
     pub fn new(mut writes: Writes) -> Self {
         writes.close();
-        let (open, versions, checked) = Default::default();
-        Self { writes, open, versions, settled: None, checked }
+        let (open, versions, covered, checked) = Default::default();
+        Self { writes, open, versions, covered, settled: None, checked }
     }
 
     /// Takes the next record.
@@ -77,7 +79,10 @@ impl Checker {
                 return self.open.values_mut().for_each(|it| it.repeats = 0);
             }
             Record::End => return,
-            Record::Ended { id, .. } => return drop(self.open.remove(&id)),
+            Record::Ended { id, .. } => {
+                let ended = self.open.remove(&id).filter(|_| self.writes.is_raw);
+                return ended.iter().for_each(|it| self.covered.add(it));
+            }
             Record::Row(id, _) | Record::Initialized(id) | Record::Resolved { id, .. } => id,
         };
         let Some(mut subscription) = self.open.remove(&id) else {
@@ -120,6 +125,14 @@ impl Checker {
         let Row { key, commit_ts, value, old_value, .. } = version;
         if commit_ts <= subscription.checkpoint {
             return;
+        }
+        if self.writes.is_raw && !subscription.is_initialized {
+            // TiKV scans the raw keys of the whole region, and leaves the filtering to the subscriber.
+            if !subscription.range.contains(&key.0) {
+                return;
+            }
+            let newest = subscription.scanned.entry(key.0.clone()).or_default();
+            *newest = commit_ts.max(*newest);
         }
         self.count("versions");
         let what = || {
@@ -261,17 +274,37 @@ impl Checker {
         self.checked
     }
 
+    /// Returns true unless initial scans may have skipped this put, which no subscription delivered.
+    fn is_due(&self, put: &(Key, Value)) -> bool {
+        let (key, times) = (&put.0, &self.writes.times);
+        let Some((began, ended)) = times.get(put).filter(|_| self.writes.is_raw) else {
+            return true;
+        };
+        let (mut after, mut until) = (0, self.settled.unwrap_or(u64::MAX));
+        for (ts, version) in self.versions.get(key).into_iter().flatten() {
+            match version.value.as_ref().and_then(|it| times.get(&(key.clone(), it.0.clone()))) {
+                Some(other) if other.1 < *began => after = after.max(*ts),
+                Some(other) if other.0 > *ended => until = until.min(*ts),
+                _ => {}
+            }
+        }
+        self.covered.includes(key, after, until)
+    }
+
     /// The checks that need every version of a key.
     fn check_complete(&mut self) {
+        self.open.values().for_each(|it| self.covered.add(it));
         let is_followed = |key: &Key| self.open.values().any(|it| it.range.contains(key));
         let untimed =
-            self.writes.untimed.iter().find(|it| is_followed(&it.0)).map(|(key, value)| {
-                format!(
-                    "no subscription delivered {} of {}",
-                    shown(Some(&Text(value.clone()))),
-                    Text(key.clone())
-                )
-            });
+            self.writes.untimed.iter().find(|it| is_followed(&it.0) && self.is_due(it)).map(
+                |(key, value)| {
+                    format!(
+                        "no subscription delivered {} of {}",
+                        shown(Some(&Text(value.clone()))),
+                        Text(key.clone())
+                    )
+                },
+            );
         // An undecided transaction may have been decided after a subscription passed its other keys.
         let torn = self.writes.versions.iter().find(|((ts, key), content)| {
             **content != Content::DeletedOrNothing

@@ -5,6 +5,7 @@
 //! guarantees. Nothing here opens a socket or a file.
 
 mod check;
+mod raw;
 mod record;
 mod subscription;
 #[cfg(test)]

@@ -21,6 +21,8 @@ pub(crate) struct Subscription {
     pub repeats: u32,
     /// The versions above `resolved` that it has delivered, by commit timestamp and key.
     pub delivered: BTreeSet<(u64, Key)>,
+    /// The newest raw version of each key that came before the end of the initial scan.
+    pub scanned: HashMap<Key, u64>,
     prewrites: HashMap<(Text, u64), Row>,
     /// The commits that came before their prewrite, during the initial scan.
     early: Vec<Row>,

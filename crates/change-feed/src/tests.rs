@@ -27,7 +27,9 @@ fn checked(
     }
     let (mut checker, mut records) = (Checker::new(writes), records());
     alter(&mut records);
-    records.into_iter().for_each(|record| checker.observe(record));
+    for record in records {
+        checker.observe(record);
+    }
     checker.finish()
 }
 
@@ -123,6 +125,55 @@ fn a_resolved_timestamp_that_only_repeats_is_a_stall_and_silence_is_no_verdict()
         assert_eq!(checked.violations.iter().any(|it| it.is_stall), is_stall);
         assert_eq!(checked.incomplete.is_none(), is_stall);
     }
+}
+
+#[test]
+fn only_an_initial_scan_may_skip_a_raw_put_and_only_an_overwritten_one() {
+    use histories::{Answer, Event, Operation, Outcome, Process, What};
+    let text = |it: &str| Text(it.as_bytes().to_vec());
+    let row = |key, value, ts| {
+        Record::Row(
+            1,
+            Row { value: Some(text(value)), ..Row::new(RowKind::Committed, text(key), ts, ts) },
+        )
+    };
+    let violated = |rows: &[Record]| {
+        let mut writes = Writes::default();
+        for value in ["old", "new"] {
+            let put = Operation::Put { key: text("b").0, value: text(value).0, ttl_s: None };
+            for what in [What::Invoke(put.clone()), What::Complete(put, Outcome::Ok(Answer::Done))]
+            {
+                writes.observe(Event {
+                    index: 0,
+                    time_ns: 0,
+                    process: Process::Client(0),
+                    what,
+                    error: None,
+                    attempts: Vec::new(),
+                });
+            }
+        }
+        let mut checker = Checker::new(writes);
+        checker.observe(Record::Subscribed {
+            id: 1,
+            region: 2,
+            start: text("b"),
+            end: text("c"),
+            checkpoint: 0,
+        });
+        for record in
+            rows.iter().cloned().chain([Record::Settled(9), Record::Resolved { id: 1, ts: 9 }])
+        {
+            checker.observe(record);
+        }
+        checker.finish().violations.first().map(|it| it.name)
+    };
+    let (old, new, scanned) =
+        (|| row("b", "old", 3), || row("b", "new", 5), || Record::Initialized(1));
+    assert_eq!(violated(&[row("a", "other", 2), new(), scanned()]), None);
+    assert_eq!(violated(&[old(), scanned(), new()]), None);
+    assert_eq!(violated(&[old(), scanned()]), Some("missed change"));
+    assert_eq!(violated(&[scanned(), new()]), Some("missed change"));
 }
 
 #[test]

@@ -32,12 +32,15 @@ pub struct Writes {
     pub(crate) fates: HashMap<(Key, Value), Fate>,
     /// The acknowledged puts without a commit timestamp.
     pub(crate) untimed: BTreeSet<(Key, Value)>,
+    /// The numbers of the events that began and ended each acknowledged raw put.
+    pub(crate) times: HashMap<(Key, Value), (u64, u64)>,
+    events: u64,
     /// The keys that may have versions which neither a timestamp nor a value identifies.
     pub(crate) vague: HashSet<Key>,
     /// The transactions whose outcome or commit timestamp is unknown.
     undecided: Vec<Vec<(Key, Content)>>,
     /// The operations that have not completed, by client.
-    open: BTreeMap<u64, Operation>,
+    open: BTreeMap<u64, (u64, Operation)>,
     /// True if there are raw writes, which have no old values.
     pub(crate) is_raw: bool,
 }
@@ -46,11 +49,12 @@ impl Writes {
     /// Takes the next event of a history.
     pub fn observe(&mut self, event: Event) {
         let histories::Process::Client(client) = event.process else { return };
+        self.events += 1;
         match event.what {
-            What::Invoke(operation) => _ = self.open.insert(client, operation),
+            What::Invoke(operation) => _ = self.open.insert(client, (self.events, operation)),
             What::Complete(operation, outcome) => {
-                self.open.remove(&client);
-                self.add(operation, &outcome);
+                let began = self.open.remove(&client).map_or(0, |it| it.0);
+                self.add(began, operation, &outcome);
             }
             _ => {}
         }
@@ -63,12 +67,12 @@ impl Writes {
 
     /// Takes the operations that never completed as undecided.
     pub(crate) fn close(&mut self) {
-        for operation in std::mem::take(&mut self.open).into_values() {
-            self.add(operation, &Outcome::Info);
+        for (began, operation) in std::mem::take(&mut self.open).into_values() {
+            self.add(began, operation, &Outcome::Info);
         }
     }
 
-    fn add(&mut self, operation: Operation, outcome: &Outcome) {
+    fn add(&mut self, began: u64, operation: Operation, outcome: &Outcome) {
         let is_atomic = matches!(operation, Operation::Transaction(_));
         let changes = match operation {
             Operation::Transaction(transaction) => changes(&transaction),
@@ -99,10 +103,11 @@ impl Writes {
         for (key, content) in changes {
             match (fate, &content) {
                 (Fate::Acknowledged(Some(ts)), _) => {
-                    _ = self.versions.insert((ts, key.clone()), content.clone())
+                    self.versions.insert((ts, key.clone()), content.clone());
                 }
                 (Fate::Acknowledged(None), Content::Put(value)) => {
-                    _ = self.untimed.insert((key.clone(), value.clone()))
+                    self.untimed.insert((key.clone(), value.clone()));
+                    self.times.insert((key.clone(), value.clone()), (began, self.events));
                 }
                 (Fate::Failed, _) | (_, Content::Put(_)) => {}
                 _ => _ = self.vague.insert(key.clone()),

@@ -12,6 +12,7 @@ pub type CallId = u64;
 /// What a testbed can do.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Abilities {
     /// The options that clients and stores support, and that the plan allows.
     pub options: Options,

@@ -131,7 +131,7 @@ impl Grammar<'_> {
             4..6 => filter.from = role,
             6..8 => (filter.from, filter.both_ways) = (role, true),
             _ if filter.messages.is_empty() => {
-                (filter.from, filter.to) = (Some(Role::Leader), Some(Role::Follower))
+                (filter.from, filter.to) = (Some(Role::Leader), Some(Role::Follower));
             }
             _ => {}
         }

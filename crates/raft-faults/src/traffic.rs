@@ -267,13 +267,13 @@ mod tests {
         let (traffic, (sender, delivered)) = (Traffic::new(1), mpsc::channel());
         traffic.assign(9, 0);
         traffic.filter(0, rule, Cast::new(9, vec![1, 2, 3, 4]));
-        let passes = |number: &usize| {
+        let is_passed_on = |number: &usize| {
             let ((region, to, tag), number, sender) = (messages[*number], *number, sender.clone());
             let [from, to] = [1, to].map(|id| Peer { id, store: id, is_learner: false });
             let message = Message { region, from, to, tags: vec![tag], ..Message::default() };
             traffic.pass(&message, || Box::new(move || sender.send(number).expect("received")))
         };
-        let passed = (0..messages.len()).filter(passes).collect();
+        let passed = (0..messages.len()).filter(is_passed_on).collect();
         traffic.heal(0);
         [passed, delivered.try_iter().collect()]
     }

@@ -200,7 +200,7 @@ impl ChangeFeed {
             let next = next.map_err(|it| it.message().to_owned())?.ok_or("closed by the store")?;
             for event in next.events {
                 if let Some(error) = event.error {
-                    return Err(name_of(&error).to_owned());
+                    return Err(name_of(error).to_owned());
                 }
                 for row in event.entries.into_iter().flat_map(|it| it.entries) {
                     is_initialized |= row.r#type() == cdcpb::LogType::Initialized;
@@ -249,7 +249,7 @@ impl ChangeFeed {
     }
 }
 
-fn name_of(error: &cdcpb::Error) -> &'static str {
+fn name_of(error: cdcpb::Error) -> &'static str {
     let names = [
         (&error.not_leader, "not leader"),
         (&error.region_not_found, "region not found"),

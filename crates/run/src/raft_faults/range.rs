@@ -88,14 +88,15 @@ impl<'a> Range<'a> {
             RaftStep::Filter(filter) => traffic.filter(self.number, filter.clone(), cast.clone()),
             RaftStep::Heal => traffic.heal(self.number),
             RaftStep::Idle | RaftStep::Work => {
-                _ = self.is_busy.send_replace(*step == RaftStep::Work)
+                self.is_busy.send_replace(*step == RaftStep::Work);
             }
             RaftStep::Wait(ms) => {
-                let mut stop = stop.subscribe();
-                let _ = timeout(Duration::from_millis((*ms).into()), stop.wait_for(|it| *it)).await;
+                let mut ended = stop.subscribe();
+                let _ =
+                    timeout(Duration::from_millis((*ms).into()), ended.wait_for(|it| *it)).await;
             }
             RaftStep::Await(tag) => {
-                _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await
+                let _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await;
             }
             RaftStep::Delay(point, ms) if *has_failpoints => {
                 let (target, point) =
