@@ -99,9 +99,24 @@ fn process_faults_show_their_effects_and_a_crash_is_diagnosed() {
         let rows = String::from_utf8_lossy(&check.stdout);
         assert!(check.status.success(), "{check:?}");
         assert_eq!(rows.matches(": pause, kill, network, disk, log").count(), 4, "{rows}");
+        assert_wrong_host_is_rejected(testbed);
         assert_effects(testbed, "mix", &faults);
         assert_crash_is_diagnosed(testbed);
     });
+}
+
+/// Another host has a store on the same port, which must not be taken for this one.
+fn assert_wrong_host_is_rejected(testbed: &Testbed) {
+    let cluster = testbed.path("bed/tiup/storage/cluster/clusters/testbed/meta.yaml");
+    let right = fs::read_to_string(&cluster).expect("a topology");
+    let store = "- host: 198.18.50.1\n      port: 20160\n";
+    let wrong = right.replace(store, &format!("{store}      manage_host: 198.18.50.2\n"));
+    assert_ne!(wrong, right);
+    fs::write(&cluster, wrong).expect("written");
+    let check = testbed.command(&format!("target-check --target attach {TOPOLOGY}")).output();
+    fs::write(&cluster, right).expect("written");
+    let check = check.expect("it runs");
+    assert!(!check.status.success() && format!("{check:?}").contains("manage_host"), "{check:?}");
 }
 
 fn assert_crash_is_diagnosed(testbed: &Testbed) {

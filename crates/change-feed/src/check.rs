@@ -195,7 +195,7 @@ impl Checker {
     }
 
     fn resolve(&mut self, subscription: &mut Subscription, ts: u64) {
-        self.count("resolved-ts");
+        self.count("resolved timestamps");
         let before = std::mem::replace(&mut subscription.last_sent, ts);
         subscription.repeats = if ts == before { subscription.repeats + 1 } else { 0 };
         if ts < before {

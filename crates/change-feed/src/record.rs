@@ -89,8 +89,13 @@ pub fn read(mut file: impl BufRead, mut take: impl FnMut(Record)) -> Result<(), 
             }
             continue;
         }
-        let record =
-            serde_json::from_slice(&line).map_err(|error| format!("line {number}: {error}"))?;
+        let record = serde_json::from_slice(&line).map_err(|error| {
+            if error.is_eof() {
+                "it is truncated".into()
+            } else {
+                format!("line {number} is malformed")
+            }
+        })?;
         has_ended = record == Record::End;
         take(record);
     }

@@ -181,6 +181,7 @@ fn a_truncated_or_malformed_file_is_refused() {
     let text = std::fs::read_to_string(recorded("change-feed.jsonl")).expect("a feed");
     let refusal = |text: &str| read(text.as_bytes(), drop).expect_err("refused");
     assert_eq!(refusal(text.trim_end().trim_end_matches("\"end\"")), "it is truncated");
-    assert!(refusal(&text[..text.len() - 3]).starts_with("line "));
+    assert_eq!(refusal(&text[..text.len() - 3]), "it is truncated");
+    assert_eq!(refusal(&text.replacen("subscribed", "other", 1)), "line 2 is malformed");
     assert!(refusal(&text.replacen("\"version\":1", "\"version\":2", 1)).contains("version 1"));
 }

@@ -3,7 +3,9 @@
 use crate::{
     Assessment,
     check::Check,
-    observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
+    observers::{
+        CHANGE_FEED, FEED_NOT_CHECKED, ObserverFinding, ObserverFindingKind, ObserverReport,
+    },
 };
 use change_feed::{Checked, Checker, Writes};
 use histories::{EventRef, Header};
@@ -42,7 +44,7 @@ impl Check for FeedCheck {
     fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
         let mut report = ObserverReport::default();
         match self.checked() {
-            Err(why) => report.vacuous = Some(format!("change-feed.jsonl was not checked: {why}")),
+            Err(why) => report.vacuous = Some(format!("{FEED_NOT_CHECKED}: {why}")),
             Ok(Checked { violations, counts, incomplete, .. }) => {
                 let is_empty = !counts.contains_key("versions");
                 report.vacuous = incomplete

@@ -17,6 +17,8 @@ use std::collections::BTreeMap;
 pub const RAFT_FAULTS: &str = "raft-faults";
 /// The same for the subscribers of the change feed.
 pub const CHANGE_FEED: &str = "change-feed";
+/// The start of the reason of a run whose feed could not be read.
+pub const FEED_NOT_CHECKED: &str = "change-feed.jsonl was not checked";
 
 /// What an observer did and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

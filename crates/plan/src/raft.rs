@@ -194,6 +194,8 @@ impl Plan {
         let Some(RaftFaults { episodes, .. }) = &self.raft_faults else { return Ok(()) };
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
         let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
+        let is_compression =
+            |it: String| it.contains("grpc-compression-type") && !it.contains("none");
         let why = match () {
             () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => {
                 "needs a proxy between the stores: use --target binaries or embedded"
@@ -203,6 +205,9 @@ impl Plan {
             }
             () if has_faults || self.scenario.is_some() || self.interleave.is_some() => {
                 "chooses its own faults: omit --nemesis and --interleave"
+            }
+            () if target.settings().iter().map(ToString::to_string).any(is_compression) => {
+                "cannot decode compressed messages: omit server.grpc-compression-type"
             }
             () if cluster.replicas < 3 => "needs at least 3 replicas",
             () if matches!(workload.name, Bank | Counter | Set) => {

@@ -319,6 +319,9 @@ fn unknown(judgement: &Judgement) -> String {
     if judgement.not_whole.is_some() {
         return "the cluster was not healthy".to_owned();
     }
+    if crate::observers::lacks_feed(judgement) {
+        return "the change feed could not be read".to_owned();
+    }
     if judgement.vacuous {
         return "the run tested too little for a verdict".to_owned();
     }
@@ -373,6 +376,9 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
     }
     if unseen(Weight::Unknown) {
         return Some("run it again on a less busy machine".to_owned());
+    }
+    if crate::observers::lacks_feed(judgement) {
+        return Some("put the run's complete change-feed.jsonl beside its history".to_owned());
     }
     if !judgement.vacuous {
         return None;

@@ -7,7 +7,7 @@ use crate::{
 use checker::Validity;
 use judge::{
     Details, Judgement,
-    observers::{ObserverFinding, ObserverFindingKind, RAFT_FAULTS},
+    observers::{FEED_NOT_CHECKED, ObserverFinding, ObserverFindingKind, RAFT_FAULTS},
 };
 
 /// The number of findings that are listed; `verdict.json` has all.
@@ -35,9 +35,14 @@ pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRo
     rows
 }
 
+/// Returns true if the file of the change feed is missing or damaged.
+pub(crate) fn lacks_feed(judgement: &Judgement) -> bool {
+    judgement.reasons.iter().any(|it| it.contains(FEED_NOT_CHECKED))
+}
+
 /// What each observer saw.
 pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
-    details.observers().map(|(observer, report)| {
+    details.observers().filter(|(_, report)| !report.counts.is_empty()).map(|(observer, report)| {
         let counts = report
             .counts
             .iter()

@@ -136,7 +136,7 @@ impl Hosts {
         };
         if fault == Faults::KILL_ZONE && !self.has_zones() {
             return Err(format!(
-                "not every store has one of the labels {}",
+                "not every store has one of the labels {}, in PD or under config.server.labels",
                 ZONE_LABELS.join(", ")
             ));
         }

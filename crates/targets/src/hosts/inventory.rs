@@ -12,7 +12,7 @@ use crate::{
     host_shell::{Login, Reply, Shell, Transport, new_run},
 };
 use plan::config::AttachConfig;
-use std::sync::Arc;
+use std::{net::ToSocketAddrs, sync::Arc};
 
 /// Something that may be impossible for a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -76,8 +76,11 @@ pub fn take(attach: &AttachConfig) -> Result<Vec<Host>, UnderTestError> {
         let shell = log_in(&topology, instances[0], &attach.ssh_command).map(Arc::new);
         let inspect = |instance: &Instance| {
             let (shell, port) = (shell.clone()?, instance.port.to_string());
-            let Instance { role, data_dir, log_file, .. } = instance;
-            let facts = shell.call(&["inspect", &port, role.name(), data_dir, log_file])?;
+            let Instance { role, data_dir, log_file, address, .. } = instance;
+            let resolved = address.to_socket_addrs().into_iter().flatten();
+            let ips = resolved.map(|it| it.ip().to_string()).collect::<Vec<_>>().join(" ");
+            let facts =
+                shell.call(&["inspect", &port, role.name(), data_dir, log_file, address, &ips])?;
             let shares_host = instances.len() > 1;
             Ok(Inspected { instance: instance.clone(), shell, facts, shares_host })
         };
@@ -104,6 +107,8 @@ fn log_in(topology: &Topology, instance: &Instance, ssh: &[String]) -> Result<Sh
         // tiup does not record host keys.
         let advice = if why.contains("Host key") {
             "log in once with ssh, or pass --ssh-command 'ssh -o StrictHostKeyChecking=accept-new'"
+        } else if why.contains("Connection") {
+            "check its address and ssh_port"
         } else {
             "ssh must be able to log in without a password"
         };

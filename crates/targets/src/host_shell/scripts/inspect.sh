@@ -84,9 +84,17 @@ inspect_disk() {
 # inspect_log KEY FILE
 inspect_log() { [ -f "$2" ] && [ -r "$2" ] && printf '%s\n' "$1 $(stat -L -c '%i %s' "$2") $2"; }
 
-# inspect PORT tikv|pd DATA_DIR LOG_FILE
+# is_at ADDRESS IPS: succeeds if this host has one of the IPs, or the process advertises the address.
+is_at() {
+  for ip in $2; do ! ip route get "$ip" 2>/dev/null | grep -q '^local' || return 0; done
+  tr '\0' '\n' <"/proc/$pid/cmdline" |
+    sed -n -E -e 's/^--advertise-(addr|client-urls)=//p' -e '/^--advertise-(addr|client-urls)$/{n;p;}' |
+    tr , '\n' | sed 's|.*://||' | grep -qxF -e "$1"
+}
+
+# inspect PORT tikv|pd DATA_DIR LOG_FILE ADDRESS IPS
 inspect() {
-  for program in ss setsid awk; do has $program || fail "$program is missing"; done
+  for program in ss ip setsid awk; do has $program || fail "$program is missing"; done
   pid=$(listeners "$1")
   case $pid in
   '') fail "no process that this user can see listens on port $1" ;;
@@ -95,6 +103,7 @@ inspect() {
   identify "$pid" || fail "the process on port $1 has exited"
   read -r program <"/proc/$pid/comm"
   case $program in *"$2"*) ;; *) fail "port $1 belongs to $program, not to $2-server" ;; esac
+  is_at "$5" "$6" || fail "the server on port $1 of this host is not $5: check its manage_host"
   echo "process $pid $start"
   inspect_unit
   inspect_network
