@@ -180,6 +180,10 @@ pub fn explained(
     if misses_async_commits(plan, judgement) {
         return Some([MERGED_GETS.to_owned()].into());
     }
+    // These runs restart a crashed store, so its crash does not explain a cluster that stays unhealthy.
+    if plan.raft_faults.is_some() && judgement.not_whole.is_some() {
+        return None;
+    }
     let client = plan.config.workload.client;
     let issue_of_crash = |crash| {
         let issue = issues.iter().find(|issue| issue.explains_crash(crash, client, judgement))?;
