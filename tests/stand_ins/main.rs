@@ -117,6 +117,11 @@ fn main() -> ExitCode {
     {
         return check_configuration(name == "pd-server", Path::new(file));
     }
+    if std::env::args().skip(1).eq(["--config-info", "json"]) {
+        let keys: Vec<_> = TIKV_KEYS.iter().map(|key| serde_json::json!({ "Name": key })).collect();
+        terminal::result(serde_json::json!({ "Parameters": keys }));
+        return ExitCode::SUCCESS;
+    }
     let ended = match name {
         "pd-server" => PdFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_pd),
         "tikv-server" => TikvFlags::try_parse().map_err(|it| it.to_string()).and_then(serve_store),
