@@ -99,13 +99,19 @@ pub(crate) fn pages<'a>(
     client: &'a DirectClient,
     end: Key,
 ) -> impl Fn(Key) -> BoxFuture<'a, Result<ReplicaPages, String>> + Sync + use<'a> {
+    let scan = scans(stage, end);
+    move |start| client.scan_replicas(scan(start)).map_err(|error| error.message).boxed()
+}
+
+/// Returns the function that gives the request for the page that begins at a key.
+pub(crate) fn scans(
+    stage: &Stage<'_, UnderTest>,
+    end: Key,
+) -> impl Fn(Key) -> ReplicaScan + Sync + use<> {
     let workload = &stage.plan.config.workload;
     let is_transactional = workload.name.is_transactional();
     let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
-    move |start| {
-        let scan = ReplicaScan { is_transactional, start, end: end.clone(), limit };
-        client.scan_replicas(scan).map_err(|error| error.message).boxed()
-    }
+    move |start| ReplicaScan { is_transactional, start, end: end.clone(), limit }
 }
 
 fn record(recording: &Recording, observation: FaultEvent) {

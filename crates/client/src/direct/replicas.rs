@@ -13,7 +13,7 @@ use futures::{
 use histories::{Key, fault::ReplicaEntry, jsonl::Text};
 use proto::{
     keys::{KeyMode, decoded_bound},
-    kvrpcpb::{KvPair, RawScanRequest, ScanRequest},
+    kvrpcpb::{Context, KvPair, RawScanRequest, ScanRequest},
     metapb::Peer,
 };
 use std::{collections::BTreeMap, time::Duration};
@@ -52,6 +52,24 @@ impl DirectClient {
         &self,
         scan: ReplicaScan,
     ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
+        self.scan_peers(scan, false)
+    }
+
+    /// The same, except that followers of raw keys respond without asking their leader, so they may
+    /// lag. Repeated replica reads of raw keys make TiKV panic if a response is lost (tikv#20000).
+    pub fn scan_replicas_locally(
+        &self,
+        scan: ReplicaScan,
+    ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
+        let is_local = !scan.is_transactional;
+        self.scan_peers(scan, is_local)
+    }
+
+    fn scan_peers(
+        &self,
+        scan: ReplicaScan,
+        is_local: bool,
+    ) -> BoxFuture<'_, Result<ReplicaPages, ClientError>> {
         async move {
             let mode = if scan.is_transactional { KeyMode::Transactional } else { KeyMode::Raw };
             let api = self.options.api_version;
@@ -69,8 +87,8 @@ impl DirectClient {
             let wire = ReplicaScan { start, end, ..scan };
             let peers: Vec<Peer> =
                 route.region.peers.iter().filter(|it| !it.is_witness).copied().collect();
-            let pages =
-                join_all(peers.iter().map(|peer| self.scan_peer(&route, *peer, &wire, ts))).await;
+            let scan_peer = |peer: &Peer| self.scan_peer(&route, *peer, &wire, ts, is_local);
+            let pages = join_all(peers.iter().map(scan_peer)).await;
 
             let full = pages.iter().flatten().filter(|page| page.len() >= wire.limit as usize);
             let ends = full.filter_map(|page| Some([&page.last()?.0[..], &[0]].concat()));
@@ -97,11 +115,14 @@ impl DirectClient {
         peer: Peer,
         scan: &ReplicaScan,
         ts: Option<u64>,
+        is_local: bool,
     ) -> Result<Vec<(Key, ReplicaEntry)>, ClientError> {
         let ReplicaScan { start: start_key, end: end_key, limit, .. } = scan.clone();
+        let stale_read = is_local && peer.id != route.leader.id;
+        let is_replica_read = stale_read || !is_local;
         // The region error, the error of the whole scan, and the pairs.
         let send = async |mut store: StoreClient<_>, context| {
-            let context = Some(context);
+            let context = Some(Context { stale_read, ..context });
             let Some(version) = ts else {
                 let request =
                     RawScanRequest { context, start_key, end_key, limit, ..Default::default() };
@@ -114,10 +135,17 @@ impl DirectClient {
             Ok((response.region_error, response.error, response.pairs))
         };
         let log = AttemptLog::default();
-        let attempt = self.attempt_at(peer, true, route, &log, send, |(region_error, error, _)| {
-            let mut message = error.as_ref().map(|it| format!("{it:?}")).unwrap_or_default();
-            Refusal::of(region_error, &mut message)
-        });
+        let attempt = self.attempt_at(
+            peer,
+            is_replica_read,
+            route,
+            &log,
+            send,
+            |(region_error, error, _)| {
+                let mut message = error.as_ref().map(|it| format!("{it:?}")).unwrap_or_default();
+                Refusal::of(region_error, &mut message)
+            },
+        );
         let Ok(response) = tokio::time::timeout(SCAN_TIMEOUT, attempt).await else {
             return Err(ClientError::new(Cause::Deadline, "no response"));
         };

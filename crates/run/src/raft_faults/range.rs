@@ -27,6 +27,8 @@ const BETWEEN_RESTARTS: Duration = Duration::from_secs(10);
 const HEALS_WITHIN: Duration = Duration::from_secs(40);
 const COMPARE_AGAIN: Duration = Duration::from_millis(300);
 const GLANCE_WITHIN: Duration = Duration::from_secs(3);
+/// Replicas that differ for this long are compared by linearizable reads, which rule out lag.
+const CATCHES_UP_WITHIN: Duration = Duration::from_secs(6);
 
 pub(super) struct Range<'a> {
     pub shared: &'a Shared<'a>,
@@ -146,12 +148,16 @@ impl<'a> Range<'a> {
         let range = self.workload.counted_range();
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
         let read = inspection::pages(&course.stage, &self.client, end.clone());
-        let (began, mut is_reported) = (Instant::now(), false);
+        let (began, mut is_reported, mut differ_since) = (Instant::now(), false, None);
         // The final comparison of all ranges follows.
         while !*stop.borrow() {
-            match timeout(GLANCE_WITHIN, replicas_agree(&read, start.clone(), &end)).await {
+            match timeout(GLANCE_WITHIN, self.replicas_agree(start.clone(), &end)).await {
                 Ok(Ok(true)) => break,
-                Ok(Ok(false)) => {
+                Ok(Ok(false))
+                    if differ_since.get_or_insert_with(Instant::now).elapsed()
+                        > CATCHES_UP_WITHIN =>
+                {
+                    differ_since = None;
                     let bounds = (start.clone(), end.clone());
                     let comparison =
                         replica_comparison::compare(&read, bounds, &|| Duration::ZERO).await;
@@ -191,21 +197,19 @@ impl<'a> Range<'a> {
         }
         true
     }
-}
 
-/// Reads `[start, end)` once from every replica. The error says why one did not respond.
-async fn replicas_agree(
-    read: &replica_comparison::Read<'_>,
-    mut start: Key,
-    end: &Key,
-) -> Result<bool, String> {
-    while start < *end {
-        let round = read(start).await?;
-        let pages: Vec<_> = round.pages.into_values().collect::<Result<_, _>>()?;
-        if pages.windows(2).any(|pair| pair[0] != pair[1]) {
-            return Ok(false);
+    /// Reads `[start, end)` once from every replica. The error says why one did not respond.
+    async fn replicas_agree(&self, mut start: Key, end: &Key) -> Result<bool, String> {
+        let scan = inspection::scans(&self.shared.course.stage, end.clone());
+        while start < *end {
+            let round =
+                self.client.scan_replicas_locally(scan(start)).await.map_err(|it| it.message)?;
+            let pages: Vec<_> = round.pages.into_values().collect::<Result<_, _>>()?;
+            if pages.windows(2).any(|pair| pair[0] != pair[1]) {
+                return Ok(false);
+            }
+            start = round.until;
         }
-        start = round.until;
+        Ok(true)
     }
-    Ok(true)
 }
