@@ -455,7 +455,9 @@ impl Collector {
         if let Some(ttl_s) = ttl_s.filter(|ttl_s| *ttl_s > 0) {
             let earliest_ns = (ttl_s - 1).saturating_mul(NANOSECONDS_PER_SECOND);
             let invoke = at.invoke.saturating_add(earliest_ns);
-            self.add(number, At { invoke, finish: NEVER, ..at }.call(value, ABSENT));
+            if invoke < NEVER {
+                self.add(number, At { invoke, finish: NEVER, ..at }.call(value, ABSENT));
+            }
         }
     }
 

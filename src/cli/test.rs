@@ -85,6 +85,9 @@ pub struct TestArgs {
     /// It needs real TiKV, and a transactional workload, --interleave or --api-version 2.
     #[arg(long, help_heading = "Workload", hide_short_help = true, conflicts_with = "rotate_keys")]
     pub change_feed: bool,
+    /// Mix in extreme value sizes, batch sizes, scan bounds, scan limits and TTLs
+    #[arg(long, help_heading = "Workload", hide_short_help = true, conflicts_with = "interleave")]
+    pub boundary_values: bool,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,
@@ -237,6 +240,7 @@ impl TestArgs {
         plan.liveness = self.liveness.config();
         plan.raft_faults = self.raft_faults.then(RaftFaults::default);
         plan.change_feed = self.change_feed;
+        plan.boundary_values = self.boundary_values;
         plan.check_change_feed()?;
         plan.check_raft_faults()?;
         plan.check_transactions()?;

@@ -150,6 +150,7 @@ impl Plan {
             words.push(format!("--txn-options {}", names.join(",")));
         }
         words.extend(self.change_feed.then(|| "--change-feed".to_owned()));
+        words.extend(self.boundary_values.then(|| "--boundary-values".to_owned()));
         words.extend(self.liveness_flags());
         words.insert(0, self.config.command_line(&defaults));
         words.join(" ")

@@ -82,6 +82,9 @@ pub struct Plan {
     /// True if subscribers follow the change feed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub change_feed: bool,
+    /// True if some sizes, limits and TTLs of the workload are at their boundaries.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub boundary_values: bool,
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
@@ -148,6 +151,7 @@ impl Plan {
             interleave: None,
             raft_faults: None,
             change_feed: false,
+            boundary_values: false,
             txn_options: BTreeSet::new(),
             liveness: LivenessConfig::default(),
         })
@@ -157,11 +161,11 @@ impl Plan {
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
         let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
         let (raft_faults, liveness) = (self.raft_faults.clone(), self.liveness.clone());
-        let change_feed = self.change_feed;
         Ok(Self {
             interleave,
             raft_faults,
-            change_feed,
+            change_feed: self.change_feed,
+            boundary_values: self.boundary_values,
             txn_options,
             liveness,
             ..Self::draw(config)?

@@ -39,6 +39,9 @@ pub struct RaftFaults {
     /// The episodes that all ranges repeat. If there are none, the seed generates them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub episodes: Vec<Vec<RaftStep>>,
+    /// Episodes of earlier runs that reached new coverage. A search mutates them like its own.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub corpus: Vec<Vec<RaftStep>>,
     /// True to generate every episode afresh, instead of mutating those with new coverage.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unguided: bool,
@@ -185,13 +188,14 @@ impl Plan {
     /// The same plan with these episodes of Raft faults instead of a search.
     #[must_use]
     pub fn with_raft_episodes(&self, episodes: Vec<Vec<RaftStep>>) -> Self {
-        Self { raft_faults: Some(RaftFaults { episodes, unguided: false }), ..self.clone() }
+        Self { raft_faults: Some(RaftFaults { episodes, ..RaftFaults::default() }), ..self.clone() }
     }
 
     /// Rejects Raft faults that do not fit the rest of the plan.
     pub fn check_raft_faults(&self) -> Result<(), PlanError> {
         use WorkloadName::{Bank, Counter, Set};
-        let Some(RaftFaults { episodes, .. }) = &self.raft_faults else { return Ok(()) };
+        let Some(faults) = &self.raft_faults else { return Ok(()) };
+        let episodes: Vec<_> = faults.episodes.iter().chain(&faults.corpus).collect();
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
         let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
         let is_compression =
@@ -221,7 +225,7 @@ impl Plan {
             {
                 "takes at most 1000 episodes of 100 steps"
             }
-            () if !episodes.iter().flatten().all(RaftStep::is_well_formed) => {
+            () if !episodes.iter().copied().flatten().all(RaftStep::is_well_formed) => {
                 "takes times up to 60000 ms, and failpoint names of letters, digits and _"
             }
             () => return Ok(()),

@@ -9,6 +9,8 @@ const CORPUS_MAX: usize = 64;
 const STEPS_MAX: usize = 30;
 /// The share of episodes that are mutations, in percent.
 const MUTATED: u32 = 40;
+/// The gain assumed of an episode of an earlier run.
+const INHERITED_GAIN: u32 = 16;
 
 /// The source of a run's episodes, which all ranges share.
 #[derive(Debug)]
@@ -18,12 +20,21 @@ pub struct Search {
     taken: usize,
     /// Episodes with the number of new sequences that each reached, halved at every use.
     corpus: Vec<(u32, Vec<RaftStep>)>,
+    /// The episodes that reached a new sequence, the latest last.
+    kept: Vec<Vec<RaftStep>>,
 }
 
 impl Search {
     /// A seed fixes the choices. Timing still decides which episodes are mutated.
     pub fn new(plan: RaftFaults, seed: u64) -> Self {
-        Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, corpus: Vec::new() }
+        let kept = plan.corpus.clone();
+        let corpus = kept.iter().map(|it| (INHERITED_GAIN, it.clone())).collect();
+        Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, corpus, kept }
+    }
+
+    /// Returns the episodes for the next run: the last to reach new sequences, which are the rarest.
+    pub fn corpus(&self) -> &[Vec<RaftStep>] {
+        &self.kept[self.kept.len().saturating_sub(CORPUS_MAX / 2)..]
     }
 
     /// Returns the next episode.
@@ -42,7 +53,8 @@ impl Search {
 
     /// Notes the number of new sequences that an episode reached.
     pub fn learn(&mut self, episode: Vec<RaftStep>, new_coverage: u32) {
-        if new_coverage > 0 && !self.plan.unguided {
+        if new_coverage > 0 && !self.plan.unguided && self.plan.episodes.is_empty() {
+            self.kept = [self.corpus(), std::slice::from_ref(&episode)].concat();
             self.corpus.push((new_coverage, episode));
             self.corpus.sort_by_key(|(gain, _)| std::cmp::Reverse(*gain));
             self.corpus.truncate(CORPUS_MAX);
@@ -94,6 +106,17 @@ mod tests {
         config.nemesis.faults.clear();
         let plan = Plan::draw(config).expect("a plan").with_raft_episodes(all);
         assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
+    }
+
+    #[test]
+    fn an_inherited_episode_is_mutated_and_passed_on_with_the_new_ones() {
+        let (mut plan, inherited) = (RaftFaults::default(), vec![RaftStep::Wait(7); 5]);
+        plan.corpus = vec![inherited.clone()];
+        let mut search = Search::new(plan, 1);
+        assert!((0..20).any(|_| search.episode().contains(&RaftStep::Wait(7))));
+        search.learn(vec![RaftStep::Heal], 0);
+        search.learn(vec![RaftStep::Split], 1);
+        assert_eq!(search.corpus(), [inherited, vec![RaftStep::Split]]);
     }
 
     #[test]

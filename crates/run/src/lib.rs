@@ -159,7 +159,7 @@ impl Run<'_> {
     ) -> BoxFuture<'a, Result<Vec<String>, RunError>> {
         async move {
             let Self { plan, directory, options, progress, audience } = *self;
-            let workload = Workload::of(&plan.config);
+            let workload = Workload::of(&plan.config).with_boundary_values(plan.boundary_values);
             let workload = workload.on(&plan.config.target);
             let staged = async {
                 target.require_failpoints(plan).await?;

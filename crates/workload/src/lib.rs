@@ -4,11 +4,13 @@
 //! single operations, or transactions. Every written value is unique (client id and sequence
 //! number), which makes checking fast. Knows nothing of clients or time.
 
+mod boundaries;
 mod keys;
 mod register;
 pub mod transactions;
 pub mod ycsb;
 
+use boundaries::Boundaries;
 use histories::{Answer, ClientId, Key, Operation, Value};
 use keys::Chooser;
 use plan::{
@@ -37,6 +39,7 @@ pub struct Workload {
     has_wide_scans: bool,
     /// The bounds of a part that [`Self::by_region`] made.
     part: Option<(Key, Key)>,
+    has_boundary_values: bool,
 }
 
 /// One worker's stream of operations.
@@ -46,6 +49,7 @@ pub struct Generator {
     values: Values,
     /// Random numbers that do not concern operations.
     random: ChaCha12Rng,
+    boundaries: Option<Boundaries>,
 }
 
 /// The size of the sample of keys: they are hashed, so a sample shows the distribution of all.
@@ -93,7 +97,15 @@ impl Workload {
         };
         let prefixed = |number| [config.prefix.as_bytes(), &key(number)].concat();
         let keys = (0..config.keys).map(prefixed).collect();
-        Self { config: config.clone(), api_version, seed, keys, has_wide_scans: false, part: None }
+        Self {
+            config: config.clone(),
+            api_version,
+            seed,
+            keys,
+            has_wide_scans: false,
+            part: None,
+            has_boundary_values: false,
+        }
     }
 
     /// This workload on a target. On a cluster of the run's own nothing lies behind its keys, so
@@ -103,6 +115,12 @@ impl Workload {
         let is_own = !matches!(target, TargetConfig::Attach(_));
         self.has_wide_scans = is_own && self.config.client == ClientName::TikvClientStock;
         self
+    }
+
+    /// This workload, with some sizes, limits and TTLs at their boundaries if `is_wanted`.
+    #[must_use]
+    pub fn with_boundary_values(self, is_wanted: bool) -> Self {
+        Self { has_boundary_values: is_wanted, ..self }
     }
 
     /// Every key of the workload.
@@ -245,7 +263,11 @@ impl Workload {
         let values = Values { client: 0, sequence: 0, length };
         let mut random = ChaCha12Rng::seed_from_u64(!self.seed);
         random.set_stream(u64::from(worker) + 1);
-        Generator { kind, values, random }
+        let boundaries = self.has_boundary_values.then(|| Boundaries {
+            random: ChaCha12Rng::from_rng(&mut random),
+            keys: Arc::clone(&self.keys),
+        });
+        Generator { kind, values, random, boundaries }
     }
 }
 
@@ -270,14 +292,20 @@ fn split_evenly(mut keys: Vec<Key>, regions: u32) -> Vec<Key> {
 impl Generator {
     /// The next request of this client.
     pub fn next(&mut self, client: ClientId) -> Request {
-        self.values.serve(client);
-        Request::Single(match &mut self.kind {
-            Kind::YcsbA(workload) => workload.next(&mut self.values),
-            Kind::Register(workload) => workload.next(&mut self.values),
-            Kind::Transactions(workload) => {
-                return Request::Transaction(workload.next(&mut self.values));
-            }
-        })
+        let Self { kind, values, boundaries, .. } = self;
+        values.serve(client);
+        let usual = values.length;
+        values.length = boundaries.as_mut().map_or(usual, |it| it.value_bytes(usual));
+        let mut request = match kind {
+            Kind::YcsbA(workload) => Request::Single(workload.next(values)),
+            Kind::Register(workload) => Request::Single(workload.next(values)),
+            Kind::Transactions(workload) => Request::Transaction(workload.next(values)),
+        };
+        if let (Some(boundaries), Request::Single(operation)) = (boundaries, &mut request) {
+            boundaries.alter(operation, values);
+        }
+        values.length = usual;
+        request
     }
 
     /// A read, for a client that is mostly idle: of this key, or of any.

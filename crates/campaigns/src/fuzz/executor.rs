@@ -8,6 +8,7 @@ use crate::{
     CampaignError,
     attempts::{Attempts, PlanAttempt, held::HeldCluster},
     bug_report,
+    corpus::Corpus,
     coverage::RunsCounted,
     jobs::in_parallel,
     seed_shards::SeedRecord,
@@ -133,7 +134,10 @@ impl<'a> Executor<'a> {
                 Next::Run(task) => {
                     let begun = Instant::now();
                     let runs_dir = &self.fuzzing.runs_dir;
-                    let attempt = self.attempts.make_held(&mut held, &task.plan, runs_dir)?;
+                    let corpus = Corpus::of(runs_dir);
+                    let plan = corpus.added_to(&task.plan);
+                    let attempt = self.attempts.make_held(&mut held, &plan, runs_dir)?;
+                    corpus.take_from(&attempt.run);
                     let judgement = attempt.judged.as_ref().ok();
                     let remark = judgement.and_then(|it| source().learn(&task, it));
                     self.record(&task, attempt, begun.elapsed(), remark)?;

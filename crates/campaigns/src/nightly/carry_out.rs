@@ -18,7 +18,9 @@ use crate::{
         children::{ChildEnd, Children, last_output_line, output_text},
         held::{HeldCluster, Order},
     },
-    bug_report, coverage, self_test,
+    bug_report,
+    corpus::Corpus,
+    coverage, self_test,
 };
 use judge::{Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
@@ -52,6 +54,8 @@ pub struct Steps {
     pub held: HeldCluster,
     /// The plans that failed.
     pub failing: FailingPlans,
+    /// The episodes that searches with Raft faults pass on.
+    pub corpus: Corpus,
     /// True if files of valid runs stay.
     pub keep_all: bool,
     /// The violations that are expected.
@@ -304,9 +308,9 @@ impl Steps {
             output: output.to_owned(),
             free_interval: is_free("--nemesis-interval"),
             free_pause_max: is_free("--pause-ms-max"),
-            ..self.held.prepare(step.plan, &run)?
+            ..self.held.prepare(&self.corpus.added_to(step.plan), &run)?
         };
-        self.held.run(&self.children, &order, time_max)
+        self.held.run(&self.children, &order, time_max).inspect(|_| self.corpus.take_from(&run))
     }
 
     /// Keeps the files of a run that was not valid, as an archive too, and its plan for the next

@@ -33,6 +33,7 @@ pub use settings::{NightSettings, Span};
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     attempts::{children::Children, held::HeldCluster},
+    corpus::Corpus,
     plural::counted,
 };
 use carry_out::Steps;
@@ -94,6 +95,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         exit_codes: args.exit_codes,
         held: HeldCluster::failing_fast(),
         failing: FailingPlans::of(nights.path()),
+        corpus: Corpus::of(nights.path()),
         keep_all: header.settings.keep == Keep::All,
         known: header.settings.issues(),
         runs_dir: args.runs_dir.clone(),

@@ -204,7 +204,7 @@ impl Parts<'_> {
         let stage = Stage {
             plan,
             plan_hash: &plan::hash(&plan_json),
-            workload: Workload::of(&plan.config),
+            workload: Workload::of(&plan.config).with_boundary_values(plan.boundary_values),
             cluster: Arc::clone(target),
         };
         let course = Course {

@@ -114,6 +114,10 @@ impl Course<'_> {
         shared.restart_crashed().await;
         target.divert_stores(BTreeMap::new());
         shared.record_report(&workers.recording);
+        let corpus = locked(&shared.search).corpus().to_vec();
+        if !corpus.is_empty() {
+            suspects::save_episodes(plan, corpus, &self.run.raft_corpus());
+        }
         Ok(())
     }
 }

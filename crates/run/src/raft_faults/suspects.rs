@@ -3,7 +3,10 @@
 use judge::observers::ObserverFinding;
 use plan::{Plan, raft::RaftStep};
 use run_directory::{RunDirectory, write_whole};
-use std::collections::{BTreeMap, VecDeque};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    path::Path,
+};
 
 /// A failure can show an episode later than its cause.
 const REMEMBERED: usize = 2;
@@ -61,10 +64,15 @@ impl Suspects {
             None => format!("{name} repeats the last episodes of all ranges"),
         }];
         lines.extend(episodes.last().filter(|_| range.is_some()).map(|it| described(it)));
-        let saved = plan.with_raft_episodes(episodes).to_json().map_err(crate::RunError::from);
-        terminal::complain(saved.and_then(|json| Ok(write_whole(&path, &json)?)));
+        save_episodes(plan, episodes, &path);
         lines
     }
+}
+
+/// Writes the plan that repeats these episodes. A failure is only printed.
+pub(super) fn save_episodes(plan: &Plan, episodes: Vec<Vec<RaftStep>>, path: &Path) {
+    let saved = plan.with_raft_episodes(episodes).to_json().map_err(crate::RunError::from);
+    terminal::complain(saved.and_then(|json| Ok(write_whole(path, &json)?)));
 }
 
 /// The steps as a plan has them, without the punctuation of JSON.

@@ -220,6 +220,7 @@ impl Step {
         let mut plan = Plan::draw(config)?;
         plan.interleave = self.probe.load.is_interleaved.then(Interleave::default);
         plan.raft_faults = self.probe.load.raft_faults.then(RaftFaults::default);
+        plan.boundary_values = !self.probe.load.is_interleaved;
         // Without a change feed this probe would only repeat another.
         let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
         plan.change_feed =
