@@ -93,10 +93,63 @@ fn times_that_disagree_late_in_a_long_file_decide_too() {
     check(&read(2_999), "", 1);
 }
 
+/// Two clients' logs, one after the other. The read is stale if it returns 1.
+fn concatenated(read: u32) -> String {
+    edn(&format!(
+        "0 invoke write 1 @1; 0 ok write 1 @2; 0 invoke read nil @7; 0 ok read {read} @8; \
+         1 invoke write 2 @3; 1 ok write 2 @4"
+    ))
+}
+
+#[test]
+fn times_count_under_other_names_and_as_dates() {
+    for (read, code) in [(2, 0), (1, 1)] {
+        for name in [":timestamp ", ":time-ms ", ":ts "] {
+            check(&concatenated(read).replace(":time ", name), "", code);
+        }
+        for (before, after) in
+            [("#inst \"2024-01-01T00:00:0", "Z\"}"), ("\"2024-01-01 00:00:0", "\"}")]
+        {
+            let dated = concatenated(read).replace(":time ", &format!(":time {before}"));
+            check(&dated.replace('}', after), "", code);
+        }
+        let whole = |(process, f, value, start): (u32, &str, u32, u32)| {
+            let fields = format!(r#""process":{process},"type":"ok","f":"{f}","value":{value}"#);
+            format!(r#"{{{fields},"start":{start},"end":{}}}"#, start + 1)
+        };
+        let lines = [(0, "write", 1, 1), (0, "read", read, 7), (1, "write", 2, 3)].map(whole);
+        check(&lines.join("\n"), "", code);
+    }
+}
+
+#[test]
+fn lines_are_not_real_time_if_an_index_or_a_log_says_otherwise() {
+    let indexed = concatenated(1).replace(":time", ":index");
+    assert_reports(&indexed, "", MALFORMED, "line 5: the :index is before that of an earlier line");
+    check(&indexed, "--order lines", 0);
+    let log = |write_ms: u32| {
+        let line = |ms: u32, event: &str| {
+            format!(
+                "INFO [2024-01-01 00:00:0{},{:03}] jepsen worker 1 - jepsen.util {event}\n",
+                ms / 1_000,
+                ms % 1_000
+            )
+        };
+        line(3_000, "1\t:invoke\t:read\tnil")
+            + &line(write_ms, "0\t:invoke\t:write\t1")
+            + &line(3_001, "1\t:ok\t:read\t1")
+    };
+    check(&log(2_990), "", 0);
+    assert_reports(&log(1_000), "", MALFORMED, "the timestamp is before that of an earlier line");
+    let untimed = concatenated(2).replace(":time", ":other");
+    assert_reports(&untimed, "", 1, "if these are separate logs, pass --order sessions");
+    check(&untimed, "--order sessions", 0);
+}
+
 #[test]
 fn sessions_keep_their_order_without_real_time() {
     let listed = corpus("order/sessions-without-invocations.edn");
-    assert_reports(&listed, "", 0, "only each client's own order was checked");
+    assert_reports(&listed, "", 0, "only each client's own order is known");
     check(&listed, "--order lines", 1);
     check(&(listed + &edn("0 ok txn [[:r :a 1]]")), "--order sessions", 1);
     let registers = "0 ok write 1; 0 ok write 2; 1 ok write 3; 1 ok read 1";

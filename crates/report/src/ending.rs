@@ -420,8 +420,8 @@ fn target(judgement: &Judgement) -> String {
     if let Some(early) = judgement.ended_early {
         return format!("{target} · {}", early.to_string().replacen(" s", &format!("{JOINT}s"), 1));
     }
-    // Other programs' histories may have no clock.
-    match judgement.ended_ns.filter(|ns| *ns >= 1_000_000_000) {
+    // Other programs' histories may have no clock, or one that began in 1970.
+    match judgement.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns)) {
         Some(ended_ns) => format!("{target} · ran {:.0}{JOINT}s", ended_ns as f64 / 1e9),
         None => target.clone(),
     }

@@ -159,8 +159,8 @@ impl Clock {
             }
             (.., Some((early, _))) => format!(
                 "the :time on line {early} is before that of an earlier line, but missing or equal \
-                 times leave only the lines to order other events: pass --order times or --order \
-                 lines"
+                 times leave only the lines to order other events: give every event a :time and \
+                 pass --order times, or pass --order lines"
             ),
             (Mode::Ignoring | Mode::Lines, ..) => return Ok(self.after_all(0)),
             (Mode::Both, Some(own_ns), _) => return Ok(self.after_all(own_ns)),
@@ -252,5 +252,7 @@ fn nanoseconds(time: Edn<'_>, unit_ns: Option<f64>) -> Result<Option<u64>, Malfo
         },
         _ => "is not a number",
     };
-    Err(MalformedReason::Shape(format!("the :time {time} {problem}: {USE_LINES}")))
+    Err(MalformedReason::Shape(format!(
+        "the :time {time} {problem}: convert the times, or {USE_LINES} if the lines are in real-time order"
+    )))
 }

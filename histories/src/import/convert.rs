@@ -14,6 +14,7 @@ use rustc_hash::FxBuildHasher;
 use super::clock::{Clock, LastEvent};
 use super::conventions::{Conventions, NilReads, OrderSource};
 use super::elle::{self, Transactions};
+use super::line_order::LineOrder;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
 use super::registers::Registers;
 use super::sessions::{self, Listing};
@@ -44,6 +45,8 @@ pub(super) struct Converter {
     conventions: Conventions,
     pub(super) survey: Survey,
     pub(super) clock: Clock,
+    /// Set if the lines are taken as real time without the user's word.
+    line_order: Option<LineOrder>,
     pub(super) registers: Registers,
     pub(super) transactions: Transactions,
     clients: HashMap<ClientId, Client, FxBuildHasher>,
@@ -116,11 +119,15 @@ impl Converter {
             reading.nil_is_absence = nil_reads == NilReads::Absent;
         }
         let order = conventions.order.or((!reading.has_times).then_some(OrderSource::Lines));
+        let clock = Clock::new(survey.times, order);
+        let trusts_lines =
+            conventions.order.is_none() && !clock.has_times() && !survey.lacks_invocations;
         let mut converter = Self {
             reading,
             conventions,
             survey,
-            clock: Clock::new(survey.times, order),
+            clock,
+            line_order: trusts_lines.then(LineOrder::default),
             registers: Registers::default(),
             transactions: Transactions::default(),
             clients: HashMap::default(),
@@ -159,6 +166,7 @@ impl Converter {
             return Ok(());
         }
         let Some(id) = self.client_id(raw)? else { return self.fault(raw, listener) };
+        self.line_order.as_mut().map_or(Ok(()), |it| it.check(raw))?;
         let is_whole = self.survey.lacks_invocations
             && self.clients.get(&id).is_none_or(|client| !client.is_open)
             && (raw.kind != EventType::Info || raw.is_known() && !raw.value().is_nil());

@@ -2,12 +2,13 @@
 //! map after another.
 //!
 //! A map has `:process`, `:type`, `:f`, `:value` and perhaps `:key`, `:error`, `:index` and `:time`.
-//! Other fields are skipped without being stored. Maps before the first event that have none of
+//! Other fields are skipped without being stored, except for `time_fields`. Maps before the first event that have none of
 //! `:process`, `:f` and `:value` are markers, and are skipped.
 
 use super::Imported;
 use super::importer::{Importer, Syntax};
 use super::raw::{self, EventType, RawEvent, RawProcess, Reading};
+use super::time_fields::{TimeFields, TimeSource};
 use crate::edn::{Dialect, EdnError, Forms, Kind, NodeId, Parser};
 use crate::error::{MalformedReason, ReadError, excerpt};
 use crate::window::Window;
@@ -38,7 +39,12 @@ pub(crate) fn importer(
         has_times: true,
         is_json,
     };
-    let maps = Maps { forms: Forms::new(window, dialect), has_begun: false };
+    let maps = Maps {
+        forms: Forms::new(window, dialect),
+        has_begun: false,
+        times: None,
+        completion: None,
+    };
     Importer::new(Box::new(maps), reading, independent)
 }
 
@@ -46,10 +52,18 @@ struct Maps<'a> {
     forms: Forms<'a>,
     /// True after the first event.
     has_begun: bool,
+    /// `None` before the first operation.
+    times: Option<TimeSource>,
+    /// The second half of a map that has a whole operation.
+    completion: Option<RawEvent>,
 }
 
 impl Syntax for Maps<'_> {
     fn read(&mut self, raw: &mut RawEvent) -> Result<bool, ReadError> {
+        if let Some(completion) = self.completion.take() {
+            *raw = completion;
+            return Ok(true);
+        }
         // A file of markers alone is rejected for the first one.
         let mut first_marker = None;
         loop {
@@ -67,7 +81,12 @@ impl Syntax for Maps<'_> {
                 }
                 Some((event, is_marker)) => {
                     self.has_begun |= !is_marker;
-                    return event.map(|()| true);
+                    let times = event?;
+                    if self.times.is_none() && raw.is_known() {
+                        self.times = Some(times.source(raw));
+                    }
+                    self.completion = times.apply(self.times.unwrap_or(TimeSource::Usual), raw);
+                    return Ok(true);
                 }
                 None => return first_marker.map_or(Ok(false), Err),
             }
@@ -87,6 +106,7 @@ struct Fields {
     f: NodeId,
     /// True if the map has `:valid?`.
     is_result: bool,
+    times: TimeFields,
 }
 
 impl Fields {
@@ -106,6 +126,10 @@ impl Fields {
                 b"value" => &mut raw.value,
                 b"index" => &mut raw.index,
                 _ => {
+                    if let Some(slot) = fields.times.slot(name) {
+                        *slot = parser.value(&mut raw.tape)?;
+                        continue;
+                    }
                     match (name, parser.skip()?) {
                         (_, b"nil" | b"null") => {}
                         (b"error", error) => {
@@ -131,8 +155,8 @@ impl Fields {
         self.process.is_none() && [self.f, raw.value] == [NodeId::default(); 2] && !self.is_result
     }
 
-    /// Completes the event, whose text is for error messages.
-    fn interpret(self, raw: &mut RawEvent, text: &[u8]) -> Result<(), MalformedReason> {
+    /// Completes the event but for its time. The text is for error messages.
+    fn interpret(self, raw: &mut RawEvent, text: &[u8]) -> Result<TimeFields, MalformedReason> {
         let shape = |reason: String| Err(MalformedReason::Shape(reason));
         let Some(kind) = raw.tape.get(self.kind).word() else {
             if self.is_result {
@@ -166,7 +190,7 @@ impl Fields {
         if raw.process != RawProcess::Named && raw.f.is_empty() && raw.kind != EventType::Info {
             return shape(format!("an event needs a keyword as its :f: {}", excerpt(text)));
         }
-        Ok(())
+        Ok(self.times)
     }
 }
 

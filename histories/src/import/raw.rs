@@ -73,6 +73,8 @@ pub(super) struct RawEvent {
     pub(super) is_denied: bool,
     pub(super) index: NodeId,
     pub(super) time: NodeId,
+    /// The time at which a text log printed it.
+    pub(super) logged_ns: Option<i128>,
 }
 
 impl EventType {
@@ -93,7 +95,7 @@ impl RawEvent {
         self.tape.clear();
         (self.line, self.process, self.kind) = (line, RawProcess::Named, EventType::Info);
         [self.name, self.key, self.value, self.index, self.time] = [NodeId::default(); 5];
-        (self.f, self.error) = (Cow::Borrowed(""), None);
+        (self.f, self.error, self.logged_ns) = (Cow::Borrowed(""), None, None);
         (self.has_error, self.is_denied) = (false, false);
     }
 

@@ -17,6 +17,8 @@ pub(super) struct Survey {
     pub(super) times: Times,
     /// The layout of a file that has neither invocations nor times.
     pub(super) listing: Option<Listing>,
+    /// True if the clients' events are listed one client after another.
+    pub(super) is_by_session: bool,
     /// A number above those of all clients.
     pub(super) free_number: u64,
     /// True if there is one register that is read with `read`, as in Knossos' histories.
@@ -88,6 +90,7 @@ impl Survey {
             lacks_processes,
             times,
             listing: is_untimed.then(|| Listing::of(&requests)),
+            is_by_session: Listing::of(&requests) == Listing::BySession,
             free_number: numbers.max().map_or(0, |last| u64::from(last) + 1),
             may_be_from_knossos: !has_keys && requests.iter().any(|raw| raw.f == "read"),
         })

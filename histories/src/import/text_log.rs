@@ -19,6 +19,7 @@ use std::io::Read;
 use super::Imported;
 use super::importer::{Importer, Syntax};
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
+use super::time_fields;
 use crate::edn::{Dialect, Edn, EdnError, Kind, Parser};
 use crate::error::{MalformedReason, ReadError, excerpt};
 use crate::limits::{EVENT_BYTES_MAX, Limit};
@@ -168,6 +169,8 @@ struct Columns<'a> {
     rest: &'a str,
     /// True if nothing precedes the columns.
     is_bare: bool,
+    /// The text before the columns.
+    prefix: &'a str,
 }
 
 impl<'a> Columns<'a> {
@@ -192,7 +195,7 @@ impl<'a> Columns<'a> {
             || is_name && (is_bare || is_logger(logger));
         let is_event = is_parted && is_process && (is_tabbed || is_bare || is_logger(logger));
         let rest = &line[at + kind.len()..];
-        is_event.then(|| Self { process, kind: &kind[1..], rest, is_bare })
+        is_event.then(|| Self { process, kind: &kind[1..], rest, is_bare, prefix: logger })
     }
 
     /// Parses the event of the columns, and returns the text of its function and value. A failed or
@@ -203,6 +206,7 @@ impl<'a> Columns<'a> {
         has_phrases: &mut bool,
     ) -> Result<&'a str, MalformedReason> {
         raw.kind = EventType::named(self.kind.as_bytes())?;
+        raw.logged_ns = time_fields::logged_ns(self.prefix);
         raw.process = self.process.parse().map_or(RawProcess::Named, RawProcess::Number);
         if raw.process == RawProcess::Named {
             let name = raw.tape.atom(Kind::Symbol, self.process.trim_start_matches(':').as_bytes());

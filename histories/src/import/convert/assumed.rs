@@ -37,7 +37,7 @@ impl Converter {
         match survey.listing {
             _ if self.lacks_real_time() => assumed.notes.push(
                 "the file has no invocations or times and lists one client after another, so only \
-                 each client's own order was checked; --order lines takes the lines as real time"
+                 each client's own order is known; --order lines takes the lines as real time"
                     .to_owned(),
             ),
             Some(Listing::Interleaved) => assumed.notes_if_invalid.push(
@@ -59,6 +59,13 @@ impl Converter {
                 assumed.doubt = Some(
                     "the file has no invocations, and equal times leave the order of completions \
                      open: pass --order sessions, or --order times if the times are exact"
+                        .to_owned(),
+                );
+            }
+            None if survey.is_by_session && !self.clock.has_times() => {
+                assumed.notes_if_invalid.push(
+                    "the file has no times and lists one client after another; if these are \
+                     separate logs, pass --order sessions"
                         .to_owned(),
                 );
             }
