@@ -177,7 +177,7 @@ pub enum Command {
     Verify(VerifyArgs),
     /// Export a history as EDN for Jepsen and Knossos, or as Parquet
     Export(ExportArgs),
-    /// Clean up after a killed tester: resume paused processes, stop leftover ones
+    /// Clean up after a killed tester: undo its faults, stop leftover processes
     Heal(HealArgs),
     /// Try each operation and fault that a target supports, once
     TargetCheck(Box<TargetCheckArgs>),

@@ -204,7 +204,8 @@ impl fmt::Display for Message {
         if raft.term > 0 {
             write!(f, " term {}", raft.term)?;
         }
-        match raft.entries.last() {
+        // The entry of a read index request has no index.
+        match raft.entries.last().filter(|last| last.index > 0) {
             Some(last) => write!(f, " entries {}–{}", raft.index + 1, last.index)?,
             None if raft.index > 0 => write!(f, " index {}", raft.index)?,
             None => {}

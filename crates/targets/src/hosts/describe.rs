@@ -74,6 +74,10 @@ pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>
             "will kill servers with SIGKILL, stop their systemd units, and start them again",
         ),
         (
+            has(|it| it == FaultKind::KillOne),
+            "mix, kill-host and kill-zone kill all servers of a host or zone at once",
+        ),
+        (
             has(FaultKind::hurts_network),
             "will drop packets between the servers' ports, in nftables tables of its own",
         ),
