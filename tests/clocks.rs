@@ -189,3 +189,20 @@ fn clock_faults_of_other_programs_are_rejected_without_the_library() {
         }
     }
 }
+
+#[test]
+#[ignore = "needs libfaketime"]
+fn a_server_that_hangs_with_the_library_is_rejected_before_it_starts() {
+    let place = Place::new();
+    let folder = tempfile::tempdir().expect("a directory");
+    let server = folder.path().join("tikv-server");
+    std::fs::write(&server, "#!/bin/sh\n[ -z \"$LD_PRELOAD\" ] || exec sleep 60\n")
+        .expect("written");
+    let executable = std::os::unix::fs::PermissionsExt::from_mode(0o755);
+    std::fs::set_permissions(&server, executable).expect("executable");
+    let programs = format!("--tikv-server {0} --pd-server {0}", server.display());
+    let (code, output) =
+        place.run(&format!("test --target binaries {programs} --nemesis clock-jump"));
+    assert_eq!(code, Some(64), "{output}");
+    assert!(output.contains("-DFAIL_PRE_INIT_CALLS"), "{output}");
+}

@@ -33,7 +33,12 @@ pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
 pub fn line(task: &Task, attempt: &PlanAttempt, known: Option<&str>, after: Duration) -> String {
     let Task { label, seed, plan } = task;
     let operations = attempt.operations();
-    let faults = attempt.judged.as_ref().map_or_else(|_| "no fault".to_owned(), confirmed_faults);
+    let faults = match &attempt.judged {
+        Ok(_) if plan.raft_faults.is_some() => "Raft faults".to_owned(),
+        Ok(_) if plan.interleave.is_some() => "interleaved".to_owned(),
+        Ok(judgement) => confirmed_faults(judgement),
+        Err(_) => "no fault".to_owned(),
+    };
     let result = known.map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
     match label {
         Label::Probe(name) => format!(

@@ -9,16 +9,17 @@
 //! timed waits would never end. Programs that do without the C library, as PD does, take no notice.
 
 use super::{ProcessClocks, course::Course, orders::Seen};
-use crate::UnderTestError;
+use crate::{UnderTestError, binaries::blocking};
 use cluster::process_clock::Bend;
 use nemesis::{BendableClocks, FaultKind, ProcessIdentity, ProcessState};
-use plan::config::Config;
+use plan::config::{Config, TargetConfig};
 use run_directory::write_whole;
 use rustix::fs::inotify;
 use std::{
     cell::Cell,
     os::fd::OwnedFd,
     path::{Path, PathBuf},
+    process::Stdio,
     time::{Duration, Instant, SystemTime},
 };
 
@@ -32,11 +33,14 @@ const BEFORE_SECOND_US: i64 = 100_000;
 /// The number of attempts to write it in time.
 const WRITES_MAX: u32 = 5;
 const SECOND_US: i64 = 1_000_000;
+/// A program that does not print its version in this time has deadlocked in the library.
+const STARTS_WITHIN: Duration = Duration::from_secs(10);
 
 /// Returns the path of libfaketime for programs with threads, if it is installed.
 pub fn find_library() -> Option<PathBuf> {
-    let places = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64"];
-    let others = ["/usr/lib", "/usr/local/lib"];
+    // One that the user has built wins over the distribution's.
+    let places = ["/usr/local/lib", "/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu"];
+    let others = ["/usr/lib64", "/usr/lib"];
     let files = places.into_iter().chain(others).map(|place| {
         let place = Path::new(place);
         place.join("faketime/libfaketimeMT.so.1")
@@ -50,15 +54,41 @@ pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
     let named = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_clocks()).find(is_named);
     let by_library = config.target.offers().faults.clocks == BendableClocks::WallClocksOfStores;
     let is_needed = by_library && (config.cluster.wall_clocks || named.is_some());
-    if !is_needed || find_library().is_some() {
-        return Ok(());
-    }
     let name = named.unwrap_or(FaultKind::ClockJump).name();
+    match &config.target {
+        _ if !is_needed => return Ok(()),
+        _ if find_library().is_none() => {}
+        TargetConfig::Binaries(it) if hangs_with_library(&it.tikv_server) => {
+            return Err(UnderTestError::NoMeans(format!(
+                "{name} cannot be used here: tikv-server hangs with this libfaketime, as programs \
+                 with jemalloc do; install version 0.9.11 or later under /usr/local, built with \
+                 FAKETIME_COMPILE_CFLAGS=-DFAIL_PRE_INIT_CALLS"
+            )));
+        }
+        _ => return Ok(()),
+    }
     Err(UnderTestError::NoMeans(format!(
         "{name} cannot be used here: skewing the wall clocks of real servers needs libfaketime, \
          which is not installed (Debian and Ubuntu: apt-get install faketime); install it, or use \
          another --nemesis"
     )))
+}
+
+/// Returns true if `program --version` does not end in time with the library preloaded.
+fn hangs_with_library(program: &Path) -> bool {
+    let attempt = async {
+        let folder = tempfile::tempdir().ok()?;
+        let preloaded = Preloaded::by(folder.path().join("clock")).ok()?;
+        let words = preloaded.command();
+        let mut command = tokio::process::Command::new(&words[0]);
+        command.args(&words[1..]).arg(program).arg("--version").kill_on_drop(true);
+        let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()?;
+        preloaded.born(child.id()?);
+        let hangs = tokio::time::timeout(STARTS_WITHIN, child.wait()).await.is_err();
+        let _ = child.kill().await;
+        Some(hangs)
+    };
+    blocking(attempt) == Some(true)
 }
 
 /// A program that is started with the library preloaded. When this is dropped, the shared memory is
@@ -113,7 +143,7 @@ impl Preloaded {
     pub fn clock(&self, process: ProcessIdentity) -> WallClock {
         // The library makes its shared memory and takes the time in the same moment. An older one
         // was left by a process of that PID before.
-        let [memory, _] = shared_memory(process.pid);
+        let [memory, ..] = shared_memory(process.pid);
         let made = std::fs::metadata(memory).and_then(|it| it.modified());
         let start_us =
             made.map_or(self.requested_us, |it| since_epoch_us(it).max(self.requested_us));
@@ -129,10 +159,10 @@ impl Drop for Preloaded {
     }
 }
 
-/// The files of the library's shared memory and of its lock.
-fn shared_memory(pid: u32) -> [PathBuf; 2] {
-    [format!("faketime_shm_{pid}"), format!("sem.faketime_sem_{pid}")]
-        .map(|name| Path::new("/dev/shm").join(name))
+/// The files of the library's shared memory and of its lock, whose name depends on the version.
+fn shared_memory(pid: u32) -> [PathBuf; 3] {
+    ["faketime_shm", "sem.faketime_sem", "faketime_lock"]
+        .map(|name| Path::new("/dev/shm").join(format!("{name}_{pid}")))
 }
 
 #[expect(clippy::disallowed_methods, reason = "the clock that faults skew")]
