@@ -204,5 +204,5 @@ fn a_server_that_hangs_with_the_library_is_rejected_before_it_starts() {
     let (code, output) =
         place.run(&format!("test --target binaries {programs} --nemesis clock-jump"));
     assert_eq!(code, Some(64), "{output}");
-    assert!(output.contains("-DFAIL_PRE_INIT_CALLS"), "{output}");
+    assert!(output.contains("hangs with libfaketime"), "{output}");
 }

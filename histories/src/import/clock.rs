@@ -253,6 +253,6 @@ fn nanoseconds(time: Edn<'_>, unit_ns: Option<f64>) -> Result<Option<u64>, Malfo
         _ => "is not a number",
     };
     Err(MalformedReason::Shape(format!(
-        "the :time {time} {problem}: convert the times, or {USE_LINES} if the lines are in real-time order"
+        "the :time {time} {problem}: convert the times, or {USE_LINES}"
     )))
 }

@@ -38,9 +38,8 @@ const STARTS_WITHIN: Duration = Duration::from_secs(10);
 
 /// Returns the path of libfaketime for programs with threads, if it is installed.
 pub fn find_library() -> Option<PathBuf> {
-    // One that the user has built wins over the distribution's.
-    let places = ["/usr/local/lib", "/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu"];
-    let others = ["/usr/lib64", "/usr/lib"];
+    let places = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64"];
+    let others = ["/usr/lib", "/usr/local/lib"];
     let files = places.into_iter().chain(others).map(|place| {
         let place = Path::new(place);
         place.join("faketime/libfaketimeMT.so.1")
@@ -60,9 +59,8 @@ pub fn refuse_without_library(config: &Config) -> Result<(), UnderTestError> {
         _ if find_library().is_none() => {}
         TargetConfig::Binaries(it) if hangs_with_library(&it.tikv_server) => {
             return Err(UnderTestError::NoMeans(format!(
-                "{name} cannot be used here: tikv-server hangs with this libfaketime, as programs \
-                 with jemalloc do; install version 0.9.11 or later under /usr/local, built with \
-                 FAKETIME_COMPILE_CFLAGS=-DFAIL_PRE_INIT_CALLS"
+                "{name} cannot be used here: tikv-server hangs with libfaketime, as programs with \
+                 jemalloc do; build TiKV with SYSTEM_ALLOC=1, or use another --nemesis"
             )));
         }
         _ => return Ok(()),
