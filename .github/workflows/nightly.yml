@@ -150,9 +150,9 @@ jobs:
           TIKV_SERVER=$(find "$HOME/.tiup/components/tikv" -name tikv-server)
           PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
           export TIKV_SERVER PD_SERVER
-          # A release has no failpoints.
+          # A release has no failpoints, and its jemalloc hangs under libfaketime.
           sudo --preserve-env env "PATH=$PATH" cargo test --profile optimized --locked --test program real_tikv:: \
-            -- --ignored --test-threads 2 --skip real_tikv::failpoints::
+            -- --ignored --test-threads 2 --skip real_tikv::failpoints:: --skip real_tikv::cases::clocks
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:
