@@ -17,8 +17,8 @@ pub(super) struct Survey {
     pub(super) times: Times,
     /// The layout of a file that has neither invocations nor times.
     pub(super) listing: Option<Listing>,
-    /// True if the clients' events are listed one client after another.
-    pub(super) is_by_session: bool,
+    /// The layout of any file.
+    pub(super) layout: Listing,
     /// A number above those of all clients.
     pub(super) free_number: u64,
     /// True if there is one register that is read with `read`, as in Knossos' histories.
@@ -80,6 +80,7 @@ impl Survey {
         let lacks_processes = clients().all(|raw| raw.process == RawProcess::Missing);
         let times = Times::of(clients().filter(|raw| raw.is_known()));
         let is_untimed = lacks_invocations && !lacks_processes && !times.are_complete;
+        let layout = Listing::of(&requests);
         let numbers = clients().filter_map(|raw| match raw.process {
             RawProcess::Number(number) => u32::try_from(number).ok(),
             RawProcess::Named | RawProcess::Missing => None,
@@ -89,8 +90,8 @@ impl Survey {
             lacks_invocations,
             lacks_processes,
             times,
-            listing: is_untimed.then(|| Listing::of(&requests)),
-            is_by_session: Listing::of(&requests) == Listing::BySession,
+            listing: is_untimed.then_some(layout),
+            layout,
             free_number: numbers.max().map_or(0, |last| u64::from(last) + 1),
             may_be_from_knossos: !has_keys && requests.iter().any(|raw| raw.f == "read"),
         })

@@ -62,7 +62,7 @@ impl Converter {
                         .to_owned(),
                 );
             }
-            None if survey.is_by_session && !self.clock.has_times() => {
+            None if survey.layout == Listing::BySession && !self.clock.has_times() => {
                 assumed.notes_if_invalid.push(
                     "the file has no times and lists one client after another; if these are \
                      separate logs, pass --order sessions"
