@@ -1,13 +1,15 @@
 //! `test --raft-faults` on the embedded cluster, and the flags that it and `--change-feed` reject.
 
-use crate::place::Place;
+use crate::place::{Place, until_tested};
 use serde_json::Value;
 
 #[test]
 #[ignore = "long: two runs"]
 fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
     let place = Place::new();
-    let (code, said) = place.run("test --raft-faults --regions 6 --time 20 --seed 1");
+    let (code, said) = until_tested(20, |seconds| {
+        place.run(&format!("test --raft-faults --regions 6 --time {seconds} --seed 1"))
+    });
     assert_eq!(code, Some(0), "{said}");
     let (code, checked) = place.run("check runs/latest --json");
     assert_eq!(code, Some(0), "{checked}");

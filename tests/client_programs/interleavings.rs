@@ -1,21 +1,20 @@
 //! Interleavings whose clients are processes of client-go behind gate proxies.
 
 use super::with_program;
-use crate::{embedded_cluster::go_worker, place::Place};
+use crate::{
+    embedded_cluster::go_worker,
+    place::{Place, until_tested},
+};
 
 #[test]
 #[ignore = "needs Go and its module proxy"]
 fn a_search_with_client_go_finds_nothing_on_a_correct_cluster() {
     for flags in ["--stores 3", "--api-version 2"] {
         let place = Place::new();
-        let run = |seconds: u32| {
+        let (code, said) = until_tested(8, |seconds| {
             let test = format!("test --interleave --time {seconds} --seed 1 {flags}");
             with_program(&place, &test, go_worker())
-        };
-        // Every client is a new process, so a busy machine may need longer for a first commit.
-        let mut runs = [8, 40, 120].into_iter().map(run);
-        let (code, said) =
-            runs.find(|(_, said)| !said.contains("tested too little")).expect("a verdict");
+        });
         assert_eq!(code, Some(0), "{said}");
         assert!(place.judgement().operations["txn"].ok > 0, "{said}");
         assert_eq!(place.servers(), Vec::<String>::new());

@@ -3,7 +3,7 @@
 use super::{UNAVAILABLE, with_program};
 use crate::{
     embedded_cluster::go_worker,
-    place::{BINARY, Place},
+    place::{BINARY, Place, until_tested},
 };
 
 const TEST: &str = "test --stores 3 --rate 200 --concurrency 4 --seed 1";
@@ -11,18 +11,20 @@ const TEST: &str = "test --stores 3 --rate 200 --concurrency 4 --seed 1";
 #[test]
 #[ignore = "needs Go and its module proxy"]
 fn client_go_executes_every_transactional_workload() {
-    let quick = "--nemesis none --time 3";
-    for flags in [
-        "--workload table --txn-options all --nemesis pause-leader --nemesis-interval 2 --time 12",
-        &format!("--workload table --async-commit --1pc --api-version 2 --regions 3 {quick}"),
-        &format!("--workload append --async-commit {quick}"),
-        &format!("--workload bank --read-staleness 1 {quick}"),
-        &format!("--workload txn-register {quick}"),
-        &format!("--workload counter {quick}"),
-        &format!("--workload set {quick}"),
+    for (seconds, flags) in [
+        (12, "table --txn-options all --nemesis pause-leader --nemesis-interval 2"),
+        (3, "table --async-commit --1pc --api-version 2 --regions 3 --nemesis none"),
+        (3, "append --async-commit --nemesis none"),
+        (3, "bank --read-staleness 1 --nemesis none"),
+        (3, "txn-register --nemesis none"),
+        (3, "counter --nemesis none"),
+        (3, "set --nemesis none"),
     ] {
         let place = Place::new();
-        let (code, said) = with_program(&place, &format!("{TEST} {flags}"), go_worker());
+        let (code, said) = until_tested(seconds, |seconds| {
+            let test = format!("{TEST} --workload {flags} --time {seconds}");
+            with_program(&place, &test, go_worker())
+        });
         assert_eq!(code, Some(0), "{flags}: {said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }

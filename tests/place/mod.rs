@@ -190,6 +190,20 @@ pub fn assert_confirmed(place: &Place, kinds: &[(&str, &str)], said: &str) {
     }
 }
 
+/// Calls `run` with these seconds, and with more while a busy machine has tested too little in them.
+pub fn until_tested(
+    seconds: u32,
+    run: impl Fn(u32) -> (Option<i32>, String),
+) -> (Option<i32>, String) {
+    let mut ended = run(seconds);
+    for times in [4, 12] {
+        if ended.0 == Some(2) && ended.1.contains("tested too little") {
+            ended = run(seconds * times);
+        }
+    }
+    ended
+}
+
 /// Asserts the result of a short run on a correct cluster. It is valid, unless the machine was too
 /// busy for enough operations or faults; any other reason for an unknown verdict fails the test.
 #[track_caller]
