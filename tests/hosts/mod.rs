@@ -21,15 +21,16 @@ fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
 
 /// Waits until the latest run has completed each of these steps for the fault at this place.
 fn await_steps(testbed: &Testbed, tester: &mut Child, steps: &[(usize, &str)]) {
-    let place = &testbed.place;
-    place.await_that(&format!("{steps:?}"), || {
-        assert_eq!(tester.try_wait().expect("a status"), None, "{}", place.said());
-        let history = history_lines(&place.latest());
-        let count = |(fault, step): &(usize, &str)| {
-            history.iter().filter(|it| it["f"] == *step && it["value"]["fault"] == *fault).count()
-        };
-        place.said().contains("clients and faults") && steps.iter().all(|it| count(it) == 2)
-    });
+    testbed.place.await_that(&format!("{steps:?}"), || has_steps(&testbed.place, tester, steps));
+}
+
+fn has_steps(place: &Place, tester: &mut Child, steps: &[(usize, &str)]) -> bool {
+    assert_eq!(tester.try_wait().expect("a status"), None, "{}", place.said());
+    let history = history_lines(&place.latest());
+    let count = |(fault, step): &(usize, &str)| {
+        history.iter().filter(|it| it["f"] == *step && it["value"]["fault"] == *fault).count()
+    };
+    place.said().contains("clients and faults") && steps.iter().all(|it| count(it) == 2)
 }
 
 fn interrupt(mut tester: Child) -> Option<i32> {
@@ -142,9 +143,23 @@ fn abandon_faults(testbed: &Testbed) {
         lasting("pause-two", "pause", json!({"whom": "two-followers"})),
         lasting("kill-all", "kill", json!({"whom": "all"})),
     ];
-    let mut tester = testbed.replay("mix", &faults);
     let steps = ["start-partition", "start-slow-disk", "kill-pd", "pause", "kill"];
-    await_steps(testbed, &mut tester, &steps.into_iter().enumerate().collect::<Vec<_>>());
+    let (place, steps) = (&testbed.place, steps.into_iter().enumerate().collect::<Vec<_>>());
+    // A fault waits until PD names the regions' leaders. On a busy machine PD may lose them during
+    // the partition, and then the run is healed and begins again.
+    let attempt = |_| {
+        let (mut tester, mut is_complete) = (testbed.replay("mix", &faults), false);
+        place.await_that("the faults", || {
+            is_complete = has_steps(place, &mut tester, &steps);
+            is_complete || place.said().matches(" s left").count() > 3
+        });
+        if is_complete {
+            return Some(tester);
+        }
+        interrupt(tester);
+        None
+    };
+    let mut tester = (0..4).find_map(attempt).unwrap_or_else(|| panic!("{}", place.said()));
     // The stores of host 4 are cut off from PD, but other programs there reach its live members.
     assert!(HOSTS.iter().all(|host| testbed.on(*host, "nft list tables").contains("jepsen_tikv")));
     let reach =
