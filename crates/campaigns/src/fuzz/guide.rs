@@ -14,9 +14,9 @@
 use super::{
     Space,
     edge::Edges,
-    executor::{self, Label, Next, Task},
     generate,
     rounds::Rounds,
+    search::{self, Label, Next, Task},
     upcoming::{Drawn, Upcoming},
 };
 use crate::{CampaignError, coverage::TargetCoverage};
@@ -141,7 +141,7 @@ impl<'a> Plans<'a> {
     }
 }
 
-impl executor::Source for Plans<'_> {
+impl search::Source for Plans<'_> {
     fn next(&mut self, _job: usize, _time_left: Duration) -> Result<Next, CampaignError> {
         let Some((run, seed, plan)) = self.take_next()? else { return Ok(Next::End) };
         let label = match self.source {

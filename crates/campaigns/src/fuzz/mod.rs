@@ -7,7 +7,6 @@
 
 mod comparison;
 mod edge;
-mod executor;
 mod generate;
 mod guide;
 #[cfg(test)]
@@ -15,6 +14,7 @@ mod options_tests;
 mod printing;
 mod regressions;
 mod rounds;
+mod search;
 mod space;
 mod sweep;
 mod turns;
@@ -26,13 +26,13 @@ pub(crate) use sweep::planned;
 pub use sweep::{SweepOptions, probe_names, sweep};
 
 use crate::CampaignError;
-use executor::Executor;
 use guide::Plans;
 use histories::Shard;
 use judge::RunVerdict;
 use plan::config::TargetConfig;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use search::Executor;
 use std::{path::PathBuf, time::Duration};
 
 /// The options of a fuzzing.

@@ -2,8 +2,8 @@
 
 use super::{
     Fuzzing,
-    executor::{Label, Task},
     regressions::Regressions,
+    search::{Label, Task},
 };
 use crate::{CampaignError, attempts::PlanAttempt, plural::counted, seed_shards::SeedRecord};
 use judge::{Judgement, Judging};

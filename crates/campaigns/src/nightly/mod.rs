@@ -8,7 +8,6 @@
 //! night. Every step is in the journal first, so that the same command continues after a reboot.
 
 mod annotations;
-mod carry_out;
 mod classify;
 mod failing_plans;
 mod journal;
@@ -22,6 +21,7 @@ mod nights;
 mod outcome;
 mod settings;
 mod situations;
+mod steps;
 mod summary;
 mod swept;
 mod table;
@@ -36,7 +36,6 @@ use crate::{
     corpus::Corpus,
     plural::counted,
 };
-use carry_out::Steps;
 use failing_plans::FailingPlans;
 use histories::Shard;
 use journal::{NightHeader, NightJournal};
@@ -46,6 +45,7 @@ use nights::Nights;
 use run::interrupt::SignalListener;
 use settings::Keep;
 use std::path::{Path, PathBuf};
+use steps::Steps;
 use targets::heal;
 use terminal::progress::Progress;
 

@@ -5,13 +5,13 @@
 
 use super::{
     annotations,
-    carry_out::{Steps, again_label},
     journal::NightJournal,
     junit, markdown,
     matrix::{self, Matrix, ReadFlags},
     nights::Nights,
     outcome::{NightRow, RunOutcome, StepReason},
     shown,
+    steps::{Steps, again_label},
     summary::{self, Summary, trusted},
     table,
 };

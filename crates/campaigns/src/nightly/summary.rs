@@ -18,13 +18,13 @@
 //! In: the journal and the matrix. Out: the file, and the data for the other outputs.
 
 use super::{
-    carry_out::is_again,
     journal::NightJournal,
     known::{self, TimesShown},
     matrix::Matrix,
     outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
     situations,
+    steps::is_again,
 };
 use crate::{CampaignError, CommandEnd, ExitCodes};
 use histories::Shard;

@@ -12,9 +12,8 @@ mod summary;
 mod tests;
 
 use super::{
-    Fuzzing, Space,
-    executor::{Executor, Label, Next, Source, Task},
-    generate,
+    Fuzzing, Space, generate,
+    search::{Executor, Label, Next, Source, Task},
 };
 use crate::CampaignError;
 use judge::{Judgement, RunVerdict};
