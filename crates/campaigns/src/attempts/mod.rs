@@ -10,17 +10,21 @@ pub mod held;
 
 use crate::CampaignError;
 use checker::Validity;
-use children::Children;
-use held::HeldCluster;
+use children::{ChildEnd, Children};
+use held::{HeldCluster, Order};
 use judge::{Judgement, Judging, anomalies::Anomalies};
 use plan::{Plan, config::TargetConfig};
 use run::{
     RunError,
     interrupt::{Interrupt, SignalListener, Urgency},
+    pace::Free,
     simulate,
 };
 use run_directory::{RunDirectory, write_whole};
-use std::{path::Path, time::Duration};
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
 use targets::heal;
 
 /// The time that a run may take beyond its plan's: start, load, healing, counting, judging; on a
@@ -46,6 +50,21 @@ pub struct PlanAttempt {
     pub troubles: Vec<String>,
 }
 
+/// The result of a plan or of a command.
+#[derive(Debug)]
+pub(crate) struct RunResult {
+    pub attempt: PlanAttempt,
+    /// The end of its process; `None` for a simulation and after an interrupt.
+    pub ended: Option<ChildEnd>,
+    /// The file with that process's output.
+    pub output: PathBuf,
+}
+
+/// Returns the time after which the run of a plan is asked to end.
+pub(crate) fn time_max(plan: &Plan) -> Duration {
+    Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX
+}
+
 impl Attempts {
     /// Prepares for attempts. From now on an interrupt ends the current attempt, and no other
     /// begins.
@@ -60,10 +79,14 @@ impl Attempts {
         self.interrupt.urgency() != Urgency::None
     }
 
+    pub(crate) fn children(&self) -> &Children {
+        &self.children
+    }
+
     /// Executes a plan in a new run directory. After an interrupt, the attempt covers the run until
     /// then.
     pub fn make(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
-        self.make_in(RunDirectory::create(runs_dir, &plan.config.name)?, plan)
+        self.make_in(RunDirectory::create(runs_dir, &plan.config.name)?, plan, None)
     }
 
     /// Executes a plan in a new run directory, on the cluster of the last such run if it will do.
@@ -74,36 +97,59 @@ impl Attempts {
         plan: &Plan,
         runs_dir: &Path,
     ) -> Result<PlanAttempt, CampaignError> {
-        // The process that holds a cluster reads plans, which do not name the second binary.
-        if !plan.config.target.is_ours() || plan.config.target.upgrade_to().is_some() {
-            return self.make_apart(plan, runs_dir);
-        }
-        heal::before_a_run()?;
-        let run = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
-        let order = held.prepare(plan, &run)?;
-        held.run(
-            &self.children,
-            &order,
-            Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX,
-        )?;
-        Ok(judged_by_itself(run))
+        self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, Some(held))
     }
 
     /// Executes a plan in a run directory that is discarded afterwards: `latest` stays at another
     /// run.
     pub fn make_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
-        self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan)
+        self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, None)
     }
 
-    fn make_in(&self, run: RunDirectory, plan: &Plan) -> Result<PlanAttempt, CampaignError> {
-        write_whole(&run.plan(), &plan.to_json()?)?;
-        if plan.config.target == TargetConfig::Simulated {
-            self.simulate(plan, run)
-        } else {
-            // The attempt before this one may have been killed.
-            heal::before_a_run()?;
-            self.run(plan, run)
+    fn make_in(
+        &self,
+        run: RunDirectory,
+        plan: &Plan,
+        held: Option<&mut HeldCluster>,
+    ) -> Result<PlanAttempt, CampaignError> {
+        let (held, output) = (held.map(|it| (it, Free::default())), run.output());
+        Ok(self.execute(plan, held, run, output, time_max(plan))?.attempt)
+    }
+
+    /// Simulates a plan, or runs it on the held cluster if it can share one, or in a process of its own.
+    pub(crate) fn execute(
+        &self,
+        plan: &Plan,
+        held: Option<(&mut HeldCluster, Free)>,
+        run: RunDirectory,
+        output: PathBuf,
+        time_max: Duration,
+    ) -> Result<RunResult, CampaignError> {
+        let target = &plan.config.target;
+        if *target == TargetConfig::Simulated {
+            write_whole(&run.plan(), &plan.to_json()?)?;
+            return Ok(RunResult { attempt: self.simulate(plan, run)?, ended: None, output });
         }
+        // The attempt before this one may have been killed.
+        heal::before_a_run()?;
+        // The process that holds a cluster reads plans, which do not name the second binary.
+        let held = held.filter(|_| target.is_ours() && target.upgrade_to().is_none());
+        let ended = if let Some((held, free)) = held {
+            let order = Order {
+                output: output.clone(),
+                free_interval: free.interval,
+                free_pause_max: free.pause_max,
+                ..held.prepare(plan, &run)?
+            };
+            held.run(&self.children, &order, time_max)?
+        } else {
+            write_whole(&run.plan(), &plan.to_json()?)?;
+            let mut arguments = vec!["internal-run".to_owned(), run.path().display().to_string()];
+            arguments
+                .extend(target.upgrade_to().map(|it| format!("--upgrade-to={}", it.display())));
+            self.children.run(&arguments, &output, time_max)?
+        };
+        Ok(RunResult { attempt: PlanAttempt::read(run, &output), ended, output })
     }
 
     fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
@@ -123,26 +169,15 @@ impl Attempts {
             Err(error) => Err(error.into()),
         }
     }
-
-    fn run(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
-        let output = run.output();
-        let mut arguments = vec!["internal-run".to_owned(), run.path().display().to_string()];
-        let upgrade_to = plan.config.target.upgrade_to();
-        arguments.extend(upgrade_to.map(|path| format!("--upgrade-to={}", path.display())));
-        let time_max = Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX;
-        self.children.run(&arguments, &output, time_max)?;
-        Ok(judged_by_itself(run))
-    }
-}
-
-/// Returns the attempt of a run that was judged by its own process.
-fn judged_by_itself(run: RunDirectory) -> PlanAttempt {
-    let judged = judge::read_verdict(&run);
-    let judged = judged.ok_or_else(|| children::last_output_line(&run.output()));
-    PlanAttempt { run, judged, troubles: Vec::new() }
 }
 
 impl PlanAttempt {
+    /// Returns the attempt of a run that was judged by its own process, which wrote to `output`.
+    pub(crate) fn read(run: RunDirectory, output: &Path) -> Self {
+        let judged = judge::read_verdict(&run).ok_or_else(|| children::last_output_line(output));
+        Self { run, judged, troubles: Vec::new() }
+    }
+
     /// Returns the verdict; unknown if the plan could not be executed.
     pub fn validity(&self) -> Validity {
         self.judged.as_ref().map_or(Validity::Unknown, |judgement| judgement.validity)

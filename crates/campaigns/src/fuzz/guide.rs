@@ -16,7 +16,7 @@ use super::{
     edge::Edges,
     generate,
     rounds::Rounds,
-    search::{self, Label, Next, Task},
+    search::{self, Candidate, Label, Next},
     upcoming::{Drawn, Upcoming},
 };
 use crate::{CampaignError, coverage::TargetCoverage};
@@ -148,11 +148,11 @@ impl search::Source for Plans<'_> {
             Source::ByChance(_) => Label::Random { run },
             Source::Guided(..) => Label::Guided { run },
         };
-        Ok(Next::Run(Box::new(Task { label, seed, plan })))
+        Ok(Next::Run(Box::new(Candidate { label, seed, plan })))
     }
 
-    fn learn(&mut self, task: &Task, judgement: &Judgement) -> Option<String> {
-        Self::learn(self, task.seed, &task.plan, judgement);
+    fn learn(&mut self, candidate: &Candidate, judgement: &Judgement) -> Option<String> {
+        Self::learn(self, candidate.seed, &candidate.plan, judgement);
         let Source::Guided(_, guide) = &self.source else { return None };
         guide.edge.clone()
     }

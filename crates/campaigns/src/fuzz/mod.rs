@@ -32,7 +32,6 @@ use judge::RunVerdict;
 use plan::config::TargetConfig;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use search::Executor;
 use std::{path::PathBuf, time::Duration};
 
 /// The options of a fuzzing.
@@ -63,11 +62,10 @@ pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let is_real = matches!(fuzzing.space.target, TargetConfig::Binaries(_));
     let known = if is_real { crate::known::known_crashes } else { |_: &_, _: &_| None };
     let options = SweepOptions { jobs: 1, probes: Vec::new(), known };
-    let executor = Executor::begin(fuzzing, &options)?;
-    let earlier = executor.regressions();
-    let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
-    executor.run(Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided))?;
-    executor.conclude()
+    search::run(fuzzing, &options, |earlier| {
+        let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
+        Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided)
+    })
 }
 
 impl Fuzzing {

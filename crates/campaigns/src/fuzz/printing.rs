@@ -3,7 +3,7 @@
 use super::{
     Fuzzing,
     regressions::Regressions,
-    search::{Label, Task},
+    search::{Candidate, Label},
 };
 use crate::{CampaignError, attempts::PlanAttempt, plural::counted, seed_shards::SeedRecord};
 use judge::{Judgement, Judging};
@@ -30,8 +30,13 @@ pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
 }
 
 /// Returns the line about one run. `after` is the time since the search began.
-pub fn line(task: &Task, attempt: &PlanAttempt, known: Option<&str>, after: Duration) -> String {
-    let Task { label, seed, plan } = task;
+pub fn line(
+    candidate: &Candidate,
+    attempt: &PlanAttempt,
+    known: Option<&str>,
+    after: Duration,
+) -> String {
+    let Candidate { label, seed, plan } = candidate;
     let operations = attempt.operations();
     let faults = match &attempt.judged {
         Ok(_) if plan.raft_faults.is_some() => "Raft faults".to_owned(),
@@ -68,8 +73,12 @@ fn confirmed_faults(judgement: &Judgement) -> String {
 }
 
 /// Prints the report of a failed run, and the next steps with it.
-pub fn failure(task: &Task, attempt: &PlanAttempt, after: Duration) -> Result<(), CampaignError> {
-    let (Task { label, seed, plan }, run) = (task, &attempt.run);
+pub fn failure(
+    candidate: &Candidate,
+    attempt: &PlanAttempt,
+    after: Duration,
+) -> Result<(), CampaignError> {
+    let (Candidate { label, seed, plan }, run) = (candidate, &attempt.run);
     if plan.config.target == TargetConfig::Simulated {
         let repeat = plan.repeated_by(&run.plan())?;
         conclude_with(

@@ -1,16 +1,14 @@
-//! The loop of every search: takes plans from a [`Source`], runs them, and reports each result.
+//! A search as a campaign: takes plans from a [`Source`] until its deadline, and reports each result.
 //!
-//! It owns the jobs and their clusters, the deadline, known bugs, the regressions file and the
-//! choice of runs to keep. A source only decides which plan is next.
+//! It counts the runs, names known bugs, appends to the regressions file and chooses the runs to keep.
 
-use super::{Fuzzing, SweepOptions, printing, regressions::Regressions, sweep::Summary};
+use super::{Fuzzing, Space, SweepOptions, printing, regressions::Regressions, sweep::Summary};
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt, held::HeldCluster},
+    attempts::{Attempts, PlanAttempt, RunResult, time_max},
     bug_report,
-    corpus::Corpus,
     coverage::RunsCounted,
-    jobs::in_parallel,
+    executor::{Campaign, Executor, Task, Work},
     seed_shards::SeedRecord,
 };
 use checker::Validity;
@@ -18,10 +16,7 @@ use judge::{Judgement, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use run::interrupt;
 use run_directory::shown;
-use std::{
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 use targets::heal;
 
 /// The number of plans in a row that cannot be executed before a search gives up.
@@ -29,8 +24,8 @@ const NOT_CARRIED_OUT_MAX: u64 = 10;
 /// A probe that would be cut shorter than this by `--for` is not begun.
 const SHORTEST_PROBE: Duration = Duration::from_secs(4);
 
-/// A plan to run.
-pub(super) struct Task {
+/// A plan and where it comes from.
+pub(super) struct Candidate {
     pub label: Label,
     pub seed: u64,
     pub plan: Plan,
@@ -49,7 +44,7 @@ pub(super) enum Label {
 
 /// What a source has next.
 pub(super) enum Next {
-    Run(Box<Task>),
+    Run(Box<Candidate>),
     /// A probe that the machine or the build cannot run, and the reason.
     Skip(&'static str, String),
     End,
@@ -61,21 +56,20 @@ pub(super) trait Source: Send {
     fn next(&mut self, job: usize, time_left: Duration) -> Result<Next, CampaignError>;
 
     /// Takes the result of a plan. Returns a sentence to print if the plan failed.
-    fn learn(&mut self, _task: &Task, _judgement: &Judgement) -> Option<String> {
+    fn learn(&mut self, _candidate: &Candidate, _judgement: &Judgement) -> Option<String> {
         None
     }
+
+    /// Prints what the search has tested and found. `elapsed` is the sum over all jobs.
+    fn conclude(&self, _summary: &Summary, _elapsed: Duration) {}
 }
 
-/// A search in progress, which its jobs share.
-pub(super) struct Executor<'a> {
+struct Search<'a, S> {
     fuzzing: &'a Fuzzing,
     options: &'a SweepOptions,
-    attempts: Attempts,
+    attempts: &'a Attempts,
+    source: S,
     started: Instant,
-    results: Mutex<Results>,
-}
-
-struct Results {
     seeds: SeedRecord,
     regressions: Regressions,
     coverage: RunsCounted,
@@ -83,111 +77,80 @@ struct Results {
     /// The clusters' working time, by their own clocks.
     worked: Duration,
     not_carried_out_in_a_row: u64,
-    /// True once a job has ended with an error.
-    is_broken: bool,
 }
 
-impl<'a> Executor<'a> {
-    /// Prints the first line, and heals what an earlier tester has left.
-    pub fn begin(fuzzing: &'a Fuzzing, options: &'a SweepOptions) -> Result<Self, CampaignError> {
-        let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
-        let regressions = Regressions::open(runs_dir)?;
-        printing::beginning(fuzzing, &regressions);
-        heal::before_a_run()?;
-        let shared =
-            serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });
-        let attempts = Attempts::new()?;
-        let results = Mutex::new(Results {
-            seeds: SeedRecord::begin(&shared, *shard, runs_dir),
-            regressions,
-            coverage: RunsCounted::new(runs_dir),
-            summary: Summary::default(),
-            worked: Duration::ZERO,
-            not_carried_out_in_a_row: 0,
-            is_broken: false,
-        });
-        Ok(Self { fuzzing, options, attempts, started: Instant::now(), results })
-    }
+/// Runs a search. `source` gets the seeds that failed earlier, each with the space that gives its plan.
+pub(super) fn run<S: Source>(
+    fuzzing: &Fuzzing,
+    options: &SweepOptions,
+    source: impl FnOnce(Vec<(u64, Space)>) -> S,
+) -> Result<RunVerdict, CampaignError> {
+    let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
+    let regressions = Regressions::open(runs_dir)?;
+    printing::beginning(fuzzing, &regressions);
+    heal::before_a_run()?;
+    let shared =
+        serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });
+    let attempts = &Attempts::new()?;
+    let mut search = Search {
+        fuzzing,
+        options,
+        attempts,
+        started: Instant::now(),
+        source: source(regressions.failed_in(space)),
+        seeds: SeedRecord::begin(&shared, *shard, runs_dir),
+        regressions,
+        coverage: RunsCounted::new(runs_dir),
+        summary: Summary::default(),
+        worked: Duration::ZERO,
+        not_carried_out_in_a_row: 0,
+    };
+    // A run on real TiKV is too dear to continue after a violation.
+    let (jobs, fail_fast) = (options.jobs as usize, search.is_real());
+    Executor { attempts, jobs, fail_fast, home: runs_dir }.run(&mut search)?;
+    search.conclude()
+}
 
-    /// Returns the seeds that failed in earlier searches, each with the space that gives its plan.
-    pub fn regressions(&self) -> Vec<(u64, super::Space)> {
-        self.results().regressions.failed_in(&self.fuzzing.space)
-    }
+impl<S: Source> Campaign for Search<'_, S> {
+    type Label = (Box<Candidate>, Instant);
 
-    /// Runs the plans of a source until it ends or the search is over.
-    pub fn run(&self, source: impl Source) -> Result<(), CampaignError> {
-        let source = Mutex::new(source);
-        let job = |job| self.work(job, &source).inspect_err(|_| self.results().is_broken = true);
-        in_parallel(self.options.jobs as usize, job).map(drop)
-    }
-
-    fn work(&self, job: usize, source: &Mutex<impl Source>) -> Result<(), CampaignError> {
-        let source = || source.lock().unwrap_or_else(PoisonError::into_inner);
-        // A run on real TiKV is too dear to continue after a violation.
-        let is_real = matches!(self.fuzzing.space.target, TargetConfig::Binaries(_));
-        let mut held = if is_real { HeldCluster::failing_fast() } else { HeldCluster::default() };
-        while let Some(time_left) = self.time_left(is_real) {
-            let next = source().next(job, time_left)?;
-            match next {
+    fn next(&mut self, job: usize) -> Result<Option<Task<Self::Label>>, CampaignError> {
+        while let Some(time_left) = self.time_left() {
+            match self.source.next(job, time_left)? {
                 Next::End => break,
-                Next::Skip(probe, reason) => self.results().summary.skip(probe, &reason),
-                Next::Run(task) => {
-                    let begun = Instant::now();
-                    let runs_dir = &self.fuzzing.runs_dir;
-                    let corpus = Corpus::of(runs_dir);
-                    let plan = corpus.added_to(&task.plan);
-                    let attempt = self.attempts.make_held(&mut held, &plan, runs_dir)?;
-                    corpus.take_from(&attempt.run);
-                    let judgement = attempt.judged.as_ref().ok();
-                    let remark = judgement.and_then(|it| source().learn(&task, it));
-                    self.record(&task, attempt, begun.elapsed(), remark)?;
+                Next::Skip(probe, reason) => self.summary.skip(probe, &reason),
+                Next::Run(candidate) => {
+                    return Ok(Some(Task {
+                        work: Work::Plan(Box::new(candidate.plan.clone())),
+                        folder: self.fuzzing.runs_dir.clone(),
+                        time_max: time_max(&candidate.plan),
+                        label: (candidate, Instant::now()),
+                    }));
                 }
             }
         }
-        Ok(())
+        Ok(None)
     }
 
-    fn results(&self) -> MutexGuard<'_, Results> {
-        self.results.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Returns the time that the next plan may take, or `None` if the search is over.
-    fn time_left(&self, is_real: bool) -> Option<Duration> {
-        let Results { seeds, summary, is_broken, .. } = &*self.results();
-        let has_failed = !seeds.failed.is_empty() && !self.fuzzing.keep_going;
-        let (overhead, shortest) = if is_real {
-            (summary.mean_overhead(), SHORTEST_PROBE)
-        } else {
-            (Duration::ZERO, Duration::from_nanos(1))
-        };
-        let time_max = self.fuzzing.time_max.unwrap_or(Duration::MAX);
-        let left = time_max.saturating_sub(self.started.elapsed() + overhead);
-        let goes_on = !has_failed && !is_broken && !self.attempts.are_interrupted();
-        (goes_on && (left >= shortest || seeds.runs() == 0)).then_some(left.max(shortest))
-    }
-
-    /// Counts and prints the result of a plan, and keeps or removes its run.
     fn record(
-        &self,
-        task: &Task,
-        attempt: PlanAttempt,
-        took: Duration,
-        remark: Option<String>,
+        &mut self,
+        (candidate, began): Self::Label,
+        RunResult { attempt, .. }: RunResult,
     ) -> Result<(), CampaignError> {
-        let (Self { fuzzing, .. }, Task { label, seed, plan }) = (self, task);
-        // The lock also keeps the lines of one run together.
-        let results = &mut *self.results();
+        let (Candidate { label, seed, plan }, fuzzing) = (&*candidate, self.fuzzing);
         let is_invalid = attempt.validity() == Validity::Invalid;
         if self.attempts.are_interrupted() && !is_invalid {
             // The judgement covers only a part of the plan.
             self.discard(attempt);
             return Ok(());
         }
-        let known = attempt.judged.as_ref().ok().and_then(|it| (self.options.known)(plan, it));
-        results.count(task, &attempt, known.is_some(), took)?;
+        let judgement = attempt.judged.as_ref().ok();
+        let remark = judgement.and_then(|it| self.source.learn(&candidate, it));
+        let known = judgement.and_then(|it| (self.options.known)(plan, it));
+        self.count(&candidate, &attempt, known.is_some(), began.elapsed())?;
         let after = self.started.elapsed();
         if !is_invalid || known.is_some() || matches!(label, Label::Probe(_)) {
-            terminal::note(printing::line(task, &attempt, known.as_deref(), after));
+            terminal::note(printing::line(&candidate, &attempt, known.as_deref(), after));
         }
         if !is_invalid {
             self.discard(attempt);
@@ -196,54 +159,39 @@ impl<'a> Executor<'a> {
         attempt.keep(&fuzzing.runs_dir);
         terminal::complain(bug_report::write(&attempt.run));
         if known.is_none() {
-            let earlier = results.regressions.failed_in(&fuzzing.space);
+            let earlier = self.regressions.failed_in(&fuzzing.space);
             if matches!(label, Label::Random { .. }) && earlier.iter().all(|it| it.0 != *seed) {
-                results.regressions.add(*seed, &fuzzing.space)?;
+                self.regressions.add(*seed, &fuzzing.space)?;
             }
-            printing::failure(task, &attempt, after)?;
+            printing::failure(&candidate, &attempt, after)?;
             remark.into_iter().for_each(terminal::result);
         }
-        results.summary.found(&attempt, known, after);
+        self.summary.found(&attempt, known, after);
         Ok(())
-    }
-
-    fn discard(&self, attempt: PlanAttempt) {
-        if self.fuzzing.keep_runs {
-            attempt.keep(&self.fuzzing.runs_dir);
-        } else {
-            attempt.discard();
-        }
-    }
-
-    /// Prints what a sweep of this space has tested and found.
-    pub fn print_summary(&self, space: &super::Space) {
-        self.results().summary.print(space, self.started.elapsed() * self.options.jobs);
-    }
-
-    /// Prints the totals, and returns the verdict on all runs.
-    pub fn conclude(self) -> Result<RunVerdict, CampaignError> {
-        let is_interrupted = self.attempts.are_interrupted();
-        let Results { seeds, worked, .. } = &mut *self.results();
-        seeds.end(is_interrupted);
-        printing::totals(seeds, *worked, self.started.elapsed());
-        if is_interrupted {
-            let failed = seeds.failed.len() as u64;
-            let outcomes = [(seeds.valid, "valid"), (seeds.unknown, "unknown"), (failed, "failed")];
-            let of = Some(self.fuzzing.runs_max).filter(|runs_max| *runs_max < u64::MAX);
-            let said = interrupt::progress_summary(seeds.runs(), of, "plans", &outcomes);
-            if failed == 0 {
-                return Err(CampaignError::Interrupted(said));
-            }
-            terminal::note(said);
-        }
-        Ok(seeds.verdict())
     }
 }
 
-impl Results {
+impl<S: Source> Search<'_, S> {
+    fn is_real(&self) -> bool {
+        matches!(self.fuzzing.space.target, TargetConfig::Binaries(_))
+    }
+
+    /// Returns the time that the next plan may take, or `None` if the search is over.
+    fn time_left(&self) -> Option<Duration> {
+        let has_failed = !self.seeds.failed.is_empty() && !self.fuzzing.keep_going;
+        let (overhead, shortest) = if self.is_real() {
+            (self.summary.mean_overhead(), SHORTEST_PROBE)
+        } else {
+            (Duration::ZERO, Duration::from_nanos(1))
+        };
+        let time_max = self.fuzzing.time_max.unwrap_or(Duration::MAX);
+        let left = time_max.saturating_sub(self.started.elapsed() + overhead);
+        (!has_failed && (left >= shortest || self.seeds.runs() == 0)).then_some(left.max(shortest))
+    }
+
     fn count(
         &mut self,
-        Task { label, seed, plan }: &Task,
+        Candidate { label, seed, plan }: &Candidate,
         attempt: &PlanAttempt,
         is_known: bool,
         took: Duration,
@@ -272,5 +220,32 @@ impl Results {
             "{NOT_CARRIED_OUT_MAX} consecutive plans failed to run; the last one, {}: {reason}",
             shown(&attempt.run)
         )))
+    }
+
+    fn discard(&self, attempt: PlanAttempt) {
+        if self.fuzzing.keep_runs {
+            attempt.keep(&self.fuzzing.runs_dir);
+        } else {
+            attempt.discard();
+        }
+    }
+
+    /// Prints the totals, and returns the verdict on all runs.
+    fn conclude(mut self) -> Result<RunVerdict, CampaignError> {
+        let (is_interrupted, seeds) = (self.attempts.are_interrupted(), &mut self.seeds);
+        self.source.conclude(&self.summary, self.started.elapsed() * self.options.jobs);
+        seeds.end(is_interrupted);
+        printing::totals(seeds, self.worked, self.started.elapsed());
+        if is_interrupted {
+            let failed = seeds.failed.len() as u64;
+            let outcomes = [(seeds.valid, "valid"), (seeds.unknown, "unknown"), (failed, "failed")];
+            let of = Some(self.fuzzing.runs_max).filter(|runs_max| *runs_max < u64::MAX);
+            let said = interrupt::progress_summary(seeds.runs(), of, "plans", &outcomes);
+            if failed == 0 {
+                return Err(CampaignError::Interrupted(said));
+            }
+            terminal::note(said);
+        }
+        Ok(seeds.verdict())
     }
 }

@@ -31,10 +31,7 @@ pub use merge::{Merging, merge};
 pub use settings::{NightSettings, Span};
 
 use crate::{
-    CampaignError, CommandEnd, ExitCodes,
-    attempts::{children::Children, held::HeldCluster},
-    corpus::Corpus,
-    plural::counted,
+    CampaignError, CommandEnd, ExitCodes, attempts::Attempts, executor::Executor, plural::counted,
 };
 use failing_plans::FailingPlans;
 use histories::Shard;
@@ -42,7 +39,6 @@ use journal::{NightHeader, NightJournal};
 use matrix::ReadFlags;
 use night::Night;
 use nights::Nights;
-use run::interrupt::SignalListener;
 use settings::Keep;
 use std::path::{Path, PathBuf};
 use steps::Steps;
@@ -77,7 +73,7 @@ pub struct Nightly {
 /// Runs a night, or continues the last one.
 pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
     let settings = args.settings.clone();
-    let listener = SignalListener::start()?;
+    let attempts = &Attempts::new()?;
     heal::before_a_run()?;
     let seed = args.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
     // Settings that cannot be run are refused before any file is created.
@@ -86,30 +82,23 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
     let (path, journal) = begin(args, &nights, seed, settings)?;
     let header = &journal.header;
     let mut matrix = matrix::of(&header.settings, header.seed, args.read_flags)?;
-    let known = matrix::of_known(&header.settings, header.seed, args.read_flags)?;
     matrix.keep(header.shard);
     matrix.least_tried_first(header.seed, &nights.tried_before(&path));
     let steps = Steps {
         night: path,
-        children: Children::new(listener.interrupt())?,
+        children: attempts.children(),
         exit_codes: args.exit_codes,
-        held: HeldCluster::failing_fast(),
         failing: FailingPlans::of(nights.path()),
-        corpus: Corpus::of(nights.path()),
         keep_all: header.settings.keep == Keep::All,
         known: header.settings.issues(),
         runs_dir: args.runs_dir.clone(),
     };
-    let mut night = Night {
-        steps,
-        journal,
-        matrix,
-        known,
-        read_flags: args.read_flags,
-        progress: Progress::new(),
-        not_run: Vec::new(),
-    };
-    night.run()?;
+    let progress = Progress::new();
+    let mut night = Night::new(steps, journal, matrix, args.read_flags, &progress)?;
+    let ended =
+        Executor { attempts, jobs: 1, fail_fast: true, home: nights.path() }.run(&mut night);
+    progress.finish();
+    ended?;
     night.conclude(&nights, args.github_annotations)
 }
 

@@ -7,24 +7,35 @@ use super::{
     annotations,
     journal::NightJournal,
     junit, markdown,
-    matrix::{self, Matrix, ReadFlags},
+    matrix::{self, Choice, Matrix, ReadFlags},
     nights::Nights,
     outcome::{NightRow, RunOutcome, StepReason},
     shown,
-    steps::{Steps, again_label},
+    steps::{Step, Steps, again_label},
     summary::{self, Summary, trusted},
     table,
 };
-use crate::{CampaignError, CommandEnd};
-use plan::Plan;
+use crate::{
+    CampaignError, CommandEnd,
+    attempts::RunResult,
+    executor::{Campaign, Task},
+};
+use plan::{
+    Plan,
+    config::{ClusterShape, TargetConfig},
+};
 use run::interrupt;
 use run_directory::write_whole;
-use std::{path::Path, time::Duration};
+use std::{
+    collections::VecDeque,
+    path::Path,
+    time::{Duration, Instant},
+};
 use terminal::progress::Progress;
 
 /// The number of tries of the self-test, which needs some luck to catch a defect within its minute.
 /// A second try is reported.
-const SELF_TEST_TRIES: usize = 2;
+const SELF_TEST_TRIES: u64 = 2;
 /// The number of cells among which one is looked for that fits the cluster of the last.
 const CELLS_AHEAD: usize = 8;
 /// On two cores the quick self-test can take most of a budget shorter than this.
@@ -33,77 +44,101 @@ const SHORT_BUDGET_MS: u64 = 300_000;
 const BEYOND_TIME_MS: u64 = 15_000;
 
 /// A night in progress.
-pub struct Night {
-    /// The executor of steps.
-    pub steps: Steps,
-    /// The journal of finished steps.
-    pub journal: NightJournal,
-    /// The matrix of runs.
-    pub matrix: Matrix,
-    /// The runs that show known issues.
-    pub known: Vec<matrix::Cell>,
-    /// The parser of a target's flags.
-    pub read_flags: ReadFlags,
-    /// The line that shows the step under way: moving on a terminal, plain elsewhere.
-    pub progress: Progress,
+pub struct Night<'a> {
+    steps: Steps<'a>,
+    journal: NightJournal,
+    matrix: Matrix,
+    /// The steps that come before the matrix.
+    first: VecDeque<Step>,
+    /// The cells that are left, once the matrix has begun.
+    choice: Option<Choice>,
+    /// The cluster that the last cell needed.
+    cluster: Option<(TargetConfig, ClusterShape)>,
+    step_began: Instant,
+    progress: &'a Progress,
     /// The labels of runs that had no room in the budget.
-    pub not_run: Vec<String>,
+    not_run: Vec<String>,
 }
 
-impl Night {
-    /// Runs all steps in order, unless an interrupt ends them.
-    pub fn run(&mut self) -> Result<(), CampaignError> {
-        let ended = self.steps_in_order();
-        self.progress.finish();
-        ended
-    }
+impl Campaign for Night<'_> {
+    type Label = Step;
 
-    fn steps_in_order(&mut self) -> Result<(), CampaignError> {
-        self.self_test()?;
-        self.earlier_failures()?;
-        self.known_issues()?;
-        self.cells()?;
-        if !self.steps.children.are_interrupted() {
-            self.journal.is_over()?;
+    fn next(&mut self, _job: usize) -> Result<Option<Task<Step>>, CampaignError> {
+        while let Some(step) = self.first.pop_front().or_else(|| self.next_cell()) {
+            let label = step.label();
+            if self.is_done(&label) {
+                continue;
+            }
+            if let Step::SelfTest { number: 2.., .. } = step {
+                // Only an escape is tried again: an accusation or a crash is not a matter of luck.
+                let last = self.of_kind(StepReason::SelfTest).last();
+                if last.is_some_and(|row| row.outcome != RunOutcome::Unknown) {
+                    continue;
+                }
+                self.progress.line("retrying the self-test with another seed");
+            }
+            if step.plan().is_some_and(|plan| !self.has_room(step.kind(), plan.config.time_ms)) {
+                self.not_run.push(label);
+                continue;
+            }
+            self.begins(&label)?;
+            return self.steps.task(step).map(Some);
         }
-        Ok(())
+        Ok(None)
     }
 
-    fn self_test(&mut self) -> Result<(), CampaignError> {
-        let quick = self.journal.header.settings.quick_self_test();
-        if self.journal.header.settings.budget.ms < SHORT_BUDGET_MS && self.journal.rows.is_empty()
-        {
-            self.progress.line(
+    fn record(&mut self, step: Step, result: RunResult) -> Result<(), CampaignError> {
+        let Some(mut row) = self.steps.row(&step, &result)? else { return Ok(()) };
+        // Judging again is part of the night, too.
+        row.seconds = self.step_began.elapsed().as_secs_f64();
+        if let (Step::Cell(cell, StepReason::Matrix), Some(choice)) = (&step, &mut self.choice) {
+            choice.learn(cell, row.gain());
+        }
+        let row = believed(row, trusted(&self.journal.rows));
+        self.progress.line(&format!(
+            "{}: {} after {:.0} s {}",
+            row.label,
+            row.outcome,
+            row.seconds,
+            table::cut(row.reason())
+        ));
+        self.journal.ended(row)
+    }
+}
+
+impl<'a> Night<'a> {
+    /// Lists the steps: the self-test, earlier failures, known issues, and then the matrix.
+    pub fn new(
+        steps: Steps<'a>,
+        journal: NightJournal,
+        matrix: Matrix,
+        read_flags: ReadFlags,
+        progress: &'a Progress,
+    ) -> Result<Self, CampaignError> {
+        let (settings, seed) = (&journal.header.settings, journal.header.seed);
+        if settings.budget.ms < SHORT_BUDGET_MS && journal.rows.is_empty() {
+            progress.line(
                 "the self-test takes several minutes and may use up the time limit; \
                  `fuzz --for` has no self-test",
             );
         }
-        for number in 1..=SELF_TEST_TRIES {
-            let label = format!("self-test-{number}");
-            let is_again = number > 1;
-            let last = self.journal.rows.iter().rfind(|row| row.kind == StepReason::SelfTest);
-            // Only an escape is tried again: an accusation or a crash is not a matter of luck.
-            if is_again && last.is_some_and(|row| row.outcome != RunOutcome::Unknown) {
-                break;
-            }
-            if self.is_done(&label) {
-                continue;
-            }
-            if self.steps.children.are_interrupted() {
-                break;
-            }
-            if is_again {
-                self.progress.line("retrying the self-test with another seed");
-            }
-            let seed = self.journal.header.seed.wrapping_add(number as u64 - 1);
-            self.begins(&label)?;
-            let row = self.steps.self_test(quick, seed, &label)?;
-            self.note(row)?;
-        }
-        Ok(())
+        let quick = settings.quick_self_test();
+        let self_test =
+            |number| Step::SelfTest { number, seed: seed.wrapping_add(number - 1), quick };
+        let first = (1..=SELF_TEST_TRIES).map(self_test).collect();
+        let known = matrix::of_known(settings, seed, read_flags)?;
+        let (choice, cluster, not_run) = Default::default();
+        let step_began = Instant::now();
+        let mut night =
+            Self { steps, journal, matrix, first, choice, cluster, step_began, progress, not_run };
+        night.add_earlier_failures(read_flags);
+        night
+            .first
+            .extend(known.into_iter().map(|it| Step::Cell(Box::new(it), StepReason::KnownIssue)));
+        Ok(night)
     }
 
-    fn earlier_failures(&mut self) -> Result<(), CampaignError> {
+    fn add_earlier_failures(&mut self, read_flags: ReadFlags) {
         for failing in self.steps.failing.all() {
             let label = again_label(&failing);
             if !self.journal.header.shard.has_name(failing.name.as_bytes()) {
@@ -116,72 +151,36 @@ impl Night {
             if tonight || self.is_done(&label) {
                 continue;
             }
-            let plan = match Plan::read(&failing.path) {
-                Ok(plan) => plan,
-                Err(failure) => {
-                    self.progress.line(&format!("{label} is skipped: {failure}"));
-                    self.not_run.push(label);
-                    continue;
-                }
-            };
             let settings = &self.journal.header.settings;
-            let Some(named) = matrix::named_words(settings, &plan.config, self.read_flags) else {
-                self.progress.line(&format!(
-                    "{label} is skipped: its target kind ({}) or client program is not in the nightly settings",
-                    plan.config.target.name()
-                ));
-                self.not_run.push(label);
-                continue;
+            let why = match Plan::read(&failing.path) {
+                Err(failure) => failure.to_string(),
+                Ok(plan) => match matrix::named_words(settings, &plan.config, read_flags) {
+                    Some(named) => {
+                        self.first.push_back(Step::Earlier(failing, Box::new(plan), named));
+                        continue;
+                    }
+                    None => format!(
+                        "its target kind ({}) or client program is not in the nightly settings",
+                        plan.config.target.name()
+                    ),
+                },
             };
-            if !self.has_room(StepReason::EarlierFailure, plan.config.time_ms) {
-                self.not_run.push(label);
-                continue;
-            }
-            self.begins(&label)?;
-            let row = self.steps.again(&failing, &plan, named)?;
-            self.note(row)?;
+            self.progress.line(&format!("{label} is skipped: {why}"));
+            self.not_run.push(label);
         }
-        Ok(())
     }
 
-    fn known_issues(&mut self) -> Result<(), CampaignError> {
-        for cell in self.known.clone() {
-            if self.is_done(&cell.label) {
-                continue;
-            }
-            if !self.has_room(StepReason::KnownIssue, cell.time_ms) {
-                self.not_run.push(cell.label);
-                continue;
-            }
-            self.begins(&cell.label)?;
-            let row = self.steps.cell(&cell, StepReason::KnownIssue)?;
-            self.note(row)?;
-        }
-        Ok(())
-    }
-
-    fn cells(&mut self) -> Result<(), CampaignError> {
-        if let Some(sentence) = self.too_small() {
-            self.progress.line(&sentence);
+    fn next_cell(&mut self) -> Option<Step> {
+        if self.choice.is_none() {
+            self.too_small().into_iter().for_each(|sentence| self.progress.line(&sentence));
         }
         let gains = self.journal.rows.iter().map(|row| (&*row.label, row.gain()));
-        let mut choice = self.matrix.choice(gains);
-        let mut last = None;
+        let choice = self.choice.get_or_insert_with(|| self.matrix.choice(gains));
         // One of the next few that fits the cluster of the last cell spares the start of another.
-        while let Some(cell) =
-            choice.take_next(CELLS_AHEAD, |cell| Some(cell.plan.cluster_needed()) == last)
-        {
-            last = Some(cell.plan.cluster_needed());
-            if !self.has_room(StepReason::Matrix, cell.time_ms) {
-                self.not_run.push(cell.label);
-                continue;
-            }
-            self.begins(&cell.label)?;
-            let row = self.steps.cell(&cell, StepReason::Matrix)?;
-            choice.learn(&cell, row.as_ref().map_or(0.0, NightRow::gain));
-            self.note(row)?;
-        }
-        Ok(())
+        let cell =
+            choice.take_next(CELLS_AHEAD, |it| Some(it.plan.cluster_needed()) == self.cluster)?;
+        self.cluster = Some(cell.plan.cluster_needed());
+        Some(Step::Cell(Box::new(cell), StepReason::Matrix))
     }
 
     /// Returns a sentence if the budget has no room for any cell, not even the shortest.
@@ -189,9 +188,8 @@ impl Night {
         let shortest = self.matrix.cells.iter().map(|cell| cell.time_ms).min()?;
         let budget = self.journal.header.settings.budget.ms;
         let needed = self.journal.used_ms() + shortest + self.beyond_time_ms();
-        let is_interrupted = self.steps.children.are_interrupted();
         let has_begun = self.of_kind(StepReason::Matrix).next().is_some();
-        (needed > budget && !is_interrupted && !has_begun).then(|| no_cell_ran(budget, needed))
+        (needed > budget && !has_begun).then(|| no_cell_ran(budget, needed))
     }
 
     fn of_kind(&self, kind: StepReason) -> impl Iterator<Item = &NightRow> {
@@ -212,9 +210,7 @@ impl Night {
         };
         let spent: f64 = self.of_kind(kind).map(|row| row.seconds).sum();
         let needs = time_ms + self.beyond_time_ms();
-        !self.steps.children.are_interrupted()
-            && (spent * 1e3) as u64 + needs <= part
-            && self.journal.used_ms() + needs <= budget
+        (spent * 1e3) as u64 + needs <= part && self.journal.used_ms() + needs <= budget
     }
 
     /// Returns the longest time that a run needed tonight beyond its own.
@@ -233,25 +229,19 @@ impl Night {
         let times_ms = (self.journal.used_ms(), self.journal.header.settings.budget.ms);
         let (used, budget) = (Duration::from_millis(times_ms.0), Duration::from_millis(times_ms.1));
         self.progress.step(&under_way(label, cells), used, budget);
+        self.step_began = Instant::now();
         self.journal.begun(label)
     }
 
-    /// Records the row of a step; nothing if the step was interrupted.
-    fn note(&mut self, row: Option<NightRow>) -> Result<(), CampaignError> {
-        let Some(row) = row else { return Ok(()) };
-        let row = believed(row, trusted(&self.journal.rows));
-        self.progress.line(&format!(
-            "{}: {} after {:.0} s {}",
-            row.label,
-            row.outcome,
-            row.seconds,
-            table::cut(row.reason())
-        ));
-        self.journal.ended(row)
-    }
-
     /// Writes the outputs and prints the table.
-    pub fn conclude(self, nights: &Nights, annotate: bool) -> Result<CommandEnd, CampaignError> {
+    pub fn conclude(
+        mut self,
+        nights: &Nights,
+        annotate: bool,
+    ) -> Result<CommandEnd, CampaignError> {
+        if !self.steps.children.are_interrupted() {
+            self.journal.is_over()?;
+        }
         let codes = self.steps.exit_codes;
         let mut summary =
             Summary::of(&self.journal, &self.matrix, self.not_run, &nights.all(), codes);

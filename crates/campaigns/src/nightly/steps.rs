@@ -1,9 +1,8 @@
-//! One step of a night: runs a command, reads its verdict, judges it again, and keeps the files
-//! worth keeping.
+//! The steps of a night: the task that each one is, and the [`NightRow`] that its result gives.
 //!
-//! In: a command. Out: a [`NightRow`]. A run's exit code counts only with a verdict.json, and only
-//! if `check` gives the same verdict for the same history, and `verify` confirms its proof.
-//! Otherwise the tester itself is at fault, and the outcome is a crash.
+//! A run's exit code counts only with a verdict.json, and only if `check` gives the same verdict
+//! for the same history, and `verify` confirms its proof. Otherwise the tester itself is at fault,
+//! and the outcome is a crash.
 
 use super::{
     classify::{measure, run_outcome, self_test_outcome},
@@ -15,19 +14,20 @@ use super::{
 use crate::{
     CampaignError, CommandEnd, ExitCodes,
     attempts::{
+        RunResult,
         children::{ChildEnd, Children, last_output_line, output_text},
-        held::{HeldCluster, Order},
     },
-    bug_report,
-    corpus::Corpus,
-    coverage, self_test,
+    bug_report, coverage,
+    executor::{Task, Work},
+    self_test,
 };
 use judge::{Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
+use run::pace::Free;
 use run_directory::{RunDirectory, run_archive};
 use std::{
     path::{Path, PathBuf},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use targets::heal;
 
@@ -43,19 +43,15 @@ const AGAIN: &str = "again.";
 
 /// The common parts of a night's steps.
 #[derive(Debug)]
-pub struct Steps {
+pub struct Steps<'a> {
     /// The night's folder.
     pub night: PathBuf,
     /// The starter of processes.
-    pub children: Children,
+    pub children: &'a Children,
     /// The program's exit codes.
     pub exit_codes: ExitCodes,
-    /// The cluster of the last cell, which the next one takes if it will do.
-    pub held: HeldCluster,
     /// The plans that failed.
     pub failing: FailingPlans,
-    /// The episodes that searches with Raft faults pass on.
-    pub corpus: Corpus,
     /// True if files of valid runs stay.
     pub keep_all: bool,
     /// The violations that are expected.
@@ -64,99 +60,66 @@ pub struct Steps {
     pub runs_dir: PathBuf,
 }
 
-/// The step before it runs.
-struct Step<'a> {
-    label: String,
-    kind: StepReason,
-    plan: &'a Plan,
-    origin: Origin<'a>,
+/// A step before it runs.
+pub enum Step {
+    /// A try of the self-test, counted from 1.
+    SelfTest { number: u64, seed: u64, quick: bool },
+    /// A plan that failed in an earlier night, with the flags that name its programs and hosts.
+    Earlier(FailingPlan, Box<Plan>, Vec<String>),
+    /// A cell of the matrix, a probe, or a plan that shows a known issue.
+    Cell(Box<Cell>, StepReason),
 }
 
-/// Where the plan of a step comes from.
-#[derive(Clone, Copy)]
-enum Origin<'a> {
-    /// This command line of `test` draws it.
-    Flags(&'a [String]),
-    /// It is a probe, which only its file repeats.
-    Probe,
-    /// It failed in an earlier night, and this command line replays it on a cluster of its own.
-    Earlier(&'a FailingPlan, &'a [String]),
-}
-
-impl Origin<'_> {
-    fn arguments(&self) -> Option<&[String]> {
+impl Step {
+    pub fn label(&self) -> String {
         match self {
-            Self::Flags(arguments) | Self::Earlier(_, arguments) => Some(arguments),
-            Self::Probe => None,
+            Self::SelfTest { number, .. } => format!("self-test-{number}"),
+            Self::Earlier(failing, ..) => again_label(failing),
+            Self::Cell(cell, _) => cell.label.clone(),
         }
+    }
+
+    pub fn kind(&self) -> StepReason {
+        match self {
+            Self::SelfTest { .. } => StepReason::SelfTest,
+            Self::Earlier(..) => StepReason::EarlierFailure,
+            Self::Cell(_, kind) => *kind,
+        }
+    }
+
+    pub fn plan(&self) -> Option<&Plan> {
+        match self {
+            Self::SelfTest { .. } => None,
+            Self::Earlier(_, plan, _) => Some(plan),
+            Self::Cell(cell, _) => Some(&cell.plan),
+        }
+    }
+
+    /// Returns the command line of the step. It is empty for a probe, which only its file repeats.
+    fn arguments(&self) -> Vec<String> {
+        match self {
+            Self::SelfTest { seed, quick, .. } => {
+                let words = ["self-test"].into_iter().chain(quick.then_some("--quick"));
+                words.map(str::to_owned).chain(["--seed".into(), seed.to_string()]).collect()
+            }
+            Self::Earlier(failing, _, named) => {
+                [&["replay".into(), failing.path.display().to_string()], &named[..]].concat()
+            }
+            Self::Cell(cell, _) => cell.arguments.clone(),
+        }
+    }
+
+    /// Returns the cell, if it can share a cluster with others.
+    fn held(&self) -> Option<&Cell> {
+        let Self::Cell(cell, _) = self else { return None };
+        cell.plan.config.target.is_ours().then_some(cell)
     }
 }
 
-impl Steps {
-    /// Runs the self-test. Only the output of a try is kept.
-    pub fn self_test(
-        &self,
-        quick: bool,
-        seed: u64,
-        label: &str,
-    ) -> Result<Option<NightRow>, CampaignError> {
-        let extent = if quick { &["--quick"][..] } else { &[] };
-        let mut arguments: Vec<String> =
-            ["self-test"].iter().chain(extent).map(|word| (*word).to_owned()).collect();
-        arguments.extend(["--seed".to_owned(), seed.to_string()]);
-        let command = format!("jepsen-tikv {}", arguments.join(" "));
-        let folder = self.folder(label)?;
-        arguments.extend(["--runs-dir".to_owned(), folder.display().to_string()]);
-        let output = folder.join("output.txt");
-        let Some(ended) = self.children.run(&arguments, &output, SELF_TEST_MAX)? else {
-            return Ok(None);
-        };
-        let (outcome, reasons) = self_test_outcome(
-            &ended,
-            self.exit_codes,
-            &self_test::results(&folder),
-            &output_text(&output),
-        );
-        if outcome == RunOutcome::Valid && !self.keep_all {
-            let _ = std::fs::remove_dir_all(folder.join("self-test"));
-        }
-        Ok(Some(NightRow {
-            seed: Some(seed),
-            outcome,
-            exit_code: ended.code,
-            seconds: ended.took.as_secs_f64(),
-            ..NightRow::new(label.to_owned(), StepReason::SelfTest, command, reasons)
-        }))
-    }
-
-    /// Runs a cell of the matrix, or a plan that shows a known issue.
-    pub fn cell(
-        &mut self,
-        cell: &Cell,
-        kind: StepReason,
-    ) -> Result<Option<NightRow>, CampaignError> {
-        let Cell { label, arguments, plan, .. } = cell;
-        let origin = if cell.is_probe() { Origin::Probe } else { Origin::Flags(arguments) };
-        self.step(&Step { label: label.clone(), kind, plan, origin })
-    }
-
-    /// Runs a plan that failed in some night. `named` are the flags that name its programs and
-    /// hosts, which the plan may not choose.
-    pub fn again(
-        &mut self,
-        failing: &FailingPlan,
-        plan: &Plan,
-        named: Vec<String>,
-    ) -> Result<Option<NightRow>, CampaignError> {
-        let path = failing.path.display().to_string();
-        let arguments: Vec<String> = ["replay".into(), path].into_iter().chain(named).collect();
-        let (label, kind) = (again_label(failing), StepReason::EarlierFailure);
-        self.step(&Step { label, kind, plan, origin: Origin::Earlier(failing, &arguments) })
-    }
-
-    /// Creates an empty folder for a step of the night, after healing what an earlier try left.
-    fn folder(&self, label: &str) -> Result<PathBuf, CampaignError> {
-        let folder = self.night.join("runs").join(label);
+impl Steps<'_> {
+    /// Returns the task of a step, in an empty folder.
+    pub fn task(&self, step: Step) -> Result<Task<Step>, CampaignError> {
+        let folder = self.folder(&step);
         // Heals a cluster before the record of an interrupted try is deleted.
         let healed = heal::left_in(&folder)?;
         healed.failed.iter().chain(&healed.doubtful).for_each(terminal::note);
@@ -165,88 +128,87 @@ impl Steps {
         }
         // Files of an interrupted try must not be taken for this one's.
         let _ = std::fs::remove_dir_all(&folder);
-        std::fs::create_dir_all(&folder)
-            .map(|()| folder.clone())
-            .map_err(|error| CampaignError::File("create", folder.clone(), error))
+        let as_plan = |cell: &Cell| {
+            // Only times that the flags leave open may follow the target's pace.
+            let is_free =
+                |flag| !cell.is_probe() && !cell.arguments.iter().any(|it| it.starts_with(flag));
+            let free = Free {
+                interval: is_free("--nemesis-interval"),
+                pause_max: is_free("--pause-ms-max"),
+            };
+            Work::PlanAsCommand(Box::new(cell.plan.clone()), free)
+        };
+        let work = step.held().map_or_else(|| Work::Command(step.arguments()), as_plan);
+        let of_plan = |plan: &Plan| Duration::from_millis(plan.config.time_ms) + RUN_BEYOND_MAX;
+        Ok(Task { work, folder, time_max: step.plan().map_or(SELF_TEST_MAX, of_plan), label: step })
     }
 
-    fn step(&mut self, step: &Step<'_>) -> Result<Option<NightRow>, CampaignError> {
-        let began = Instant::now();
-        let folder = self.folder(&step.label)?;
-        let output = folder.join("output.txt");
-        let time_max = Duration::from_millis(step.plan.config.time_ms) + RUN_BEYOND_MAX;
-        let is_held = match step.origin {
-            Origin::Flags(_) => step.plan.config.target.is_ours(),
-            Origin::Probe => true,
-            Origin::Earlier(..) => false,
+    fn folder(&self, step: &Step) -> PathBuf {
+        self.night.join("runs").join(step.label())
+    }
+
+    /// Returns the row of a step, without its duration; `None` if the night was interrupted.
+    pub fn row(&self, step: &Step, result: &RunResult) -> Result<Option<NightRow>, CampaignError> {
+        let Some(ended) = &result.ended else { return Ok(None) };
+        let (folder, said) = (self.folder(step), output_text(&result.output));
+        let (run, judgement) = (&result.attempt.run, result.attempt.judged.as_ref().ok());
+        let arguments = match step {
+            Step::Cell(cell, _) if cell.is_probe() => {
+                format!("replay {}", cell.plan.named_again(&run.plan()))
+            }
+            _ => step.arguments().join(" "),
         };
-        let ended = if is_held {
-            self.on_held(step, time_max, &folder, &output)?
-        } else {
-            let mut arguments = step.origin.arguments().unwrap_or_default().to_vec();
-            arguments.extend(["--runs-dir".to_owned(), folder.display().to_string()]);
-            self.children.run(&arguments, &output, time_max)?
-        };
-        let Some(ended) = ended else { return Ok(None) };
-        let run = std::fs::canonicalize(folder.join("latest")).ok().map(RunDirectory::at);
-        let judgement: Option<Judgement> = run.as_ref().and_then(judge::read_verdict);
-        let (mut outcome, mut reasons) =
-            run_outcome(&ended, self.exit_codes, &output_text(&output), judgement.as_ref());
-        let mut measured = None;
-        if let (Some(run), Some(judgement)) = (&run, &judgement) {
+        let mut row = NightRow::new(
+            step.label(),
+            step.kind(),
+            format!("jepsen-tikv {arguments}"),
+            Vec::new(),
+        );
+        row.exit_code = ended.code;
+        if let Step::SelfTest { seed, .. } = step {
+            row.seed = Some(*seed);
+            let rows = self_test::results(&folder);
+            (row.outcome, row.reasons) = self_test_outcome(ended, self.exit_codes, &rows, &said);
+            if row.outcome == RunOutcome::Valid && !self.keep_all {
+                let _ = std::fs::remove_dir_all(folder.join("self-test"));
+            }
+            return Ok(Some(row));
+        }
+        row.seed = step.plan().map(|plan| plan.config.seed);
+        (row.outcome, row.reasons) = run_outcome(ended, self.exit_codes, &said, judgement);
+        let mut covered = coverage::take(&folder);
+        if let Some(judgement) = judgement {
             let Some((checked, refuted)) = self.check_again(run, judgement, &folder)? else {
                 return Ok(None);
             };
             if let Some(refuted) = refuted {
-                outcome = RunOutcome::Crash;
-                reasons.insert(0, refuted);
+                row.outcome = RunOutcome::Crash;
+                row.reasons.insert(0, refuted);
             }
             if let Ok(plan) = Plan::read(&run.plan()) {
-                measured = Some(measure(&plan, (judgement, &judge::Details::read(run)), &checked));
-                let known = known::explained(&self.known, &step.label, &plan, judgement);
-                if let Some(names) = known.filter(|_| outcome == RunOutcome::Invalid) {
-                    outcome = known::outcome(judgement);
-                    let names = names.into_iter().collect::<Vec<_>>().join(", ");
-                    reasons.insert(0, format!("known issue: {names}"));
+                row.measured =
+                    Some(measure(&plan, (judgement, &judge::Details::read(run)), &checked));
+                let known = known::explained(&self.known, &row.label, &plan, judgement);
+                if let Some(names) = known.filter(|_| row.outcome == RunOutcome::Invalid) {
+                    row.outcome = known::outcome(judgement);
+                    row.reasons
+                        .insert(0, format!("known issue: {}", Vec::from_iter(names).join(", ")));
                 }
             }
+            // A run on a held cluster is counted by nobody else.
+            if let Some(cell) = step.held() {
+                covered.count(&cell.plan, &judgement.coverage);
+            }
+            row.reached = reached(judgement).collect();
         }
-        let mut covered = coverage::take(&folder);
-        // A run on a held cluster is counted by nobody else.
-        if is_held && let Some(judgement) = &judgement {
-            covered.count(step.plan, &judgement.coverage);
-        }
-        let new = covered.save_in_both(&self.night, &self.runs_dir);
-        let arguments = step.origin.arguments().map_or_else(
-            || {
-                let plan =
-                    run.as_ref().map_or_else(|| folder.join("plan.json"), RunDirectory::plan);
-                format!("replay {}", step.plan.named_again(&plan))
-            },
-            |arguments| arguments.join(" "),
-        );
-        let mut row = NightRow {
-            label: step.label.clone(),
-            kind: step.kind,
-            command: format!("jepsen-tikv {arguments}"),
-            seed: Some(step.plan.config.seed),
-            outcome,
-            exit_code: ended.code,
-            reasons,
-            // Judging again is part of the night, too.
-            seconds: began.elapsed().as_secs_f64(),
-            measured,
-            reached: judgement.iter().flat_map(reached).collect(),
-            new,
-            run: run.as_ref().map(|run| self.below(run.path())),
-            archive: None,
-        };
-        if let Some(run) = &run {
-            let plan_name = match step.origin {
-                Origin::Earlier(failing, _) => failing.name.clone(),
-                Origin::Flags(_) | Origin::Probe => row.plan_name(),
+        row.new = covered.save_in_both(&self.night, &self.runs_dir);
+        if let Ok(run) = std::fs::canonicalize(run.path()).map(RunDirectory::at) {
+            row.run = Some(self.below(run.path()));
+            let plan_name = match step {
+                Step::Earlier(failing, ..) => failing.name.clone(),
+                _ => row.plan_name(),
             };
-            self.keep(run, &mut row, &plan_name)?;
+            self.keep(&run, &mut row, &plan_name)?;
         }
         Ok(Some(row))
     }
@@ -291,26 +253,6 @@ impl Steps {
         let refuted = (!holds)
             .then(|| format!("verify rejects the verdict's proof: {}", last_output_line(&said)));
         Ok(Some((checked, refuted)))
-    }
-
-    /// Carries a plan out as its command would, on the cluster of the last one if it will do.
-    fn on_held(
-        &mut self,
-        step: &Step<'_>,
-        time_max: Duration,
-        folder: &Path,
-        output: &Path,
-    ) -> Result<Option<ChildEnd>, CampaignError> {
-        let run = RunDirectory::create(folder, &step.plan.config.name)?;
-        // Only times that the flags leave open may follow the target's pace.
-        let is_free = |flag: &str| matches!(step.origin, Origin::Flags(all) if !all.iter().any(|it| it.starts_with(flag)));
-        let order = Order {
-            output: output.to_owned(),
-            free_interval: is_free("--nemesis-interval"),
-            free_pause_max: is_free("--pause-ms-max"),
-            ..self.held.prepare(&self.corpus.added_to(step.plan), &run)?
-        };
-        self.held.run(&self.children, &order, time_max).inspect(|_| self.corpus.take_from(&run))
     }
 
     /// Keeps the files of a run that was not valid, as an archive too, and its plan for the next

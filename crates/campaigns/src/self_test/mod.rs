@@ -5,33 +5,39 @@
 //! (`table`), and an exit code: 1 if a defect escaped or a correct run was accused, 2 if a run of
 //! the correct cluster could not be decided. `trials`
 //! assigns a plan to each defect, and `evidence` the evidence that the plan must bring. Each run is
-//! a process of its own (`attempt`), as a user would start it.
+//! a process of its own, as a user would start it.
 
-mod attempt;
 pub mod evidence;
 #[cfg(test)]
 mod least;
 mod table;
 pub mod trials;
 
-use crate::{CampaignError, CommandEnd, jobs::in_parallel, plural::counted};
-use attempt::{Judged, JudgedTask, Runner, TaskRun};
+use crate::{
+    CampaignError, CommandEnd,
+    attempts::{Attempts, RunResult},
+    executor::{self, Campaign, Executor, Work},
+    plural::counted,
+};
 use checker::Validity;
 use cluster::defects::Defect;
 use evidence::Accepted;
-use judge::RunVerdict;
+use judge::{Judgement, RunVerdict};
 use plan::config::{Lie, value_name};
-use run::interrupt::{self, SignalListener, Urgency};
+use run::interrupt;
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::VecDeque,
+    collections::{BTreeMap, VecDeque},
     path::PathBuf,
-    sync::{Mutex, PoisonError},
-    time::Instant,
+    time::{Duration, Instant},
 };
 pub use table::{TaskRow, results};
 use trials::{DefectTrial, TrialPlan};
 
+/// The longest run.
+const RUN_MAX: Duration = Duration::from_mins(10);
+/// The tries of a correct run of which too little was served.
+const CORRECT_TRIES_MAX: u64 = 2;
 /// The time within which a defect must be caught. It counts the plans' times on an idle machine,
 /// so that a busy one has as many tries.
 const BUDGET_S: u64 = 60;
@@ -41,17 +47,28 @@ const TRIES_MIN: u64 = 3;
 /// time.
 const LONGER: u64 = 2;
 
-/// A task of the self-test.
-#[derive(Debug, Clone, Copy)]
-enum Task {
-    /// One run of the canary, which must be invalid.
-    Canary,
-    /// A defect must be caught.
-    Catch(DefectTrial),
-    /// A lie of a proxy before the target must be caught.
-    CatchLie(Lie),
-    /// The correct cluster must be valid.
-    Acquit(TrialPlan),
+/// A task of the self-test, and its tries so far.
+#[derive(Debug)]
+struct Task {
+    /// The beginning of its folders' names.
+    name: String,
+    plan: TrialPlan,
+    /// The flag that switches a defect or a lie on, and the evidence that must show it. `None` for
+    /// the correct cluster, which must be valid.
+    flaw: Option<(String, Accepted)>,
+    tries_max: u64,
+    /// The next try takes so many times the plan's time.
+    times: u64,
+    began: Option<Instant>,
+    row: TaskRow,
+}
+
+/// A self-test in progress. Tasks are known by their place in the table.
+struct Tasks<'a> {
+    options: &'a SelfTest,
+    seed: u64,
+    waiting: VecDeque<(usize, Task)>,
+    rows: BTreeMap<usize, TaskRow>,
 }
 
 /// The outcome of a task, in order of weight.
@@ -122,24 +139,24 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     let tasks = if options.target.is_empty() {
         tasks(&options.only, options.quick)
     } else {
-        let lies = Lie::LIES.into_iter().map(Task::CatchLie);
-        lies.chain([Task::Acquit(trials::LIES)]).collect()
+        Lie::LIES.into_iter().map(Task::lie).chain([Task::correct(trials::LIES)]).collect()
     };
-    let seed = options.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
-    let listener = SignalListener::start()?;
-    let interrupt = listener.interrupt();
-    let dir = options.runs_dir.join("self-test");
-    let runner = Runner::new(dir, options.target.clone(), interrupt.clone())?;
-    terminal::result(format_args!("seed {seed}, {}", counted(tasks.len(), "task")));
-    let rows = side_by_side(&tasks, options.jobs, |task| task.carry_out(&runner, seed))?;
+    let (seed, count) = (options.seed.unwrap_or_else(|| rand::random::<u32>().into()), tasks.len());
+    let attempts = &Attempts::new()?;
+    terminal::result(format_args!("seed {seed}, {}", counted(count, "task")));
+    let waiting = tasks.into_iter().enumerate().collect();
+    let mut tasks = Tasks { options, seed, waiting, rows: BTreeMap::new() };
+    Executor { attempts, jobs: options.jobs, fail_fast: false, home: &options.runs_dir }
+        .run(&mut tasks)?;
+    let rows: Vec<TaskRow> = tasks.rows.into_values().collect();
     table::print(&rows);
-    if interrupt.urgency() != Urgency::None {
+    if attempts.are_interrupted() {
         let of = |outcome: TaskOutcome| {
             (rows.iter().filter(|row| row.outcome == outcome).count() as u64, outcome.name())
         };
         let outcomes = TaskOutcome::ALL.map(of);
-        let of = Some(tasks.len() as u64);
-        let said = interrupt::progress_summary(rows.len() as u64, of, "tasks", &outcomes);
+        let said =
+            interrupt::progress_summary(rows.len() as u64, Some(count as u64), "tasks", &outcomes);
         return Err(CampaignError::Interrupted(said));
     }
     table::write(&rows, &options.runs_dir)?;
@@ -161,220 +178,213 @@ fn tasks(only: &[Defect], quick: bool) -> Vec<Task> {
             plans.push(trial.plan);
         }
     }
-    let catches = trials.into_iter().map(Task::Catch);
-    std::iter::once(Task::Canary)
-        .chain(catches)
-        .chain(plans.into_iter().map(Task::Acquit))
-        .collect()
+    let canary = Task { tries_max: 1, ..Task::defect(&trials::CANARY, "canary") };
+    let catches = trials.iter().map(|trial| Task::defect(trial, trial.defect.name()));
+    std::iter::once(canary).chain(catches).chain(plans.into_iter().map(Task::correct)).collect()
 }
 
-/// Runs tasks, at most `jobs` at a time, and returns the rows in the order of the tasks.
-fn side_by_side(
-    tasks: &[Task],
-    jobs: usize,
-    carry_out: impl Fn(&Task) -> Result<Option<TaskRow>, CampaignError> + Sync,
-) -> Result<Vec<TaskRow>, CampaignError> {
-    let queue: Mutex<VecDeque<usize>> = Mutex::new((0..tasks.len()).collect());
-    let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).pop_front();
-    let work = |_| {
-        let mut rows = Vec::new();
-        while let Some(place) = next() {
-            if let Some(row) = carry_out(&tasks[place])? {
-                terminal::note(row.in_short());
-                rows.push((place, row));
-            }
+impl Campaign for Tasks<'_> {
+    type Label = (usize, Task);
+
+    fn next(&mut self, _job: usize) -> Result<Option<executor::Task<Self::Label>>, CampaignError> {
+        let Some((place, mut task)) = self.waiting.pop_front() else { return Ok(None) };
+        task.began.get_or_insert_with(Instant::now);
+        let mut arguments = task.arguments(self.seed.wrapping_add(task.row.tries));
+        arguments.extend(self.options.target.iter().cloned());
+        // Some evidence depends on the list of existing keys.
+        arguments.push("--per-key".into());
+        let name = match (&task.flaw, task.row.tries) {
+            (None, 0) => task.name.clone(),
+            (_, tries) => format!("{}-{}", task.name, tries + 1),
+        };
+        Ok(Some(executor::Task {
+            label: (place, task),
+            work: Work::Command(arguments),
+            folder: self.options.runs_dir.join("self-test").join(name),
+            time_max: RUN_MAX,
+        }))
+    }
+
+    fn record(
+        &mut self,
+        (place, mut task): Self::Label,
+        result: RunResult,
+    ) -> Result<(), CampaignError> {
+        if result.ended.is_none() {
+            return Ok(());
         }
-        Ok(rows)
-    };
-    let mut rows: Vec<_> = in_parallel(jobs, work)?.into_iter().flatten().collect();
-    rows.sort_by_key(|(place, _)| *place);
-    Ok(rows.into_iter().map(|(_, row)| row).collect())
+        let elapsed = task.began.map(|it| it.elapsed()).unwrap_or_default();
+        task.row.count_try(self.seed.wrapping_add(task.row.tries), elapsed);
+        if task.judge(result.attempt.judged) && task.row.tries < task.tries_max {
+            self.waiting.push_front((place, task));
+        } else {
+            terminal::note(task.row.in_short());
+            self.rows.insert(place, task.row);
+        }
+        Ok(())
+    }
 }
 
 impl Task {
-    /// Runs the task; `None` if it was interrupted.
-    fn carry_out(&self, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
-        match self {
-            Self::Canary => {
-                let trial = trials::CANARY;
-                let sought = Sought { tries_max: 1, ..Sought::of(&trial, "canary") };
-                catch(&sought, runner, seed)
-            }
-            Self::Catch(trial) => catch(&Sought::of(trial, trial.defect.name()), runner, seed),
-            Self::CatchLie(lie) => {
-                let name = value_name(lie);
-                let sought = Sought {
-                    flaw: format!("--lie={name}"),
-                    what: name,
-                    plan: trials::LIES,
-                    accepted: evidence::of_lie(*lie),
-                    tries_max: u64::MAX,
-                };
-                catch(&sought, runner, seed)
-            }
-            Self::Acquit(plan) => acquit(*plan, runner, seed),
-        }
-    }
-}
-
-/// A defect or a lie to catch.
-struct Sought {
-    what: String,
-    /// The flag that switches it on.
-    flaw: String,
-    plan: TrialPlan,
-    accepted: Accepted,
-    tries_max: u64,
-}
-
-impl Sought {
-    fn of(trial: &DefectTrial, what: &str) -> Self {
+    fn correct(plan: TrialPlan) -> Self {
         Self {
-            what: what.to_owned(),
-            flaw: trial.flag(),
-            plan: trial.plan,
-            accepted: evidence::of(trial.defect),
-            tries_max: u64::MAX,
+            name: format!("correct-{}", plan.label()),
+            plan,
+            flaw: None,
+            tries_max: CORRECT_TRIES_MAX,
+            times: 1,
+            began: None,
+            row: TaskRow::new("correct cluster", plan, 0),
         }
     }
-}
 
-/// Tries until it is caught or its time is over.
-fn catch(sought: &Sought, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
-    let begun = Instant::now();
-    let mut row = TaskRow::new(&sought.what, sought.plan, seed);
-    let mut times = 1;
-    loop {
-        let attempt = TaskRun {
-            label: format!("{}-{}", sought.what, row.tries + 1),
-            plan: sought.plan,
-            flaw: Some(sought.flaw.clone()),
-            seed: seed.wrapping_add(row.tries),
-            times,
+    fn flawed(name: &str, plan: TrialPlan, flaw: (String, Accepted)) -> Self {
+        let (row, tries_max) =
+            (TaskRow::new(name, plan, 0), TRIES_MIN.max(BUDGET_S / plan.takes_s));
+        Self { name: name.to_owned(), flaw: Some(flaw), tries_max, row, ..Self::correct(plan) }
+    }
+
+    fn defect(trial: &DefectTrial, name: &str) -> Self {
+        Self::flawed(name, trial.plan, (trial.flag(), evidence::of(trial.defect)))
+    }
+
+    fn lie(lie: Lie) -> Self {
+        let name = value_name(&lie);
+        Self::flawed(&name, trials::LIES, (format!("--lie={name}"), evidence::of_lie(lie)))
+    }
+
+    /// Returns the arguments that a user would type for the next try.
+    fn arguments(&self, seed: u64) -> Vec<String> {
+        let mut arguments = vec!["test".to_owned()];
+        for flag in self.plan.flags.split(' ') {
+            let seconds =
+                flag.parse().ok().filter(|_: &u64| arguments.ends_with(&["--time".into()]));
+            arguments.push(seconds.map_or(flag.to_owned(), |it| (it * self.times).to_string()));
+        }
+        arguments.push(format!("--seed={seed}"));
+        arguments.extend(self.flaw.iter().map(|(flag, _)| flag.clone()));
+        arguments
+    }
+
+    /// Sets the outcome from a try. Returns true if another try may improve it.
+    fn judge(&mut self, judged: Result<Judgement, String>) -> bool {
+        let judgement = match judged {
+            Ok(judgement) => judgement,
+            Err(last_line) => {
+                (self.row.outcome, self.row.says) = (TaskOutcome::Failed, last_line);
+                return self.flaw.is_some();
+            }
         };
-        let Some(judged) = runner.run(&attempt)? else { return Ok(None) };
-        row.note(&attempt, &judged, begun.elapsed());
-        (row.outcome, row.says) = verdict_on_flaw(&judged, &sought.accepted);
-        let is_caught = row.outcome == TaskOutcome::Caught;
-        let is_over = row.tries >= TRIES_MIN && (row.tries + 1) * sought.plan.takes_s > BUDGET_S;
-        if is_caught || is_over || row.tries >= sought.tries_max {
-            return Ok(Some(row));
-        }
-        if judged.judgement.is_some_and(|it| it.lacks_faults()) {
-            times *= LONGER;
-        }
-    }
-}
-
-fn verdict_on_flaw(judged: &Judged, accepted: &Accepted) -> (TaskOutcome, String) {
-    let Some(judgement) = &judged.judgement else {
-        return (TaskOutcome::Failed, judged.last_line.clone());
-    };
-    if judgement.validity != Validity::Invalid {
-        return (TaskOutcome::Escaped, judgement.reasons.first().cloned().unwrap_or_default());
-    }
-    let shown = accepted.in_judgement(judgement);
-    match shown {
-        Some(shown) => (TaskOutcome::Caught, shown),
-        None => {
-            (TaskOutcome::WrongEvidence, judgement.reasons.first().cloned().unwrap_or_default())
-        }
-    }
-}
-
-/// The tries of a correct run of which too little was served.
-const CORRECT_TRIES_MAX: u64 = 2;
-
-/// Runs the correct cluster: once, and once more if too little was served to judge it.
-fn acquit(plan: TrialPlan, runner: &Runner, seed: u64) -> Result<Option<TaskRow>, CampaignError> {
-    let begun = Instant::now();
-    let mut row = TaskRow::new("correct cluster", plan, seed);
-    let mut times = 1;
-    loop {
-        let label = match row.tries {
-            0 => format!("correct-{}", plan.label()),
-            tries => format!("correct-{}-{}", plan.label(), tries + 1),
+        let mut says = judgement.reasons.first().cloned().unwrap_or_default();
+        let outcome = match (&self.flaw, judgement.validity) {
+            (None, Validity::Valid) => TaskOutcome::Acquitted,
+            (None, Validity::Unknown) => TaskOutcome::Undecided,
+            (None, Validity::Invalid) => TaskOutcome::Accused,
+            (Some((_, accepted)), Validity::Invalid) => match accepted.in_judgement(&judgement) {
+                Some(shown) => {
+                    says = shown;
+                    TaskOutcome::Caught
+                }
+                None => TaskOutcome::WrongEvidence,
+            },
+            (Some(_), _) => TaskOutcome::Escaped,
         };
-        let seed = seed.wrapping_add(row.tries);
-        let attempt = TaskRun { label, plan, flaw: None, seed, times };
-        let Some(judged) = runner.run(&attempt)? else { return Ok(None) };
-        row.note(&attempt, &judged, begun.elapsed());
-        (row.outcome, row.says) = verdict_on_correct(&judged);
-        if row.tries >= CORRECT_TRIES_MAX || !is_worth_another_try(&judged) {
-            return Ok(Some(row));
+        (self.row.outcome, self.row.says) = (outcome, says);
+        if self.flaw.is_none() || lacks_faults(&judgement) {
+            self.times *= LONGER;
         }
-        times *= LONGER;
+        if self.flaw.is_some() {
+            outcome != TaskOutcome::Caught
+        } else {
+            is_only_too_little(&judgement)
+        }
     }
 }
 
-fn verdict_on_correct(judged: &Judged) -> (TaskOutcome, String) {
-    let Some(judgement) = &judged.judgement else {
-        return (TaskOutcome::Failed, judged.last_line.clone());
-    };
-    let outcome = match judgement.validity {
-        Validity::Valid => TaskOutcome::Acquitted,
-        Validity::Unknown => TaskOutcome::Undecided,
-        Validity::Invalid => TaskOutcome::Accused,
-    };
-    (outcome, judgement.reasons.first().cloned().unwrap_or_default())
+/// Returns true if a run is unknown only because it had too little traffic, as on a busy machine.
+fn is_only_too_little(judgement: &Judgement) -> bool {
+    judgement.validity == Validity::Unknown
+        && judgement.vacuous
+        && judgement.checked.validity == Validity::Valid
+        && judgement.ended_by_themselves.is_empty()
+        && judgement.not_whole.is_none()
 }
 
-/// Returns true if nothing but too little traffic keeps a correct run from being valid.
-fn is_worth_another_try(judged: &Judged) -> bool {
-    judged.judgement.as_ref().is_some_and(JudgedTask::is_only_too_little)
+/// Returns true if a run was over before all of its faults had happened, as on a busy machine.
+fn lacks_faults(judgement: &Judgement) -> bool {
+    let planned = judgement.planned.values().fold(0, |sum: u64, it| sum.saturating_add(*it));
+    planned > judgement.faults.len() as u64
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use TaskOutcome::*;
     use checker::{CallKind, Finding, Verdict};
-    use serde::de::IgnoredAny;
 
-    fn outcome(defect: Defect, validity: Validity, findings: Vec<Finding>) -> TaskOutcome {
-        let checked = Verdict { findings, ..Verdict::default() };
-        let judged = Judged::of(validity, Vec::new(), checked);
-        verdict_on_flaw(&judged, &evidence::of(defect)).0
+    fn judgement(validity: Validity, findings: Vec<Finding>) -> Judgement {
+        Judgement {
+            validity,
+            checked: Verdict { findings, ..Verdict::default() },
+            ..Judgement::of_nothing("why")
+        }
     }
 
-    fn dirty(failed: CallKind) -> Vec<Finding> {
-        vec![evidence::tests::dirty(failed)]
+    /// Returns the outcome of a try, and whether it is worth another.
+    fn tried(mut task: Task, judged: Result<Judgement, String>) -> (TaskOutcome, bool) {
+        let is_repeated = task.judge(judged);
+        (task.row.outcome, is_repeated)
     }
 
     #[test]
     fn a_defect_is_caught_by_its_own_evidence() {
-        let defect = Defect::FailedCasWrites;
-        let of = |validity, findings| outcome(defect, validity, findings);
-        assert_eq!(of(Validity::Invalid, dirty(CallKind::Cas)), TaskOutcome::Caught);
-        assert_eq!(of(Validity::Invalid, dirty(CallKind::Put)), TaskOutcome::WrongEvidence);
-        assert_eq!(of(Validity::Invalid, Vec::new()), TaskOutcome::WrongEvidence);
-        assert_eq!(of(Validity::Valid, Vec::new()), TaskOutcome::Escaped);
-        assert_eq!(of(Validity::Unknown, Vec::new()), TaskOutcome::Escaped);
+        let task = || Task::defect(&trials::of(Defect::FailedCasWrites), "a");
+        let of = |validity, findings| tried(task(), Ok(judgement(validity, findings)));
+        let dirty = |failed| vec![evidence::tests::dirty(failed)];
+        assert_eq!(of(Validity::Invalid, dirty(CallKind::Cas)), (Caught, false));
+        assert_eq!(of(Validity::Invalid, dirty(CallKind::Put)), (WrongEvidence, true));
+        assert_eq!(of(Validity::Invalid, Vec::new()), (WrongEvidence, true));
+        assert_eq!(of(Validity::Valid, Vec::new()), (Escaped, true));
+        assert_eq!(of(Validity::Unknown, Vec::new()), (Escaped, true));
     }
 
     #[test]
     fn a_correct_run_is_tried_again_only_if_too_little_was_served() {
-        use TaskOutcome::{Accused, Acquitted, Undecided};
-        let reported = |change: &dyn Fn(&mut JudgedTask)| {
-            let mut judged = Judged::of(Validity::Unknown, Vec::new(), Verdict::default());
-            let judgement = judged.judgement.as_mut().expect("a judgement");
-            judgement.vacuous = true;
-            change(judgement);
-            (verdict_on_correct(&judged).0, is_worth_another_try(&judged))
+        let of = |change: &dyn Fn(&mut Judgement)| {
+            let mut judgement =
+                Judgement { vacuous: true, ..judgement(Validity::Unknown, Vec::new()) };
+            change(&mut judgement);
+            tried(Task::correct(trials::LIES), Ok(judgement))
         };
-        assert_eq!(reported(&|_| {}), (Undecided, true));
-        assert_eq!(reported(&|it| it.vacuous = false), (Undecided, false));
-        assert_eq!(reported(&|it| it.checked.validity = Validity::Unknown), (Undecided, false));
-        assert_eq!(reported(&|it| it.not_whole = Some(IgnoredAny)), (Undecided, false));
-        assert_eq!(reported(&|it| it.ended_by_themselves.push(IgnoredAny)), (Undecided, false));
-        assert_eq!(reported(&|it| it.validity = Validity::Invalid), (Accused, false));
-        assert_eq!(reported(&|it| it.validity = Validity::Valid), (Acquitted, false));
-        let failed = Judged { judgement: None, last_line: "no disk".into() };
-        assert!(!is_worth_another_try(&failed));
+        let not_whole = || serde_json::from_str(r#"{"missing":"","stopped":[]}"#).expect("JSON");
+        let ended = r#"{"at-ns":0,"process":"","status":"","last-words":""}"#;
+        let ended = || serde_json::from_str(ended).expect("JSON");
+        assert_eq!(of(&|_| {}), (Undecided, true));
+        assert_eq!(of(&|it| it.vacuous = false), (Undecided, false));
+        assert_eq!(of(&|it| it.checked.validity = Validity::Unknown), (Undecided, false));
+        assert_eq!(of(&|it| it.not_whole = Some(not_whole())), (Undecided, false));
+        assert_eq!(of(&|it| it.ended_by_themselves.push(ended())), (Undecided, false));
+        assert_eq!(of(&|it| it.validity = Validity::Invalid), (Accused, false));
+        assert_eq!(of(&|it| it.validity = Validity::Valid), (Acquitted, false));
+        assert_eq!(tried(Task::correct(trials::LIES), Err("no disk".into())), (Failed, false));
+    }
+
+    #[test]
+    fn the_next_try_is_longer_only_if_faults_were_left_out() {
+        let trial = trials::of(Defect::ForgetfulSnapshot);
+        let (mut task, mut escaped) =
+            (Task::defect(&trial, "a"), judgement(Validity::Valid, Vec::new()));
+        let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
+        task.judge(Ok(judgement(Validity::Valid, Vec::new())));
+        assert_eq!(task.arguments(7).join(" "), first);
+        escaped.planned.insert("replicas".into(), 1);
+        task.judge(Ok(escaped));
+        assert!(first.contains("--time 12"));
+        assert_eq!(task.arguments(7).join(" "), first.replace("--time 12", "--time 24"));
     }
 
     #[test]
     fn the_worst_outcome_decides_how_the_program_ends() {
-        use TaskOutcome::*;
         let worst = |outcomes: &[TaskOutcome]| outcomes.iter().max().expect("some").end();
         assert_eq!(worst(&[Caught, Acquitted]), CommandEnd::Judged(RunVerdict::Valid));
         assert_eq!(worst(&[Caught, Undecided, Failed]), CommandEnd::Judged(RunVerdict::Unknown));
@@ -386,15 +396,10 @@ mod tests {
     #[test]
     fn the_canary_comes_first_and_every_plan_is_also_run_correct() {
         let all = tasks(&[], false);
-        assert!(matches!(all[0], Task::Canary));
-        let catches = all.iter().filter(|task| matches!(task, Task::Catch(_))).count();
-        assert_eq!(catches, Defect::every().count());
-        for task in &all {
-            if let Task::Catch(trial) = task {
-                let acquitted = |it: &Task| matches!(it, Task::Acquit(plan) if *plan == trial.plan);
-                assert!(all.iter().any(acquitted));
-            }
-        }
+        assert_eq!((&*all[0].name, all[0].tries_max), ("canary", 1));
+        let (flawed, correct): (Vec<_>, Vec<_>) = all[1..].iter().partition(|it| it.flaw.is_some());
+        assert_eq!(flawed.len(), Defect::every().count());
+        assert!(flawed.iter().all(|task| correct.iter().any(|it| it.plan == task.plan)));
         let one = tasks(&[Defect::LongLease], true);
         assert_eq!(one.len(), 3, "the canary, the defect and the correct cluster: {one:?}");
     }

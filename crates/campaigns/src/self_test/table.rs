@@ -3,11 +3,7 @@
 //! In: a row for each defect and each plan of the correct cluster. Out: lines on stdout, and
 //! `self-test/results.json`, a list of [`TaskRow`]s for programs. Decides nothing.
 
-use super::{
-    TaskOutcome,
-    attempt::{Judged, TaskRun},
-    trials::TrialPlan,
-};
+use super::{TaskOutcome, trials::TrialPlan};
 use crate::{CampaignError, plural::counted};
 use run_directory::{
     plain_file::{self, SMALL_BYTES_MAX},
@@ -56,9 +52,9 @@ impl TaskRow {
     }
 
     /// Records one more try, which ended at `elapsed` after the beginning of the first one.
-    pub fn note(&mut self, attempt: &TaskRun, _judged: &Judged, elapsed: Duration) {
+    pub(super) fn count_try(&mut self, seed: u64, elapsed: Duration) {
         self.tries += 1;
-        self.seed = attempt.seed;
+        self.seed = seed;
         self.seconds = elapsed.as_secs_f64();
     }
 

@@ -13,7 +13,7 @@ mod tests;
 
 use super::{
     Fuzzing, Space, generate,
-    search::{Executor, Label, Next, Source, Task},
+    search::{self, Candidate, Label, Next, Source},
 };
 use crate::CampaignError;
 use judge::{Judgement, RunVerdict};
@@ -46,25 +46,28 @@ struct Sweep<'a, S: Iterator<Item = Step>> {
 
 /// Runs the sweep. The target must be real binaries.
 pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, CampaignError> {
-    let executor = Executor::begin(fuzzing, options)?;
-    let (space, earlier) = (inspected(&fuzzing.space), executor.regressions());
-    let steps = plans::chosen_steps(fuzzing.seed, &space, &options.probes);
-    let steps = (earlier.len() as u64..fuzzing.runs_max).zip(steps).map(|(_, step)| step);
-    let earlier = (0..fuzzing.runs_max).zip(earlier).filter(|it| fuzzing.shard.has_place(it.0));
-    executor.run(Sweep {
-        space: &space,
-        regressions: earlier.map(|(_, failed)| failed).collect(),
-        steps: steps.filter(|step| fuzzing.shard.has_place(step.round)).peekable(),
-        rounds: vec![VecDeque::new(); options.jobs.max(1) as usize],
-    })?;
-    executor.print_summary(&space);
-    executor.conclude()
+    let space = &inspected(&fuzzing.space);
+    search::run(fuzzing, options, |earlier| {
+        let steps = plans::chosen_steps(fuzzing.seed, space, &options.probes);
+        let steps = (earlier.len() as u64..fuzzing.runs_max).zip(steps).map(|(_, step)| step);
+        let earlier = (0..fuzzing.runs_max).zip(earlier).filter(|it| fuzzing.shard.has_place(it.0));
+        Sweep {
+            space,
+            regressions: earlier.map(|(_, failed)| failed).collect(),
+            steps: steps.filter(|step| fuzzing.shard.has_place(step.round)).peekable(),
+            rounds: vec![VecDeque::new(); options.jobs.max(1) as usize],
+        }
+    })
 }
 
 impl<S: Iterator<Item = Step> + Send> Source for Sweep<'_, S> {
     fn next(&mut self, job: usize, time_left: Duration) -> Result<Next, CampaignError> {
         let run = |name, plan: Plan| {
-            Next::Run(Box::new(Task { label: Label::Probe(name), seed: plan.config.seed, plan }))
+            Next::Run(Box::new(Candidate {
+                label: Label::Probe(name),
+                seed: plan.config.seed,
+                plan,
+            }))
         };
         if let Some((seed, space)) = self.regressions.pop_front() {
             return Ok(run("regression", generate::plan(seed, &space, None)?));
@@ -81,6 +84,10 @@ impl<S: Iterator<Item = Step> + Send> Source for Sweep<'_, S> {
             Ok(plan) => run(step.probe.name, plan),
             Err(reason) => Next::Skip(step.probe.name, reason),
         })
+    }
+
+    fn conclude(&self, summary: &Summary, elapsed: Duration) {
+        summary.print(self.space, elapsed);
     }
 }
 

@@ -9,14 +9,13 @@
 //! reads decide by luck which of the three it is. A defect determines who wrote the newer state,
 //! when, and whether it was seen.
 
-use super::attempt::JudgedTask;
 use crate::plural::counted;
 use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
 use cluster::defects::Defect;
 use histories::jsonl::Text;
-use judge::FaultJudged;
+use judge::{FaultJudged, Judgement};
 use plan::config::Lie;
 
 /// The fault that makes a deposed leader, or any peer with the defect follower-read, answer after
@@ -37,19 +36,19 @@ pub struct Accepted {
     pub evidence: &'static str,
     /// The reason why only this kind of defect gives it under its plan.
     pub reason: &'static str,
-    shown: fn(&JudgedTask) -> Option<String>,
+    shown: fn(&Judgement) -> Option<String>,
 }
 
 impl Accepted {
     /// Returns the sentence of the evidence in a judgement; `None` if there is none.
-    pub fn in_judgement(&self, judgement: &JudgedTask) -> Option<String> {
+    pub fn in_judgement(&self, judgement: &Judgement) -> Option<String> {
         (self.shown)(judgement)
     }
 }
 
 /// Returns the evidence that shows a defect.
 pub fn of(defect: Defect) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&JudgedTask) -> Option<String>) = match defect {
+    let (evidence, reason, shown): (_, _, fn(&Judgement) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (
             "a stale read after `pause-overlap` resumed only the old leader; the newer write was acknowledged while that leader was paused",
             "only a leader that was deposed while paused lacks exactly these writes, and only then does it run alone",
@@ -151,7 +150,7 @@ pub fn of(defect: Defect) -> Accepted {
 
 /// Returns the evidence that shows a defect of transactions.
 fn of_transactions(defect: Defect) -> Accepted {
-    let (evidence, shown): (_, fn(&JudgedTask) -> Option<String>) = match defect {
+    let (evidence, shown): (_, fn(&Judgement) -> Option<String>) = match defect {
         Defect::ReadSkipsLock => {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
@@ -198,18 +197,18 @@ fn of_transactions(defect: Defect) -> Accepted {
     Accepted { evidence, reason: ALONE, shown }
 }
 
-fn interleaved(judgement: &JudgedTask, symptom: &str) -> Option<String> {
+fn interleaved(judgement: &Judgement, symptom: &str) -> Option<String> {
     let mut wrong = judgement.reasons.iter().filter_map(|it| it.strip_prefix("wrong data: "));
     wrong.find(|reason| reason.starts_with(symptom)).map(str::to_owned)
 }
 
-fn lost_or_skewed(judgement: &JudgedTask) -> Option<String> {
+fn lost_or_skewed(judgement: &Judgement) -> Option<String> {
     anomaly(judgement, &[AnomalyKind::LostUpdate, AnomalyKind::ReadSkew])
 }
 
 /// Returns the evidence that shows a lie.
 pub fn of_lie(lie: Lie) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&JudgedTask) -> Option<String>) = match lie {
+    let (evidence, reason, shown): (_, _, fn(&Judgement) -> Option<String>) = match lie {
         Lie::ForgetWrite => (
             "a read that misses an acknowledged put that was never observed",
             "no fault is active, so no store can have lost the put: none received it",
@@ -247,7 +246,7 @@ pub fn of_lie(lie: Lie) -> Accepted {
 }
 
 /// Returns the sentence of the first anomaly of these kinds among transactions.
-fn anomaly(judgement: &JudgedTask, kinds: &[AnomalyKind]) -> Option<String> {
+fn anomaly(judgement: &Judgement, kinds: &[AnomalyKind]) -> Option<String> {
     let judged = judgement.checked.transactions.as_ref()?;
     let found = judged.anomalies.iter().find(|it| kinds.contains(&it.kind))?;
     Some(format!("{}: {}", found.kind, found.counterexample.sentence))
@@ -271,7 +270,7 @@ fn describe(finding: &Finding) -> String {
     format!("{}: {}", finding.kind, finding.sentence)
 }
 
-fn older(judgement: &JudgedTask) -> impl Iterator<Item = Older<'_>> {
+fn older(judgement: &Judgement) -> impl Iterator<Item = Older<'_>> {
     judgement.checked.findings.iter().filter_map(|finding| {
         let is_older = matches!(
             finding.kind,
@@ -286,11 +285,11 @@ fn older(judgement: &JudgedTask) -> impl Iterator<Item = Older<'_>> {
     })
 }
 
-fn faults<'a>(judgement: &'a JudgedTask, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
+fn faults<'a>(judgement: &'a Judgement, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
     judgement.faults.iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
 }
 
-fn served_alone(judgement: &JudgedTask, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
+fn served_alone(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
     let alone = |older: &Older<'_>| {
         faults(judgement, OVERLAP).any(|fault| {
             let fault = &fault.seen;
@@ -306,7 +305,7 @@ fn served_alone(judgement: &JudgedTask, accepts: fn(&Older<'_>) -> bool) -> Opti
 }
 
 fn never_committed(
-    judgement: &JudgedTask,
+    judgement: &Judgement,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
     let unseen = |older: &Older<'_>| {
@@ -326,7 +325,7 @@ fn never_committed(
 }
 
 fn undone_by(
-    judgement: &JudgedTask,
+    judgement: &Judgement,
     fault: &str,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
@@ -341,34 +340,34 @@ fn undone_by(
     older(judgement).find(undone).map(|it| it.describe())
 }
 
-fn acknowledged_by_deposition(judgement: &JudgedTask) -> Option<String> {
+fn acknowledged_by_deposition(judgement: &Judgement) -> Option<String> {
     never_committed(judgement, |older, fault| {
         fault.seen.last_resume_ns.is_some_and(|at| older.newer.invoke_ns < at)
     })
 }
 
-fn unsynced(judgement: &JudgedTask) -> Option<String> {
+fn unsynced(judgement: &Judgement) -> Option<String> {
     undone_by(judgement, "kill-all", |older, fault| {
         let finish_ns = older.newer.finish_ns.unwrap_or_default();
         older.newer.call != CallKind::Delete && finish_ns + UNSYNCED_NS >= fault.seen.begin_ns
     })
 }
 
-fn value_undone(judgement: &JudgedTask) -> Option<String> {
+fn value_undone(judgement: &Judgement) -> Option<String> {
     undone_by(judgement, "kill-all", |older, _| older.newer.call != CallKind::Delete)
 }
 
-fn delete_undone(judgement: &JudgedTask) -> Option<String> {
+fn delete_undone(judgement: &Judgement) -> Option<String> {
     undone_by(judgement, "kill-all", |older, _| older.newer.call == CallKind::Delete)
 }
 
-fn lost_in_merge(judgement: &JudgedTask) -> Option<String> {
+fn lost_in_merge(judgement: &Judgement) -> Option<String> {
     undone_by(judgement, "merge-lagging", |older, _| {
         !older.state.newer_seen_afterwards && older.newer.call != CallKind::Delete
     })
 }
 
-fn torn(judgement: &JudgedTask) -> Option<String> {
+fn torn(judgement: &Judgement) -> Option<String> {
     let gone = |older: &Older<'_>| {
         let stayed = older.finding.kind != FindingKind::StaleRead;
         let is_gone = !older.state.newer_seen_afterwards
@@ -382,7 +381,7 @@ fn torn(judgement: &JudgedTask) -> Option<String> {
     older(judgement).find(gone).map(|it| it.describe())
 }
 
-fn absent_after(judgement: &JudgedTask, fault: &str) -> Option<String> {
+fn absent_after(judgement: &Judgement, fault: &str) -> Option<String> {
     let begun = |at_ns: u64| faults(judgement, fault).any(|it| it.seen.begin_ns <= at_ns);
     let absent = |older: &Older<'_>| {
         older.observer.found == Some(Content::Nothing)
@@ -397,7 +396,7 @@ fn absent_after(judgement: &JudgedTask, fault: &str) -> Option<String> {
     Some(missing(&lacking.missing))
 }
 
-fn many_absent_after_rollback(judgement: &JudgedTask) -> Option<String> {
+fn many_absent_after_rollback(judgement: &Judgement) -> Option<String> {
     const MANY: usize = 20;
     let mut counts = judgement.checked.key_counts.iter();
     let lacking = counts.find(|count| {
@@ -412,7 +411,7 @@ fn missing(keys: &[Text]) -> String {
     format!("a scan misses {} that must exist, starting with {first}", counted(keys.len(), "key"))
 }
 
-fn skipped_at_bounds(judgement: &JudgedTask) -> Option<String> {
+fn skipped_at_bounds(judgement: &Judgement) -> Option<String> {
     let bounds = &judgement.split_at;
     let last_before_a_bound = |key: &Text| {
         bounds.iter().any(|bound| {
@@ -432,7 +431,7 @@ fn skipped_at_bounds(judgement: &JudgedTask) -> Option<String> {
     Some(format!("{}, each before a region boundary", missing(&first.missing)))
 }
 
-fn dirty(judgement: &JudgedTask, call: CallKind) -> Option<String> {
+fn dirty(judgement: &Judgement, call: CallKind) -> Option<String> {
     let failed = |finding: &&Finding| {
         finding.kind == FindingKind::Dirty
             && finding.participant(FindingRole::FailedWrite).is_some_and(|it| it.call == call)
@@ -440,7 +439,7 @@ fn dirty(judgement: &JudgedTask, call: CallKind) -> Option<String> {
     judgement.checked.findings.iter().find(failed).map(describe)
 }
 
-fn two_winners(judgement: &JudgedTask) -> Option<String> {
+fn two_winners(judgement: &Judgement) -> Option<String> {
     let raced = |finding: &&Finding| {
         let pair = finding
             .participant(FindingRole::Observer)

@@ -1,7 +1,6 @@
 //! Tests each defect with evidence that is accepted, and with similar findings that are not.
 
 use super::*;
-use crate::self_test::attempt::Judged;
 use checker::{DecidedBy, KeyCount, KeyVerdict, Validity, Verdict};
 use histories::fault::field::GivenTimestamp;
 use judge::{
@@ -79,9 +78,9 @@ fn cas(role: FindingRole, client: i64, invoke_s: u64, finish_s: u64) -> Particip
     Participant { client, found, ..participant(role, CallKind::Cas, invoke_s, finish_s) }
 }
 
-fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> JudgedTask {
+fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Judgement {
     let checked = Verdict { findings, ..Verdict::default() };
-    Judged::of(Validity::Invalid, faults, checked).judgement.expect("a judgement")
+    Judgement { validity: Validity::Invalid, faults, checked, ..Judgement::of_nothing("why") }
 }
 
 fn shows(defect: Defect, faults: &[FaultJudged], finding: Finding) -> bool {
@@ -93,7 +92,7 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
     let mut judgement = judgement(Vec::new(), Vec::new());
     let earlier = GivenTimestamp(1, 2, 30, 1);
     let broken = BrokenTimestamp { given: GivenTimestamp(3, 4, 20, 1), earlier };
-    let shown = |judgement: &JudgedTask| of(Defect::TimestampsGoBack).in_judgement(judgement);
+    let shown = |judgement: &Judgement| of(Defect::TimestampsGoBack).in_judgement(judgement);
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() });
     assert_eq!(shown(&judgement), None);
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
