@@ -171,6 +171,8 @@ impl Step {
             },
             time_ms: (seconds * 1_000).min(time_ms_max),
         };
+        // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
+        config.workload.prefix += &"_".repeat((self.seed % 8) as usize);
         let malformed = |why: String| CampaignError::Unexpected(format!("a probe is wrong: {why}"));
         if let TargetConfig::Binaries(binaries) = &mut config.target {
             // They come first, so that the user's settings win.
