@@ -9,7 +9,7 @@ use crate::{
     writes::{Content, Fate, Writes},
 };
 use histories::{Key, Value, jsonl::Text};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The liveness checks delete such keys, which no history has.
 const PROBE: &[u8] = b"\0probe";
@@ -46,6 +46,11 @@ pub struct Checker {
     open: BTreeMap<u64, Subscription>,
     /// The value of every version that was delivered, by key and commit timestamp.
     versions: HashMap<Key, BTreeMap<u64, Version>>,
+    /// The versions up to this timestamp are forgotten, except the last one of each key.
+    horizon: u64,
+    /// Of the forgotten versions of each key: the first that was never delivered, and the first with a wrong old value.
+    torn: HashMap<Key, u64>,
+    wrong_old_values: HashMap<Key, (u64, String)>,
     covered: Covered,
     settled: Option<u64>,
     checked: Checked,
@@ -62,8 +67,63 @@ impl Checker {
     /// A check against these writes.
     pub fn new(mut writes: Writes) -> Self {
         writes.close();
-        let (open, versions, covered, checked) = Default::default();
-        Self { writes, open, versions, covered, settled: None, checked }
+        let (open, versions, horizon, torn, wrong_old_values, covered, checked) =
+            Default::default();
+        Self {
+            writes,
+            open,
+            versions,
+            horizon,
+            torn,
+            wrong_old_values,
+            covered,
+            settled: None,
+            checked,
+        }
+    }
+
+    pub(crate) fn writes(&mut self) -> &mut Writes {
+        &mut self.writes
+    }
+
+    /// Returns the lowest resolved timestamp of the open subscriptions.
+    pub(crate) fn resolved_by_all(&self) -> u64 {
+        self.open.values().map(|it| it.resolved).min().unwrap_or(u64::MAX)
+    }
+
+    /// Drops the versions up to a timestamp, after the checks that need all versions of a key.
+    pub(crate) fn forget(&mut self, horizon: u64) {
+        self.horizon = horizon;
+        let mut keys = BTreeSet::new();
+        for ((ts, key), content) in self.writes.forget(horizon) {
+            // An undecided transaction may have been decided after a subscription passed its other keys.
+            let is_delivered = self.versions.get(&key).is_some_and(|all| all.contains_key(&ts));
+            if !is_delivered && content != Content::DeletedOrNothing {
+                self.torn.entry(key.clone()).or_insert(ts);
+            }
+            keys.insert(key);
+        }
+        if horizon == u64::MAX {
+            keys.extend(self.versions.keys().cloned());
+        }
+        for key in keys {
+            let Some(versions) = self.versions.get_mut(&key) else { continue };
+            let mut last: Option<(u64, Version)> = None;
+            while let Some(first) = versions.first_entry().filter(|it| *it.key() <= horizon) {
+                let (ts, Version { value, old_values }) = first.remove_entry();
+                let previous = last.as_ref().and_then(|it| it.1.value.as_ref());
+                if let Some((old, id)) = old_values.iter().find(|it| it.0.as_ref() != previous) {
+                    let (name, old, previous) =
+                        (Text(key.clone()), shown(old.as_ref()), shown(previous));
+                    let sentence = format!(
+                        "subscription {id} says that the write of {name} at {ts} replaced {old}, but it replaced {previous}"
+                    );
+                    self.wrong_old_values.entry(key.clone()).or_insert((ts, sentence));
+                }
+                last = Some((ts, Version { value, old_values: Vec::new() }));
+            }
+            versions.extend(last);
+        }
     }
 
     /// Takes the next record.
@@ -140,6 +200,11 @@ impl Checker {
         };
         if !subscription.range.contains(&key.0) {
             return self.violated("key out of range", format!("{}, outside its range", what()));
+        }
+        if commit_ts <= self.horizon {
+            let why = format!("{}, too long after its resolved timestamp to compare it", what());
+            self.checked.incomplete.get_or_insert(why);
+            return;
         }
         if let Err((name, why)) = self.is_written(&key.0, commit_ts, value.as_ref().map(|it| &it.0))
         {
@@ -294,7 +359,8 @@ impl Checker {
     /// The checks that need every version of a key.
     fn check_complete(&mut self) {
         self.open.values().for_each(|it| self.covered.add(it));
-        let is_followed = |key: &Key| self.open.values().any(|it| it.range.contains(key));
+        let ranges: Vec<_> = self.open.values().map(|it| it.range.clone()).collect();
+        let is_followed = |key: &Key| ranges.iter().any(|it| it.contains(key));
         let untimed =
             self.writes.untimed.iter().find(|it| is_followed(&it.0) && self.is_due(it)).map(
                 |(key, value)| {
@@ -305,31 +371,14 @@ impl Checker {
                     )
                 },
             );
-        // An undecided transaction may have been decided after a subscription passed its other keys.
-        let torn = self.writes.versions.iter().find(|((ts, key), content)| {
-            **content != Content::DeletedOrNothing
-                && is_followed(key)
-                && self.versions.get(key).is_none_or(|all| !all.contains_key(ts))
-        });
-        let torn = torn.map(|((ts, key), _)| {
+        self.forget(u64::MAX);
+        let torn = self.torn.iter().filter(|it| is_followed(it.0)).map(|(key, ts)| (ts, key)).min();
+        let torn = torn.map(|(ts, key)| {
             format!("no subscription delivered the write of {} at {ts}", Text(key.clone()))
         });
-        let mut wrong = Vec::new();
-        for (key, versions) in
-            self.versions.iter().filter(|(key, _)| !self.writes.is_raw && is_followed(key))
-        {
-            let previous =
-                std::iter::once(None).chain(versions.values().map(|it| it.value.as_ref()));
-            for ((ts, version), previous) in versions.iter().zip(previous) {
-                let other = version.old_values.iter().find(|it| it.0.as_ref() != previous);
-                wrong.extend(
-                    other.map(|(old, id)| (*ts, key, *id, shown(old.as_ref()), shown(previous))),
-                );
-            }
-        }
-        let wrong = wrong.into_iter().min().map(|(ts, key, id, old, previous)| {
-            format!("subscription {id} says that the write of {} at {ts} replaced {old}, but it replaced {previous}", Text(key.clone()))
-        });
+        let wrong =
+            self.wrong_old_values.iter().filter(|it| !self.writes.is_raw && is_followed(it.0));
+        let wrong = wrong.map(|it| it.1).min().map(|(_, sentence)| sentence.clone());
         let is_missed = self.checked.violations.iter().any(|it| it.name == "missed change");
         match (untimed.or(torn), wrong) {
             (Some(sentence), _) => self.violated("missed change", sentence),

@@ -1,12 +1,13 @@
 //! Checks what subscribers of TiKV's change feed (CDC) received.
 //!
 //! `record` is the file format, `writes` collects what the clients wrote, `subscription` assembles
-//! rows into versions as TiCDC does, and `check` compares the two. docs/change-feed.md has the
-//! guarantees. Nothing here opens a socket or a file.
+//! rows into versions as TiCDC does, and `check` compares the two. `stream` bounds its memory.
+//! docs/change-feed.md has the guarantees. Nothing here opens a socket or a file.
 
 mod check;
 mod raw;
 mod record;
+mod stream;
 mod subscription;
 #[cfg(test)]
 mod tests;
@@ -14,6 +15,7 @@ mod writes;
 
 pub use check::{Checked, Checker, Violation};
 pub use record::{HEADER, Record, Row, RowKind, read};
+pub use stream::check;
 pub use writes::Writes;
 
 /// A resolved timestamp that is repeated this often, with no lock to hold it, has stopped.

@@ -75,7 +75,16 @@ impl Row {
 }
 
 /// Passes each record of a file on. The error says why the file is malformed or incomplete.
-pub fn read(mut file: impl BufRead, mut take: impl FnMut(Record)) -> Result<(), String> {
+pub fn read(file: impl BufRead, take: impl FnMut(Record)) -> Result<(), String> {
+    read_if(file, |_| true, take)
+}
+
+/// The same, but only the wanted lines are parsed.
+pub(crate) fn read_if(
+    mut file: impl BufRead,
+    is_wanted: fn(&[u8]) -> bool,
+    mut take: impl FnMut(Record),
+) -> Result<(), String> {
     let (mut line, mut has_ended) = (Vec::new(), false);
     for number in 1_u64.. {
         line.clear();
@@ -87,6 +96,9 @@ pub fn read(mut file: impl BufRead, mut take: impl FnMut(Record)) -> Result<(), 
             if line.trim_ascii() != HEADER.as_bytes() {
                 return Err("it is not a change feed of version 1".into());
             }
+            continue;
+        }
+        if !is_wanted(&line) {
             continue;
         }
         let record = serde_json::from_slice(&line).map_err(|error| {

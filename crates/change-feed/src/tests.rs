@@ -19,18 +19,54 @@ fn checked(
     alter: impl FnOnce(&mut Vec<Record>),
     alter_history: impl Fn(&mut histories::Event),
 ) -> Checked {
-    let mut writes = Writes::default();
-    for event in histories::jsonl::open(&recorded("history.jsonl")).expect("a history") {
-        let mut event = event.expect("an event");
-        alter_history(&mut event);
-        writes.observe(event);
-    }
-    let (mut checker, mut records) = (Checker::new(writes), records());
+    let (mut history, mut records) = (history(), records());
+    history.iter_mut().for_each(alter_history);
     alter(&mut records);
-    for record in records {
-        checker.observe(record);
+    let file = file(&records);
+    check(history.into_iter(), || Ok(file.as_bytes())).expect("well-formed")
+}
+
+fn history() -> Vec<histories::Event> {
+    let events = histories::jsonl::open(&recorded("history.jsonl")).expect("a history");
+    events.map(|it| it.expect("an event")).collect()
+}
+
+fn file(records: &[Record]) -> String {
+    let lines =
+        records.iter().chain([&Record::End]).map(|it| serde_json::to_string(it).expect("JSON"));
+    std::iter::once(HEADER.to_owned()).chain(lines).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn forgetting_versions_changes_no_verdict() {
+    let alterations: [fn(&mut Row); 4] = [
+        |_| {},
+        |row| row.old_value = Some(Text(b"other".to_vec())),
+        |row| row.value = Some(Text(b"other".to_vec())),
+        |row| row.kind = RowKind::Rollback,
+    ];
+    let (history, records) = (history(), records());
+    let rows = (0..records.len()).filter(|at| matches!(records[*at], Record::Row(..)));
+    let (mut violations, mut has_forgotten) = (0, false);
+    for (at, alter) in rows.step_by(5).zip(alterations.iter().cycle()) {
+        let mut records = records.clone();
+        let Record::Row(_, row) = &mut records[at] else { unreachable!() };
+        alter(row);
+        let file = file(&records);
+        let [(few, windowed), (all, whole)] = [2, usize::MAX / 2].map(|window| {
+            let checker =
+                stream::check_in_windows(history.iter().cloned(), || Ok(file.as_bytes()), window);
+            let mut checker = checker.expect("well-formed");
+            (checker.writes().versions.len(), checker.finish())
+        });
+        assert_eq!(
+            (&windowed.violations, windowed.incomplete),
+            (&whole.violations, whole.incomplete)
+        );
+        violations += whole.violations.len();
+        has_forgotten |= few < all;
     }
-    checker.finish()
+    assert!(violations > 5 && has_forgotten, "{violations} violations");
 }
 
 fn violated(alter: impl FnOnce(&mut Vec<Record>)) -> Vec<&'static str> {

@@ -1,7 +1,7 @@
 //! What the clients wrote, and what they were told about it.
 
 use histories::{Answer, Event, Key, Operation, Outcome, Step, Transaction, Value, What};
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 
 /// What a version holds.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,9 +40,22 @@ pub struct Writes {
     /// The transactions whose outcome or commit timestamp is unknown.
     undecided: Vec<Vec<(Key, Content)>>,
     /// The operations that have not completed, by client.
-    open: BTreeMap<u64, (u64, Operation)>,
+    open: BTreeMap<u64, Open>,
+    /// The highest commit timestamp so far.
+    newest: u64,
+    /// The puts that failed, each with the highest commit timestamp of that moment.
+    failed: VecDeque<(u64, (Key, Value))>,
     /// True if there are raw writes, which have no old values.
     pub(crate) is_raw: bool,
+}
+
+#[derive(Debug)]
+struct Open {
+    /// The number of its first event.
+    began: u64,
+    /// The highest commit timestamp of that moment. Its own will be higher.
+    after_ts: u64,
+    operation: Operation,
 }
 
 impl Writes {
@@ -51,9 +64,13 @@ impl Writes {
         let histories::Process::Client(client) = event.process else { return };
         self.events += 1;
         match event.what {
-            What::Invoke(operation) => _ = self.open.insert(client, (self.events, operation)),
+            What::Invoke(operation) => {
+                _ = self
+                    .open
+                    .insert(client, Open { began: self.events, after_ts: self.newest, operation })
+            }
             What::Complete(operation, outcome) => {
-                let began = self.open.remove(&client).map_or(0, |it| it.0);
+                let began = self.open.remove(&client).map_or(0, |it| it.began);
                 self.add(began, operation, &outcome);
             }
             _ => {}
@@ -67,9 +84,29 @@ impl Writes {
 
     /// Takes the operations that never completed as undecided.
     pub(crate) fn close(&mut self) {
-        for (began, operation) in std::mem::take(&mut self.open).into_values() {
+        for Open { began, operation, .. } in std::mem::take(&mut self.open).into_values() {
             self.add(began, operation, &Outcome::Info);
         }
+    }
+
+    /// Returns a timestamp below the commit of every transaction that has not completed yet.
+    pub(crate) fn complete_until(&self) -> u64 {
+        self.open.values().map(|it| it.after_ts).min().unwrap_or(self.newest)
+    }
+
+    /// Removes and returns the versions up to a timestamp.
+    pub(crate) fn forget(&mut self, ts: u64) -> BTreeMap<(u64, Key), Content> {
+        let later = self.versions.split_off(&(ts.saturating_add(1), Key::new()));
+        let old = std::mem::replace(&mut self.versions, later);
+        for ((_, key), content) in &old {
+            if let Content::Put(value) = content {
+                self.fates.remove(&(key.clone(), value.clone()));
+            }
+        }
+        for (_, put) in self.failed.drain(..self.failed.partition_point(|it| it.0 < ts)) {
+            self.fates.remove(&put);
+        }
+        old
     }
 
     fn add(&mut self, began: u64, operation: Operation, outcome: &Outcome) {
@@ -103,11 +140,15 @@ impl Writes {
         for (key, content) in changes {
             match (fate, &content) {
                 (Fate::Acknowledged(Some(ts)), _) => {
+                    self.newest = self.newest.max(ts);
                     self.versions.insert((ts, key.clone()), content.clone());
                 }
                 (Fate::Acknowledged(None), Content::Put(value)) => {
                     self.untimed.insert((key.clone(), value.clone()));
                     self.times.insert((key.clone(), value.clone()), (began, self.events));
+                }
+                (Fate::Failed, Content::Put(value)) => {
+                    self.failed.push_back((self.newest, (key.clone(), value.clone())))
                 }
                 (Fate::Failed, _) | (_, Content::Put(_)) => {}
                 _ => _ = self.vague.insert(key.clone()),

@@ -7,7 +7,7 @@ use crate::{
         CHANGE_FEED, FEED_NOT_CHECKED, ObserverFinding, ObserverFindingKind, ObserverReport,
     },
 };
-use change_feed::{Checked, Checker, Writes};
+use change_feed::Checked;
 use histories::{EventRef, Header};
 use run_directory::{RunDirectory, plain_file};
 use std::{
@@ -18,26 +18,26 @@ use std::{
 /// The check of a history whose header announces a change feed.
 pub(crate) struct FeedCheck {
     file: PathBuf,
-    writes: Writes,
+    history: PathBuf,
 }
 
 impl FeedCheck {
     pub(crate) fn of(header: &Header, history: &Path) -> Option<Self> {
         let file = RunDirectory::at(history.parent()?.to_owned()).change_feed();
-        header.fields.contains_key(CHANGE_FEED).then(|| Self { file, writes: Writes::default() })
+        header.fields.contains_key(CHANGE_FEED).then(|| Self { file, history: history.to_owned() })
     }
 
     fn checked(self) -> Result<Checked, String> {
-        let file = plain_file::open(&self.file).map_err(|error| error.to_string())?;
-        let mut checker = Checker::new(self.writes);
-        change_feed::read(BufReader::new(file), |record| checker.observe(record))?;
-        Ok(checker.finish())
+        // The history is read again, beside the feed. Its first reading has reported any bad line.
+        let events = histories::jsonl::open(&self.history).map_err(|error| error.to_string())?;
+        change_feed::check(events.map_while(Result::ok), || {
+            plain_file::open(&self.file).map(BufReader::new)
+        })
     }
 }
 
 impl Check for FeedCheck {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        self.writes.observe(event.to_event());
+    fn observe(&mut self, _: EventRef<'_>) -> Result<(), String> {
         Ok(())
     }
 

@@ -1,0 +1,86 @@
+//! Checks a feed of any length: reads the history just ahead of it, and forgets the versions that
+//! no subscription can ask for any more.
+
+use crate::{
+    Checked, Checker, Record, Writes,
+    record::{read, read_if},
+};
+use histories::Event;
+use std::io::{self, BufRead};
+
+/// The number of events that are read at once, and of versions that are forgotten at once.
+const WINDOW: usize = 20_000;
+
+/// Checks the feed that `open` returns, which is read twice. The error says why it is unreadable,
+/// malformed or truncated.
+pub fn check<R: BufRead>(
+    history: impl Iterator<Item = Event>,
+    open: impl Fn() -> io::Result<R>,
+) -> Result<Checked, String> {
+    check_in_windows(history, open, WINDOW).map(Checker::finish)
+}
+
+pub(crate) fn check_in_windows<R: BufRead>(
+    history: impl Iterator<Item = Event>,
+    open: impl Fn() -> io::Result<R>,
+    window: usize,
+) -> Result<Checker, String> {
+    let open = || open().map_err(|error| error.to_string());
+    let mut checkpoints = lowest_checkpoints(open()?)?;
+    let (mut checker, mut history) = (Checker::new(Writes::default()), history.peekable());
+    let mut read_past = |writes: &mut Writes, ts: u64| {
+        while writes.complete_until() <= ts && history.peek().is_some() {
+            history.by_ref().take(window).for_each(|event| writes.observe(event));
+        }
+        if history.peek().is_none() {
+            writes.close();
+            return u64::MAX;
+        }
+        writes.complete_until()
+    };
+    let (mut complete_until, mut forget_at, mut horizon) = (0, window, 0);
+    read(open()?, |record| {
+        let ts = match &record {
+            Record::Row(_, row) => row.commit_ts,
+            Record::Resolved { ts, .. } => *ts,
+            _ => 0,
+        };
+        if matches!(record, Record::Subscribed { .. }) {
+            checkpoints.pop();
+        }
+        if ts >= complete_until {
+            complete_until = read_past(checker.writes(), ts);
+        }
+        checker.observe(record);
+        if checker.writes().versions.len() >= forget_at {
+            // One window late, because a store may repeat a version that it has just resolved.
+            checker.forget(horizon);
+            horizon = checker
+                .resolved_by_all()
+                .min(checkpoints.last().copied().unwrap_or(u64::MAX))
+                .min(complete_until);
+            forget_at = checker.writes().versions.len() + window;
+        }
+    })?;
+    read_past(checker.writes(), u64::MAX);
+    Ok(checker)
+}
+
+/// Returns, for each subscription from the last to the first, the lowest checkpoint from it onward.
+fn lowest_checkpoints(file: impl BufRead) -> Result<Vec<u64>, String> {
+    let mut all = Vec::new();
+    read_if(
+        file,
+        |line| !line.starts_with(br#"{"row":"#),
+        |record| {
+            if let Record::Subscribed { checkpoint, .. } = record {
+                all.push(checkpoint);
+            }
+        },
+    )?;
+    let lower = |lowest: &mut u64, checkpoint: u64| {
+        *lowest = checkpoint.min(*lowest);
+        Some(*lowest)
+    };
+    Ok(all.into_iter().rev().scan(u64::MAX, lower).collect())
+}
