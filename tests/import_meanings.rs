@@ -210,10 +210,17 @@ fn a_log_s_value_extends_to_the_end_of_its_column() {
 #[test]
 fn comments_and_markers_may_come_first() {
     let (json, edn) = (corpus("json/named-clients.jsonl"), corpus("edn/tagged.edn"));
-    for first in ["# a test", "// a test", "{\"test\": \"a\"}", "{\"type\": \"start\"}\n#go"] {
+    for first in [
+        "# a test",
+        "=== a test ===",
+        "// a test",
+        "{\"test\": \"a\"}",
+        "{\"type\": \"start\"}\n#go",
+    ] {
         check(&format!("{first}\n{json}"), "", 0);
     }
     check(&format!("# a test\n{edn}"), "", 0);
+    check(&format!("---- a test\r\n{edn}"), "", 0);
     check(&format!("{{:name \"a\"}}\n{}", serial(":w [:w :a 1]")), "", 0);
     let unknown = r#"{"process": "w1", "type": "invoke", "f": "swap", "value": 2}"#;
     assert_reports(&format!("{json}{unknown}\n"), "", MALFORMED, "unknown operation");
@@ -225,6 +232,8 @@ fn repeated_values_of_transactions_are_decided() {
     assert_reports(&serial(&format!("{writes}; 1 [:r :a 1]")), "", 1, "stale read");
     check(&serial(&format!("{writes}; 1 [:r :a 1]")), "--real-time=false", 0);
     check(&serial(&format!("{writes}; 0 [:r :a 1]")), "--real-time=false", 1);
+    let own = serial("0 [:append :a 1]; 0 [:append :a 2]; 0 [:r :a [1]]");
+    assert_reports(&own, "--real-time=false", 1, "─[session order]→");
     check(&serial("0 [:w :a 1]; 0 [:w :a nil]; 1 [:r :a nil]"), "", 0);
     let appends = "0 [:append :a 1]; 0 [:append :a 1]";
     check(&serial(&format!("{appends}; 1 [:r :a [1 1]]")), "", 0);

@@ -47,6 +47,8 @@ pub(crate) fn look(
     if source.held().starts_with(b"\xef\xbb\xbf") {
         source.advance(3);
     }
+    // Its line break stays, and with it the numbers of all lines.
+    source.advance(banner_length(source.held()));
     loop {
         let is_all = hold(source, bytes)?;
         let text = std::str::from_utf8(source.held());
@@ -73,6 +75,13 @@ pub(crate) fn look(
             _ => bytes *= 2,
         }
     }
+}
+
+/// Returns the length of a first line such as `=== history ===`, or 0 if there is none.
+fn banner_length(text: &[u8]) -> usize {
+    let is_banner = [b"==", b"--", b"**"].iter().any(|start| text.starts_with(*start));
+    let end = memchr::memchr2(b'\n', b'\r', text).filter(|_| is_banner);
+    end.filter(|end| !is_event_line(&String::from_utf8_lossy(&text[..*end]))).unwrap_or(0)
 }
 
 /// Buffers this many bytes. A compressed file whose end is missing ends there.

@@ -9,7 +9,7 @@
 //! then have one name. The lines of an imported history also
 //! give the places of the operations in its file.
 
-use crate::{JudgeError, Judgement, Places};
+use crate::{JudgeError, Judgement, Places, transaction_evidence::Involved};
 use checker::{Anomalous, Counterexample, Dependency, Finding, KeyVerdict};
 use histories::{Header, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
@@ -68,8 +68,25 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
 
 /// A dependency cycle in one line: `T2 ─[rw on x]→ T1 ─[real time]→ T2`.
 pub fn cycle_line(cycle: &[Dependency]) -> String {
+    cycle_line_with(cycle, &[])
+}
+
+/// Returns the label of an edge. Between transactions of one client, real time is session order.
+pub fn edge_label(edge: &Dependency, transactions: &[Involved]) -> String {
+    let client = |number: usize| Some(transactions.get(number.checked_sub(1)?)?.client);
+    let is_one_client = client(edge.from).is_some() && client(edge.from) == client(edge.to);
+    if edge.kind == checker::DependencyKind::RealTime && is_one_client {
+        "session order".into()
+    } else {
+        edge.to_string()
+    }
+}
+
+/// A dependency cycle in one line, with the labels of [`edge_label`].
+pub fn cycle_line_with(cycle: &[Dependency], transactions: &[Involved]) -> String {
     let first = cycle.first().map(|edge| format!("T{}", edge.from));
-    let edges = cycle.iter().map(|edge| format!(" ─[{edge}]→ T{}", edge.to));
+    let edges =
+        cycle.iter().map(|edge| format!(" ─[{}]→ T{}", edge_label(edge, transactions), edge.to));
     first.into_iter().chain(edges).collect()
 }
 

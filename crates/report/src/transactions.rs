@@ -12,7 +12,7 @@ use super::{
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
     Details, Judgement,
-    counterexamples::{cycle_line, places, size_note},
+    counterexamples::{cycle_line_with, places, size_note},
 };
 use std::collections::BTreeSet;
 
@@ -90,7 +90,8 @@ pub fn rows(
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
         if !anomaly.cycle.is_empty() {
             // Lines break only between edges.
-            let line = cycle_line(&anomaly.cycle).replace(' ', &JOINT.to_string());
+            let involved = known.map_or(&[][..], |it| &it.transactions);
+            let line = cycle_line_with(&anomaly.cycle, involved).replace(' ', &JOINT.to_string());
             let line = line.replace(&format!("{JOINT}─["), " ─[");
             rows.push(EndingRow::prose("cycle", cut(&line, SENTENCE_MAX)));
         }

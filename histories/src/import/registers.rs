@@ -108,8 +108,13 @@ impl Registers {
             _ => (value.is_nil() || raw.f == "delete", AnswerRef::Done),
         };
         if !is_as_requested {
+            let remedy = if value.to_string().contains("version") {
+                "; versioned registers are not supported: replace each with its plain value"
+            } else {
+                ""
+            };
             return Err(MalformedReason::Shape(format!(
-                "a {} is acknowledged with a different value than it was invoked with: {value}",
+                "a {} is acknowledged with a different value than it was invoked with: {value}{remedy}",
                 raw.f
             )));
         }

@@ -20,7 +20,7 @@ use histories::{
 };
 use judge::{
     Judgement,
-    counterexamples::{cycle_line, size_note},
+    counterexamples::{cycle_line_with, size_note},
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -72,8 +72,9 @@ fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalou
             }
             @if !cycle.is_empty() {
                 h3 { "Dependency cycle" }
-                p { code { (cycle_line(cycle)) } }
-                (cycle::draw(cycle, known.map_or(&[], |it| &it.transactions)))
+                @let involved = known.map_or(&[][..], |it| &it.transactions);
+                p { code { (cycle_line_with(cycle, involved)) } }
+                (cycle::draw(cycle, involved))
             }
             @if let Some(known) = known {
                 (evidence::transactions(known, &steps(found), number))

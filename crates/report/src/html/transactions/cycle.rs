@@ -5,7 +5,10 @@
 
 use crate::{frame::cut, transactions::tables};
 use checker::{Dependency, DependencyKind};
-use judge::transaction_evidence::Involved;
+use judge::{
+    counterexamples::{cycle_line_with, edge_label},
+    transaction_evidence::Involved,
+};
 use maud::{Markup, html};
 
 /// Longer cycles are only listed.
@@ -30,10 +33,10 @@ pub fn draw(cycle: &[Dependency], transactions: &[Involved]) -> Markup {
     for (at, edge) in cycle.iter().enumerate() {
         let txn = edge.from.checked_sub(1).and_then(|it| transactions.get(it));
         parts.push(node(edge.from, txn, &mut y));
-        parts.push(arrow(edge, y, at + 1 == cycle.len()));
+        parts.push(arrow(edge, &edge_label(edge, transactions), y, at + 1 == cycle.len()));
         y += EDGE;
     }
-    let label = format!("Dependency cycle: {}", judge::counterexamples::cycle_line(cycle));
+    let label = format!("Dependency cycle: {}", cycle_line_with(cycle, transactions));
     html! {
         svg.cycle viewBox={ "0 0 " (WIDTH) " " (y + 2) } role="img" aria-label=(label) font-size="13" {
             @for part in parts { (part) }
@@ -68,7 +71,7 @@ fn node(number: usize, txn: Option<&Involved>, y: &mut usize) -> Markup {
 }
 
 /// Draws an edge that leaves a box at `y`.
-fn arrow(edge: &Dependency, y: usize, returns: bool) -> Markup {
+fn arrow(edge: &Dependency, label: &str, y: usize, returns: bool) -> Markup {
     let Dependency { from, to, .. } = edge;
     let (colour, meaning) = match edge.kind {
         DependencyKind::Ww => ("var(--c1)", format!("T{to} overwrote T{from}'s version")),
@@ -86,12 +89,12 @@ fn arrow(edge: &Dependency, y: usize, returns: bool) -> Markup {
         (format!("M{DOWN} {y}V{}", end - 9), format!("M{DOWN} {end}l-5 -10h10z"))
     };
     html! { g {
-        title { (edge) ": " (meaning) }
+        title { (label) ": " (meaning) }
         path d=(line) fill="none" stroke=(colour) stroke-width="2"
             stroke-dasharray=[edge.key.is_none().then_some("5 4")] {}
         path d=(head) fill=(colour) {}
         text x=(DOWN + 14) y=(y + 24) fill=(colour) font-weight="700" {
-            (cut(&edge.to_string(), LABEL_MAX))
+            (cut(label, LABEL_MAX))
         }
         text x=(DOWN + 14) y=(y + 24 + LINE) fill="var(--dim)" { (meaning) }
     } }
