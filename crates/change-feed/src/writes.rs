@@ -65,9 +65,8 @@ impl Writes {
         self.events += 1;
         match event.what {
             What::Invoke(operation) => {
-                _ = self
-                    .open
-                    .insert(client, Open { began: self.events, after_ts: self.newest, operation })
+                let open = Open { began: self.events, after_ts: self.newest, operation };
+                self.open.insert(client, open);
             }
             What::Complete(operation, outcome) => {
                 let began = self.open.remove(&client).map_or(0, |it| it.began);
@@ -148,7 +147,7 @@ impl Writes {
                     self.times.insert((key.clone(), value.clone()), (began, self.events));
                 }
                 (Fate::Failed, Content::Put(value)) => {
-                    self.failed.push_back((self.newest, (key.clone(), value.clone())))
+                    self.failed.push_back((self.newest, (key.clone(), value.clone())));
                 }
                 (Fate::Failed, _) | (_, Content::Put(_)) => {}
                 _ => _ = self.vague.insert(key.clone()),
