@@ -3,6 +3,9 @@
 //! A rule that compares an earlier message with a later one skips streams that a newer one of the
 //! same sender has replaced, because those may be read late. A replica without data is exempt from
 //! the rules on its own state: TiKV does not persist that state, and a split replaces it.
+//!
+//! A follower's messages can leave out of order: TiKV's write worker sends those that needed a write,
+//! and the peer's thread the others. So its term and log are compared only across streams, as after a restart.
 
 use crate::message::{Message, kind};
 use std::collections::{BTreeMap, HashMap};
@@ -53,6 +56,8 @@ struct Link {
     acknowledged: u64,
     commit: u64,
     epoch: (u64, u64),
+    /// The term and the acknowledged index at the end of the previous stream.
+    earlier: (u64, u64),
 }
 
 impl Invariants {
@@ -152,25 +157,32 @@ impl Region {
             return Ok(());
         }
         let (peer, term) = (from.id, raft.term);
-        if term < link.term {
-            let before = std::mem::replace(&mut link.term, term);
+        if *stream > link.stream {
+            (link.stream, link.earlier) = (*stream, (link.term, link.acknowledged));
+        }
+        if term < link.earlier.0 {
+            let (before, _) = std::mem::take(&mut link.earlier);
             return Err((
                 "term went back",
                 format!("peer {peer} went from term {before} to {term}"),
             ));
         }
-        if term > link.term {
-            *link = Link { term, ..Link::default() };
+        if term < link.term {
+            return Ok(());
         }
-        link.stream = *stream;
+        if term > link.term {
+            *link = Link { stream: *stream, term, earlier: link.earlier, ..Link::default() };
+        }
         match raft.kind {
             kind::APPEND_RESPONSE if !raft.reject => {
                 link.acknowledged = link.acknowledged.max(raft.index);
             }
             kind::APPEND_RESPONSE
-                if raft.request_snapshot == 0 && (1..=link.acknowledged).contains(&raft.index) =>
+                if raft.request_snapshot == 0
+                    && term == link.earlier.0
+                    && (1..=link.earlier.1).contains(&raft.index) =>
             {
-                let (acknowledged, index) = (std::mem::take(&mut link.acknowledged), raft.index);
+                let (acknowledged, index) = (std::mem::take(&mut link.earlier.1), raft.index);
                 return Err((
                     "acknowledged entry lost",
                     format!(
@@ -255,7 +267,7 @@ mod tests {
         for (name, messages) in [
             ("two leaders", [beat(1, 6), beat(2, 6)]),
             ("two votes", [vote(1), vote(2)]),
-            ("term went back", [beat(1, 7), beat(1, 6)]),
+            ("term went back", [beat(1, 7), Message { stream: 1, ..beat(1, 6) }]),
             ("duplicate ID", [beat(1, 6), Message { region: 10, ..beat(1, 6) }]),
             ("different entries", [first.clone(), append(2, 7, (8, 6, "b"), 0)]),
             ("committed entry replaced", [first.clone(), append(2, 7, (8, 7, "b"), 0)]),
@@ -271,13 +283,15 @@ mod tests {
     }
 
     #[test]
-    fn late_streams_deposed_leaders_and_empty_replicas_break_nothing() {
+    fn late_messages_deposed_leaders_and_empty_replicas_break_nothing() {
         let acknowledged = |stream| Message { stream, ..sent(kind::APPEND_RESPONSE, (3, 1), 6, 8) };
         let empty = |to| Message { epoch: (0, 0), ..sent(kind::VOTE_RESPONSE, (3, to), 6, 0) };
         for messages in [
             [acknowledged(2), rejected(6, 8, 1)],
-            [acknowledged(1), rejected(6, 9, 1)],
-            [acknowledged(1), rejected(7, 8, 1)],
+            [acknowledged(1), rejected(6, 8, 1)],
+            [acknowledged(1), rejected(5, 8, 1)],
+            [acknowledged(1), rejected(6, 9, 2)],
+            [acknowledged(1), rejected(7, 8, 2)],
             [append(2, 7, (8, 7, "b"), 8), append(1, 6, (8, 6, "a"), 7)],
             [append(1, 6, (8, 6, "a"), 7), append(2, 7, (8, 7, "b"), 8)],
             [empty(1), empty(2)],
