@@ -98,8 +98,11 @@ pub(crate) fn read_if(
             }
             continue;
         }
-        if !is_wanted(&line) {
+        if line.trim_ascii().is_empty() || !is_wanted(&line) {
             continue;
+        }
+        if has_ended {
+            return Err(format!("line {number} follows its end"));
         }
         let record = serde_json::from_slice(&line).map_err(|error| {
             if error.is_eof() {

@@ -32,8 +32,11 @@ fn history() -> Vec<histories::Event> {
 }
 
 fn file(records: &[Record]) -> String {
-    let lines =
-        records.iter().chain([&Record::End]).map(|it| serde_json::to_string(it).expect("JSON"));
+    let lines = records
+        .iter()
+        .filter(|it| **it != Record::End)
+        .chain([&Record::End])
+        .map(|it| serde_json::to_string(it).expect("JSON"));
     std::iter::once(HEADER.to_owned()).chain(lines).collect::<Vec<_>>().join("\n")
 }
 
@@ -219,5 +222,7 @@ fn a_truncated_or_malformed_file_is_refused() {
     assert_eq!(refusal(text.trim_end().trim_end_matches("\"end\"")), "it is truncated");
     assert_eq!(refusal(&text[..text.len() - 3]), "it is truncated");
     assert_eq!(refusal(&text.replacen("subscribed", "other", 1)), "line 2 is malformed");
+    assert!(refusal(&format!("{text}{{\"settled\":1}}")).ends_with("follows its end"));
+    assert_eq!(read(format!("{text}\n").as_bytes(), drop), Ok(()));
     assert!(refusal(&text.replacen("\"version\":1", "\"version\":2", 1)).contains("version 1"));
 }

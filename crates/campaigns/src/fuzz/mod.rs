@@ -77,7 +77,9 @@ impl Fuzzing {
         let shard = self.shard;
         // Each list is shared by itself, so that machines with other regressions share the fresh
         // seeds.
-        let seeds = (0..).zip(earlier).chain((0..).zip(fresh));
+        let known = earlier.clone();
+        let fresh = (0..).zip(fresh).filter(move |(_, seed)| !known.contains(seed));
+        let seeds = (0..).zip(earlier).chain(fresh);
         let seeds = (0..self.runs_max).zip(seeds);
         let seeds = seeds.filter(move |(_, (place, _))| shard.has_place(*place));
         seeds.map(|(run, (_, seed))| (run, seed))

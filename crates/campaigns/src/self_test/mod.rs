@@ -144,6 +144,7 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     let (seed, count) = (options.seed.unwrap_or_else(|| rand::random::<u32>().into()), tasks.len());
     let attempts = &Attempts::new()?;
     terminal::result(format_args!("seed {seed}, {}", counted(count, "task")));
+    table::remove(&options.runs_dir);
     let waiting = tasks.into_iter().enumerate().collect();
     let mut tasks = Tasks { options, seed, waiting, rows: BTreeMap::new() };
     Executor { attempts, jobs: options.jobs, fail_fast: false, home: &options.runs_dir }

@@ -98,6 +98,11 @@ fn file(runs_dir: &Path) -> PathBuf {
     runs_dir.join("self-test").join("results.json")
 }
 
+/// Removes the rows of an earlier self-test, which would stand for this one if it is interrupted.
+pub fn remove(runs_dir: &Path) {
+    let _ = std::fs::remove_file(file(runs_dir));
+}
+
 /// Writes the rows for programs.
 pub fn write(rows: &[TaskRow], runs_dir: &Path) -> Result<(), CampaignError> {
     Ok(write_whole(&file(runs_dir), &serde_json::to_vec_pretty(rows)?)?)
