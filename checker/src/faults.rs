@@ -9,6 +9,9 @@ use std::collections::BTreeMap;
 
 use histories::{EventRef, StepKind, WhatRef, fault::field};
 
+/// Observations that have no variant in the released `FaultStep`.
+const OBSERVATIONS: [&str; 4] = ["liveness", "raft-faults", "episode-failed", "episodes-run"];
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Faults {
     seen: BTreeMap<String, Fault>,
@@ -29,7 +32,8 @@ impl Faults {
         };
         let f = step.step.name();
         let number = step.get(field::FAULT);
-        if number.is_none() && step.step.kind() == StepKind::Observes {
+        if number.is_none() && (step.step.kind() == StepKind::Observes || OBSERVATIONS.contains(&f))
+        {
             return;
         }
         let identity = number.map_or_else(|| f.to_owned(), |fault| fault.to_string());
@@ -64,6 +68,7 @@ mod tests {
         observe(1, What::FaultInvoke(FaultEvent::new(FaultStep::ClientsWork)));
         observe(3, What::FaultInvoke(FaultEvent::read("earthquake", serde_json::Value::Null)));
         observe(5, What::FaultComplete(FaultEvent::read("earthquake", serde_json::Value::Null)));
+        observe(4, What::FaultInvoke(FaultEvent::read("liveness", serde_json::Value::Null)));
         observe(9, What::FaultComplete(FaultEvent::new(FaultStep::ClientsWork)));
         assert_eq!(faults.in_force(1, 2), Vec::<String>::new());
         assert_eq!(faults.in_force(4, 4), ["earthquake"]);

@@ -113,6 +113,7 @@ pub fn progress_summary(
     what: &str,
     outcomes: &[(u64, &str)],
 ) -> String {
+    let what = what.strip_suffix('s').filter(|_| of.unwrap_or(done) == 1).unwrap_or(what);
     let of = of.map_or_else(String::new, |of| format!(" of {of}"));
     let some = outcomes.iter().filter(|(count, _)| *count > 0);
     let some: Vec<String> = some.map(|(count, outcome)| format!("{count} {outcome}")).collect();
