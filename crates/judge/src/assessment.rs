@@ -45,6 +45,9 @@ pub struct Details {
     /// What the proxy of Raft messages did and found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub raft_faults: Option<ObserverReport>,
+    /// The steps of the episodes of Raft faults around the first anomaly.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub raft_episodes: Vec<Vec<serde_json::Value>>,
     /// What the subscribers of the change feed received, and its violations.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_feed: Option<ObserverReport>,

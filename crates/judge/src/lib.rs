@@ -41,6 +41,7 @@ pub mod not_whole;
 pub mod observers;
 pub mod parts;
 pub mod progress;
+pub mod raft_episodes;
 mod reading;
 pub mod recovery;
 pub mod servers;

@@ -255,6 +255,7 @@ fn checks(header: &histories::Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(InternalsFinder::default()),
         Box::new(InterleavingFinder::of(header)),
         Box::new(crate::observers::RaftFinder::of(header)),
+        Box::new(crate::raft_episodes::EpisodeFinder::default()),
         Box::new(liveness::Checker::default()),
     ];
     checks.extend(FeedCheck::of(header, history).map(|it| Box::new(it) as _));

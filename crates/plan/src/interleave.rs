@@ -54,6 +54,9 @@ impl Plan {
             episodes.extend(interleave.into_iter().flat_map(|it| it.episodes));
             of_raft.extend(raft_faults.into_iter().flat_map(|it| it.episodes));
         }
+        if self.raft_faults.is_some() && of_raft.is_empty() {
+            of_raft = crate::raft::episodes_of_anomaly(run);
+        }
         Ok(match (episodes.is_empty(), of_raft.is_empty()) {
             (true, true) => self,
             (false, _) => self.with_episodes(episodes),

@@ -4,8 +4,16 @@ use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, TargetConfig, WorkloadName},
 };
+use run_directory::{
+    RunDirectory,
+    plain_file::{self, VERDICT_BYTES_MAX},
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::{
+    fs::File,
+    io::{BufReader, Read},
+};
 
 const EPISODES_MAX: usize = 1_000;
 const STEPS_MAX: usize = 100;
@@ -76,6 +84,8 @@ pub enum RaftStep {
     Work,
     /// Waits so many milliseconds.
     Wait(u32),
+    /// Waits so many milliseconds while further clients send requests without a pause.
+    Burst(u32),
     /// Waits, for two seconds at most, for such a message since the last operation.
     Await(MessageTag),
     /// Makes every store sleep so many milliseconds at its next few passes of a failpoint.
@@ -177,11 +187,26 @@ impl RaftStep {
     fn is_well_formed(&self) -> bool {
         let is_name = |it: &str| it.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_');
         match self {
-            Self::Wait(ms) => *ms <= WAIT_MS_MAX,
+            Self::Wait(ms) | Self::Burst(ms) => *ms <= WAIT_MS_MAX,
             Self::Delay(point, ms) => *ms <= WAIT_MS_MAX && !point.is_empty() && is_name(point),
             _ => true,
         }
     }
+}
+
+/// Returns the episodes that a run's verdict names for an anomaly; none if it cannot be read.
+pub(crate) fn episodes_of_anomaly(run: &RunDirectory) -> Vec<Vec<RaftStep>> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    struct Verdict {
+        raft_episodes: Vec<Vec<RaftStep>>,
+    }
+    let read =
+        |file: File| serde_json::from_reader(BufReader::new(file.take(VERDICT_BYTES_MAX))).ok();
+    let verdict: Option<Verdict> = plain_file::open(&run.verdict()).ok().and_then(read);
+    let mut episodes = verdict.map(|it| it.raft_episodes).unwrap_or_default();
+    episodes.dedup();
+    episodes
 }
 
 impl Plan {
@@ -231,5 +256,29 @@ impl Plan {
             () => return Ok(()),
         };
         Err(PlanError::Config(format!("--raft-faults {why}")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_directory_stands_for_the_episodes_that_its_verdict_names() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let run = RunDirectory::at(folder.path().to_owned());
+        let mut config = Config::default();
+        config.nemesis.faults.clear();
+        let search = Plan::draw(config).expect("a plan").with_raft_episodes(Vec::new());
+        std::fs::write(run.plan(), search.to_json().expect("JSON")).expect("written");
+        assert_eq!(Plan::named(folder.path()).expect("a plan"), search);
+
+        let verdict = r#"{"validity":"invalid","raft-episodes":[["split",{"burst":50}]]}"#;
+        std::fs::write(run.verdict(), verdict).expect("written");
+        let episodes = vec![vec![RaftStep::Split, RaftStep::Burst(50)]];
+        assert_eq!(
+            Plan::named(folder.path()).expect("a plan"),
+            search.with_raft_episodes(episodes)
+        );
     }
 }

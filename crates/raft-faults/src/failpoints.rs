@@ -1,9 +1,9 @@
-//! The failpoints of TiKV's raftstore at which an episode may sleep, by code path.
+//! The failpoints of TiKV at which an episode may sleep, by code path.
 //!
-//! These are all that apply to any store and region, except those of features that the tester does
+//! In raftstore these are all that apply to any store and region, except those of features that the tester does
 //! not use. A sleep only changes the schedule of threads, and a name that a build lacks does nothing.
 
-/// A part of raftstore.
+/// A part of raftstore, or a layer above it that must notice a region's changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Path {
     Split,
@@ -14,10 +14,14 @@ pub(crate) enum Path {
     Log,
     Apply,
     Read,
+    /// Between a request's snapshot and its write.
+    Request,
+    /// The scans with which resolved-ts and the change feed begin to observe a region.
+    Scan,
 }
 
 impl Path {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 10] = [
         Self::Split,
         Self::Merge,
         Self::Membership,
@@ -26,6 +30,8 @@ impl Path {
         Self::Log,
         Self::Apply,
         Self::Read,
+        Self::Request,
+        Self::Scan,
     ];
 
     pub fn points(self) -> impl Iterator<Item = &'static str> {
@@ -79,6 +85,17 @@ impl Path {
                 "localreader_on_find_delegate localreader_before_redirect after_pass_lease_check \
                  perform_read_local perform_read_index before_propose_readindex \
                  propose_readindex_from_follower region_snapshot_seek"
+            }
+            Self::Request => {
+                "scheduler_start_execute scheduler_async_snapshot_finish txn_before_process_write \
+                 txn_before_process_read after_prewrite_one_key after_calculate_min_commit_ts \
+                 raftkv_async_write raftkv_async_write_finish scheduler_async_write_finish"
+            }
+            Self::Scan => {
+                "resolved_ts_before_scanner_get_snapshot resolved_ts_after_scanner_get_snapshot \
+                 resolved_ts_after_handle_change_log cdc_before_initialize cdc_incremental_scan_start \
+                 before_schedule_incremental_scan before_post_incremental_scan \
+                 before_schedule_resolver_ready before_cdc_flush_apply"
             }
         };
         names.split_whitespace()

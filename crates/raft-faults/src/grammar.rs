@@ -12,6 +12,8 @@ use rand_chacha::ChaCha8Rng;
 const WAITS_MS: [u32; 8] = [10, 50, 100, 200, 400, 800, 1_400, 2_400];
 /// Long enough to hibernate.
 const IDLE_MS: u32 = 3_000;
+/// Longer bursts would take the CPU from the other ranges.
+const BURSTS_MS: [u32; 3] = [50, 150, 400];
 const DELAYS_MS: [u32; 4] = [40, 100, 250, 600];
 const REPLICAS: [Role; 3] = [Role::Leader, Role::Follower, Role::OtherFollower];
 const ROLES: [Role; 5] =
@@ -44,7 +46,7 @@ impl Grammar<'_> {
         let operations = self.operations();
         let (tags, paths) = concerns(&operations[0]);
         let mut steps = Vec::new();
-        for _ in 0..self.one(&[0, 1, 1, 2]) {
+        for _ in 0..self.one(&[0, 1, 2, 2]) {
             steps.push(self.delay(paths));
         }
         for _ in 0..self.one(&[0, 1, 1, 1, 2]) {
@@ -61,10 +63,14 @@ impl Grammar<'_> {
             } else {
                 RaftStep::Wait(self.one(&WAITS_MS))
             });
+            // A steady load seldom has a request in flight at the moment of a change.
+            if is_awaited && self.percent(50) {
+                steps.push(RaftStep::Burst(self.one(&BURSTS_MS)));
+            }
         }
         steps.extend(match self.0.random_range(0..100) {
-            0..5 => Some(RaftStep::Kill(self.one(&ROLES))),
-            5..7 => Some(RaftStep::Stop(self.one(&ROLES))),
+            0..4 => Some(RaftStep::Kill(self.one(&ROLES))),
+            4..7 => Some(RaftStep::Stop(self.one(&ROLES))),
             7..25 => Some(self.filter(tags)),
             25..30 => Some(RaftStep::Work),
             _ => None,
@@ -150,15 +156,15 @@ fn concerns(operation: &RaftStep) -> (&'static [MessageTag], &'static [Path]) {
     match operation {
         RaftStep::Split => (
             &[Split, Split, Vote, Snapshot],
-            &[Path::Split, Path::Split, Path::Snapshot, Path::Apply],
+            &[Path::Split, Path::Split, Path::Snapshot, Path::Apply, Path::Request, Path::Scan],
         ),
         RaftStep::MergeAway | RaftStep::MergeIn => (
             &[PrepareMerge, PrepareMerge, CommitMerge, CommitMerge, Snapshot],
-            &[Path::Merge, Path::Merge, Path::Membership, Path::Apply],
+            &[Path::Merge, Path::Merge, Path::Membership, Path::Apply, Path::Request],
         ),
         RaftStep::Transfer(_) => (
             &[TransferLeader, TimeoutNow, Vote, VoteResponse],
-            &[Path::Transfer, Path::Log, Path::Apply, Path::Read],
+            &[Path::Transfer, Path::Log, Path::Apply, Path::Read, Path::Request, Path::Scan],
         ),
         _ => (
             &[ConfChange, ConfChange, Snapshot, Snapshot, SnapshotPrecheck, Tombstone, CompactLog],

@@ -617,6 +617,9 @@ pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
         if let Some(around) = foreign_faults::around(&details.nemesis, answered_ns) {
             return around;
         }
+        if details.raft_faults.is_some() {
+            return "episodes of Raft faults were running".to_owned();
+        }
         let when = if judgement.faults.is_empty() { "" } else { " at that time or shortly before" };
         return format!("no fault was active{when}");
     };

@@ -7,7 +7,7 @@ use super::{
     figures::{about, counted, listed},
     frame::{EndingRow, cut},
 };
-use judge::{Judgement, crashes::ServerCrash};
+use judge::{Details, Judgement, crashes::ServerCrash};
 
 /// The maximal number of signatures shown.
 const SHOWN_MAX: usize = 3;
@@ -21,16 +21,16 @@ pub fn headline(judgement: &Judgement) -> Option<String> {
 }
 
 /// Returns the rows of each signature.
-pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
+pub fn rows(judgement: &Judgement, details: &Details) -> Vec<EndingRow> {
     let shown = judgement.crashes.iter().take(SHOWN_MAX);
-    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judgement, crash)).collect();
+    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judgement, details, crash)).collect();
     if let Some(more @ 1..) = judgement.crashes.len().checked_sub(SHOWN_MAX) {
         rows.push(EndingRow::prose("crash", format!("and {more} more, in verdict.json")));
     }
     rows
 }
 
-fn of_crash(judgement: &Judgement, crash: &ServerCrash) -> Vec<EndingRow> {
+fn of_crash(judgement: &Judgement, details: &Details, crash: &ServerCrash) -> Vec<EndingRow> {
     let ServerCrash { process, diagnosis, .. } = crash;
     let message = cut(diagnosis.message.as_deref().unwrap_or_default(), MESSAGE_MAX);
     let first = format!("{process} at {}: {message}", about(crash.at_ns));
@@ -40,7 +40,10 @@ fn of_crash(judgement: &Judgement, crash: &ServerCrash) -> Vec<EndingRow> {
     if !places.is_empty() {
         rows.push(EndingRow::prose("source", places.join(" · ")));
     }
-    rows.push(EndingRow::prose("after", preceding(judgement, crash)));
+    // Episodes of Raft faults have a row of their own.
+    if details.raft_faults.is_none() {
+        rows.push(EndingRow::prose("after", preceding(judgement, crash)));
+    }
     if crash.count > 1 {
         let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
         let text = format!("{} in total, on {processes}", counted(crash.count, "time"));

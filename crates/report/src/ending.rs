@@ -137,7 +137,7 @@ fn rows(
     }
     rows.extend(liveness.and_then(progress::warning));
     // A wrong response matters more than a crash that accompanies it.
-    let mut crashes = crashes::rows(judgement);
+    let mut crashes = crashes::rows(judgement, details);
     if judgement.checked.validity != Validity::Invalid {
         rows.append(&mut crashes);
     }

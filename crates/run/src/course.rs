@@ -429,7 +429,10 @@ impl Course<'_> {
                 workers.work(&stop_signal).await;
                 return Ok(());
             };
-            Box::pin(self.inject_raft_faults((faults, workers), &stop_signal)).await
+            run_observer.in_force(&["Raft faults"]);
+            let injected = Box::pin(self.inject_raft_faults((faults, workers), &stop_signal)).await;
+            run_observer.in_force(&[]);
+            injected
         };
         let (mut worked, clients, (), ended, hits) =
             tokio::join!(hurt, clients, collect, until_over, failpoints);

@@ -3,9 +3,9 @@
 use super::{Shared, locked};
 use crate::{inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
-use futures::future::{join, join_all};
-use histories::{FaultEvent, FaultStep, Key, fault::field};
-use judge::observers::ObserverFindingKind;
+use futures::future::{join_all, join3};
+use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
+use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
 use nemesis::Target;
 use plan::{config::DiskMode, raft::RaftStep};
 use raft_faults::Cast;
@@ -19,6 +19,8 @@ use workload::Workload;
 const AWAIT_MAX: Duration = Duration::from_secs(2);
 /// The number of passes of a failpoint that one step delays, so that a hot path stays usable.
 const DELAYED_PASSES: u32 = 3;
+/// The clients of a range that work only in bursts.
+const BURST_CLIENTS: u32 = 3;
 const SET_WITHIN: Duration = Duration::from_millis(50);
 /// A restart holds up all ranges, so they get this long between two.
 const BETWEEN_RESTARTS: Duration = Duration::from_secs(10);
@@ -38,12 +40,14 @@ pub(super) struct Range<'a> {
     client: DirectClient,
     /// False while its clients pause.
     is_busy: watch::Sender<bool>,
+    is_bursting: watch::Sender<bool>,
 }
 
 impl<'a> Range<'a> {
     pub fn new(shared: &'a Shared<'a>, number: usize, workload: Workload) -> Self {
         let client = shared.course.stage.direct_library();
-        Self { shared, number, workload, client, is_busy: watch::Sender::new(true) }
+        let [is_busy, is_bursting] = [true, false].map(watch::Sender::new);
+        Self { shared, number, workload, client, is_busy, is_bursting }
     }
 
     pub async fn run(&self) {
@@ -57,7 +61,11 @@ impl<'a> Range<'a> {
         let own = (self.number as u32..workers.busy_clients.max(ranges)).step_by(ranges as usize);
         let clients =
             join_all(own.map(|worker| workers.be_busy_while(worker, &stop, is_busy.clone())));
-        join(clients, self.episodes()).await;
+        let unpaced = Workers { rate: None, ..workers.clone() };
+        let first = workers.busy_clients.max(ranges) + self.number as u32 * BURST_CLIENTS;
+        let burst = |worker| unpaced.be_busy_while(worker, &stop, self.is_bursting.subscribe());
+        let bursts = join_all((first..first + BURST_CLIENTS).map(burst));
+        join3(clients, bursts, self.episodes()).await;
         self.withdraw_operators().await;
     }
 
@@ -71,6 +79,11 @@ impl<'a> Range<'a> {
                 continue;
             };
             locked(suspects).begin(self.number, &episode);
+            let keys = self.workload.counted_range();
+            let keys = (Text(keys.start.into_bytes()), Text(keys.end.into_bytes()));
+            for what in RaftEpisode::new(keys, &episode).events() {
+                self.shared.workers.recording.nemesis(what);
+            }
             for step in episode.iter().take_while(|_| !*stop.borrow()) {
                 self.step(step, &cast).await;
             }
@@ -92,10 +105,12 @@ impl<'a> Range<'a> {
             RaftStep::Idle | RaftStep::Work => {
                 self.is_busy.send_replace(*step == RaftStep::Work);
             }
-            RaftStep::Wait(ms) => {
+            RaftStep::Wait(ms) | RaftStep::Burst(ms) => {
+                self.is_bursting.send_replace(matches!(step, RaftStep::Burst(_)));
                 let mut ended = stop.subscribe();
                 let _ =
                     timeout(Duration::from_millis((*ms).into()), ended.wait_for(|it| *it)).await;
+                self.is_bursting.send_replace(false);
             }
             RaftStep::Await(tag) => {
                 let _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await;

@@ -1,6 +1,6 @@
 //! The recent episodes of each range, which are saved as a plan when something fails.
 
-use judge::observers::ObserverFinding;
+use judge::{observers::ObserverFinding, raft_episodes::described};
 use plan::{Plan, raft::RaftStep};
 use run_directory::{RunDirectory, write_whole};
 use std::{
@@ -73,16 +73,6 @@ impl Suspects {
 pub(super) fn save_episodes(plan: &Plan, episodes: Vec<Vec<RaftStep>>, path: &Path) {
     let saved = plan.with_raft_episodes(episodes).to_json().map_err(crate::RunError::from);
     terminal::complain(saved.and_then(|json| Ok(write_whole(path, &json)?)));
-}
-
-/// The steps as a plan has them, without the punctuation of JSON.
-fn described(episode: &[RaftStep]) -> String {
-    let step = |step| {
-        let json = serde_json::to_string(step).unwrap_or_default();
-        let words = json.split(|it| "{}[]\",:".contains(it)).filter(|it| !it.is_empty());
-        words.filter(|it| !["action", "messages"].contains(it)).collect::<Vec<_>>().join(" ")
-    };
-    episode.iter().map(step).collect::<Vec<_>>().join("; ")
 }
 
 /// The region that a store's last words name.

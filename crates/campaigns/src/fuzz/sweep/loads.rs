@@ -109,6 +109,20 @@ pub const RAFT_RAW: Load = Load {
     ..RAW_CONTENDED
 };
 
+/// In atomic mode every write passes the scheduler and its latches. Batches span regions.
+pub const RAFT_ATOMIC: Load = Load {
+    operations: &[
+        (Get, 4),
+        (Put, 4),
+        (Cas, 2),
+        (BatchPut, 1),
+        (BatchGet, 1),
+        (Delete, 1),
+        (Scan, 1),
+    ],
+    ..RAFT_RAW
+};
+
 pub const RAFT_TRANSACTIONS: Load = Load {
     workload: WorkloadName::Table,
     operations: &[],
@@ -119,6 +133,7 @@ pub const RAFT_TRANSACTIONS: Load = Load {
     rate: Some(24),
     replica_read: ReplicaRead::Leader,
     async_commit: true,
+    features: true,
     change_feed: true,
     ..RAFT_RAW
 };

@@ -27,8 +27,8 @@ use targets::survey::surveyed;
 
 /// The number of random probes on one cluster, and the length of each.
 const PROBES_PER_ROUND: usize = 4;
-/// With this weight, generated searches get more than half of the time after the first pass.
-const GENERATED_WEIGHT: usize = 8;
+/// With this weight, generated searches get about two thirds of the time after the first pass.
+const GENERATED_WEIGHT: usize = 20;
 const RANDOM_SECONDS: u64 = 30;
 /// Clients get this long between two faults. The nemesis waits longer if they do not succeed.
 const INTERVAL_MS: u64 = 700;

@@ -149,7 +149,7 @@ pub const FIRST_PASS: &[Round] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("interleavings", 120, loads::INTERLEAVED, "")],
     },
-    Round { setup: RAFT, probes: &[probe("raft-faults", 130, loads::RAFT_RAW, "")] },
+    Round { setup: RAFT, probes: &[probe("raft-faults", 130, loads::RAFT_ATOMIC, "")] },
     Round {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
