@@ -201,8 +201,8 @@ impl Node {
             }
             let left = tombstone.region.as_ref().and_then(|region| region.region_epoch);
             // The sender may well be a member that lags, so it gets no answer: our knowledge is old
-            // too.
-            if to.id <= tombstone.peer_id || epoch.conf_ver <= left.unwrap_or_default().conf_ver {
+            // too. The tombstone's epoch may come from PD, and already include the peer's successor.
+            if to.id <= tombstone.peer_id || epoch.conf_ver < left.unwrap_or_default().conf_ver {
                 return false;
             }
         }

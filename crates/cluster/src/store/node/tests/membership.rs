@@ -96,6 +96,24 @@ fn a_peer_that_nobody_speaks_to_asks_pd() {
     assert!(!stores.nodes[&3].peers.contains_key(&REGION));
 }
 
+#[test]
+fn a_peer_that_learns_of_its_removal_late_makes_way_for_its_successor() {
+    let mut stores = Stores::new(3, 3, &[]);
+    stores.put(REGION, "k", "v");
+    for other in 1..=2 {
+        stores.cut.extend([(3, other), (other, 3)]);
+    }
+    stores.run_ms(2_500);
+    stores.change(REGION, RemoveNode, peer(3));
+    stores.change(REGION, AddLearnerNode, Peer { id: 777, ..peer(3) });
+    stores.put_in(3, Input::RegionFromPd { region: stores.region(REGION) });
+    stores.run_ms(100);
+    assert!(stores.nodes[&3].peers.is_empty());
+    stores.cut.clear();
+    stores.run_ms(5_000);
+    assert_eq!(stores.copy(3, REGION, "k").as_deref(), Some("v"));
+}
+
 fn split(stores: &mut Stores, keys: &[&str]) {
     let keys = keys.iter().map(|key| key.as_bytes().to_vec()).collect();
     let split = pdpb::SplitRegion { policy: pdpb::CheckPolicy::Usekey as i32, keys };
