@@ -16,6 +16,7 @@ use crate::{
     workers::{Libraries, Workers},
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
+use cluster::profile::Profile;
 use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use plan::{
     Plan,
@@ -29,6 +30,9 @@ use workload::Workload;
 
 /// The time in which the keys must be counted.
 pub const COUNT_WITHIN: Duration = Duration::from_mins(1);
+/// The time for each step in preparing local servers with short timers. It is several times what
+/// a busy machine needs, and leaves a search its time if a cluster stalls at the start.
+const OWN_CLUSTER_READY_WITHIN: Duration = Duration::from_mins(2);
 
 /// The most keys and bytes in a batch of the load, and the least number of batches.
 const LOAD_BATCH_KEYS: usize = 64;
@@ -101,13 +105,17 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Waits until the cluster is whole, and splits it as the plan says.
     pub async fn prepare(&self) -> Result<(), RunError> {
         let regions = self.plan.config.cluster.regions;
-        self.cluster.await_whole(self.whole_within()).await?;
+        let within = match (&self.plan.config.target, self.plan.config.cluster.profile) {
+            (TargetConfig::Binaries(_), Profile::Fast) => OWN_CLUSTER_READY_WITHIN,
+            _ => self.whole_within(),
+        };
+        self.cluster.await_whole(within).await?;
         let idle = self.plan.idle_keys();
         let mut splits = if regions > 1 { self.workload.split_keys(regions) } else { Vec::new() };
         splits.extend(idle.iter().map(|key| self.workload.key_of_region(key)));
         if !splits.is_empty() {
-            self.cluster.split_at(&splits, self.whole_within()).await?;
-            self.cluster.await_whole(self.whole_within()).await?;
+            self.cluster.split_at(&splits, within).await?;
+            self.cluster.await_whole(within).await?;
         }
         Ok(())
     }

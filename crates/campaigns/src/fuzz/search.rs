@@ -180,7 +180,7 @@ impl<S: Source> Search<'_, S> {
     fn time_left(&self) -> Option<Duration> {
         let has_failed = !self.seeds.failed.is_empty() && !self.fuzzing.keep_going;
         let (overhead, shortest) = if self.is_real() {
-            (self.summary.mean_overhead(), SHORTEST_PROBE)
+            (self.summary.usual_overhead(), SHORTEST_PROBE)
         } else {
             (Duration::ZERO, Duration::from_nanos(1))
         };

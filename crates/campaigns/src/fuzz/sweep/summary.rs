@@ -17,10 +17,9 @@ use std::{
 /// The totals of a sweep.
 #[derive(Debug, Default)]
 pub struct Summary {
-    runs: u32,
-    /// The time of all runs, and the part of it in which clients worked.
-    spent: Duration,
+    /// The time in which clients worked, and the rest of each run's time.
     under_test: Duration,
+    overheads: Vec<Duration>,
     /// The probes that got a verdict, and those that got none.
     decided: BTreeSet<&'static str>,
     undecided: BTreeSet<&'static str>,
@@ -56,8 +55,6 @@ impl Summary {
         attempt: &PlanAttempt,
         took: Duration,
     ) {
-        self.runs += 1;
-        self.spent += took;
         if attempt.validity() == Validity::Unknown {
             self.undecided.insert(probe);
         } else {
@@ -72,7 +69,7 @@ impl Summary {
         let Ok(judgement) = &attempt.judged else { return };
         let worked_ms =
             judgement.ended_early.as_ref().map_or(plan.config.time_ms, |it| it.after_ms);
-        self.under_test += Duration::from_millis(worked_ms);
+        self.add_time(Duration::from_millis(worked_ms), took);
         for fault in judgement.confirmed_faults() {
             *self.faults.entry(fault.seen.name.clone()).or_default() += 1;
         }
@@ -114,9 +111,16 @@ impl Summary {
         }
     }
 
-    /// Returns the time that a run has taken on average beyond the work of its clients.
-    pub fn mean_overhead(&self) -> Duration {
-        self.spent.saturating_sub(self.under_test) / self.runs.max(1)
+    pub(super) fn add_time(&mut self, worked: Duration, took: Duration) {
+        let overhead = took.saturating_sub(worked);
+        self.overheads.insert(self.overheads.partition_point(|it| *it < overhead), overhead);
+        self.under_test += worked;
+    }
+
+    /// Returns the time that a run usually takes beyond the work of its clients. It is the median,
+    /// because one stalled cluster takes minutes.
+    pub fn usual_overhead(&self) -> Duration {
+        self.overheads.get(self.overheads.len().saturating_sub(1) / 2).copied().unwrap_or_default()
     }
 
     /// `elapsed` is the sum over all jobs.

@@ -121,6 +121,16 @@ fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
 }
 
 #[test]
+fn a_stalled_run_does_not_raise_the_time_reserved_for_the_next() {
+    let (mut summary, seconds) = (Summary::default(), Duration::from_secs);
+    assert_eq!(summary.usual_overhead(), Duration::ZERO);
+    for (took, usual) in [(40, 10), (330, 10), (45, 15), (42, 12)] {
+        summary.add_time(seconds(30), seconds(took));
+        assert_eq!(summary.usual_overhead(), seconds(usual));
+    }
+}
+
+#[test]
 fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     let plans = first_pass(&space(BinariesConfig::default()));
     let (_, plan) =
