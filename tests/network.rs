@@ -3,7 +3,7 @@
 //! caught. `every_fault.rs` ends the tester in other ways.
 
 use crate::{
-    place::{Place, assert_confirmed},
+    place::{Place, assert_confirmed, run_confirming},
     transcript::Transcript,
 };
 use judge::RunVerdict;
@@ -20,14 +20,12 @@ fn a_correct_cluster_is_valid_under_every_partition() {
     let place = Place::new();
     let kinds = "partition-one,partition-leader,partition-halves,partition-ring,\
                  partition-bridge,partition-one-way,partition-pd";
-    let (code, said) = place
-        .run(&format!("test --nemesis {kinds} --stores 4 --time 50 {SMALL} --workload register"));
-    assert_eq!(code, Some(0), "{said}");
+    let test = format!("test --nemesis {kinds} --stores 4 {SMALL} --workload register");
     let expected: Vec<(&str, &str)> = kinds
         .split(',')
         .map(|kind| (kind, if kind == "partition-pd" { " to PD" } else { "held back " }))
         .collect();
-    assert_confirmed(&place, &expected, &said);
+    let said = run_confirming(&place, &test, 50, &expected);
     assert!(said.contains("cut PD off from stores 1–4"), "{said}");
     assert!(said.contains("healed the network: "), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
@@ -38,9 +36,7 @@ fn a_correct_cluster_is_valid_under_every_partition() {
 fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
     let place = Place::new();
     let kinds = "delay-messages,lose-messages,slow-network,pause-pd,kill-pd";
-    let (code, said) = place
-        .run(&format!("test --nemesis {kinds} --stores 3 --time 40 {SMALL} --workload register"));
-    assert_eq!(code, Some(0), "{said}");
+    let test = format!("test --nemesis {kinds} --stores 3 {SMALL} --workload register");
     let effects = [
         ("delay-messages", "messages took"),
         ("lose-messages", "were lost and retransmitted"),
@@ -48,7 +44,7 @@ fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
         ("pause-pd", "PD was paused"),
         ("kill-pd", "PD was down"),
     ];
-    assert_confirmed(&place, &effects, &said);
+    let said = run_confirming(&place, &test, 40, &effects);
     assert!(said.contains("restarted PD"), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
@@ -66,10 +62,8 @@ const OF_PD_LEADER: [(&str, &str); 4] = [
 fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let place = Place::new();
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
-    let arguments = format!("test --pd 3 --nemesis {kinds} --stores 3 --time 60 {SMALL}");
-    let (code, said) = place.run(&arguments);
-    assert_eq!(code, Some(0), "{said}");
-    assert_confirmed(&place, &OF_PD_LEADER, &said);
+    let test = format!("test --pd 3 --nemesis {kinds} --stores 3 {SMALL}");
+    run_confirming(&place, &test, 60, &OF_PD_LEADER);
     let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
     let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
     assert!(verdict["timestamps"]["given"].as_u64() > Some(50), "{}", verdict["timestamps"]);

@@ -190,6 +190,22 @@ pub fn assert_confirmed(place: &Place, kinds: &[(&str, &str)], said: &str) {
     }
 }
 
+/// Runs a valid test that confirms these faults, and returns its output. A busy machine may not get
+/// to each fault in `seconds`, and then the test is repeated with more time.
+pub fn run_confirming(place: &Place, test: &str, seconds: u32, kinds: &[(&str, &str)]) -> String {
+    let run = |seconds: u32| {
+        let (code, said) = place.run(&format!("{test} --time {seconds}"));
+        assert_eq!(code, Some(0), "{said}");
+        said
+    };
+    let mut said = run(seconds);
+    if kinds.iter().any(|(kind, _)| place.confirmed(kind).is_empty()) {
+        said = run(seconds * 3);
+    }
+    assert_confirmed(place, kinds, &said);
+    said
+}
+
 /// Calls `run` with these seconds, and with more while a busy machine has tested too little in them.
 pub fn until_tested(
     seconds: u32,
