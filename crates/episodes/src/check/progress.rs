@@ -2,7 +2,7 @@
 
 use super::{Symptom, Violation};
 use crate::{
-    episode::Kind,
+    episode::{Fate, Kind},
     trace::{Call, End, Event, Flag, KeyError, KeyOp, Method, Trace, Ts},
 };
 
@@ -43,8 +43,12 @@ pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
             found.push(Symptom::GcFails.because(format!("{} failed: {why}", client.name)));
         }
     }
-    // A resolver that was stopped to avoid a crash has not tried.
-    let has_tried = trace.clients.last().is_some_and(|client| client.end != End::Died);
+    // A resolver that was stopped to avoid a crash has not tried. It releases its own locks only
+    // after it has ended.
+    let stops_resolver =
+        |call: &Call| call.fate == Fate::ClientDies && call.client + 1 == trace.clients.len();
+    let has_tried = trace.clients.last().is_some_and(|client| client.end != End::Died)
+        && !trace.calls().any(|(_, call)| stops_resolver(call));
     for (key, record) in
         trace.records.iter().flat_map(|(key, all)| all.iter().map(move |it| (key, it)))
     {

@@ -85,3 +85,16 @@ fn a_response_that_its_client_never_got_is_not_checked() {
     trace["events"][1]["call"]["is_late"] = true.into();
     assert_eq!(symptoms(trace), []);
 }
+
+#[test]
+fn a_lock_of_a_resolver_that_was_stopped_after_its_end_is_no_violation() {
+    let mut trace = correct();
+    let lock = json!({"op": "PessimisticLock", "start_ts": 4, "commit_ts": 0});
+    trace["records"]["b"] = json!([lock, put(1, 3, "y")]);
+    assert_eq!(symptoms(trace.clone()), [Symptom::UnresolvableLock]);
+    let request =
+        json!({"method": "PessimisticRollback", "keys": [{"key": "b"}], "ts": {"start_ts": 4}});
+    let rollback = json!({"call": {"client": 1, "request": request, "fate": "client-dies"}});
+    trace["events"].as_array_mut().expect("events").push(rollback);
+    assert_eq!(symptoms(trace), []);
+}
