@@ -9,6 +9,7 @@
 //! The remaining operations prove something of the whole key: none of them is unexplained only
 //! because a write was left out.
 
+mod abbreviation;
 mod core;
 mod culprit;
 mod drawing;
@@ -104,9 +105,6 @@ pub(crate) struct Names<'a> {
     values: Vec<&'a [u8]>,
 }
 
-/// The length beyond which a value is cut in texts for a person.
-const SHOWN_CHARACTERS_MAX: usize = 40;
-
 impl<'a> Names<'a> {
     pub(crate) fn new(history: &'a History, key: &KeyHistory) -> Self {
         Self { history, values: history.values_of(key) }
@@ -129,16 +127,16 @@ impl<'a> Names<'a> {
             value => {
                 let text = Text(self.values[value as usize].to_vec()).to_string();
                 let value = unpadded(&text);
-                let cut: String = value.chars().take(SHOWN_CHARACTERS_MAX).collect();
-                let more = if cut.len() < value.len() { "…" } else { "" };
+                let others = self.values.iter().map(|it| Text(it.to_vec()).to_string());
+                let cut = abbreviation::of(value, others);
                 if self.history.has_literal_values {
-                    return format!("{cut}{more}");
+                    return cut;
                 }
                 // Imports quote a string that would otherwise look like a number.
                 if value.len() > 1 && value.starts_with('"') && value.ends_with('"') {
-                    return format!("the string {cut}{more}");
+                    return format!("the string {cut}");
                 }
-                format!("\"{cut}{more}\"")
+                format!("\"{cut}\"")
             }
         }
     }
