@@ -221,6 +221,8 @@ fn comments_and_markers_may_come_first() {
     }
     check(&format!("# a test\n{edn}"), "", 0);
     check(&format!("---- a test\r\n{edn}"), "", 0);
+    check(&format!("=== a test ===\n{edn}\n=== the end ==="), "", 0);
+    check(&format!("{json}*** the end ***\n"), "", 0);
     check(&format!("{{:name \"a\"}}\n{}", serial(":w [:w :a 1]")), "", 0);
     let unknown = r#"{"process": "w1", "type": "invoke", "f": "swap", "value": 2}"#;
     assert_reports(&format!("{json}{unknown}\n"), "", MALFORMED, "unknown operation");

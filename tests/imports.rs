@@ -113,6 +113,19 @@ fn every_file_has_its_verdict_by_its_path_and_on_a_pipe() {
 }
 
 #[test]
+fn a_run_with_a_compressed_history_is_checked_with_its_change_feed() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let recorded = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("crates/change-feed/recorded");
+    let history = std::fs::read(recorded.join("history.jsonl")).expect("a recording");
+    std::fs::write(dir.path().join("history.jsonl.gz"), gzip(&history)).expect("written");
+    let code = || jepsen_tikv(dir.path(), &["check", "."]).status.code();
+    assert_eq!(code(), Some(2), "the feed is missing");
+    let feed = "change-feed.jsonl";
+    std::fs::copy(recorded.join(feed), dir.path().join(feed)).expect("copied");
+    assert_eq!(code(), Some(0));
+}
+
+#[test]
 fn folders_of_others_are_read_as_what_they_hold() {
     let mut transcript = Transcript::new();
     let dir = transcript.place.0.path().to_owned();

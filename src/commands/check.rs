@@ -318,6 +318,10 @@ pub fn history(path: &Path) -> Result<PathBuf, Failure> {
     if let Some(run) = RunDirectory::open(path) {
         return Ok(run.history());
     }
+    let compressed = ["history.jsonl.gz", "history.jsonl.zst"].map(|name| path.join(name));
+    if let Some(file) = compressed.into_iter().find(|file| file.is_file()) {
+        return Ok(file);
+    }
     if histories::source::is_history_folder(path) {
         return Ok(path.to_owned());
     }

@@ -1,7 +1,7 @@
 //! Streams the top-level values of a file: one after another, or the elements of one vector or list.
 //!
 //! A value that reaches the end of the window is parsed again once the window has doubled. Lines
-//! between values that begin with `#` or `//` are comments.
+//! between values that begin with `#` or `//`, and banners such as `=== end ===`, are comments.
 
 use super::{Dialect, EdnError, Parser};
 use crate::error::ReadError;
@@ -50,7 +50,7 @@ impl<'a> Forms<'a> {
                     self.window.consume(parser.offset() + 1);
                     continue;
                 }
-                (Ok(Some(b'#' | b'/')), _) if is_comment(parser.rest(), self.dialect) => {
+                (Ok(Some(_)), _) if is_comment(parser.rest(), self.dialect) => {
                     let (start, rest) = (parser.offset(), parser.rest().len());
                     match memchr::memchr2(b'\n', b'\r', parser.rest()) {
                         Some(length) => self.window.consume(start + length),
@@ -93,6 +93,7 @@ pub(crate) fn is_comment(text: &[u8], dialect: Dialect) -> bool {
         [b'/', b'/', ..] | [b'#', b' ' | b'\t' | b'\r' | b'\n' | b'#' | b'!' | b'-' | b'=', ..] => {
             true
         }
+        [b'=', b'=', ..] | [b'-', b'-', ..] | [b'*', b'*', ..] => true,
         [b'#', ..] => dialect == Dialect::Json,
         _ => false,
     }
