@@ -65,6 +65,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             } else if !given("--time") {
                 add("--time 2");
             }
+            if !given("--seed") {
+                add("--seed 1");
+            }
             let has_workload = !given("--interleave");
             if has_workload && !given("--keys") {
                 add("--keys 50");
@@ -82,7 +85,7 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
         // The seed rules out faults that change the set of stores: the stand-ins for PD and TiKV
         // cannot, so such a fault waits for minutes.
         "fuzz" if given("binaries") => add("--time-max 1s --profile small.toml --seed 1"),
-        "fuzz" => add("--time-max 1s --profile small.toml"),
+        "fuzz" => add("--time-max 1s --profile small.toml --seed 1"),
         "scenario" => add("--window 1 --gap-max 5m --keys 100"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),
         "when" => add("--branches 2 --moments 2"),
