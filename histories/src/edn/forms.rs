@@ -90,10 +90,8 @@ impl<'a> Forms<'a> {
 /// letter or a brace begins a value.
 pub(crate) fn is_comment(text: &[u8], dialect: Dialect) -> bool {
     match text {
-        [b'/', b'/', ..] | [b'#', b' ' | b'\t' | b'\r' | b'\n' | b'#' | b'!' | b'-' | b'=', ..] => {
-            true
-        }
-        [b'=', b'=', ..] | [b'-', b'-', ..] | [b'*', b'*', ..] => true,
+        [first @ (b'/' | b'=' | b'-' | b'*'), second, ..] => first == second,
+        [b'#', b' ' | b'\t' | b'\r' | b'\n' | b'#' | b'!' | b'-' | b'=', ..] => true,
         [b'#', ..] => dialect == Dialect::Json,
         _ => false,
     }
