@@ -2,6 +2,7 @@
 //!
 //! `regions` splits, merges and moves them, and `inspection` reads what the stores hold.
 
+mod exits;
 mod feed;
 mod inspection;
 mod regions;
@@ -14,7 +15,7 @@ use histories::Key;
 use nemesis::Target;
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
-use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
+use std::{fmt::Display, sync::Arc, time::Duration};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
@@ -46,8 +47,7 @@ pub(crate) struct Cluster {
     needs_tidying: bool,
     /// The transfers away from a usual store, less those back to it.
     leaders_away: i32,
-    /// For each store, the number of its exits that it was restarted after.
-    exits: BTreeMap<Option<u64>, usize>,
+    exits: exits::Exits,
     subscriptions: feed::Subscriptions,
 }
 
@@ -82,7 +82,7 @@ impl Cluster {
                 safe_point_at: None,
                 needs_tidying: true,
                 leaders_away: 0,
-                exits: BTreeMap::new(),
+                exits: exits::Exits::default(),
                 subscriptions: feed::Subscriptions::new(
                     target.pd_endpoints().to_vec(),
                     plan.config.cluster.api_version.into(),
@@ -170,9 +170,8 @@ impl Cluster {
 
     /// Starts the stores that do not run, and waits until all regions serve.
     async fn recover(&mut self) -> Result<(), Trouble> {
-        for lost in self.target.lost_processes() {
-            self.exits.insert(lost.store, self.exits_of(lost.store));
-        }
+        let lost = self.target.lost_processes();
+        self.exits.note_restart(lost.iter().map(|it| it.store));
         let stores = self.stores.addresses().keys().copied().collect();
         let started = self.target.start(stores).await;
         self.checked(started).await?;
@@ -183,11 +182,6 @@ impl Cluster {
         self.tidy().await
     }
 
-    /// The number of exits of a store, or of PD, if it does not run now.
-    fn exits_of(&self, store: Option<u64>) -> usize {
-        self.target.lost_processes().iter().filter(|it| it.store == store).count()
-    }
-
     /// Turns the failure of a call into a crash if a server has crashed.
     pub(crate) async fn checked<T>(&self, result: Result<T, impl Display>) -> Result<T, Trouble> {
         let error = match result {
@@ -196,17 +190,14 @@ impl Cluster {
         };
         let deadline = Instant::now() + EXIT_WITHIN;
         while Instant::now() < deadline {
-            // A process is seen to be gone a moment before its exit is recorded.
-            let is_new =
-                |store| self.exits_of(store) > self.exits.get(&store).copied().unwrap_or(0);
-            if let Some(lost) =
-                self.target.lost_processes().into_iter().rfind(|it| is_new(it.store))
-            {
+            let lost = self.target.lost_processes();
+            if let Some(at) = self.exits.newest(lost.iter().map(|it| it.store)) {
+                let lost = &lost[at];
                 let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
                 let quote = diagnosis
                     .filter(|it| it.kind.is_finding())
                     .and_then(histories::fault::ExitDiagnosis::quote);
-                return Err(quote.map_or_else(|| other(&lost), Trouble::Crash));
+                return Err(quote.map_or_else(|| other(lost), Trouble::Crash));
             }
             sleep(Duration::from_millis(50)).await;
         }
