@@ -243,6 +243,18 @@ fn repeated_values_of_transactions_are_decided() {
 }
 
 #[test]
+fn a_violation_is_named_after_the_order_that_was_checked() {
+    let reads_the_future = serial("0 [:r :a [1]]; 0 [:append :a 1]");
+    assert_reports(&reads_the_future, "", 1, "real-time order violation");
+    let said = check(&reads_the_future, "--real-time=false --details", 1);
+    assert!(!said.contains("─[real time]→"), "{said}");
+    assert!(
+        said.contains("session order violation") && !said.contains("real-time order"),
+        "{said}"
+    );
+}
+
+#[test]
 fn the_report_of_a_transaction_anomaly_begins_with_its_picture() {
     let runs = tempfile::tempdir().expect("a directory");
     let flags = "simulate --workload bank --txn-mode optimistic --nemesis abandon-transaction \

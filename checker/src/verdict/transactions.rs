@@ -56,9 +56,19 @@ impl TransactionsVerdict {
         ranked
     }
 
+    /// Returns the title of an anomaly. If real time was not checked, only the order within each
+    /// session can have been violated.
+    pub fn title(&self, kind: AnomalyKind) -> String {
+        match kind {
+            AnomalyKind::RealTime if !self.real_time => "session order violation".into(),
+            _ => kind.to_string(),
+        }
+    }
+
     /// One sentence for each fact that makes the verdict worse than valid.
     pub fn reasons(&self) -> Vec<String> {
-        let said = |it: &Anomalous| format!("{}: {}", it.kind, it.counterexample.sentence);
+        let said =
+            |it: &Anomalous| format!("{}: {}", self.title(it.kind), it.counterexample.sentence);
         let more = (self.more > 0).then(|| format!("and {} more transaction anomalies", self.more));
         self.ranked().into_iter().map(said).chain(more).chain(self.undecided.clone()).collect()
     }

@@ -10,7 +10,7 @@
 //! give the places of the operations in its file.
 
 use crate::{JudgeError, Judgement, Places, transaction_evidence::Involved};
-use checker::{Anomalous, Counterexample, Dependency, Finding, KeyVerdict};
+use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict};
 use histories::{Header, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
 use serde_json::json;
@@ -52,18 +52,25 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
         }
     }
     let transactions = judgement.checked.transactions.iter();
-    for Anomalous { kind, counterexample: found, cycle } in
+    for anomaly @ Anomalous { kind, counterexample: found, cycle } in
         transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
-        lines.push(format!("{kind}:"));
+        lines.push(format!("{}:", title(judgement, *kind)));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
         lines.extend(places(found, &judgement.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
-        lines.extend((!cycle.is_empty()).then(|| format!("  {}", cycle_line(cycle))));
+        let involved = judgement.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
+        lines
+            .extend((!cycle.is_empty()).then(|| format!("  {}", cycle_line_with(cycle, involved))));
     }
     lines
+}
+
+/// Returns the title of an anomaly of this judgement's transactions.
+pub fn title(judgement: &Judgement, kind: AnomalyKind) -> String {
+    judgement.checked.transactions.as_ref().map_or_else(|| kind.to_string(), |it| it.title(kind))
 }
 
 /// A dependency cycle in one line: `T2 ─[rw on x]→ T1 ─[real time]→ T2`.

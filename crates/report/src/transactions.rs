@@ -56,7 +56,7 @@ pub fn promise(judgement: &Judgement) -> Option<EndingRow> {
 pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
     let mut kinds: Vec<String> = Vec::new();
     for anomaly in transactions.ranked() {
-        let kind = anomaly.kind.to_string();
+        let kind = transactions.title(anomaly.kind);
         if !kinds.contains(&kind) {
             kinds.push(kind);
         }
@@ -99,7 +99,7 @@ pub fn rows(
     }
     for (label, Anomalous { kind, counterexample, .. }) in LABELS.into_iter().zip(&mut anomalies) {
         let sentence = cut(&counterexample.sentence, SENTENCE_MAX);
-        rows.push(EndingRow::prose(label, format!("{kind}: {sentence}")));
+        rows.push(EndingRow::prose(label, format!("{}: {sentence}", transactions.title(*kind))));
     }
     match (anomalies.count() + repeated) as u64 + transactions.more {
         0 => {}

@@ -20,7 +20,7 @@ use histories::{
 };
 use judge::{
     Judgement,
-    counterexamples::{cycle_line_with, size_note},
+    counterexamples::{cycle_line_with, size_note, title},
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -60,7 +60,7 @@ fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalou
         @let known = judgement.evidence_for(anomaly);
         @let (operations, clash) = (&found.operations, found.about.as_slice());
         section {
-            h2 { "What went wrong: " (kind) }
+            h2 { "What went wrong: " (title(judgement, *kind)) }
             p.paragraph { (found.sentence) }
             // A transaction can be in several anomalies, with another number and other steps in each.
             @let bars = self::operations(found).into_iter().collect();

@@ -41,7 +41,9 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
     let mut kinds = BTreeSet::new();
     let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies).filter_map(|it| {
         let (_, observer) = judgement.evidence_for(it)?.observer(&it.counterexample)?;
-        kinds.insert(it.kind).then(|| (observer.invoke_ns, it.kind.to_string()))
+        kinds
+            .insert(it.kind)
+            .then(|| (observer.invoke_ns, judge::counterexamples::title(judgement, it.kind)))
     });
     let mut violations: Vec<(u64, String)> =
         findings.chain(unnamed).chain(scans).chain(anomalies).collect();
