@@ -25,6 +25,24 @@ fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
 }
 
 #[test]
+fn a_plan_is_rejected_in_a_simulation_and_with_a_malformed_step() {
+    let (place, folder) = (Place::new(), tempfile::tempdir().expect("a directory"));
+    let drawn = place.run("plan draw --raft-faults --seed 1").1;
+    let mut plan: Value = serde_json::from_str(&drawn).expect("JSON");
+    let run = |command: &str, plan: &Value| {
+        let file = folder.path().join("plan.json");
+        std::fs::write(&file, plan.to_string()).expect("written");
+        let (code, said) = place.run(&format!("{command} {}", file.display()));
+        (code, said.split_whitespace().collect::<Vec<_>>().join(" "))
+    };
+    let (code, said) = run("simulate", &plan);
+    assert!(code == Some(64) && said.contains("cannot be simulated"), "{said}");
+    plan["raft-faults"]["episodes"] = serde_json::json!([["split", { "burst": 70_000 }]]);
+    let (code, said) = run("plan check", &plan);
+    assert!(code == Some(65) && said.contains(r#"{"burst":70000}"#), "{said}");
+}
+
+#[test]
 fn flags_that_an_observer_cannot_honour_are_rejected() {
     let place = Place::new();
     let programs = place.programs();

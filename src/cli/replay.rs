@@ -64,6 +64,9 @@ pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
     if plan.interleave.is_some() {
         return Err(Failure::usage("interleavings need real processes and cannot be simulated"));
     }
+    if plan.raft_faults.is_some() {
+        return Err(Failure::usage("Raft faults need real processes and cannot be simulated"));
+    }
     plan.config.target = TargetConfig::Simulated;
     plan.config.workload.client = ClientName::Direct;
     plan.config.workload.client_command = None;

@@ -345,6 +345,20 @@ mod tests {
     }
 
     #[test]
+    fn the_command_that_repeats_episodes_gives_the_same_plan() {
+        let plan = |line: &str| {
+            let parsed = Cli::try_parse_from(line.split_whitespace()).expect(line);
+            let Command::Test(args) = parsed.command else { panic!("not a test command") };
+            args.plan(args.config().expect(line)).expect(line)
+        };
+        for flags in ["--raft-faults", "--raft-faults --workload table --regions 5", "--interleave"]
+        {
+            let first = plan(&format!("jepsen-tikv test {flags}"));
+            assert_eq!(plan(&first.command_line().expect("a command")), first);
+        }
+    }
+
+    #[test]
     fn a_run_with_transactions_is_repeated_with_its_flags_and_refused_where_there_are_none() {
         let flags = "--workload append --txn-mode pessimistic --async-commit --1pc --max-txn-length 9 --read-staleness 1500ms";
         let flags: Vec<&str> = flags.split_whitespace().collect();

@@ -122,8 +122,14 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines.extend(target.failpoints().iter().map(|point| format!("failpoint {point}")));
     let mut client = Config::default();
     client.workload.clone_from(workload);
-    let flags = client.flags(&Config::default());
-    lines.extend(plan.interleave.is_none().then(|| format!("clients: {}", flags.join(" "))));
+    let mut flags = client.flags(&Config::default());
+    // These are always named, but have the defaults' values here.
+    flags
+        .retain(|flag| !["--nemesis ", "--time ", "--seed "].iter().any(|it| flag.starts_with(it)));
+    lines.extend(
+        (plan.interleave.is_none() && !flags.is_empty())
+            .then(|| format!("clients: {}", flags.join(" "))),
+    );
     lines
 }
 
@@ -170,6 +176,14 @@ pub(crate) fn text(
                             Timestamps are small numbers in the order of the real ones.";
         parts.push(section(&heading, introduction, &report::finding_lines(it, form)));
     }
+    let known = crate::known::issues_of_crashes(plan, judgement);
+    if !known.is_empty() {
+        parts.push(section(
+            "Known crashes",
+            "The tester's track record already has these.",
+            &known,
+        ));
+    }
     if !log_lines.is_empty() {
         parts.push(section("Logs", "The records of crashes.", log_lines));
     }
@@ -205,6 +219,14 @@ fn log_lines(run: &RunDirectory) -> Vec<String> {
 mod tests {
     use super::*;
     use plan::config::Config;
+
+    #[test]
+    fn the_clients_settings_are_those_of_the_run_and_name_no_faults() {
+        let mut config = Config { seed: 7, time_ms: 5000, ..Config::default() };
+        config.workload.keys = 192;
+        let lines = settings(&Plan::draw(config).expect("a plan"));
+        assert_eq!(lines.last().expect("a line"), "clients: --keys 192");
+    }
 
     #[test]
     fn a_shrunk_plan_replaces_the_steps_and_keeps_the_users_edits() {

@@ -238,6 +238,15 @@ pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
     Some(Vec::from_iter(names.filter(|_| is_tolerated)?).join(", "))
 }
 
+/// Returns the issues of the track record that match any crash of a run.
+pub(crate) fn issues_of_crashes(plan: &Plan, judgement: &Judgement) -> Vec<String> {
+    let client = plan.config.workload.client;
+    let is_shown = |issue: &KnownIssue| {
+        judgement.crashes.iter().any(|crash| issue.explains_crash(crash, client, judgement))
+    };
+    track_record().into_iter().filter(is_shown).map(|issue| issue.name).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -291,6 +300,16 @@ mod tests {
             None
         );
         assert!(explained(&[own], "known.own", &plan(ClientName::Direct), &more).is_some());
+    }
+
+    #[test]
+    fn a_known_crash_is_named_even_beside_a_new_one() {
+        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
+        let mut judgement = Judgement::of_nothing("");
+        judgement.crashes = ["tikv a.rs: new", "tikv b.rs: entries should not have been fetched"]
+            .map(|signature| ServerCrash { signature: signature.into(), ..ServerCrash::default() })
+            .into();
+        assert_eq!(issues_of_crashes(&plan, &judgement), ["entry-cache-warm-up-panic"]);
     }
 
     #[test]

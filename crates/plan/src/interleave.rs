@@ -146,6 +146,8 @@ impl Plan {
             (defaults.cluster.stores, defaults.cluster.regions, defaults.workload.keys) = (0, 0, 0);
             (defaults.workload.client, defaults.workload.rate) = (ClientName::Direct, Some(0));
             defaults.workload.name = crate::config::WorkloadName::Register;
+            // It rejects `--idle-clients`.
+            defaults.workload.idle_clients = 0;
             defaults.nemesis.faults.clear();
         }
         if !self.txn_options.is_empty() {

@@ -250,10 +250,14 @@ impl Plan {
             {
                 "takes at most 1000 episodes of 100 steps"
             }
-            () if !episodes.iter().copied().flatten().all(RaftStep::is_well_formed) => {
-                "takes times up to 60000 ms, and failpoint names of letters, digits and _"
-            }
-            () => return Ok(()),
+            () => match episodes.iter().copied().flatten().find(|it| !it.is_well_formed()) {
+                Some(step) => &format!(
+                    "takes times up to 60000 ms, and failpoint names of letters, digits and _, \
+                     unlike the step {}",
+                    serde_json::to_string(step).unwrap_or_default()
+                ),
+                None => return Ok(()),
+            },
         };
         Err(PlanError::Config(format!("--raft-faults {why}")))
     }

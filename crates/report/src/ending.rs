@@ -149,7 +149,10 @@ fn rows(
         );
         rows.push(EndingRow::prose("shard", text));
     }
-    let stalls = liveness.map_or_else(|| progress::reasons(judgement), progress::violations);
+    let stalls = liveness.map_or_else(
+        || progress::reasons(judgement),
+        |it| progress::violations(it, details.raft_faults.is_some()),
+    );
     match judgement.validity {
         Validity::Invalid => {
             let mut causes = cause::rows(judgement, details, room.drawing);

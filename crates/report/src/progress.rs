@@ -18,10 +18,12 @@ pub(crate) fn headline(it: &Liveness) -> Option<String> {
     })
 }
 
-/// The first violation in full, and the others in a row each.
-pub(crate) fn violations(it: &Liveness) -> Vec<EndingRow> {
+/// The first violation in full, and the others in a row each. Raft faults are not in the schedule,
+/// so no violation lists them.
+pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow> {
     let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
     let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
+    let unlisted = if has_raft_faults { "or after Raft faults" } else { "no fault" };
     let mut rows = vec![
         EndingRow::prose(
             if doubt.is_some() { "stall" } else { "stuck" },
@@ -30,7 +32,7 @@ pub(crate) fn violations(it: &Liveness) -> Vec<EndingRow> {
         EndingRow::prose("bound", derived(bound)),
         EndingRow::prose(
             "during",
-            if faults.is_empty() { "no fault".into() } else { faults.join(", ") },
+            if faults.is_empty() { unlisted.into() } else { faults.join(", ") },
         ),
     ];
     let labels = std::iter::once("reported").chain(std::iter::repeat(""));
