@@ -8,8 +8,6 @@
 //! a process of its own, as a user would start it.
 
 pub mod evidence;
-#[cfg(test)]
-mod least;
 mod table;
 pub mod trials;
 

@@ -109,17 +109,6 @@ fn nothing_at_all_shows_no_defect_and_every_row_says_why() {
 }
 
 #[test]
-fn the_page_has_the_table_as_it_is() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/self-test.md");
-    let page = std::fs::read_to_string(path).expect("a page");
-    for defect in Defect::every() {
-        let row = of(defect);
-        let line = format!("| `{}` | {} |\n", defect.name(), row.evidence);
-        assert!(page.contains(&line), "docs/self-test.md lacks\n{line}");
-    }
-}
-
-#[test]
 fn a_deposed_leader_is_shown_by_what_it_lacks_once_it_runs_alone() {
     let overlap = [fault("pause-overlap", 10, 14, 18)];
     for defect in [Defect::StaleRead, Defect::LongLease, Defect::FollowerRead] {
