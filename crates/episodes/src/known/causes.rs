@@ -157,6 +157,24 @@ pub(super) fn repeats_shared_lock(trace: &Trace) -> bool {
     })
 }
 
+pub(super) fn checks_status_under_shared_lock(trace: &Trace) -> bool {
+    let all = done(trace, Method::PessimisticLock);
+    let shared = all.filter(|it| it.key.op == Some(KeyOp::SharedPessimisticLock));
+    trace.calls().any(|(event, call)| {
+        let request = &call.request;
+        let mut errors = call.heard().into_iter().flat_map(|it| &it.errors);
+        let is_in_the_way = |lock: Done<'_>| {
+            lock.event < event
+                && !request.is_about(lock.start_ts)
+                && request.on(lock.key.key).is_some()
+        };
+        request.method == Method::CheckTxnStatus
+            && !request.has(Flag::OfPessimistic)
+            && errors.any(|it| it.name == "PrimaryMismatch")
+            && shared.clone().any(is_in_the_way)
+    })
+}
+
 pub(super) fn resolves_locks_in_memory(trace: &Trace) -> bool {
     trace.left_by_gc.values().flatten().all(|lock| {
         trace

@@ -144,6 +144,13 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         is_in: causes::repeats_shared_lock,
     },
     KnownBug {
+        name: "shared-lock-on-primary",
+        cause: "CheckTxnStatus is rejected if another transaction has since taken a shared lock \
+                on the primary key",
+        symptoms: &[UnexpectedError],
+        is_in: causes::checks_status_under_shared_lock,
+    },
+    KnownBug {
         name: "memory-lock-after-gc",
         cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those on disk",
         symptoms: &[PessimisticLockAfterGc],
@@ -191,8 +198,19 @@ mod tests {
     }
 
     #[test]
+    fn a_primary_mismatch_without_a_shared_lock_is_not_known() {
+        let recording = json("recorded/shared-lock-on-primary.json").to_string();
+        let exclusive = recording.replace("SharedPessimisticLock", "PessimisticLock");
+        let finding: Finding = serde_json::from_str(&exclusive).expect("a finding");
+        let found = distinct(&finding.trace);
+        assert!(found.iter().any(|it| it.0.symptom == UnexpectedError && it.1.is_none()));
+    }
+
+    #[test]
     fn a_symptom_without_its_cause_is_not_known() {
-        let is_seen_in_events = |name| matches!(name, "foreign-rollback" | "repeated-shared-lock");
+        let is_seen_in_events = |name| {
+            matches!(name, "foreign-rollback" | "repeated-shared-lock" | "shared-lock-on-primary")
+        };
         for bug in KNOWN_BUGS.iter().filter(|bug| !is_seen_in_events(bug.name)) {
             let mut trace = recorded(bug).trace;
             trace.events.clear();
