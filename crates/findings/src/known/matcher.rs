@@ -1,0 +1,152 @@
+//! How a known bug is told from other findings.
+
+use crate::{Finding, Kind, Severity};
+
+/// The symptoms of a bug, of which one must fit, and the conditions, of which all must hold.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Matcher<'a> {
+    /// Symptom: a finding whose check traced it to this bug's cause.
+    pub traced: bool,
+    /// Symptom: a part of a crash's signature or message.
+    pub crash: Option<&'a str>,
+    /// Symptom: a part of a stall's name and sentence.
+    pub stall: Option<&'a str>,
+    /// Symptom: a finding of one of these kinds.
+    pub kinds: &'a [Kind],
+    /// Narrows `kinds` to the findings with this name.
+    pub name: Option<&'a str>,
+    /// Condition: the client, as `--client` names it.
+    pub client: Option<&'a str>,
+    /// Condition: a fault that began before the finding.
+    pub fault: Option<&'a str>,
+    /// Condition: one that no field of a finding shows.
+    pub(super) only_if: fn(&str, &Circumstances) -> bool,
+}
+
+/// What matchers need to know of a run.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Circumstances {
+    /// The component and the version of each build under test.
+    pub versions: Vec<(String, String)>,
+    /// The client, as `--client` names it.
+    pub client: String,
+    /// The name of each fault, and when it began.
+    pub faults: Vec<(String, u64)>,
+    /// True if so many clients sent gets on batched streams beside async or one-phase commits that
+    /// TiKV merges them.
+    pub merges_gets: bool,
+    /// The bug that the run was started to show.
+    pub reproducer_of: Option<String>,
+}
+
+impl Matcher<'_> {
+    /// A matcher without symptoms or conditions. It matches nothing.
+    pub const NOTHING: Self = Self {
+        traced: false,
+        crash: None,
+        stall: None,
+        kinds: &[],
+        name: None,
+        client: None,
+        fault: None,
+        only_if: |_, _| true,
+    };
+
+    pub(super) fn matches(&self, bug: &str, finding: &Finding, run: &Circumstances) -> bool {
+        let began = |fault: &str| {
+            let is_before = |begin_ns| finding.at_ns.is_none_or(|at_ns| begin_ns <= at_ns);
+            run.faults.iter().any(|(name, begin_ns)| name == fault && is_before(*begin_ns))
+        };
+        self.has_symptom(bug, finding)
+            && self.client.is_none_or(|client| client == run.client)
+            && self.fault.is_none_or(began)
+            && (self.only_if)(bug, run)
+    }
+
+    fn has_symptom(&self, bug: &str, finding: &Finding) -> bool {
+        let is_in = |part: Option<&str>, text: &str| {
+            part.is_some_and(|part| !part.trim().is_empty() && text.contains(part))
+        };
+        if self.traced && finding.cause.as_deref() == Some(bug) {
+            return true;
+        }
+        if finding.severity == Severity::Crash || finding.kind == Kind::ReplicaDivergence {
+            // The evidence of a crash is its message.
+            let signature = finding.identity.split_once('/').map(|(_, signature)| signature);
+            let messages = finding.evidence.iter().map(String::as_str);
+            return messages.chain(signature).any(|text| is_in(self.crash, text));
+        }
+        if finding.kind == Kind::Stall {
+            return is_in(self.stall, &format!("{}: {}", finding.name, finding.sentence));
+        }
+        self.kinds.contains(&finding.kind) && self.name.is_none_or(|name| name == finding.name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOTHING: Matcher<'_> = Matcher::NOTHING;
+
+    #[test]
+    fn each_symptom_matches_its_own_findings_alone() {
+        let mut traced = Finding::new(Kind::Episode, "torn commit", "oops");
+        traced.cause = Some("bug".into());
+        let findings = [
+            Finding { cause: Some("another".into()), ..traced.clone() },
+            traced,
+            Finding::new(Kind::Crash, "", "").distinguished_by("tikv a.rs: oops"),
+            Finding::new(Kind::Crash, "", "").shown_by(vec!["an oops".into()]),
+            Finding::new(Kind::ReplicaDivergence, "", "").shown_by(vec!["hash".into()]),
+            Finding::new(Kind::Stall, "busy store", "oops"),
+            Finding::new(Kind::OldValue, "stale read", "oops"),
+            Finding::new(Kind::OldValue, "lost write", "oops"),
+            Finding::new(Kind::MissingEvidence, "stale read", "oops"),
+        ];
+        let old_value = Matcher { kinds: &[Kind::OldValue], ..NOTHING };
+        for (matcher, expected) in [
+            (NOTHING, &[][..]),
+            (Matcher { traced: true, ..NOTHING }, &[1]),
+            (Matcher { crash: Some("oops"), ..NOTHING }, &[2, 3]),
+            (Matcher { crash: Some("hash"), ..NOTHING }, &[4]),
+            (Matcher { crash: Some("crash"), ..NOTHING }, &[]),
+            (Matcher { crash: Some(" "), stall: Some(""), ..NOTHING }, &[]),
+            (Matcher { stall: Some("store: oops"), ..NOTHING }, &[5]),
+            (old_value, &[6, 7]),
+            (Matcher { name: Some("stale read"), ..old_value }, &[6]),
+        ] {
+            let is_match =
+                |at: &usize| matcher.matches("bug", &findings[*at], &Circumstances::default());
+            assert_eq!(
+                Vec::from_iter((0..findings.len()).filter(is_match)),
+                expected,
+                "{matcher:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn every_condition_must_hold() {
+        let run = Circumstances {
+            client: "direct".into(),
+            faults: vec![("pause-one".into(), 5)],
+            ..Circumstances::default()
+        };
+        let any = Matcher { kinds: &[Kind::OldValue], ..NOTHING };
+        for (matcher, at_ns, expected) in [
+            (Matcher { client: Some("direct"), ..any }, None, true),
+            (Matcher { client: Some("command"), ..any }, None, false),
+            (Matcher { fault: Some("pause-one"), ..any }, None, true),
+            (Matcher { fault: Some("pause-one"), ..any }, Some(5), true),
+            (Matcher { fault: Some("pause-one"), ..any }, Some(4), false),
+            (Matcher { fault: Some("kill-one"), ..any }, Some(9), false),
+            (Matcher { only_if: |_, _| false, ..any }, None, false),
+        ] {
+            let finding = Finding::new(Kind::OldValue, "", "").at(at_ns);
+            assert_eq!(matcher.matches("bug", &finding, &run), expected, "{matcher:?} {at_ns:?}");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Known bugs: the [`REGISTRY`], and how a finding is matched with one.
+//!
+//! A match concerns one finding, and never changes the verdict of a run. Only searches and nightly
+//! runs tolerate known bugs, by [`crate::standing`].
+
+mod matcher;
+mod registry;
+#[cfg(test)]
+mod track_record;
+mod versions;
+
+pub use matcher::{Circumstances, Matcher};
+pub use registry::{REGISTRY, cause_of};
+pub use versions::Affected;
+
+use crate::{Finding, Severity};
+
+/// A bug that this tester has found, or an issue that a user declared.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct KnownBug<'a> {
+    /// Its name in results.
+    pub name: &'a str,
+    /// What it means to an operator, in one line.
+    pub meaning: &'a str,
+    /// Why it happens.
+    pub cause: &'a str,
+    /// Its worst effect.
+    pub severity: Severity,
+    /// The component and the versions that have it.
+    pub affected: Affected<'a>,
+    /// The address of its upstream report.
+    pub upstream: Option<&'a str>,
+    /// How to avoid it.
+    pub workaround: Option<&'a str>,
+    /// The flags of a `test` that shows it, which nightly runs repeat.
+    pub shown_by: Option<&'a str>,
+    /// How it is recognised.
+    pub matcher: Matcher<'a>,
+}
+
+impl<'a> KnownBug<'a> {
+    /// An issue that a user declared. It applies to every version.
+    pub const fn declared(name: &'a str, matcher: Matcher<'a>) -> Self {
+        Self {
+            name,
+            meaning: "declared in the settings",
+            cause: "",
+            severity: Severity::WrongData,
+            affected: Affected::ALL,
+            upstream: None,
+            workaround: None,
+            shown_by: None,
+            matcher,
+        }
+    }
+}
+
+/// Returns a registered bug.
+pub fn named(name: &str) -> Option<&'static KnownBug<'static>> {
+    REGISTRY.iter().find(|bug| bug.name == name)
+}
+
+/// Gives each finding the name of the first bug that excuses it, unless it has one already.
+pub fn mark(findings: &mut [Finding], bugs: &[KnownBug<'_>], run: &Circumstances) {
+    for finding in findings.iter_mut().filter(|it| it.known.is_none()) {
+        let excuses = |bug: &&KnownBug<'_>| {
+            bug.affected.includes_any(&run.versions) && bug.matcher.matches(bug.name, finding, run)
+        };
+        finding.known = bugs.iter().find(excuses).map(|bug| bug.name.to_owned());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Kind;
+
+    #[test]
+    fn a_symptom_on_a_version_with_the_fix_is_new() {
+        let affected = Affected { component: "tikv", since: None, fixed: &["8.5.3"] };
+        let matcher = Matcher { crash: Some("oops"), ..Matcher::NOTHING };
+        let bugs = [KnownBug { affected, ..KnownBug::declared("old", matcher) }];
+        for (version, expected) in [("8.5.2", Some("old")), ("8.5.3", None)] {
+            let mut findings = ["oops", "other"]
+                .map(|signature| Finding::new(Kind::Crash, "", "").distinguished_by(signature));
+            let versions = vec![("tikv".into(), version.into())];
+            mark(&mut findings, &bugs, &Circumstances { versions, ..Circumstances::default() });
+            assert_eq!(findings.each_ref().map(|it| it.known.as_deref()), [expected, None]);
+            // A later list of bugs takes nothing back.
+            mark(&mut findings, &[], &Circumstances::default());
+            assert_eq!(findings[0].known.as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_bug_with_common_symptoms_needs_its_own_kind_of_run() {
+        let known = |finding: Finding, run: &Circumstances| {
+            let mut findings = [finding];
+            mark(&mut findings, REGISTRY, run);
+            findings[0].known.clone()
+        };
+        let found = |kind, name| Finding::new(kind, name, "");
+        let ordinary = Circumstances { client: "tikv-client-stock".into(), ..Default::default() };
+        let merging = Circumstances { merges_gets: true, ..ordinary.clone() };
+        let own = |bug: &str| Circumstances { reproducer_of: Some(bug.into()), ..ordinary.clone() };
+        let (missed, stale) =
+            (found(Kind::Isolation, "wrong timestamp"), found(Kind::OldValue, ""));
+        for (finding, run, expected) in [
+            (&missed, &merging, Some("merged-gets")),
+            (&missed, &ordinary, None),
+            (&found(Kind::Isolation, "aborted read (G1a)"), &merging, None),
+            (&stale, &ordinary, None),
+            (&stale, &own("cas-beside-plain-puts"), Some("cas-beside-plain-puts")),
+            (&stale, &own("tikv-client-repeats-writes"), Some("tikv-client-repeats-writes")),
+            (&stale, &own("tikv-client-scans"), None),
+            (&found(Kind::PhantomValue, ""), &own("cas-beside-plain-puts"), None),
+            (&found(Kind::MissingKey, ""), &own("tikv-client-scans"), Some("tikv-client-scans")),
+            (&found(Kind::MissingKey, ""), &ordinary, None),
+        ] {
+            assert_eq!(known(finding.clone(), run).as_deref(), expected, "{finding:?} {run:?}");
+        }
+    }
+
+    #[test]
+    fn every_registered_bug_is_complete_and_fits_a_line() {
+        for bug in REGISTRY {
+            assert!(named(bug.name).is_some_and(|it| std::ptr::eq(it, bug)), "{}", bug.name);
+            assert_eq!(cause_of(bug.name), bug.cause);
+            assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
+            assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
+            for version in bug.affected.fixed.iter().chain(&bug.affected.since) {
+                assert!(semver::Version::parse(version).is_ok(), "{}", bug.name);
+            }
+        }
+    }
+}

@@ -1,0 +1,379 @@
+//! The bugs that this tester has found. The table in docs/track-record.md is generated from here.
+//!
+//! A first version is the first release whose source has the faulty code. A bug without a matcher
+//! cannot be told from others by its findings, so it excuses nothing. The causes of traced bugs are
+//! recognised in `episodes::known`.
+
+use super::{Affected, KnownBug, Matcher};
+use crate::{
+    Kind,
+    Severity::{Crash, Leak, Stall, WrongData},
+};
+
+const NOTHING: Matcher<'_> = Matcher::NOTHING;
+const TRACED: Matcher<'_> = Matcher { traced: true, ..NOTHING };
+/// Its symptoms are those of many bugs, so it explains only the run that is made to show it.
+const IN_OWN_RUN: Matcher<'_> =
+    Matcher { only_if: |bug, run| run.reproducer_of.as_deref() == Some(bug), ..NOTHING };
+const BLANK: KnownBug<'_> = KnownBug::declared("", NOTHING);
+
+const fn all_of(component: &str) -> Affected<'_> {
+    Affected { component, ..Affected::ALL }
+}
+
+const fn tikv_from(version: &str) -> Affected<'_> {
+    Affected { since: Some(version), ..all_of("tikv") }
+}
+
+/// Every bug that this tester has found.
+pub static REGISTRY: &[KnownBug<'static>] = &[
+    KnownBug {
+        name: "prewrite-after-rollback",
+        meaning: "An async commit can succeed with only some of its keys written",
+        cause: "The first prewrite of a key without a pessimistic lock does not look for its \
+                transaction's rollback record",
+        severity: WrongData,
+        affected: tikv_from("5.0.0"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/33641"),
+        workaround: Some("Turn off async commit for pessimistic transactions"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "prewrite-after-commit",
+        meaning: "A late prewrite after a leader change leaves a lock that blocks writes and GC",
+        cause: "A late prewrite of a key without a pessimistic lock reaches a store that has \
+                not cached the commit (tikv#11187)",
+        severity: Stall,
+        affected: all_of("tikv"),
+        upstream: Some("https://github.com/tikv/tikv/issues/11187"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "flushed-lock-over-write",
+        meaning: "A pipelined transaction loses a write if it locks the key after flushing it",
+        cause: "A pipelined transaction locks a key after flushing its write, and the next \
+                flush replaces the write",
+        severity: WrongData,
+        affected: tikv_from("8.0.0"),
+        workaround: Some("Do not call LockKeys in a pipelined transaction"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "unchecked-async-commit",
+        meaning: "A transaction that failed with a duplicate key can still be committed",
+        cause: "client-go uses async commit although a key is only checked for absence, so \
+                the locks commit a transaction whose check failed",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/69832"),
+        workaround: Some("Turn off async commit for optimistic transactions"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "foreign-rollback",
+        meaning: "Safe-ts can pass an unresolved commit, which stale reads rely on not happening",
+        cause: "The resolved-ts observer forgets a key's lock when another transaction \
+                writes a rollback record on that key",
+        severity: WrongData,
+        affected: tikv_from("5.1.0"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "repeated-shared-lock",
+        meaning: "A retried request for a shared lock reports an existing key as absent",
+        cause: "A request for a shared lock that its transaction already holds does not read \
+                the key, and reports it as absent",
+        severity: WrongData,
+        affected: tikv_from("8.5.6"),
+        workaround: Some("Avoid shared locks: keep tidb_foreign_key_check_in_shared_lock off"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "shared-lock-on-primary",
+        meaning: "A transaction fails with PrimaryMismatch when it resolves an old lock",
+        cause: "CheckTxnStatus is rejected if another transaction has since taken a shared \
+                lock on the primary key",
+        severity: Stall,
+        affected: tikv_from("8.5.6"),
+        workaround: Some("Retry the transaction, or avoid shared locks"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "overlapped-rollback",
+        meaning: "A region's safe-ts stops after a rollback, so newer stale reads cannot be served",
+        cause: "The resolved-ts observer ignores a rollback that is folded into a commit \
+                record, and keeps its lock (tikv#16634)",
+        severity: Stall,
+        affected: tikv_from("5.1.0"),
+        upstream: Some("https://github.com/tikv/tikv/issues/16634"),
+        workaround: Some("Split the region, or write the key again with a two-phase commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "shared-locks-panic",
+        meaning: "A store panics when GC resolves two shared locks of one key",
+        cause: "One ResolveLock ends two shared locks of a key, and the resolved-ts observer \
+                asserts that a command writes one record per key",
+        severity: Crash,
+        affected: tikv_from("8.5.6"),
+        workaround: Some("Avoid shared locks: keep tidb_foreign_key_check_in_shared_lock off"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "flushed-lock-panic",
+        meaning: "A store panics when a pipelined transaction reads a key that it only locked",
+        cause: "A pipelined transaction reads back a key that it has only locked, which \
+                BufferBatchGet takes for unreachable",
+        severity: Crash,
+        affected: tikv_from("8.0.0"),
+        workaround: Some("Do not call LockKeys in a pipelined transaction"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "feed-lock-panic",
+        meaning: "A store can panic when a change feed subscribes after a rollback",
+        cause: "A key is locked again while a new subscription merges its lock scan, and the \
+                change feed missed the end of the scanned lock (tikv#19048)",
+        severity: Crash,
+        affected: tikv_from("8.3.0"),
+        upstream: Some("https://github.com/tikv/tikv/issues/19048"),
+        matcher: Matcher { crash: Some("left: MiniLock"), ..TRACED },
+        ..BLANK
+    },
+    KnownBug {
+        name: "feed-overlapped-rollback",
+        meaning: "A change feed stops advancing after a rollback that writes no record",
+        cause: "The change feed misses a rollback whose timestamp already has a commit \
+                record, and keeps its lock",
+        severity: Stall,
+        affected: all_of("tikv"),
+        upstream: Some("https://github.com/tikv/tikv/pull/19025"),
+        workaround: Some("Write the key again with a two-phase commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "value-after-rollback",
+        meaning: "A long value is never collected after a late prewrite is rolled back",
+        cause: "A rollback that finds its own record removes a later lock of its \
+                transaction, but not the lock's long value",
+        severity: Leak,
+        affected: all_of("tikv"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "reflushed-value",
+        meaning: "A long value is never collected if a pipelined transaction overwrites it",
+        cause: "A flush replaces its transaction's earlier lock, but leaves that lock's long \
+                value",
+        severity: Leak,
+        affected: tikv_from("8.0.0"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "memory-lock-after-gc",
+        meaning: "GC leaves a pessimistic lock in memory until a transaction resolves it",
+        cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those \
+                on disk",
+        severity: Leak,
+        affected: tikv_from("7.6.0"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "merged-gets",
+        meaning: "Under load, a get can miss an async or one-phase commit",
+        cause: "Merged gets share a snapshot that is older than their check of in-memory \
+                locks",
+        severity: WrongData,
+        affected: tikv_from("5.0.0"),
+        workaround: Some("Set server.enable-request-batch = false"),
+        matcher: Matcher {
+            kinds: &[Kind::Isolation],
+            name: Some("wrong timestamp"),
+            only_if: |_, run| run.merges_gets,
+            ..NOTHING
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "follower-read-index-panic",
+        meaning: "A follower panics if the response to one of its replica reads is lost",
+        cause: "After a lost ReadIndex response, `assertion failed: \
+                read.read_index.is_some()`",
+        severity: Crash,
+        affected: tikv_from("6.5.12"),
+        upstream: Some("https://github.com/tikv/tikv/issues/20000"),
+        matcher: Matcher { crash: Some("assertion failed: read.read_index.is_some()"), ..NOTHING },
+        ..BLANK
+    },
+    KnownBug {
+        name: "entry-cache-warm-up-panic",
+        meaning: "A debug build can panic during a leader transfer",
+        cause: "A debug assertion, `entries should not have been fetched`, which release \
+                builds lack",
+        severity: Crash,
+        affected: tikv_from("6.4.0"),
+        workaround: Some("Use a release build"),
+        matcher: Matcher { crash: Some("entries should not have been fetched"), ..NOTHING },
+        ..BLANK
+    },
+    KnownBug {
+        name: "leader-read-behind-follower",
+        meaning: "A raw read on the leader can miss a write that a follower already returned",
+        cause: "The follower applied the write first, and the leader's lease read does not \
+                wait for it",
+        severity: WrongData,
+        affected: all_of("tikv"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/43583"),
+        workaround: Some("Do not mix leader and follower reads of raw keys"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "busy-store-after-merge",
+        meaning: "A restarted store keeps reporting that it is busy, and gets no leaders",
+        cause: "A learner missed its removal, and its region was then merged away, so it \
+                never catches up (resembles tikv#15919)",
+        severity: Stall,
+        affected: all_of("tikv"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-leveldb-manifest",
+        meaning: "PD does not start if the power fails shortly after its restart",
+        cause: "Its goleveldb does not sync a new manifest",
+        severity: Crash,
+        affected: all_of("pd"),
+        workaround: Some("Remove region-meta and hot-region from PD's data directory"),
+        matcher: Matcher {
+            crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted"),
+            fault: Some("power-failure"),
+            ..NOTHING
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "cas-beside-plain-puts",
+        meaning: "A CAS and a non-atomic put of one key can lose each other's effect",
+        cause: "The client's documentation warns against mixing the two modes",
+        severity: WrongData,
+        affected: all_of("TiKV, if misused"),
+        workaround: Some("Use atomic mode in every client that writes the key"),
+        shown_by: Some("--workload register --nemesis none --atomic mixed --time 40"),
+        matcher: Matcher {
+            kinds: &[Kind::LostUpdate, Kind::OldValue, Kind::NoOrder],
+            ..IN_OWN_RUN
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "lease-longer-than-election",
+        meaning: "A store whose lease outlasts the others' election timeout serves stale reads",
+        cause: "Each store validates only its own settings",
+        severity: WrongData,
+        affected: all_of("TiKV, if misused"),
+        workaround: Some("Give all stores the same lease and election settings"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-repeats-writes",
+        meaning: "A retried raw write can apply twice, and a CAS that succeeded can report failure",
+        cause: "It retries writes of unknown outcome",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Turn off the client's retries of raw writes"),
+        shown_by: Some(
+            "--workload register --nemesis pause-leader --client tikv-client-stock --time 60",
+        ),
+        matcher: Matcher {
+            kinds: &[Kind::OldValue, Kind::LostUpdate, Kind::FailedWriteObserved, Kind::NoOrder],
+            ..IN_OWN_RUN
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-scans",
+        meaning: "A raw scan across regions can miss keys, repeat them or never return",
+        cause: "A scan stops after the first region, or wraps around from the last to the \
+                first until it reaches its limit",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        shown_by: Some(
+            "--workload register --nemesis none --client tikv-client-stock --regions 3 --time 20",
+        ),
+        matcher: Matcher {
+            kinds: &[Kind::MissingKey, Kind::Contradiction, Kind::EndlessCalls],
+            client: Some("tikv-client-stock"),
+            only_if: |_, run| run.reproducer_of.is_some(),
+            ..NOTHING
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-unsent-batch",
+        meaning: "A batch put can be acknowledged without being sent while PD is unreachable",
+        cause: "If the region is not cached, PD's error ends the list of requests instead of \
+                being returned (`raw/requests.rs`)",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-skips-writes",
+        meaning: "A transaction can be acknowledged without some of its writes after a split",
+        cause: "It skips the prewrite or commit of a key whose region cannot be found \
+                (`transaction/requests.rs`)",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-missing-primary",
+        meaning: "Keys stay locked if a transaction's primary key was never locked",
+        cause: "It looks for `TxnNotFound` in the wrong kind of error \
+                (`transaction/lock.rs`), and does not retry a failed rollback",
+        severity: Stall,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Resolve the locks with another client"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-async-locks",
+        meaning: "Locks of an abandoned async commit stay until garbage collection",
+        cause: "Reads and writes never resolve them (`transaction/lock.rs`)",
+        severity: Stall,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Resolve the locks with another client, or turn off async commit"),
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-gc-tears-commit",
+        meaning: "The client's garbage collection can commit part of an async-commit transaction",
+        cause: "It does not count missing locks (`transaction/requests.rs`)",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Turn off async commit"),
+        ..BLANK
+    },
+];
+
+/// Returns the cause of a registered bug. In a constant, an unknown name fails the build.
+pub const fn cause_of(name: &str) -> &'static str {
+    let mut at = 0;
+    while !REGISTRY[at].name.as_bytes().eq_ignore_ascii_case(name.as_bytes()) {
+        at += 1;
+    }
+    REGISTRY[at].cause
+}

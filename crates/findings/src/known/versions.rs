@@ -1,0 +1,88 @@
+//! The versions that have a bug.
+
+use semver::Version;
+use std::fmt;
+
+/// A component and a range of its versions.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Affected<'a> {
+    /// `tikv` or `pd` as a history's header names them, or the name of a client.
+    pub component: &'a str,
+    /// The first version that can have it; `None` if that is not known.
+    pub since: Option<&'a str>,
+    /// The first version with the fix on each release branch. Branches after the last have it too.
+    pub fixed: &'a [&'a str],
+}
+
+impl Affected<'_> {
+    /// Every version of everything.
+    pub const ALL: Self = Self { component: "", since: None, fixed: &[] };
+
+    /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
+    /// can a component whose version is not recorded or not understood.
+    pub(super) fn includes_any(&self, builds: &[(String, String)]) -> bool {
+        let mut own = builds.iter().filter(|(name, _)| name == self.component).peekable();
+        own.peek().is_none() || own.any(|(_, it)| parsed(it).is_none_or(|it| self.includes(&it)))
+    }
+
+    fn includes(&self, version: &Version) -> bool {
+        let fixed = || self.fixed.iter().filter_map(|it| parsed(it));
+        let branch = |it: &Version| (it.major, it.minor);
+        let is_fixed = fixed().any(|fix| branch(&fix) == branch(version) && fix <= *version)
+            || fixed().max().is_some_and(|last| last <= *version);
+        // A build before a release, such as an alpha, may already have the release's code.
+        let release = Version::new(version.major, version.minor, version.patch);
+        !is_fixed && self.since.and_then(parsed).is_none_or(|first| first <= release)
+    }
+}
+
+fn parsed(version: &str) -> Option<Version> {
+    Version::parse(version.trim_start_matches('v')).ok()
+}
+
+impl fmt::Display for Affected<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self.component {
+            "tikv" => "TiKV",
+            "pd" => "PD",
+            other => other,
+        })?;
+        if let Some(since) = self.since {
+            write!(f, " from {since}")?;
+        }
+        if !self.fixed.is_empty() {
+            write!(f, ", fixed in {}", self.fixed.join(", "))?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BUG: Affected<'_> =
+        Affected { component: "tikv", since: Some("7.1.0"), fixed: &["7.5.4", "8.5.1"] };
+
+    fn includes(builds: &[(&str, &str)]) -> bool {
+        BUG.includes_any(&Vec::from_iter(builds.iter().map(|it| (it.0.into(), it.1.into()))))
+    }
+
+    #[test]
+    fn each_branch_has_the_bug_until_its_fix() {
+        for version in ["7.1.0-alpha", "7.1.0", "v7.5.3", "8.1.2", "8.5.0", "8.5.1-beta.1", "?"] {
+            assert!(includes(&[("tikv", version)]), "{version}");
+        }
+        for version in ["6.5.12", "7.5.4", "v7.5.7", "8.5.1", "9.0.0-beta.2"] {
+            assert!(!includes(&[("tikv", version), ("pd", "8.1.0")]), "{version}");
+        }
+        assert_eq!(BUG.to_string(), "TiKV from 7.1.0, fixed in 7.5.4, 8.5.1");
+    }
+
+    #[test]
+    fn one_affected_or_unknown_build_is_enough() {
+        assert!(includes(&[("tikv", "8.5.1"), ("tikv", "8.5.0")]));
+        assert!(includes(&[("pd", "8.5.7")]) && includes(&[]));
+    }
+}

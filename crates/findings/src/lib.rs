@@ -1,0 +1,18 @@
+//! What checks find, and what follows from it.
+//!
+//! In: [`Finding`]s. Out: the [`verdict`] of a run, its [`standing`] once [`known`] bugs are
+//! excused, and the [`Failure`] that `replay`, `shrink` and `bisect` follow. All functions are pure.
+//! This crate knows no history, check or file.
+
+mod failure;
+mod finding;
+mod kind;
+pub mod known;
+#[cfg(test)]
+mod properties;
+mod verdict;
+
+pub use failure::Failure;
+pub use finding::{Coverage, Finding, Subject};
+pub use kind::{Kind, Severity};
+pub use verdict::{RunVerdict, Standing, known_names, ranked, standing, verdict};
