@@ -1,10 +1,12 @@
 //! Compares each subscription with the writes. Each stands alone: it must deliver every version of
 //! its range between its checkpoint and its resolved timestamp.
 
+mod ending;
+
 use crate::{
-    REPEATS_OF_A_STALL,
-    raw::Covered,
+    coverage::Coverage,
     record::{Record, Row},
+    result::{Checked, MISSED, PHANTOM},
     subscription::Subscription,
     writes::{Content, Fate, Writes},
 };
@@ -14,30 +16,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 /// The liveness checks delete such keys, which no history has.
 const PROBE: &[u8] = b"\0probe";
 const VALUE_CHARS_MAX: usize = 24;
-
-/// A broken guarantee.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Violation {
-    /// The guarantee's name.
-    pub name: &'static str,
-    /// The write, the subscription and the resolved timestamp.
-    pub sentence: String,
-    /// True if the feed stopped, and delivered nothing wrong.
-    pub is_stall: bool,
-}
-
-/// The result of a check.
-#[derive(Debug, Clone, Default)]
-#[non_exhaustive]
-pub struct Checked {
-    /// The first violation of each guarantee.
-    pub violations: Vec<Violation>,
-    /// What was received, by kind.
-    pub counts: BTreeMap<&'static str, u64>,
-    /// The reason why some writes were not compared, if so.
-    pub incomplete: Option<String>,
-}
 
 /// Checks the records of one feed.
 #[derive(Debug)]
@@ -50,9 +28,10 @@ pub struct Checker {
     horizon: u64,
     /// Of the forgotten versions of each key: the first that was never delivered, and the first with a wrong old value.
     torn: HashMap<Key, u64>,
-    wrong_old_values: HashMap<Key, (u64, String)>,
-    covered: Covered,
-    settled: Option<u64>,
+    wrong_old_values: HashMap<Key, WrongOldValue>,
+    /// Of the subscriptions that have ended.
+    coverage: Coverage,
+    pub(crate) settled: Option<u64>,
     checked: Checked,
 }
 
@@ -63,11 +42,19 @@ struct Version {
     old_values: Vec<(Option<Text>, u64)>,
 }
 
+#[derive(Debug)]
+struct WrongOldValue {
+    ts: u64,
+    /// The timestamp of the delivered version before it, or 0.
+    previous_ts: u64,
+    sentence: String,
+}
+
 impl Checker {
     /// A check against these writes.
     pub fn new(mut writes: Writes) -> Self {
         writes.close();
-        let (open, versions, horizon, torn, wrong_old_values, covered, checked) =
+        let (open, versions, horizon, torn, wrong_old_values, coverage, checked) =
             Default::default();
         Self {
             writes,
@@ -76,7 +63,7 @@ impl Checker {
             horizon,
             torn,
             wrong_old_values,
-            covered,
+            coverage,
             settled: None,
             checked,
         }
@@ -118,7 +105,9 @@ impl Checker {
                     let sentence = format!(
                         "subscription {id} says that the write of {name} at {ts} replaced {old}, but it replaced {previous}"
                     );
-                    self.wrong_old_values.entry(key.clone()).or_insert((ts, sentence));
+                    let previous_ts = last.as_ref().map_or(0, |it| it.0);
+                    let wrong = WrongOldValue { ts, previous_ts, sentence };
+                    self.wrong_old_values.entry(key.clone()).or_insert(wrong);
                 }
                 last = Some((ts, Version { value, old_values: Vec::new() }));
             }
@@ -130,7 +119,7 @@ impl Checker {
     pub fn observe(&mut self, record: Record) {
         let id = match record {
             Record::Subscribed { id, region, start, end, checkpoint } => {
-                self.count("subscriptions");
+                self.checked.count("subscriptions");
                 self.open.insert(id, Subscription::new(id, region, start.0..end.0, checkpoint));
                 return;
             }
@@ -140,8 +129,7 @@ impl Checker {
             }
             Record::End => return,
             Record::Ended { id, .. } => {
-                let ended = self.open.remove(&id).filter(|_| self.writes.is_raw);
-                return ended.iter().for_each(|it| self.covered.add(it));
+                return self.open.remove(&id).into_iter().for_each(|it| self.coverage.add(it));
             }
             Record::Row(id, _) | Record::Initialized(id) | Record::Resolved { id, .. } => id,
         };
@@ -154,8 +142,9 @@ impl Checker {
             Record::Row(_, row) if row.key.0.ends_with(PROBE) => {}
             Record::Row(_, row) => match subscription.assemble(row) {
                 Ok(version) => version.into_iter().for_each(|it| self.deliver(&mut subscription, it)),
-                Err(Row { key, start_ts, .. }) => self.violated(
+                Err(Row { key, start_ts, .. }) => self.checked.violated(
                     "commit without prewrite",
+                    Some(&key.0),
                     format!("{subscription} sent the commit of {key} by transaction {start_ts}, but not its prewrite"),
                 ),
             },
@@ -171,16 +160,6 @@ impl Checker {
         self.open.insert(id, subscription);
     }
 
-    fn count(&mut self, name: &'static str) {
-        *self.checked.counts.entry(name).or_default() += 1;
-    }
-
-    fn violated(&mut self, name: &'static str, sentence: String) {
-        if self.checked.violations.iter().all(|it| it.name != name) {
-            self.checked.violations.push(Violation { name, sentence, is_stall: false });
-        }
-    }
-
     fn deliver(&mut self, subscription: &mut Subscription, version: Row) {
         let Row { key, commit_ts, value, old_value, .. } = version;
         if commit_ts <= subscription.checkpoint {
@@ -194,12 +173,13 @@ impl Checker {
             let newest = subscription.scanned.entry(key.0.clone()).or_default();
             *newest = commit_ts.max(*newest);
         }
-        self.count("versions");
+        self.checked.count("versions");
         let what = || {
             format!("{subscription} delivered {} of {key} at {commit_ts}", shown(value.as_ref()))
         };
         if !subscription.range.contains(&key.0) {
-            return self.violated("key out of range", format!("{}, outside its range", what()));
+            let sentence = format!("{}, outside its range", what());
+            return self.checked.violated("key out of range", Some(&key.0), sentence);
         }
         if commit_ts <= self.horizon {
             let why = format!("{}, too long after its resolved timestamp to compare it", what());
@@ -208,7 +188,7 @@ impl Checker {
         }
         if let Err((name, why)) = self.is_written(&key.0, commit_ts, value.as_ref().map(|it| &it.0))
         {
-            self.violated(name, format!("{}, but {why}", what()));
+            self.checked.violated(name, Some(&key.0), format!("{}, but {why}", what()));
         }
         let of_key = self.versions.entry(key.0.clone()).or_default();
         // A late prewrite can repeat a version, below the resolved timestamp and with another old value.
@@ -216,7 +196,7 @@ impl Checker {
         if is_late && !of_key.contains_key(&commit_ts) {
             let sentence =
                 format!("{}, after its resolved timestamp {}", what(), subscription.resolved);
-            return self.violated("late change", sentence);
+            return self.checked.violated("late change", Some(&key.0), sentence);
         }
         if let Some(value) = value.as_ref().filter(|_| !self.writes.untimed.is_empty()) {
             self.writes.untimed.remove(&(key.0.clone(), value.0.clone()));
@@ -255,17 +235,18 @@ impl Checker {
                 Err(("wrong timestamp", format!("its transaction committed at {ts}")))
             }
             (None, None) if self.writes.vague.contains(key) => Ok(()),
-            (None, None) => Err(("phantom change", "nobody wrote that".into())),
+            (None, None) => Err((PHANTOM, "nobody wrote that".into())),
         }
     }
 
     fn resolve(&mut self, subscription: &mut Subscription, ts: u64) {
-        self.count("resolved timestamps");
+        self.checked.count("resolved timestamps");
         let before = std::mem::replace(&mut subscription.last_sent, ts);
         subscription.repeats = if ts == before { subscription.repeats + 1 } else { 0 };
         if ts < before {
-            self.violated(
+            self.checked.violated(
                 "resolved-ts went back",
+                None,
                 format!("{subscription} went from {before} to {ts}"),
             );
         }
@@ -285,106 +266,9 @@ impl Checker {
             let key = Text(key.clone());
             let sentence =
                 format!("{subscription} resolved {ts} without the write of {key} at {commit_ts}");
-            self.violated("missed change", sentence);
+            self.checked.violated(MISSED, Some(&key.0), sentence);
         }
         subscription.resolved = ts;
-    }
-
-    /// Returns true if the open subscriptions have delivered every write, and wait for no commit.
-    pub fn has_everything(&self) -> bool {
-        let has_all = |it: &Subscription| {
-            let mut due = self
-                .writes
-                .versions
-                .keys()
-                .filter(|(ts, key)| *ts > it.resolved && it.range.contains(key));
-            it.is_initialized
-                && it.open_prewrites().is_empty()
-                && due.all(|version| it.delivered.contains(version))
-        };
-        !self.open.is_empty() && self.open.values().all(has_all)
-    }
-
-    /// Ends the check. The subscriptions that are still open must have followed all keys from the start.
-    pub fn finish(mut self) -> Checked {
-        let settled = self.settled.unwrap_or(u64::MAX);
-        let behind: Vec<&Subscription> =
-            self.open.values().filter(|it| it.resolved < settled).collect();
-        if let Some(it) =
-            behind.iter().find(|it| self.settled.is_some() && it.repeats >= REPEATS_OF_A_STALL)
-        {
-            let open = it.open_prewrites();
-            let cause = open.first().map(|(start_ts, key)| {
-                format!("; it sent no commit or rollback of {key} by transaction {start_ts}")
-            });
-            let sentence = format!(
-                "{it} stays at {}, although no key is locked{}",
-                it.last_sent,
-                cause.unwrap_or_default()
-            );
-            self.checked.violations.push(Violation {
-                name: "resolved-ts stops",
-                sentence,
-                is_stall: true,
-            });
-        } else if self.open.is_empty()
-            || !behind.is_empty() && (self.settled.is_some() || !self.has_everything())
-        {
-            self.checked
-                .incomplete
-                .get_or_insert("the feed did not reach the end of the writes".into());
-        } else {
-            self.check_complete();
-        }
-        self.checked
-    }
-
-    /// Returns true unless initial scans may have skipped this put, which no subscription delivered.
-    fn is_due(&self, put: &(Key, Value)) -> bool {
-        let (key, times) = (&put.0, &self.writes.times);
-        let Some((began, ended)) = times.get(put).filter(|_| self.writes.is_raw) else {
-            return true;
-        };
-        let (mut after, mut until) = (0, self.settled.unwrap_or(u64::MAX));
-        for (ts, version) in self.versions.get(key).into_iter().flatten() {
-            match version.value.as_ref().and_then(|it| times.get(&(key.clone(), it.0.clone()))) {
-                Some(other) if other.1 < *began => after = after.max(*ts),
-                Some(other) if other.0 > *ended => until = until.min(*ts),
-                _ => {}
-            }
-        }
-        self.covered.includes(key, after, until)
-    }
-
-    /// The checks that need every version of a key.
-    fn check_complete(&mut self) {
-        self.open.values().for_each(|it| self.covered.add(it));
-        let ranges: Vec<_> = self.open.values().map(|it| it.range.clone()).collect();
-        let is_followed = |key: &Key| ranges.iter().any(|it| it.contains(key));
-        let untimed =
-            self.writes.untimed.iter().find(|it| is_followed(&it.0) && self.is_due(it)).map(
-                |(key, value)| {
-                    format!(
-                        "no subscription delivered {} of {}",
-                        shown(Some(&Text(value.clone()))),
-                        Text(key.clone())
-                    )
-                },
-            );
-        self.forget(u64::MAX);
-        let torn = self.torn.iter().filter(|it| is_followed(it.0)).map(|(key, ts)| (ts, key)).min();
-        let torn = torn.map(|(ts, key)| {
-            format!("no subscription delivered the write of {} at {ts}", Text(key.clone()))
-        });
-        let wrong =
-            self.wrong_old_values.iter().filter(|it| !self.writes.is_raw && is_followed(it.0));
-        let wrong = wrong.map(|it| it.1).min().map(|(_, sentence)| sentence.clone());
-        let is_missed = self.checked.violations.iter().any(|it| it.name == "missed change");
-        match (untimed.or(torn), wrong) {
-            (Some(sentence), _) => self.violated("missed change", sentence),
-            (None, Some(sentence)) if !is_missed => self.violated("wrong old value", sentence),
-            _ => {}
-        }
     }
 }
 

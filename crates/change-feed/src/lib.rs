@@ -2,19 +2,23 @@
 //!
 //! `record` is the file format, `writes` collects what the clients wrote, `subscription` assembles
 //! rows into versions as TiCDC does, and `check` compares the two. `stream` bounds its memory.
+//! `coverage` tells a missed write from one that no subscription asked for.
 //! docs/change-feed.md has the guarantees. Nothing here opens a socket or a file.
 
 mod check;
+mod coverage;
 mod raw;
 mod record;
+mod result;
 mod stream;
 mod subscription;
 #[cfg(test)]
 mod tests;
 mod writes;
 
-pub use check::{Checked, Checker, Violation};
+pub use check::Checker;
 pub use record::{HEADER, Record, Row, RowKind, read};
+pub use result::{Checked, Violation};
 pub use stream::check;
 pub use writes::Writes;
 

@@ -1,41 +1,37 @@
-//! Decides which raw puts the feed had to deliver.
+//! Bounds the timestamp of a raw put that no subscription delivered.
 //!
-//! The initial scan of a raw subscription sends only the newest version of each key. An older put
-//! is due only if live subscriptions covered every timestamp that it can have had.
+//! A client does not learn that timestamp. It lies above those of the delivered puts that ended
+//! before the put began, and below those of the ones that began after it ended.
 
-use crate::subscription::Subscription;
-use histories::Key;
-use std::{collections::HashMap, ops::Range};
-
-/// The timestamps that the subscriptions have covered.
-#[derive(Debug, Default)]
-pub(crate) struct Covered(Vec<Span>);
-
+/// The delivered puts of one key.
 #[derive(Debug)]
-struct Span {
-    keys: Range<Key>,
-    checkpoint: u64,
-    resolved: u64,
-    scanned: HashMap<Key, u64>,
+pub(crate) struct Neighbours {
+    /// By the event that ended each put: the highest timestamp up to it.
+    ended: Vec<(u64, u64)>,
+    /// By the event that began each put: the lowest timestamp from it onward.
+    began: Vec<(u64, u64)>,
 }
 
-impl Covered {
-    pub fn add(&mut self, subscription: &Subscription) {
-        let Subscription { range, checkpoint, resolved, scanned, .. } = subscription;
-        if resolved > checkpoint {
-            let (keys, scanned) = (range.clone(), scanned.clone());
-            self.0.push(Span { keys, checkpoint: *checkpoint, resolved: *resolved, scanned });
+impl Neighbours {
+    /// Takes the timestamp of each put, and the numbers of the events that began and ended it.
+    pub fn new(puts: impl Iterator<Item = (u64, (u64, u64))>) -> Self {
+        let (mut ended, mut began): (Vec<_>, Vec<_>) =
+            puts.map(|(ts, (began, ended))| ((ended, ts), (began, ts))).unzip();
+        ended.sort_unstable();
+        began.sort_unstable();
+        for at in 1..ended.len() {
+            ended[at].1 = ended[at].1.max(ended[at - 1].1);
         }
+        for at in (1..began.len()).rev() {
+            began[at - 1].1 = began[at - 1].1.min(began[at].1);
+        }
+        Self { ended, began }
     }
 
-    /// Returns true if any version of the key in `(after, until]` had to be delivered.
-    pub fn includes(&self, key: &Key, after: u64, until: u64) -> bool {
-        let live = |it: &Span| (it.scanned.get(key).map_or(it.checkpoint, |ts| *ts), it.resolved);
-        let mut spans: Vec<_> =
-            self.0.iter().filter(|it| it.keys.contains(key)).map(live).collect();
-        spans.sort_unstable();
-        let extend =
-            |reached: u64, (from, to)| if from <= reached { reached.max(to) } else { reached };
-        spans.into_iter().fold(after, extend) >= until
+    /// Returns `(after, until]` for the put between these events.
+    pub fn window(&self, (began, ended): (u64, u64)) -> (u64, u64) {
+        let earlier = &self.ended[..self.ended.partition_point(|it| it.0 < began)];
+        let later = &self.began[self.began.partition_point(|it| it.0 <= ended)..];
+        (earlier.last().map_or(0, |it| it.1), later.first().map_or(u64::MAX, |it| it.1))
     }
 }

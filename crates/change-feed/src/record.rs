@@ -88,7 +88,7 @@ pub(crate) fn read_if(
     let (mut line, mut has_ended) = (Vec::new(), false);
     for number in 1_u64.. {
         line.clear();
-        let length = (&mut file).take(LINE_BYTES_MAX).read_until(b'\n', &mut line);
+        let length = (&mut file).take(LINE_BYTES_MAX + 1).read_until(b'\n', &mut line);
         if length.map_err(|error| error.to_string())? == 0 {
             break;
         }
@@ -97,6 +97,10 @@ pub(crate) fn read_if(
                 return Err("it is not a change feed of version 1".into());
             }
             continue;
+        }
+        if line.len() as u64 > LINE_BYTES_MAX {
+            let mib = LINE_BYTES_MAX >> 20;
+            return Err(format!("line {number} is longer than the limit of {mib} MiB"));
         }
         if line.trim_ascii().is_empty() || !is_wanted(&line) {
             continue;

@@ -17,7 +17,13 @@ pub fn check<R: BufRead>(
     history: impl Iterator<Item = Event>,
     open: impl Fn() -> io::Result<R>,
 ) -> Result<Checked, String> {
-    check_in_windows(history, open, WINDOW).map(Checker::finish)
+    let checker = check_in_windows(history, open, WINDOW)?;
+    let has_settled = checker.settled.is_some();
+    let mut checked = checker.finish();
+    if !has_settled {
+        checked.lacks(|| "the record ends before the feed was awaited".into());
+    }
+    Ok(checked)
 }
 
 pub(crate) fn check_in_windows<R: BufRead>(

@@ -1,5 +1,8 @@
 //! Each check, on a feed that was recorded on real TiKV and then altered to violate it.
 
+mod evidence;
+mod indexes;
+
 use super::*;
 use histories::jsonl::Text;
 use std::path::{Path, PathBuf};

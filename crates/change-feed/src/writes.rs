@@ -35,6 +35,10 @@ pub struct Writes {
     /// The numbers of the events that began and ended each acknowledged raw put.
     pub(crate) times: HashMap<(Key, Value), (u64, u64)>,
     events: u64,
+    /// The time of the last event of a client.
+    end_ns: u64,
+    /// The keys that the history may have written.
+    pub(crate) keys: HashSet<Key>,
     /// The keys that may have versions which neither a timestamp nor a value identifies.
     pub(crate) vague: HashSet<Key>,
     /// The transactions whose outcome or commit timestamp is unknown.
@@ -63,6 +67,7 @@ impl Writes {
     pub fn observe(&mut self, event: Event) {
         let histories::Process::Client(client) = event.process else { return };
         self.events += 1;
+        self.end_ns = self.end_ns.max(event.time_ns);
         match event.what {
             What::Invoke(operation) => {
                 let open = Open { began: self.events, after_ts: self.newest, operation };
@@ -76,7 +81,8 @@ impl Writes {
         }
     }
 
-    /// Adds a version that a store is known to hold; `None` is a delete.
+    /// Adds a version that a store is known to hold; `None` is a delete. Unlike a write of a
+    /// history, it may lie outside every subscription.
     pub fn add_version(&mut self, key: Key, commit_ts: u64, value: Option<Value>) {
         self.versions.insert((commit_ts, key), value.map_or(Content::Deleted, Content::Put));
     }
@@ -91,6 +97,11 @@ impl Writes {
     /// Returns a timestamp below the commit of every transaction that has not completed yet.
     pub(crate) fn complete_until(&self) -> u64 {
         self.open.values().map(|it| it.after_ts).min().unwrap_or(self.newest)
+    }
+
+    /// Returns the time at which the clients stopped, if they committed above a timestamp.
+    pub(crate) fn end_if_committed_after(&self, ts: u64) -> Option<u64> {
+        (self.newest > ts).then_some(self.end_ns)
     }
 
     /// Removes and returns the versions up to a timestamp.
@@ -137,6 +148,9 @@ impl Writes {
             }
         };
         for (key, content) in changes {
+            if fate != Fate::Failed && !self.keys.contains(&key) {
+                self.keys.insert(key.clone());
+            }
             match (fate, &content) {
                 (Fate::Acknowledged(Some(ts)), _) => {
                     self.newest = self.newest.max(ts);

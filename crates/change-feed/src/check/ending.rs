@@ -1,0 +1,135 @@
+//! The checks at the end of a record: the feed did not stall, it followed every written key, and
+//! some subscription delivered each write.
+
+use super::{Checker, shown};
+use crate::{
+    REPEATS_OF_A_STALL,
+    coverage::Keys,
+    raw::Neighbours,
+    result::{Checked, MISSED},
+    subscription::Subscription,
+};
+use histories::{Key, Value, jsonl::Text};
+
+impl Checker {
+    /// Returns true if the open subscriptions have delivered every write, and wait for no commit.
+    pub fn has_everything(&self) -> bool {
+        let has_all = |it: &Subscription| {
+            let mut due = self
+                .writes
+                .versions
+                .keys()
+                .filter(|(ts, key)| *ts > it.resolved && it.range.contains(key));
+            it.is_initialized
+                && it.open_prewrites().is_empty()
+                && due.all(|version| it.delivered.contains(version))
+        };
+        !self.open.is_empty() && self.open.values().all(has_all)
+    }
+
+    /// Ends the check. It is incomplete unless subscriptions covered every write of the history.
+    pub fn finish(mut self) -> Checked {
+        let ended = self.settled.iter().flat_map(|ts| self.coverage.reaching(*ts));
+        let followed: Keys = self.open.values().map(|it| &it.range).chain(ended).collect();
+        let has_caught_up = match self.settled {
+            Some(settled) => self.open.values().all(|it| it.resolved >= settled),
+            None => self.has_everything(),
+        };
+        if has_caught_up && !followed.is_empty() {
+            self.check_complete(&followed);
+        } else if !self.check_stall() {
+            self.checked.lacks(|| "the feed did not reach the end of the writes".into());
+        }
+        let outside: Vec<_> = self.writes.keys.iter().filter(|it| !followed.contains(it)).collect();
+        if let Some(first) = outside.iter().min() {
+            let (count, all, first) = (outside.len(), self.writes.keys.len(), Text(first.to_vec()));
+            self.checked.lacks(|| {
+                format!(
+                    "no subscription followed {count} of the {all} written keys to the end, \
+                     such as {first}"
+                )
+            });
+        }
+        self.checked
+    }
+
+    /// Returns true if a subscription only repeated its resolved timestamp after the clients settled.
+    fn check_stall(&mut self) -> bool {
+        let is_stalled = |it: &&Subscription| {
+            self.settled.is_some_and(|ts| it.resolved < ts) && it.repeats >= REPEATS_OF_A_STALL
+        };
+        let Some(it) = self.open.values().find(is_stalled) else { return false };
+        let prewrite = it.open_prewrites().first().copied();
+        let cause = prewrite.map(|(start_ts, key)| {
+            format!("; it sent no commit or rollback of {key} by transaction {start_ts}")
+        });
+        let sentence = format!(
+            "{it} stays at {}, although no key is locked{}",
+            it.last_sent,
+            cause.unwrap_or_default()
+        );
+        let begin_ns = self.writes.end_if_committed_after(it.resolved);
+        self.checked.stalled(prewrite.map(|it| &it.1.0), sentence, begin_ns);
+        true
+    }
+
+    /// The checks that need every version of a key.
+    fn check_complete(&mut self, followed: &Keys) {
+        let resolved = self.resolved_by_all();
+        std::mem::take(&mut self.open).into_values().for_each(|it| self.coverage.add(it));
+        self.check_untimed(followed);
+        self.forget(u64::MAX);
+        let torn = std::mem::take(&mut self.torn).into_iter().filter(|it| followed.contains(&it.0));
+        let mut torn: Vec<_> = torn.map(|(key, ts)| (ts, key)).collect();
+        torn.sort_unstable();
+        for (ts, key) in torn {
+            let write = format!("the write of {} at {ts}", Text(key.clone()));
+            if self.coverage.subscribed(&key).includes(ts.saturating_sub(1), ts) {
+                let sentence = format!("no subscription delivered {write}");
+                return self.checked.violated(MISSED, Some(&key), sentence);
+            }
+            self.checked.lacks(|| format!("no subscription covered {write}"));
+        }
+        if self.writes.is_raw || self.checked.has(MISSED) {
+            return;
+        }
+        let wrong = self.wrong_old_values.iter().filter(|it| followed.contains(it.0));
+        let Some((key, wrong)) = wrong.min_by_key(|it| (it.1.ts, &it.1.sentence)) else { return };
+        // A version that no subscription covered may be the one that was replaced.
+        if self.coverage.subscribed(key).includes(wrong.previous_ts, wrong.ts.min(resolved)) {
+            self.checked.violated("wrong old value", Some(key), wrong.sentence.clone());
+        } else {
+            let (key, ts) = (Text(key.clone()), wrong.ts);
+            self.checked
+                .lacks(|| format!("no subscription covered all writes of {key} before {ts}"));
+        }
+    }
+
+    /// Checks the puts that have no known timestamp and were not delivered. The initial scan of raw
+    /// keys sends only their newest versions, so it may have skipped one.
+    fn check_untimed(&mut self, followed: &Keys) {
+        let Self { writes, versions, coverage, checked, settled, .. } = self;
+        let puts: Vec<&(Key, Value)> = writes.untimed.iter().collect();
+        for puts in puts.chunk_by(|a, b| a.0 == b.0).filter(|it| followed.contains(&it[0].0)) {
+            let key = &puts[0].0;
+            let (subscribed, live) = (coverage.subscribed(key), coverage.live(key));
+            let delivered = versions.get(key).filter(|_| writes.is_raw).into_iter().flatten();
+            let neighbours = Neighbours::new(delivered.filter_map(|(ts, version)| {
+                Some((*ts, *writes.times.get(&(key.clone(), version.value.as_ref()?.0.clone()))?))
+            }));
+            for put in puts {
+                let (after, until) = neighbours.window(writes.times[*put]);
+                let until = until.min(settled.unwrap_or(u64::MAX));
+                let write =
+                    || format!("{} of {}", shown(Some(&Text(put.1.clone()))), Text(key.clone()));
+                if live.includes(after, until) {
+                    let sentence = format!("no subscription delivered {}", write());
+                    return checked.violated(MISSED, Some(key), sentence);
+                }
+                if !subscribed.includes(after, until) {
+                    checked.lacks(|| format!("no subscription covered the write {}", write()));
+                }
+            }
+        }
+    }
+}
