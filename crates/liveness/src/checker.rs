@@ -1,25 +1,27 @@
 //! Collects the observations and faults of a history, and compares them with the bounds.
 
 use crate::{
-    impairments::{Effect, Impairment, Impairments},
-    observation::{Conditions, Degraded, Observation, Outage, Setup, Wait},
+    fault_times::fault_times,
+    gaps::Results,
+    impairments::{Impairment, Impairments},
+    observation::{Degraded, Observation, Outage, Setup, Wait},
     outages::{Stretch, stretches},
     result::{FaultTimes, Liveness, Violation},
+    starvation::Stall,
     timing::{Bound, Check, seconds},
 };
 use histories::{EventRef, Process, WhatRef};
 use std::collections::BTreeMap;
 
-const NS_PER_MS: u64 = 1_000_000;
+pub(crate) const NS_PER_MS: u64 = 1_000_000;
+/// A store may be slow for this long after its fault, and an observation may lag by this much.
+pub(crate) const AFTERMATH_NS: u64 = 3_000 * NS_PER_MS;
+/// The fault that PD must repair.
+pub(crate) const LOSE_STORE: &str = "lose-store";
 /// A hundred regions of one store fail alike.
 const VIOLATIONS_PER_CHECK_MAX: usize = 3;
 /// The faults whose purpose is a failover.
 const OF_LEADERS: [&str; 2] = ["pause-leader", "partition-leader"];
-/// A store may be slow for this long after its fault, and an observation may lag by this much.
-const AFTERMATH_NS: u64 = 3_000 * NS_PER_MS;
-
-/// A shorter wait found nothing missing.
-const LOOK_MS: u64 = 200;
 
 /// The liveness checks of one history.
 #[derive(Debug, Default)]
@@ -30,12 +32,13 @@ pub struct Checker {
     degraded: Vec<Degraded>,
     /// Each with the time of its end.
     waits: Vec<(Wait, u64)>,
-    served_regions: u64,
+    results: Results,
 }
 
 impl Checker {
     /// Takes one event. The error says why it is malformed.
     pub fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.results.observe(event);
         match (event.process, event.what) {
             (Process::Nemesis, WhatRef::FaultInvoke(step)) if self.setup.is_some() => {
                 self.impairments.invoked(step, event.time_ns);
@@ -47,7 +50,8 @@ impl Checker {
                     Some(Observation::Outage(outage)) => self.outages.push(*outage),
                     Some(Observation::Degraded(degraded)) => self.degraded.push(degraded),
                     Some(Observation::Wait(wait)) => self.waits.push((wait, event.time_ns)),
-                    Some(Observation::Served(regions)) => self.served_regions = regions,
+                    Some(Observation::Served(regions)) => self.results.served = Some(regions),
+                    Some(Observation::Unchecked(it)) => self.results.unchecked.push(it),
                     None => self.impairments.completed(step, event.time_ns),
                 }
             }
@@ -57,13 +61,19 @@ impl Checker {
     }
 
     /// Returns `None` if the run made no observations.
-    pub fn finish(self) -> Option<Liveness> {
+    pub fn finish(mut self) -> Option<Liveness> {
+        self.impairments.close();
         let setup = self.setup.as_ref()?;
         let mut violations: Vec<Violation> = Vec::new();
+        let mut abandoned = Vec::new();
         for outage in &self.outages {
             let all = stretches(outage, &self.impairments, setup).into_iter();
             let late = all.filter(|it| it.length_ms() > it.bound.ms);
-            violations.extend(late.map(|it| self.of_outage(outage, it)));
+            let before = violations.len();
+            violations.extend(late.map(|it| self.of_outage(outage, it, setup)));
+            if outage.leader_after.is_none() {
+                abandoned.push((outage.region, violations.len() > before));
+            }
         }
         violations.extend(
             self.waits.iter().filter_map(|(wait, at_ns)| self.of_wait(wait, *at_ns, setup)),
@@ -79,7 +89,7 @@ impl Checker {
             *count += 1;
             *count <= VIOLATIONS_PER_CHECK_MAX
         });
-        let faults = self.fault_times();
+        let faults = fault_times(&self.impairments, &self.outages, &self.degraded, &self.waits);
         let no_failover = self.no_failover(&faults, setup).filter(|_| violations.is_empty());
         let are_all_of_leaders =
             self.impairments.names.values().all(|it| OF_LEADERS.contains(&&**it));
@@ -89,23 +99,17 @@ impl Checker {
             timing: setup.timing.clone(),
             failover_bound: own.unwrap_or_else(|| setup.timing.bound(Check::Failover, false)),
             recovery_bound: setup.timing.bound(Check::Replicas, false),
-            served_regions: self.served_regions,
+            served_regions: self.results.served.unwrap_or_default(),
             passed: passed.map(|(wait, _)| (wait.check, wait.waited_ms)).collect(),
             is_vacuous: no_failover.is_some() && setup.chose_lengths && are_all_of_leaders,
             faults,
             violations,
             no_failover,
+            gaps: self.results.gaps(setup, &self.waits, &abandoned),
         })
     }
 
-    fn doubt(&self, conditions: &Conditions) -> Option<String> {
-        conditions.starvation(|store, (from, to)| {
-            let window = (from.saturating_sub(AFTERMATH_NS), to);
-            self.impairments.during(window).any(|it| it.affects(store))
-        })
-    }
-
-    fn of_outage(&self, outage: &Outage, stretch: Stretch) -> Violation {
+    fn of_outage(&self, outage: &Outage, stretch: Stretch, setup: &Setup) -> Violation {
         let length_ms = stretch.length_ms();
         let Stretch { check, window, bound } = stretch;
         let although = match check {
@@ -116,6 +120,9 @@ impl Checker {
         let responses =
             outage.responses.iter().map(|(store, said)| format!("store-{store}: {said}"));
         let active = self.impairments.during((window.0, window.0));
+        // A leader that hangs must be replaced, whatever the check that applied without it.
+        let bound_ms = bound.ms.max(setup.timing.bound(Check::Service, false).ms);
+        let stall = Stall { window, bound_ms, outage: Some(outage) };
         Violation {
             check,
             region: Some(outage.region),
@@ -129,18 +136,14 @@ impl Checker {
             bound,
             faults: active.map(|it| self.impairments.describe(it)).collect(),
             reports: std::iter::once(format!("PD: {}", outage.pd)).chain(responses).collect(),
-            doubt: self.doubt(&outage.conditions),
+            doubt: stall.doubt(&outage.conditions, &self.impairments),
         }
     }
 
     fn of_wait(&self, wait: &Wait, at_ns: u64, setup: &Setup) -> Option<Violation> {
         let (missing, bound) = (wait.missing.as_ref()?, setup.timing.bound(wait.check, false));
         let begin_ns = at_ns.saturating_sub(wait.stalled_ms.saturating_mul(NS_PER_MS));
-        let is_of_loss = |it: &&Impairment| {
-            it.fault
-                .and_then(|fault| self.impairments.names.get(&fault))
-                .is_some_and(|it| it == "lose-store")
-        };
+        let is_of_loss = |it: &&Impairment| self.impairments.name(it) == Some(LOSE_STORE);
         let (lost, others): (Vec<_>, Vec<_>) =
             self.impairments.during((begin_ns, at_ns)).partition(is_of_loss);
         let doubt = match others.first() {
@@ -148,7 +151,8 @@ impl Checker {
             None if wait.stalled_ms <= bound.ms => {
                 Some("the cluster was still making progress".into())
             }
-            None => self.doubt(&wait.conditions),
+            None => Stall { window: (begin_ns, at_ns), bound_ms: bound.ms, outage: None }
+                .doubt(&wait.conditions, &self.impairments),
         };
         Some(Violation {
             check: wait.check,
@@ -163,57 +167,10 @@ impl Checker {
         })
     }
 
-    fn fault_times(&self) -> Vec<FaultTimes> {
-        let mut by_fault = BTreeMap::<u64, Vec<&Impairment>>::new();
-        for it in &self.impairments.all {
-            it.fault.into_iter().for_each(|fault| by_fault.entry(fault).or_default().push(it));
-        }
-        let times = by_fault.into_iter().map(|(fault, own)| FaultTimes {
-            fault,
-            name: self.impairments.names.get(&fault).cloned().unwrap_or_default(),
-            begin_ns: own[0].begin_ns,
-            failover_ms: own.iter().filter_map(|it| self.failover_ms(it)).max(),
-            recovery_ms: own.iter().map(|it| it.end_ns).max().and_then(|it| self.recovery_ms(it)),
-        });
-        times.collect()
-    }
-
-    fn failover_ms(&self, impairment: &Impairment) -> Option<u64> {
-        let is_affected =
-            |store: u64| impairment.effect != Effect::Everything && impairment.affects(store);
-        let failed_over = self.outages.iter().filter(|it| {
-            it.leader_before.is_some_and(is_affected)
-                && it.leader_after.is_some_and(|store| !is_affected(store))
-                && impairment.overlaps((it.end_ns, it.end_ns))
-        });
-        failed_over
-            .map(|it| (it.end_ns - it.begin_ns.clamp(impairment.begin_ns, it.end_ns)) / NS_PER_MS)
-            .max()
-    }
-
-    fn recovery_ms(&self, healed_ns: u64) -> Option<u64> {
-        let outages = self.outages.iter().map(|it| (it.begin_ns, it.end_ns));
-        let windows = outages.chain(self.degraded.iter().map(|it| (it.begin_ns, it.end_ns)));
-        let next_ns =
-            self.impairments.all.iter().map(|it| it.begin_ns).filter(|it| *it > healed_ns).min();
-        let seen_until = healed_ns.checked_add(AFTERMATH_NS)?.min(next_ns.unwrap_or(u64::MAX));
-        let ends = windows.filter(|(begin_ns, _)| *begin_ns < seen_until).map(|(_, end_ns)| end_ns);
-        let mut end_ns = ends.fold(healed_ns, u64::max);
-        // The wait after the last fault continues what was seen until then.
-        for (wait, at_ns) in self.waits.iter().filter(|(it, _)| it.check == Check::Replicas) {
-            let begin_ns = at_ns.saturating_sub(wait.waited_ms.saturating_mul(NS_PER_MS));
-            if begin_ns < end_ns.saturating_add(AFTERMATH_NS) && wait.waited_ms >= LOOK_MS {
-                end_ns = end_ns.max(*at_ns);
-            }
-        }
-        let is_alone = self.impairments.during((healed_ns, end_ns)).next().is_none();
-        is_alone.then(|| (end_ns - healed_ns) / NS_PER_MS)
-    }
-
     fn no_failover(&self, faults: &[FaultTimes], setup: &Setup) -> Option<String> {
-        let name = |it: &Impairment| it.fault.and_then(|fault| self.impairments.names.get(&fault));
         let of_leaders = self.impairments.all.iter().filter(|it| {
-            it.end_ns != u64::MAX && name(it).is_some_and(|name| OF_LEADERS.contains(&&**name))
+            it.end_ns != u64::MAX
+                && self.impairments.name(it).is_some_and(|name| OF_LEADERS.contains(&name))
         });
         let longest_ms =
             of_leaders.map(|it| it.end_ns.saturating_sub(it.begin_ns)).max()? / NS_PER_MS;

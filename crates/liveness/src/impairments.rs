@@ -3,7 +3,7 @@
 //! An impairment lasts from the invocation of its step to the completion of the step that heals it,
 //! so it is never shorter than the real one. An unknown fault counts as affecting everything.
 
-use crate::timing::Check;
+use crate::{intervals::Intervals, timing::Check};
 use histories::{
     FaultEvent, FaultStep, StepKind,
     cluster_sample::ProcessWord,
@@ -40,6 +40,7 @@ pub(crate) struct Impairments {
     pub(crate) names: BTreeMap<u64, String>,
     /// The indexes of those that are not healed.
     open: BTreeSet<usize>,
+    index: Intervals,
 }
 
 impl Impairment {
@@ -48,10 +49,6 @@ impl Impairment {
             Effect::Down(stores) | Effect::Degraded(stores) => stores.contains(&store),
             Effect::Everything => true,
         }
-    }
-
-    pub(crate) fn overlaps(&self, (begin_ns, end_ns): (u64, u64)) -> bool {
-        self.begin_ns <= end_ns && begin_ns < self.end_ns
     }
 }
 
@@ -119,13 +116,31 @@ impl Impairments {
         });
     }
 
-    pub(crate) fn during(&self, window: (u64, u64)) -> impl Iterator<Item = &Impairment> + Clone {
-        self.all.iter().filter(move |it| it.overlaps(window))
+    /// Prepares [`Self::during`] and [`Self::next_after`], once the history has been read.
+    pub(crate) fn close(&mut self) {
+        self.all.sort_by_key(|it| it.begin_ns);
+        self.open.clear();
+        self.index = Intervals::new(self.all.iter().map(|it| (it.begin_ns, it.end_ns)));
+    }
+
+    /// Those that are active at some time of a window, which includes its end.
+    pub(crate) fn during(&self, window: (u64, u64)) -> impl Iterator<Item = &Impairment> {
+        self.index.overlapping(window).map(|at| &self.all[at])
+    }
+
+    /// The first one that begins after a time.
+    pub(crate) fn next_after(&self, at_ns: u64) -> Option<&Impairment> {
+        self.all.get(self.all.partition_point(|it| it.begin_ns <= at_ns))
+    }
+
+    /// The name of its fault.
+    pub(crate) fn name(&self, it: &Impairment) -> Option<&str> {
+        self.names.get(&it.fault?).map(String::as_str)
     }
 
     /// An impairment in words, such as `pause-leader of store-4`.
     pub(crate) fn describe(&self, it: &Impairment) -> String {
-        let name = it.fault.and_then(|fault| self.names.get(&fault)).map_or("a fault", |it| it);
+        let name = self.name(it).unwrap_or("a fault");
         match &it.effect {
             Effect::Down(stores) | Effect::Degraded(stores) => {
                 let stores: Vec<String> = stores.iter().map(|id| format!("store-{id}")).collect();

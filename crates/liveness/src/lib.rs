@@ -3,20 +3,25 @@
 //! A run records [`Observation`]s: the servers' [`Timing`], each time in which a region served no
 //! write, and each wait after healing. The [`Checker`] reads them with the faults from the history.
 //! `impairments` says which stores were affected when, `outages` how long a region had to serve and
-//! did not, and `timing` derives the bounds.
+//! did not, and `timing` derives the bounds. `starvation` says when an exceeded bound proves
+//! nothing, and `gaps` which checks have no result.
 //!
 //! This crate has no socket, clock or file.
 
 mod checker;
+mod fault_times;
+mod gaps;
 mod impairments;
+mod intervals;
 mod observation;
 mod outages;
 mod result;
+mod starvation;
 #[cfg(test)]
 mod tests;
 mod timing;
 
 pub use checker::Checker;
-pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Wait};
+pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
 pub use timing::{Bound, Check, Timing, seconds};

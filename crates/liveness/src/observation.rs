@@ -1,6 +1,6 @@
 //! What a run records for the liveness checks. Each is a pair of nemesis events in the history.
 
-use crate::timing::{Check, Timing, seconds};
+use crate::timing::{Check, Timing};
 use histories::{FaultEvent, What};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -8,11 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the events.
 const STEP: &str = "liveness";
-/// Beyond these, a machine is starved. A healthy debug cluster on two cores waits for a CPU two
-/// thirds of the time.
-const STALL_MS_MAX: u64 = 500;
-const CPU_PERCENT_MAX: u64 = 90;
-const IO_PERCENT_MAX: u64 = 25;
 const CONTROL_MS_MAX: u64 = 1_000;
 
 /// An observation.
@@ -30,6 +25,8 @@ pub enum Observation {
     Wait(Wait),
     /// This many regions served a write and a read after healing.
     Served(u64),
+    /// A check has no result, because the tester could not look.
+    Unchecked(Unchecked),
 }
 
 /// What the bounds follow from.
@@ -45,6 +42,21 @@ pub struct Setup {
     /// True if the tester chose the lengths of faults.
     #[serde(default)]
     pub chose_lengths: bool,
+    /// The checks that must have a result at the end of the run. [`Check::Service`] stands for
+    /// [`Observation::Served`], and each other one for a [`Wait`]. Earlier releases wrote no list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub required: Option<Vec<Check>>,
+}
+
+/// A check that could not be made.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Unchecked {
+    /// The check.
+    pub check: Check,
+    /// What prevented it.
+    pub cause: String,
 }
 
 /// The time from a probe that a region did not serve promptly to the next one that it served.
@@ -142,7 +154,14 @@ impl Observation {
 impl Setup {
     /// A setup without the user's own bound.
     pub fn new(timing: Timing) -> Self {
-        Self { timing, failover_max_ms: None, chose_lengths: false }
+        Self { timing, failover_max_ms: None, chose_lengths: false, required: None }
+    }
+}
+
+impl Unchecked {
+    /// A check and what prevented it.
+    pub fn new(check: Check, cause: String) -> Self {
+        Self { check, cause }
     }
 }
 
@@ -157,27 +176,4 @@ impl Wait {
 impl Conditions {
     /// A control request is slow if it takes longer than this.
     pub const CONTROL_MS_MAX: u64 = CONTROL_MS_MAX;
-
-    /// Says why the time proves nothing about the cluster. `is_excused` tells whether a fault
-    /// explains that a store was slow from one time to another.
-    pub(crate) fn starvation(
-        &self,
-        is_excused: impl Fn(u64, (u64, u64)) -> bool,
-    ) -> Option<String> {
-        let mut slow = self.slow_controls.iter();
-        let slow = slow.find(|(store, times)| times.iter().any(|it| !is_excused(**store, *it)));
-        Some(match slow {
-            _ if self.stall_ms > STALL_MS_MAX => {
-                format!("the tester itself stalled for {}", seconds(self.stall_ms))
-            }
-            _ if self.cpu_percent > CPU_PERCENT_MAX => {
-                format!("tasks waited for a CPU {} % of the time", self.cpu_percent)
-            }
-            _ if self.io_percent > IO_PERCENT_MAX => {
-                format!("all tasks waited for I/O or memory {} % of the time", self.io_percent)
-            }
-            Some((store, _)) => format!("store-{store} was slow or down without a fault"),
-            None => return None,
-        })
-    }
 }

@@ -28,20 +28,20 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
     let window = (outage.begin_ns, outage.end_ns);
     let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
     let matters = |it: &&Impairment| outage.is_merging || voters.iter().any(|id| it.affects(*id));
-    let relevant: Vec<&Impairment> = impairments.during(window).filter(matters).collect();
-    let changes = relevant.iter().flat_map(|it| [it.begin_ns, it.end_ns]);
+    let relevant = |window| impairments.during(window).filter(matters);
+    let changes = relevant(window).flat_map(|it| [it.begin_ns, it.end_ns]);
     let inside = changes.filter(|at| (window.0..window.1).contains(at));
     let times: BTreeSet<u64> = inside.chain([window.0, window.1]).collect();
     let times = Vec::from_iter(times);
     // A fault that ended just before the outage may have begun an election, too.
     let lead_ns = setup.timing.bound(Check::Failover, false).ms.saturating_mul(1_000_000);
+    let recent = relevant((window.0.saturating_sub(lead_ns), window.1));
+    let first_end_ns = recent.map(|it| it.end_ns.max(it.begin_ns)).min();
     let mut stretches = Vec::new();
     for pair in times.windows(2).filter(|_| !voters.is_empty() && window.0 < window.1) {
         let (from, to) = (pair[0], pair[1]);
-        let active: Vec<_> =
-            relevant.iter().copied().filter(|it| it.overlaps((from, from))).collect();
-        let mut recent = impairments.during((window.0.saturating_sub(lead_ns), from));
-        let is_calm = recent.all(|it| it.end_ns > from || !matters(&it));
+        let active: Vec<_> = relevant((from, from)).collect();
+        let is_calm = first_end_ns.is_none_or(|it| it > from);
         let has_fault = impairments.during((from, from)).next().is_some();
         let obliged = obligation(outage, &active, is_calm && has_fault, setup);
         stretches.extend(obliged.map(|(check, bound)| Stretch {

@@ -28,6 +28,10 @@ pub struct Liveness {
     /// True if the run is unknown for that reason.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_vacuous: bool,
+    /// One sentence for each required check that has no result, with the cause. The run is then
+    /// unknown at best.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<String>,
 }
 
 /// How the cluster dealt with one fault.

@@ -1,3 +1,6 @@
+mod evidence;
+mod indexes;
+
 use crate::{Check, Checker, Liveness, Observation, Outage, Setup, Timing, Wait};
 use histories::{Event, FaultEvent, Process, What};
 use serde_json::{Value, json};
