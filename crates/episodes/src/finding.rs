@@ -1,12 +1,13 @@
 //! What a search leaves in the history: its findings, each with its trace, and its totals.
 //!
-//! A finding stores no verdict. [`Finding::report`] checks its trace again, so that `check` agrees
+//! A finding stores no verdict. [`Finding::reports`] checks its trace again, so that `check` agrees
 //! with the run, and a later version can correct it.
 
 use crate::{
-    check::{self, Severity, Violation},
-    episode::Episode,
+    check::{self, Severity, Symptom, Violation},
+    episode::{Episode, is_default},
     known::{self, KnownBug},
+    limits,
     sequence::{self, SequenceRow},
     trace::Trace,
 };
@@ -22,7 +23,10 @@ pub struct Finding {
     pub(crate) episodes: u64,
     pub(crate) first_after_ms: u64,
     /// The name of the symptom that it stands for, if its trace has several.
-    pub(crate) symptom: check::Symptom,
+    pub(crate) symptom: Symptom,
+    /// The known bug that it stands for, if its trace has that symptom for several causes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) known: Option<String>,
     pub(crate) episode: Episode,
     pub(crate) trace: Trace,
 }
@@ -48,6 +52,9 @@ pub struct FindingReport {
     /// The cause of that bug.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
+    /// If it is a crash, the server's message as `ExitDiagnosis::quote` gives it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub crash: Option<String>,
     /// The number of episodes that showed it.
     pub episodes: u64,
     /// The time from the start of the search to the first of them.
@@ -75,25 +82,57 @@ pub struct Totals {
     pub situations: u64,
     /// The faults and cluster events that took effect, by kind.
     pub events: BTreeMap<String, u64>,
-    /// The episodes that could not be completed, and the first reason.
+    /// The episodes that did not end or could not be checked completely, such as when a store did
+    /// not respond. `episodes` does not include them.
     pub incomplete: u64,
     /// Why the first incomplete episode did not end.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
-    /// The failure that ended the run before its time.
+    /// Those of `episodes` that ended with the crash of a server, which is a finding.
+    #[serde(skip_serializing_if = "is_default")]
+    pub crashed: u64,
+    /// The episodes that the tester gave up or checked only in part, although the cluster
+    /// responded. Neither `episodes` nor `incomplete` includes them.
+    #[serde(skip_serializing_if = "is_default")]
+    pub abandoned: u64,
+    /// Why the first of them was abandoned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub abandoned_because: Option<String>,
+    /// The failure that ended the run before its time, or kept it from testing most episodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped_by: Option<String>,
     /// What the target or the plan did not allow.
     pub untested: Vec<String>,
 }
 
-/// The violation that stands for each cause in a trace: one for each known bug, and the worst of
-/// those that no known bug explains.
-pub(crate) fn distinct(trace: &Trace) -> Vec<(Violation, Option<&'static KnownBug>)> {
-    let mut distinct: Vec<(Violation, Option<&KnownBug>)> = Vec::new();
-    for violation in check::violations(trace) {
-        let cause = known::cause(trace, &violation);
-        if distinct.iter().all(|(_, it)| it.map(|it| it.name) != cause.map(|it| it.name)) {
+/// A violation, and the known bug that explains it.
+pub(crate) type Explained = (Violation, Option<&'static KnownBug>);
+
+/// The violation that stands for each cause in a trace, the worst first.
+pub(crate) fn distinct(episode: &Episode, trace: &Trace) -> Vec<Explained> {
+    one_per_cause(known::explain(episode, trace, check::violations(trace)))
+}
+
+/// Keeps the worst violation of each known bug. An unexplained one is dropped only if another
+/// unexplained one has its symptom, or is worse and shares a key or transaction with it.
+fn one_per_cause(all: Vec<Explained>) -> Vec<Explained> {
+    let mut distinct: Vec<Explained> = Vec::new();
+    for (violation, cause) in all {
+        let stands_for_it = |(other, of_other): &Explained| match (of_other, cause) {
+            (Some(one), Some(other)) => one.name == other.name,
+            // The search may fail to confirm an inferred violation.
+            (None, None) if other.is_inferred && !violation.is_inferred => false,
+            (None, None)
+                if violation.symptom == Symptom::Crash || other.symptom == Symptom::Crash =>
+            {
+                false
+            }
+            (None, None) => {
+                other.symptom == violation.symptom || other.subject.overlaps(&violation.subject)
+            }
+            _ => false,
+        };
+        if !distinct.iter().any(stands_for_it) {
             distinct.push((violation, cause));
         }
     }
@@ -111,18 +150,37 @@ impl Finding {
         &self.episode
     }
 
-    /// Checks the trace. Returns `None` if it violates nothing, and an error if it is malformed.
+    /// The first of [`Self::reports`], or `None` if the trace violates nothing.
     pub fn report(&self) -> Result<Option<FindingReport>, String> {
+        Ok(self.causes()?.into_iter().next().map(|it| self.report_of(it)))
+    }
+
+    /// Checks the trace, and returns one report for each cause in it: first the one that the
+    /// finding stands for, and then the worst first. Fails if the trace is malformed or too large.
+    pub fn reports(&self) -> Result<Vec<FindingReport>, String> {
+        Ok(self.causes()?.into_iter().map(|it| self.report_of(it)).collect())
+    }
+
+    fn causes(&self) -> Result<Vec<Explained>, String> {
         self.episode.check()?;
-        if !self.trace.is_well_formed() {
-            return Err("its trace refers to a client or event that it lacks".into());
+        limits::check(&self.trace)?;
+        let mut violations = check::violations(&self.trace);
+        // An inference is no evidence. If the search confirmed it, it has a finding of its own.
+        violations.retain(|it| !it.is_inferred || it.symptom == self.symptom);
+        let mut found = one_per_cause(known::explain(&self.episode, &self.trace, violations));
+        let rank = |(violation, cause): &Explained| {
+            (violation.symptom != self.symptom, cause.map(|it| it.name) != self.known.as_deref())
+        };
+        if let Some(own) = (0..found.len()).min_by_key(|at| rank(&found[*at])) {
+            found[..=own].rotate_right(1);
         }
-        let mut found = distinct(&self.trace);
-        found.sort_by_key(|(violation, _)| violation.symptom != self.symptom);
-        let Some((violation, known)) = found.into_iter().next() else { return Ok(None) };
+        Ok(found)
+    }
+
+    fn report_of(&self, (violation, known): Explained) -> FindingReport {
         let (keys, records) =
             (self.episode.keys().map(|key| key.to_string()), self.trace.records.iter());
-        Ok(Some(FindingReport {
+        FindingReport {
             number: self.number,
             severity: violation.symptom.severity(),
             symptom: violation.symptom.name().into(),
@@ -131,10 +189,11 @@ impl Finding {
             sentence: violation.sentence,
             known: known.map(|bug| bug.name.into()),
             cause: known.map(|bug| bug.cause.into()),
+            crash: self.trace.crash.clone().filter(|_| violation.symptom == Symptom::Crash),
             episodes: self.episodes,
             first_after_ms: self.first_after_ms,
             regions: keys.zip(self.episode.regions.iter().copied()).collect(),
             records: records.map(|(key, it)| (key.to_string(), sequence::records(it))).collect(),
-        }))
+        }
     }
 }

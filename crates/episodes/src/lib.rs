@@ -11,6 +11,7 @@ mod check;
 mod episode;
 mod finding;
 mod known;
+mod limits;
 mod scheduler;
 mod search;
 mod sequence;

@@ -47,14 +47,13 @@ impl SequenceRow {
 /// Returns the rows of a trace, with a mark on one event.
 pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
     // The final read and an idle cleanup would only repeat the MVCC records.
-    let is_needed = |client: usize| {
-        let name = &trace.clients[client].name;
-        let mut calls = trace.calls().filter(|(_, call)| call.client == client);
-        name.starts_with(['S', 'T'])
-            || calls.any(|(event, call)| {
-                Some(event) == marked || !call.is_ok() || call.request.method.resolves()
-            })
-    };
+    let mut is_needed: Vec<bool> =
+        trace.clients.iter().map(|it| it.name.starts_with(['S', 'T'])).collect();
+    for (event, call) in trace.calls() {
+        is_needed[call.client] |=
+            Some(event) == marked || !call.is_ok() || call.request.method.resolves();
+    }
+    let returns = trace.returns();
     let mut numbers = BTreeMap::new();
     let mut rows = Vec::new();
     for (index, event) in trace.events.iter().enumerate() {
@@ -62,9 +61,8 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
         let of =
             |client: usize, row| SequenceRow { client: trace.clients[client].name.clone(), ..row };
         let row = match event {
-            Event::Call(call) if is_needed(call.client) => {
-                let returns_later = trace.events.contains(&Event::Returned(index));
-                of(call.client, of_call(call, returns_later))
+            Event::Call(call) if is_needed[call.client] => {
+                of(call.client, of_call(call, returns[index] != index))
             }
             Event::Ended(client) if trace.clients[*client].name.starts_with('T') => {
                 of(*client, remark(outcome(&trace.clients[*client].end)))

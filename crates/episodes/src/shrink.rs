@@ -125,3 +125,62 @@ fn remove_client(episode: &mut Episode, index: usize) {
         is_kept
     });
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::episode::KeyName;
+    use serde_json::{Value, json};
+
+    fn episode(value: Value) -> Episode {
+        serde_json::from_value(value).expect("an episode")
+    }
+
+    fn large() -> Episode {
+        let statements =
+            json!([{"op": "scan", "key": "a"}, {"op": "insert", "key": "c", "long": true}]);
+        let client = json!({"kind": "pessimistic", "statements": statements, "rolls-back": true});
+        let send = |client: u8| json!({"step": "send", "client": client, "request": "Prewrite", "key": "c", "fate": "delayed"});
+        episode(json!({
+            "regions": [0, 1, 2], "index": "b", "earlier": [client], "clients": [client, client, client],
+            "steps": [{"step": "timestamp", "client": 1}, send(3), {"step": "split", "key": "b"}, {"step": "all-die"}],
+            "ends-with-gc": true,
+        }))
+    }
+
+    fn shrunk(fails: impl Fn(&Episode) -> bool) -> Episode {
+        let mut tree = EpisodeTree::new(large());
+        let mut has_more = tree.simplify();
+        while has_more {
+            assert_eq!(tree.current().check(), Ok(()));
+            has_more = if fails(&tree.current()) { tree.simplify() } else { tree.complicate() };
+        }
+        tree.current()
+    }
+
+    #[test]
+    fn all_that_a_failure_does_not_need_is_removed() {
+        let empty = json!({"regions": [0], "clients": [{"kind": "optimistic"}]});
+        assert_eq!(shrunk(|_| true), episode(empty));
+        assert_eq!(shrunk(|it| *it == large()), large());
+    }
+
+    #[test]
+    fn a_needed_step_keeps_its_client_and_key_under_new_names() {
+        let fails = |it: &Episode| {
+            it.steps.iter().any(|step| {
+                let Step::Send { client, key, fate: Fate::Delayed | Fate::Lost, .. } = *step else {
+                    return false;
+                };
+                let mut statements = it.clients[usize::from(client) - 1].statements.iter();
+                statements.any(|it| Some(it.key) == key && !it.op.is_read())
+            })
+        };
+        let smallest = json!({
+            "regions": [0],
+            "clients": [{"kind": "optimistic", "statements": [{"op": "write", "key": KeyName::FIRST}]}],
+            "steps": [{"step": "send", "client": 1, "request": "Prewrite", "key": "a", "fate": "lost"}],
+        });
+        assert_eq!(shrunk(fails), episode(smallest));
+    }
+}

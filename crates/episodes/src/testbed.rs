@@ -110,6 +110,9 @@ pub enum Trouble {
     /// A server crashed with this message.
     #[error("{0}")]
     Crash(String),
+    /// The tester gave up a step, although all servers respond.
+    #[error("{0}")]
+    Abandoned(String),
     /// Something else failed, which may be the machine's fault.
     #[error("{0}")]
     Other(String),
@@ -158,7 +161,11 @@ pub trait Testbed {
         keys: &[Key],
         awaits_resolved: bool,
     ) -> Result<Vec<change_feed::Violation>, Trouble>;
+    /// Why the last `check_feed` did not compare all writes, if it did not.
+    fn feed_gap(&self) -> Option<String> {
+        None
+    }
     /// Ends an episode: stops its clients and restores the cluster. The keys from each of `fresh`
-    /// on get a region that has no locks.
+    /// on get a region that has no locks. Fails with a crash that no earlier call has reported.
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble>;
 }

@@ -3,7 +3,7 @@
 //! Requests and responses keep the fields that checks, coverage and reports need. A finished trace
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
-use crate::episode::{Fate, KeyName, Kind, is_default};
+use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,10 +131,18 @@ pub(crate) struct Trace {
     pub(crate) left_by_gc: Records,
     /// What the history checker found in the episode's operations.
     pub(crate) anomaly: Option<String>,
+    /// The clients and keys of that anomaly. Earlier releases did not record them.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) anomalous_clients: BTreeSet<usize>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) anomalous_keys: BTreeSet<KeyName>,
     /// What the check of the change feed found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) feed: Vec<FeedViolation>,
     pub(crate) crash: Option<String>,
+    /// True if the crash was noticed only after the final records had been read.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) has_ended_before_crash: bool,
     /// Why the episode did not end, if no server crashed.
     pub(crate) trouble: Option<String>,
 }
@@ -185,6 +193,9 @@ pub(crate) struct FeedViolation {
     pub(crate) name: String,
     pub(crate) sentence: String,
     pub(crate) is_stall: bool,
+    /// The keys that it names. Earlier releases did not record them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) keys: Option<BTreeSet<KeyName>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -364,6 +375,17 @@ impl Call {
     }
 }
 
+impl FeedViolation {
+    pub(crate) fn keys(&self) -> BTreeSet<KeyName> {
+        // The sentences of earlier releases name a key as in "the write of b".
+        let of_old_file = || {
+            let is_named = |key: &KeyName| self.sentence.contains(&format!(" of {key} "));
+            (0..KEYS_MAX).map(KeyName::at).filter(is_named).collect()
+        };
+        self.keys.clone().unwrap_or_else(of_old_file)
+    }
+}
+
 impl Record {
     pub(crate) fn is_lock(&self) -> bool {
         self.op.is_some() && self.commit_ts == 0
@@ -390,14 +412,24 @@ impl Trace {
             || self.events.iter().any(|it| matches!(it, Event::Untracked(..)))
     }
 
-    /// Returns true if all its indexes are valid, which a trace from a file must show.
-    pub(crate) fn is_well_formed(&self) -> bool {
-        self.events.iter().all(|event| match event {
-            Event::Call(call) => call.client < self.clients.len(),
-            Event::Ended(client) => *client < self.clients.len(),
-            Event::Returned(call) => matches!(self.events.get(*call), Some(Event::Call(_))),
-            _ => true,
-        })
+    /// Returns true if the last client died. It releases its own locks only after it has ended, so
+    /// that may also have happened then.
+    pub(crate) fn is_resolver_stopped(&self) -> bool {
+        let stops = |it: &Call| it.fate == Fate::ClientDies && it.client + 1 == self.clients.len();
+        self.clients.last().is_none_or(|client| client.end == End::Died)
+            || self.calls().any(|(_, call)| stops(call))
+    }
+
+    /// For each event, the index of the event at which it returned. That is its own index, unless it
+    /// is a call that waited.
+    pub(crate) fn returns(&self) -> Vec<usize> {
+        let mut returns: Vec<usize> = (0..self.events.len()).collect();
+        for (index, event) in self.events.iter().enumerate() {
+            if let Event::Returned(call) = event {
+                returns[*call] = index;
+            }
+        }
+        returns
     }
 
     /// Replaces the timestamps by their ranks.

@@ -44,6 +44,19 @@ impl Keys {
         self.all().iter().position(|own| key.ends_with(own)).map(KeyName::at)
     }
 
+    /// Replaces the real keys in a sentence by their names, and returns those too.
+    pub(crate) fn shorten(&self, mut sentence: String) -> (String, BTreeSet<KeyName>) {
+        let mut named = BTreeSet::new();
+        for (index, key) in self.all().iter().enumerate() {
+            let (key, name) = (String::from_utf8_lossy(key), KeyName::at(index));
+            if sentence.contains(&*key) {
+                sentence = sentence.replace(&*key, &name.to_string());
+                named.insert(name);
+            }
+        }
+        (sentence, named)
+    }
+
     /// The keys in a range whose bounds have no keyspace or the same one. The end is exclusive.
     pub(crate) fn between(&self, start: &[u8], end: &[u8]) -> Vec<KeyName> {
         let keyspace = proto::keys::KeyMode::Transactional.prefix();

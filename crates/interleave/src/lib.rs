@@ -97,3 +97,26 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
     };
     Err(format!("an episode of this plan needs {lacks}"))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn an_episode_is_rejected_if_the_cluster_lacks_what_it_needs() {
+        let mut able = Abilities::default();
+        (able.has_followers, able.has_failpoints, able.has_change_feed) = (true, true, true);
+        for (step, lacks) in [
+            (json!({"step": "transfer", "key": "a"}), "a second store"),
+            (json!({"step": "subscribe", "held": true}), "failpoints"),
+            (json!({"step": "subscribe"}), "change-feed"),
+        ] {
+            let episode = json!({"regions": [0], "clients": [{"kind": "gc"}], "steps": [step]});
+            let episode = serde_json::from_value(episode).expect("an episode");
+            let error = require(&episode, &Abilities::default()).expect_err(lacks);
+            assert!(error.contains(lacks), "{error}");
+            assert_eq!(require(&episode, &able), Ok(()));
+        }
+    }
+}

@@ -19,7 +19,7 @@ use std::{
 };
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{
-    Request, Status,
+    Code, Request, Status,
     client::Grpc,
     codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder},
 };
@@ -143,6 +143,18 @@ impl Stores {
             }
             sleep(POLL).await;
         }
+    }
+
+    /// Fails unless every store responds to a request that needs no region.
+    pub(crate) async fn await_responses(&self) -> Result<(), Status> {
+        for address in self.addresses.values() {
+            let path = "/tikvpb.Tikv/GetLockWaitInfo".into();
+            match self.send(&Call { address: address.clone(), path, message: Bytes::new() }).await {
+                Err(status) if status.code() != Code::Unimplemented => return Err(status),
+                _ => {}
+            }
+        }
+        Ok(())
     }
 
     /// Answers a client's call to PD, other than for a timestamp.

@@ -226,6 +226,10 @@ impl Testbed for GatedTestbed<'_> {
         self.cluster.runtime.clone().block_on(self.cluster.check_feed(keys, awaits_resolved))
     }
 
+    fn feed_gap(&self) -> Option<String> {
+        self.cluster.feed_gap()
+    }
+
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
         self.clients.reset();
         self.calls.drain(..).filter_map(|gated| gated.sent).for_each(|sent| sent.abort());

@@ -1,6 +1,6 @@
 //! Checks that transactions are atomic, end as their clients were told, and stay as they ended.
 
-use super::{Symptom, Versions, Violation, is_undecided, shown_value};
+use super::{Subject, Symptom, Versions, Violation, is_undecided, shown_value};
 use crate::{
     episode::KeyName,
     trace::{ClientRecord, End, Event, KeyOp, Method, Record, Records, Trace, Ts},
@@ -11,41 +11,51 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
     let mut found = Vec::new();
     for (index, client) in trace.clients.iter().enumerate().filter(|(_, it)| it.start_ts != 0) {
         let ended = trace.events.iter().position(|event| *event == Event::Ended(index));
-        found
-            .extend(of_outcome(trace, client, versions).map(|it| Violation { event: ended, ..it }));
+        let of_outcome = of_outcome(trace, client, versions).into_iter();
+        found.extend(of_outcome.map(|it| Violation { event: ended, ..it }));
         found.extend(of_locks(trace, index, versions));
     }
     for (index, event) in trace.events.iter().enumerate() {
-        let violation = match event {
+        let is_inferred = matches!(event, Event::Untracked(..));
+        let violations = match event {
             Event::SafeTs(safe_ts, then) | Event::Untracked(safe_ts, then) => {
-                of_safe_ts(trace, (safe_ts, then), versions)
+                of_safe_ts(trace, (safe_ts, then), versions, is_inferred)
             }
             Event::Collected(before, after) => of_gc(before, after),
-            _ => None,
+            _ => continue,
         };
-        found.extend(violation.map(|it| Violation { event: Some(index), ..it }));
+        found.extend(violations.into_iter().map(|it| Violation {
+            event: Some(index),
+            subject: it.subject.at(index),
+            is_inferred,
+            ..it
+        }));
     }
     found
 }
 
-fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> Option<Violation> {
+fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> Vec<Violation> {
     let name = &client.name;
+    let on = |keys: &[KeyName]| Subject::of([client.start_ts], keys.iter().copied());
     let own = |key: KeyName| versions.of_key(key).filter(|it| it.start_ts == client.start_ts);
     let mut committed = versions.0.keys().flat_map(|key| own(*key).map(move |it| (*key, it)));
+    let writes = client.writes.iter().filter(|(key, _)| !is_undecided(trace, **key));
     let Some((first_key, first)) = committed.next() else {
-        let lost = client.writes.keys().find(|key| !is_undecided(trace, **key))?;
-        let End::Committed(commit_ts) = client.end else { return None };
-        let sentence =
-            format!("{name} was told that it committed at {commit_ts}, but {lost} lacks its write");
-        return Some(Symptom::LostCommit.because(sentence));
+        let End::Committed(at) = client.end else { return Vec::new() };
+        let lost = |(key, _): (&KeyName, _)| {
+            let sentence =
+                format!("{name} was told that it committed at {at}, but {key} lacks its write");
+            Symptom::LostCommit.because(on(&[*key]), sentence)
+        };
+        return writes.map(lost).collect();
     };
-    let at = first.commit_ts;
-    if let Some((key, other)) = committed.find(|(_, it)| it.commit_ts != at) {
+    let (at, mut found) = (first.commit_ts, Vec::new());
+    for (key, other) in committed.filter(|(_, it)| it.commit_ts != at) {
         let sentence =
             format!("{name} committed {first_key} at {at}, and {key} at {}", other.commit_ts);
-        return Some(Symptom::TornCommit.because(sentence));
+        found.push(Symptom::TornCommit.because(on(&[first_key, key]), sentence));
     }
-    for (key, value) in client.writes.iter().filter(|(key, _)| !is_undecided(trace, **key)) {
+    for (key, value) in writes {
         let sentence = match own(*key).next() {
             Some(version) if version.value == *value => continue,
             Some(version) => format!(
@@ -55,25 +65,22 @@ fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> 
             ),
             None => format!("{name} committed {first_key} at {at}, but not {key}"),
         };
-        return Some(Symptom::TornCommit.because(sentence));
+        found.push(Symptom::TornCommit.because(on(&[*key]), sentence));
     }
-    match client.end {
-        End::Committed(told) if told != at => Some(Symptom::LostCommit.because(format!(
-            "{name} was told that it committed at {told}, but committed {first_key} at {at}"
-        ))),
-        End::Failed(_) => {
-            Some(Symptom::FailedCommit.because(format!(
-                "{name} was told that it failed, but committed {first_key} at {at}"
-            )))
-        }
-        _ => None,
-    }
+    let (symptom, told) = match client.end {
+        End::Committed(told) if told != at => (Symptom::LostCommit, format!("committed at {told}")),
+        End::Failed(_) => (Symptom::FailedCommit, "failed".into()),
+        _ => return found,
+    };
+    let sentence = format!("{name} was told that it {told}, but committed {first_key} at {at}");
+    found.push(symptom.because(on(&[first_key]), sentence));
+    found
 }
 
 /// Checks that no other version lies between a committed transaction's lock and its commit.
-fn of_locks(trace: &Trace, index: usize, versions: &Versions<'_>) -> Option<Violation> {
+fn of_locks(trace: &Trace, index: usize, versions: &Versions<'_>) -> Vec<Violation> {
     let client = &trace.clients[index];
-    let End::Committed(commit_ts @ 1..) = client.end else { return None };
+    let End::Committed(commit_ts @ 1..) = client.end else { return Vec::new() };
     let granted = trace.calls().filter(|(_, call)| call.client == index && call.is_ok());
     // The timestamp from which on each key was locked.
     let (mut pessimistic, mut locked) = (BTreeMap::new(), BTreeMap::new());
@@ -98,22 +105,25 @@ fn of_locks(trace: &Trace, index: usize, versions: &Versions<'_>) -> Option<Viol
             locked.insert(of_key.key, (since, event));
         }
     }
-    locked.into_iter().find_map(|(key, (since, event))| {
+    let broken = locked.into_iter().filter_map(|(key, (since, event))| {
         let is_between = |it: &&Record| since < it.commit_ts && it.commit_ts < commit_ts;
         let other = versions.of_key(key).filter(|it| it.start_ts != client.start_ts).find(is_between)?;
         let sentence = format!(
             "{} locked {key} as of {since} and committed at {commit_ts}, but {key} has a version at {}",
             client.name, other.commit_ts
         );
-        Some(Violation { event: Some(event), ..Symptom::BrokenLock.because(sentence) })
-    })
+        let subject = Subject::of([client.start_ts, other.start_ts], [key]);
+        Some(Violation { event: Some(event), ..Symptom::BrokenLock.because(subject, sentence) })
+    });
+    broken.collect()
 }
 
 fn of_safe_ts(
     trace: &Trace,
     (safe_ts, then): (&BTreeMap<KeyName, u64>, &Records),
     versions: &Versions<'_>,
-) -> Option<Violation> {
+    is_inferred: bool,
+) -> Vec<Violation> {
     // By design, a pipelined transaction holds safe-ts back only until its primary key commits.
     let is_exempt = |version: &&Record| {
         let mut flushes = trace.calls().filter(|(_, call)| call.request.method == Method::Flush);
@@ -123,29 +133,37 @@ fn of_safe_ts(
                 .flatten()
                 .any(|it| it.start_ts == version.start_ts && it.commit_ts != 0)
     };
-    safe_ts.iter().find_map(|(key, safe_ts)| {
-        let was_there = |it: &&Record| {
-            then.get(key)
-                .into_iter()
-                .flatten()
-                .any(|old| old.commit_ts >= it.commit_ts && old.is_version())
+    let passed = safe_ts.iter().filter_map(|(key, safe_ts)| {
+        let old = || then.get(key).into_iter().flatten();
+        let was_there =
+            |it: &&Record| old().any(|old| old.commit_ts >= it.commit_ts && old.is_version());
+        // A real advance would have pushed later prewrites above it.
+        let is_shown = |it: &&Record| {
+            !is_inferred || old().any(|old| old.is_lock() && old.start_ts == it.start_ts)
         };
-        let missed = versions.at(*key, *safe_ts).filter(|it| !was_there(it) && !is_exempt(it))?;
-        Some(Symptom::SafeTsTooNew.because(format!(
+        let missed = versions
+            .at(*key, *safe_ts)
+            .filter(|it| !was_there(it) && is_shown(it) && !is_exempt(it))?;
+        let sentence = format!(
             "the safe-ts of {key} reached {safe_ts} before its version at {} was written",
             missed.commit_ts
-        )))
-    })
+        );
+        Some(Symptom::SafeTsTooNew.because(Subject::of([missed.start_ts], [*key]), sentence))
+    });
+    passed.collect()
 }
 
-fn of_gc(before: &Records, after: &Records) -> Option<Violation> {
+fn of_gc(before: &Records, after: &Records) -> Vec<Violation> {
     let newest = |records: &Records, key: &KeyName| {
         records.get(key)?.iter().find(|record| record.is_version())?.value.clone()
     };
-    let key = before.keys().find(|key| newest(before, key) != newest(after, key))?;
-    Some(Symptom::ChangedByGc.because(format!(
-        "{key} had {} before GC, and {} after it",
-        shown_value(newest(before, key).as_deref()),
-        shown_value(newest(after, key).as_deref())
-    )))
+    let changed = |key: &KeyName| {
+        let sentence = format!(
+            "{key} had {} before GC, and {} after it",
+            shown_value(newest(before, key).as_deref()),
+            shown_value(newest(after, key).as_deref())
+        );
+        Symptom::ChangedByGc.because(Subject::of([], [*key]), sentence)
+    };
+    before.keys().filter(|key| newest(before, key) != newest(after, key)).map(changed).collect()
 }

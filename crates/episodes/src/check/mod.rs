@@ -7,6 +7,7 @@
 mod commits;
 mod progress;
 mod responses;
+mod subject;
 #[cfg(test)]
 mod tests;
 
@@ -16,6 +17,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use subject::Subject;
 
 /// How bad a violation is, from the worst to the least.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -66,6 +68,9 @@ pub(crate) struct Violation {
     pub(crate) event: Option<usize>,
     /// What tells it from others with this symptom: the kind of request, error or crash.
     pub(crate) detail: String,
+    pub(crate) subject: Subject,
+    /// True if it is inferred from a store's count of locks, and safe-ts itself was not read.
+    pub(crate) is_inferred: bool,
 }
 
 /// The committed puts and deletes of each key, oldest first, including those that GC removed.
@@ -73,23 +78,29 @@ struct Versions<'a>(BTreeMap<KeyName, Vec<&'a Record>>);
 
 /// Returns the violations in a trace, the worst first.
 pub(crate) fn violations(trace: &Trace) -> Vec<Violation> {
-    if let Some(message) = &trace.crash {
+    let mut found = Vec::from_iter(trace.crash.as_ref().map(|message| {
         let detail = message.chars().filter(|it| !it.is_ascii_digit()).take(120).collect();
-        return vec![Violation { detail, ..Symptom::Crash.because(message.clone()) }];
-    }
-    if trace.trouble.is_some() {
-        return Vec::new();
+        Violation { detail, ..Symptom::Crash.because(Subject::default(), message.clone()) }
+    }));
+    // The other checks need the final records.
+    if trace.trouble.is_some() || trace.crash.is_some() && !trace.has_ended_before_crash {
+        return found;
     }
     let versions = Versions::of(trace);
-    let mut found = commits::violations(trace, &versions);
+    found.extend(commits::violations(trace, &versions));
     found.extend(responses::violations(trace, &versions));
     found.extend(progress::violations(trace));
-    found.extend(trace.anomaly.clone().map(|sentence| Symptom::Anomaly.because(sentence)));
+    found.extend(trace.anomaly.clone().map(|sentence| {
+        let transactions = trace.anomalous_clients.iter().map(|it| trace.clients[*it].start_ts);
+        let subject = Subject::of(transactions, trace.anomalous_keys.iter().copied());
+        Symptom::Anomaly.because(subject.if_named(), sentence)
+    }));
     for it in &trace.feed {
         let symptom = if it.is_stall { Symptom::FeedStops } else { Symptom::WrongFeed };
+        let subject = Subject::of([], it.keys()).if_named();
         found.push(Violation {
             detail: it.name.clone(),
-            ..symptom.because(format!("{}: {}", it.name, it.sentence))
+            ..symptom.because(subject, format!("{}: {}", it.name, it.sentence))
         });
     }
     found.sort_by_key(|violation| violation.symptom);
@@ -149,8 +160,9 @@ impl Symptom {
         }
     }
 
-    fn because(self, sentence: String) -> Violation {
-        Violation { symptom: self, sentence, event: None, detail: String::new() }
+    fn because(self, subject: Subject, sentence: String) -> Violation {
+        let detail = String::new();
+        Violation { symptom: self, sentence, event: None, detail, subject, is_inferred: false }
     }
 }
 

@@ -1,90 +1,117 @@
 //! Checks that requests can succeed, and that nothing is left at the end.
 
-use super::{Symptom, Violation};
+use super::{Subject, Symptom, Violation, subject};
 use crate::{
-    episode::{Fate, Kind},
-    trace::{Call, End, Event, Flag, KeyError, KeyOp, Method, Trace, Ts},
+    episode::Kind,
+    trace::{Call, End, Event, Flag, KeyError, KeyOp, Method, Records, Trace, Ts},
 };
+use std::rc::Rc;
 
 pub(super) fn violations(trace: &Trace) -> Vec<Violation> {
-    let mut found = Vec::new();
+    let (mut found, obstacles) = (of_errors(trace), subject::obstacles(trace));
+    // A scan fails while a held prewrite has its lock in memory, and the next round of GC succeeds.
+    let met_memory_lock = trace
+        .calls()
+        .any(|(_, it)| it.request.method == Method::ScanLock && it.errors().next().is_some());
+    let erred = found.iter().filter_map(|it| match trace.events.get(it.event?)? {
+        Event::Call(call) => Some(call.client),
+        _ => None,
+    });
+    let erred: Vec<usize> = erred.collect();
+    for (index, client) in trace.clients.iter().enumerate() {
+        let (symptom, what) = match &client.end {
+            End::Unfinished => {
+                (Symptom::StuckClient, "kept retrying after all other locks had expired".into())
+            }
+            End::Failed(why)
+                if client.kind == Kind::Gc && !met_memory_lock && !erred.contains(&index) =>
+            {
+                (Symptom::GcFails, format!("failed: {why}"))
+            }
+            _ => continue,
+        };
+        let last =
+            trace.calls().rfind(|(_, it)| it.client == index && it.errors().next().is_some());
+        let keys = last.into_iter().flat_map(|(_, call)| call.errors()).filter_map(|it| it.key);
+        let obstacles = Rc::clone(&obstacles[index]);
+        let subject = Subject { obstacles, ..Subject::of([client.start_ts], keys) };
+        found.push(symptom.because(subject, format!("{} {what}", client.name)));
+    }
+    found.extend(of_leftovers(trace, &obstacles.last().cloned().unwrap_or_default()));
+    found.extend(trace.tracked.iter().map(|(key, safe_ts)| {
+        let (symptom, sentence) = match safe_ts {
+            Some(safe_ts) if *safe_ts >= trace.ended_ts => {
+                (Symptom::TrackedLock, format!("the region of {key} still counts a lock that is gone"))
+            }
+            Some(safe_ts) => (
+                Symptom::SafeTsStops,
+                format!("the safe-ts of the region of {key} stays at {safe_ts}, although no key is locked"),
+            ),
+            None => (
+                Symptom::SafeTsStops,
+                format!("the region of {key} holds its resolved timestamp back for a lock that is gone"),
+            ),
+        };
+        Violation { is_inferred: safe_ts.is_none(), ..symptom.because(Subject::of([], [*key]), sentence) }
+    }));
+    found
+}
+
+fn of_errors(trace: &Trace) -> Vec<Violation> {
+    let (mut found, returns) = (Vec::new(), trace.returns());
     for (event, call) in trace.calls() {
         let client = &trace.clients[call.client];
-        let errors = call.heard().into_iter().flat_map(|response| &response.errors);
+        let mut errors = call.heard().into_iter().flat_map(|response| &response.errors);
         let is_of_gc = |it: &KeyError| {
             client.kind == Kind::Gc
                 && matches!(client.end, End::Failed(_))
                 && it.name == "PrimaryMismatch"
         };
-        let is_unexpected = |error: &&KeyError| !is_expected(trace, event, call, error);
-        for error in errors.filter(|error| is_unexpected(error) || is_of_gc(error)).take(1) {
-            let symptom =
-                if client.kind == Kind::Gc { Symptom::GcFails } else { Symptom::UnexpectedError };
-            let reason = error.reason.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
-            let detail =
-                format!("{} failed with {}{reason}", call.request.method.name(), error.name);
-            let sentence = format!("{}'s {detail}", client.name);
-            found.push(Violation { event: Some(event), detail, ..symptom.because(sentence) });
-        }
+        let Some(error) = errors.find(|it| !is_expected(trace, event, call, it) || is_of_gc(it))
+        else {
+            continue;
+        };
+        let symptom =
+            if client.kind == Kind::Gc { Symptom::GcFails } else { Symptom::UnexpectedError };
+        let reason = error.reason.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
+        let detail = format!("{} failed with {}{reason}", call.request.method.name(), error.name);
+        let (subject, sentence) =
+            (Subject::of_call(call).at(returns[event]), format!("{}'s {detail}", client.name));
+        found.push(Violation { event: Some(event), detail, ..symptom.because(subject, sentence) });
     }
-    // A scan fails while a held prewrite has its lock in memory, and the next round of GC succeeds.
-    let met_memory_lock = trace
-        .calls()
-        .any(|(_, it)| it.request.method == Method::ScanLock && it.errors().next().is_some());
-    for client in &trace.clients {
-        if client.end == End::Unfinished {
-            let sentence =
-                format!("{} kept retrying after all other locks had expired", client.name);
-            found.push(Symptom::StuckClient.because(sentence));
-        } else if let (Kind::Gc, End::Failed(why)) = (client.kind, &client.end)
-            && !met_memory_lock
-            && found.iter().all(|it| it.symptom != Symptom::GcFails)
-        {
-            found.push(Symptom::GcFails.because(format!("{} failed: {why}", client.name)));
-        }
-    }
-    // A resolver that was stopped to avoid a crash has not tried. It releases its own locks only
-    // after it has ended.
-    let stops_resolver =
-        |call: &Call| call.fate == Fate::ClientDies && call.client + 1 == trace.clients.len();
-    let has_tried = trace.clients.last().is_some_and(|client| client.end != End::Died)
-        && !trace.calls().any(|(_, call)| stops_resolver(call));
-    for (key, record) in
-        trace.records.iter().flat_map(|(key, all)| all.iter().map(move |it| (key, it)))
-    {
-        let start_ts = record.start_ts;
+    found
+}
+
+/// Checks the locks and values at the end. A lock also stays if the last resolver could not get
+/// past one of its `obstacles`.
+fn of_leftovers(trace: &Trace, obstacles: &Rc<subject::Transactions>) -> Vec<Violation> {
+    // A resolver that was stopped to avoid a crash has not tried.
+    let has_tried = !trace.is_resolver_stopped();
+    let each = |records: &'_ Records| {
+        let all = records.iter().flat_map(|(key, all)| all.iter().map(|it| (*key, it.clone())));
+        all.collect::<Vec<_>>()
+    };
+    let mut found = Vec::new();
+    for (key, record) in each(&trace.records) {
+        let (start_ts, subject) = (record.start_ts, Subject::of([record.start_ts], [key]));
         if record.is_lock() && has_tried {
             let sentence =
                 format!("{key} keeps the lock of transaction {start_ts} after it has expired");
-            found.push(Symptom::UnresolvableLock.because(sentence));
+            let subject = Subject { obstacles: Rc::clone(obstacles), ..subject };
+            found.push(Symptom::UnresolvableLock.because(subject, sentence));
         } else if record.op.is_none() {
             let sentence =
                 format!("{key} keeps a value of transaction {start_ts} that no record refers to");
-            found.push(Symptom::OrphanValue.because(sentence));
+            found.push(Symptom::OrphanValue.because(subject, sentence));
         }
     }
-    for (key, lock) in
-        trace.left_by_gc.iter().filter_map(|(key, locks)| Some((key, locks.first()?)))
-    {
+    for (key, lock) in each(&trace.left_by_gc) {
         let is_harmless =
             matches!(lock.op, Some(KeyOp::PessimisticLock | KeyOp::SharedPessimisticLock));
         let symptom = if is_harmless { Symptom::PessimisticLockAfterGc } else { Symptom::GcFails };
-        found.push(
-            symptom.because(format!("GC left the lock of transaction {} on {key}", lock.start_ts)),
-        );
+        let sentence = format!("GC left the lock of transaction {} on {key}", lock.start_ts);
+        found.push(symptom.because(Subject::of([lock.start_ts], [key]), sentence));
     }
-    found.extend(trace.tracked.iter().map(|(key, safe_ts)| {
-        match safe_ts {
-            Some(safe_ts) if *safe_ts >= trace.ended_ts => Symptom::TrackedLock
-                .because(format!("the region of {key} still counts a lock that is gone")),
-            Some(safe_ts) => Symptom::SafeTsStops.because(format!(
-                "the safe-ts of the region of {key} stays at {safe_ts}, although no key is locked"
-            )),
-            None => Symptom::SafeTsStops.because(format!(
-                "the region of {key} holds its resolved timestamp back for a lock that is gone"
-            )),
-        }
-    }));
     found
 }
 

@@ -1,21 +1,25 @@
 //! Checks what responses say about the data: values, and the reasons for rejections.
 
-use super::{Symptom, Versions, Violation, is_undecided, shown_ts, shown_value};
+use super::{Subject, Symptom, Versions, Violation, is_undecided, shown_ts, shown_value};
 use crate::trace::{
     Call, Condition, End, Event, Flag, KeyError, MAX_TS, Method, Read, Response, Trace, Ts,
 };
+use std::collections::BTreeSet;
 
 pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violation> {
-    let mut found = Vec::new();
+    let (mut found, returns) = (Vec::new(), trace.returns());
+    let sent = trace.calls().flat_map(|(_, call)| &call.request.keys);
+    let written: BTreeSet<&String> = sent.filter_map(|it| it.value.as_ref()).collect();
     for (event, call) in trace.calls() {
         let Some(response) = call.heard() else { continue };
         let (name, method) = (&trace.clients[call.client].name, call.request.method.name());
-        let mut add = |symptom: Symptom, what: &str, sentence: String| {
+        let mut add = |symptom: Symptom, what: &str, subject: Subject, sentence: String| {
+            let subject = subject.at(returns[event]);
             let (event, detail) = (Some(event), format!("{method} {what}"));
             found.push(Violation {
                 event,
                 detail,
-                ..symptom.because(format!("{name} {sentence}"))
+                ..symptom.because(subject, format!("{name} {sentence}"))
             });
         };
         for read in response.reads.iter().filter(|read| !is_undecided(trace, read.key)) {
@@ -26,14 +30,16 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
                 _ => of_read(call, response, read, versions),
             };
             if let Some(sentence) = sentence {
-                add(Symptom::WrongRead, "", sentence);
+                let is_invented = read.value.as_ref().is_some_and(|it| !written.contains(it));
+                let subject = Subject { is_invented, ..Subject::of([], [read.key]) };
+                add(Symptom::WrongRead, "", subject, sentence);
             }
         }
         for error in
             response.errors.iter().filter(|it| it.key.is_some_and(|key| !is_undecided(trace, key)))
         {
             if let Some(sentence) = of_rejection(call, error, versions) {
-                add(Symptom::FalseRejection, &error.name, sentence);
+                add(Symptom::FalseRejection, &error.name, Subject::of([], error.key), sentence);
             }
         }
     }

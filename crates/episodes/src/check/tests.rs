@@ -98,3 +98,42 @@ fn a_lock_of_a_resolver_that_was_stopped_after_its_end_is_no_violation() {
     trace["events"].as_array_mut().expect("events").push(rollback);
     assert_eq!(symptoms(trace), []);
 }
+
+#[test]
+fn one_violation_hides_no_other_of_its_transaction_or_event() {
+    use Symptom::*;
+    let both = json!({"a": [put(1, 3, "x")], "b": [put(1, 3, "y")]});
+    for (place, value, expected) in [
+        ("/records", json!({"a": [put(1, 3, "v")], "b": [put(1, 3, "w")]}), TornCommit),
+        ("/records", json!({}), LostCommit),
+        ("/events/2", json!({"safe-ts": [{"a": 4, "b": 4}, {}]}), SafeTsTooNew),
+        ("/events/2", json!({"collected": [both, {}]}), ChangedByGc),
+    ] {
+        let mut trace = correct();
+        *trace.pointer_mut(place).expect(place) = value;
+        assert_eq!(symptoms(trace).iter().filter(|it| **it == expected).count(), 2, "{expected:?}");
+    }
+}
+
+#[test]
+fn safe_ts_is_inferred_only_for_the_locks_that_existed() {
+    let lock = json!({"op": "Put", "start_ts": 1, "commit_ts": 0});
+    for (then, expected) in [(json!([]), &[][..]), (json!([lock]), &[Symptom::SafeTsTooNew])] {
+        let mut trace = correct();
+        trace["events"][2] = json!({"untracked": [{"a": 4}, {"a": then}]});
+        assert_eq!(symptoms(trace), expected);
+    }
+}
+
+#[test]
+fn the_records_are_checked_only_if_the_episode_ended() {
+    let mut trace = correct();
+    trace["records"]["b"] = json!([]);
+    trace["crash"] = "panic".into();
+    assert_eq!(symptoms(trace.clone()), [Symptom::Crash]);
+    trace["has_ended_before_crash"] = true.into();
+    assert_eq!(symptoms(trace.clone())[0], Symptom::TornCommit);
+    trace["crash"] = Value::Null;
+    trace["trouble"] = "no response".into();
+    assert_eq!(symptoms(trace), []);
+}

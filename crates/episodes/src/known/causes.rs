@@ -1,47 +1,90 @@
-//! Recognises the cause of each known bug in a trace.
+//! Finds the cause of each known bug in a trace, and returns the scope of each occurrence.
 
+use super::scope::Scope;
 use crate::{
     episode::KeyName,
     trace::{Call, Condition, Event, Flag, KeyOp, KeyRequest, Method, Record, Trace, Ts},
 };
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A key of a request that succeeded.
 #[derive(Clone, Copy)]
 struct Done<'a> {
     event: usize,
+    /// The event at which the request returned.
+    returned: usize,
     call: &'a Call,
     key: &'a KeyRequest,
     start_ts: u64,
 }
 
-fn done(trace: &Trace, method: Method) -> impl Iterator<Item = Done<'_>> + Clone {
+impl Done<'_> {
+    fn is_like(&self, other: &Self) -> bool {
+        (self.start_ts, self.key.key) == (other.start_ts, other.key.key)
+    }
+
+    fn record(self) -> Scope {
+        Scope::Record { start_ts: self.start_ts, key: self.key.key, since: self.event }
+    }
+}
+
+fn done(trace: &Trace, method: Method) -> Vec<Done<'_>> {
+    let returns = trace.returns();
     let calls = trace.calls().filter(move |(_, it)| it.request.method == method && it.is_ok());
-    calls.flat_map(|(event, call)| {
-        let start_ts = call.request.ts(Ts::Start);
-        call.request.keys.iter().map(move |key| Done { event, call, key, start_ts })
-    })
+    let keys = calls.flat_map(|(event, call)| {
+        let (start_ts, returned) = (call.request.ts(Ts::Start), returns[event]);
+        call.request.keys.iter().map(move |key| Done { event, returned, call, key, start_ts })
+    });
+    keys.collect()
 }
 
+fn done_with(trace: &Trace, method: Method, op: KeyOp) -> Vec<Done<'_>> {
+    done(trace, method).into_iter().filter(|it| it.key.op == Some(op)).collect()
+}
+
+/// The records of a key at the end, and those that GC removed.
 fn records(trace: &Trace, key: KeyName) -> impl Iterator<Item = &Record> {
-    trace.records.get(&key).into_iter().flatten()
+    let collected = trace.events.iter().filter_map(|event| match event {
+        Event::Collected(before, _) => Some(before),
+        _ => None,
+    });
+    collected.chain([&trace.records]).filter_map(move |it| it.get(&key)).flatten()
 }
 
-/// The first attempts to prewrite a key that a pessimistic transaction has not locked.
-fn unlocked_prewrites(trace: &Trace) -> impl Iterator<Item = Done<'_>> {
-    done(trace, Method::Prewrite).filter(|it| {
+/// The scopes of transactions, each from the earliest of its events on.
+fn transactions(trace: &Trace, causes: impl Iterator<Item = (u64, usize)>) -> Vec<Scope> {
+    let mut earliest = BTreeMap::new();
+    for (start_ts, event) in causes {
+        earliest.entry(start_ts).and_modify(|it| *it = event.min(*it)).or_insert(event);
+    }
+    let scope = |(start_ts, since)| {
+        let own = trace.calls().map(|(_, call)| &call.request).filter(|it| {
+            it.ts(Ts::Start) == start_ts && matches!(it.method, Method::Prewrite | Method::Flush)
+        });
+        let keys = own.flat_map(|it| &it.keys).map(|it| it.key).collect();
+        Scope::Transaction { start_ts, keys, since }
+    };
+    earliest.into_iter().map(scope).collect()
+}
+
+/// The first attempts to prewrite an unlocked key of a transaction that had already ended there,
+/// each with the event that ended it. Readers act on that decision, so the scope begins with it.
+fn late_prewrites(trace: &Trace, is_commit: bool) -> impl Iterator<Item = (Done<'_>, usize)> {
+    let unlocked = done(trace, Method::Prewrite).into_iter().filter(|it| {
         it.key.conditions.contains(&Condition::Unlocked) && !it.call.request.has(Flag::Retry)
-    })
-}
-
-/// The successful requests about a prewrite's transaction and key that the store executed before it.
-fn before<'a>(trace: &'a Trace, prewrite: Done<'a>) -> impl Iterator<Item = &'a Call> {
-    let returned = trace.events.iter().position(|it| *it == Event::Returned(prewrite.event));
-    let earlier = trace.calls().take_while(move |(at, _)| *at < returned.unwrap_or(prewrite.event));
-    earlier.map(|(_, call)| call).filter(move |call| {
-        let request = &call.request;
-        call.is_ok()
-            && request.is_about(prewrite.start_ts)
-            && (request.keys.is_empty() || request.on(prewrite.key.key).is_some())
+    });
+    unlocked.filter_map(move |prewrite| {
+        let earlier = trace.calls().take_while(|(at, _)| *at < prewrite.returned);
+        let mut decisions = earlier.filter(|(_, call)| {
+            call.is_ok()
+                && call.request.is_about(prewrite.start_ts)
+                && decision(call, prewrite.start_ts).is_some_and(|ts| (ts != 0) == is_commit)
+        });
+        let is_on_key = |call: &Call| {
+            call.request.keys.is_empty() || call.request.on(prewrite.key.key).is_some()
+        };
+        let (since, first) = decisions.next()?;
+        (is_on_key(first) || decisions.any(|(_, it)| is_on_key(it))).then_some((prewrite, since))
     })
 }
 
@@ -58,127 +101,158 @@ fn decision(call: &Call, start_ts: u64) -> Option<u64> {
     }
 }
 
-pub(super) fn resolves_two_shared_locks(trace: &Trace) -> bool {
-    let shared = done(trace, Method::Prewrite).filter(|it| it.key.op == Some(KeyOp::SharedLock));
-    let ends_both = |one: Done<'_>, other: Done<'_>| {
-        let mut batches = trace.calls().filter(|(_, call)| !call.request.transactions.is_empty());
-        (one.key.key == other.key.key && one.start_ts != other.start_ts)
-            && batches
-                .any(|(_, it)| [one, other].iter().all(|lock| it.request.is_about(lock.start_ts)))
-    };
-    trace.crash.as_ref().is_some_and(|it| it.contains("row.write.is_none()"))
-        && shared.clone().any(|one| shared.clone().any(|other| ends_both(one, other)))
+/// The scope of a crash with this message, in this source file if the message names one.
+fn crash(trace: &Trace, (text, file): (&str, &str), has_cause: impl Fn() -> bool) -> Vec<Scope> {
+    let is_it = |it: &String| it.contains(text) && (it.contains(file) || !it.contains(".rs:"));
+    Vec::from_iter((trace.crash.as_ref().is_some_and(is_it) && has_cause()).then_some(Scope::Crash))
 }
 
-pub(super) fn prewrites_after_rollback(trace: &Trace) -> bool {
-    unlocked_prewrites(trace)
-        .any(|it| before(trace, it).any(|call| decision(call, it.start_ts) == Some(0)))
-}
-
-pub(super) fn prewrites_after_commit(trace: &Trace) -> bool {
-    let forgets = |it: &Event| matches!(it, Event::Transfer(_) | Event::Restart(_));
-    unlocked_prewrites(trace).any(|it| {
-        trace.events[..it.event].iter().any(forgets)
-            && before(trace, it).any(|call| decision(call, it.start_ts) > Some(0))
-    })
-}
-
-/// A rollback of such a lock writes no record of its own. TiKV 8.5 does not show the flag that it
-/// sets on the commit record instead.
-pub(super) fn starts_at_a_commit(trace: &Trace) -> bool {
-    let locks = done(trace, Method::Prewrite).chain(done(trace, Method::Flush));
-    locks.into_iter().any(|lock| {
-        records(trace, lock.key.key)
-            .any(|it| it.commit_ts == lock.start_ts && it.start_ts != lock.start_ts)
-    })
-}
-
-pub(super) fn merges_a_stale_feed_lock(trace: &Trace) -> bool {
-    trace.crash.as_ref().is_some_and(|it| it.contains("left: MiniLock"))
-        && trace.events.iter().any(|it| matches!(it, Event::Subscribed(..)))
-}
-
-pub(super) fn rolls_back_under_a_lock(trace: &Trace) -> bool {
-    let is_covered = |key: &Vec<Record>| {
-        key.iter().any(Record::is_lock) && key.iter().any(|it| it.op == Some(KeyOp::Rollback))
-    };
-    trace.events.iter().any(|event| match event {
-        Event::SafeTs(_, then) | Event::Untracked(_, then) => then.values().any(is_covered),
-        _ => false,
-    })
-}
-
-/// The pairs of flushes in which a transaction replaces its own write.
-fn reflushed(trace: &Trace) -> impl Iterator<Item = Done<'_>> {
-    let all = done(trace, Method::Flush);
-    all.clone().filter(move |later| {
-        all.clone().any(|it| {
-            (it.start_ts, it.key.key) == (later.start_ts, later.key.key)
-                && it.call.request.generation < later.call.request.generation
-                && it.key.op != Some(KeyOp::Lock)
+pub(super) fn resolves_two_shared_locks(trace: &Trace) -> Vec<Scope> {
+    crash(trace, ("row.write.is_none()", "resolved_ts/src/cmd.rs"), || {
+        let shared = done_with(trace, Method::Prewrite, KeyOp::SharedLock);
+        let locks: BTreeSet<_> = shared.iter().map(|it| (it.key.key, it.start_ts)).collect();
+        trace.calls().any(|(_, call)| {
+            let batch: BTreeSet<u64> = call.request.transactions.iter().map(|it| it.0).collect();
+            let mut keys = BTreeSet::new();
+            locks.iter().any(|(key, start_ts)| batch.contains(start_ts) && !keys.insert(key))
         })
     })
 }
 
-pub(super) fn flushes_lock_over_write(trace: &Trace) -> bool {
-    reflushed(trace).any(|it| it.key.op == Some(KeyOp::Lock))
+pub(super) fn prewrites_after_rollback(trace: &Trace) -> Vec<Scope> {
+    transactions(trace, late_prewrites(trace, false).map(|(it, since)| (it.start_ts, since)))
 }
 
-pub(super) fn flushes_key_again(trace: &Trace) -> bool {
-    reflushed(trace).any(|it| {
-        records(trace, it.key.key).any(|left| left.op.is_none() && left.start_ts == it.start_ts)
+pub(super) fn writes_value_after_rollback(trace: &Trace) -> Vec<Scope> {
+    late_prewrites(trace, false).map(|(it, _)| it.record()).collect()
+}
+
+pub(super) fn prewrites_after_commit(trace: &Trace) -> Vec<Scope> {
+    let forgets = |it: &Event| matches!(it, Event::Transfer(_) | Event::Restart(_));
+    let forgotten = trace.events.iter().position(forgets).unwrap_or(usize::MAX);
+    let late = late_prewrites(trace, true).filter(|(it, _)| it.event > forgotten);
+    transactions(trace, late.map(|(it, since)| (it.start_ts, since)))
+}
+
+/// A rollback of such a lock writes no record of its own. TiKV 8.5 does not show the flag that it
+/// sets on the commit record instead.
+pub(super) fn starts_at_a_commit(trace: &Trace) -> Vec<Scope> {
+    let locks = [Method::Prewrite, Method::Flush].into_iter().flat_map(|it| done(trace, it));
+    let is_overlapped = |lock: &Done<'_>| {
+        let all = || records(trace, lock.key.key);
+        all().any(|it| it.commit_ts == lock.start_ts && it.start_ts != lock.start_ts)
+            && !all().any(|it| it.start_ts == lock.start_ts && it.is_version())
+    };
+    locks.filter(is_overlapped).map(Done::record).collect()
+}
+
+/// The store may exit only during a later episode, so this trace need not have the missed rollback.
+pub(super) fn merges_a_stale_feed_lock(trace: &Trace) -> Vec<Scope> {
+    crash(trace, ("left: MiniLock", "cdc/src/delegate.rs"), || {
+        trace.events.iter().any(|it| matches!(it, Event::Subscribed(..)))
     })
 }
 
-pub(super) fn reads_flushed_lock(trace: &Trace) -> bool {
-    trace.crash.as_ref().is_some_and(|it| it.contains("Unexpected LockType::Lock. pipelined-dml"))
-        && done(trace, Method::Flush).any(|it| it.key.op == Some(KeyOp::Lock))
+pub(super) fn rolls_back_under_a_lock(trace: &Trace) -> Vec<Scope> {
+    let mut scopes = Vec::new();
+    for (since, event) in trace.events.iter().enumerate() {
+        let (Event::SafeTs(_, then) | Event::Untracked(_, then)) = event else { continue };
+        for (&key, records) in then {
+            let is_covered = |lock: &&Record| {
+                let is_foreign = |it: &Record| it.start_ts != lock.start_ts;
+                records.iter().any(|it| it.op == Some(KeyOp::Rollback) && is_foreign(it))
+            };
+            let locks = records.iter().filter(|it| it.is_lock()).filter(is_covered);
+            scopes.extend(locks.map(|it| Scope::Record { start_ts: it.start_ts, key, since }));
+        }
+    }
+    scopes
 }
 
-pub(super) fn checks_in_async_commit(trace: &Trace) -> bool {
-    trace.calls().any(|(_, call)| {
-        let (request, mut keys) = (&call.request, call.request.keys.iter());
-        let mut all = trace.records.values().flatten();
-        request.has(Flag::Async)
-            && keys.any(|it| it.op == Some(KeyOp::CheckNotExists))
+/// The flushes in which a transaction replaces its own write.
+fn reflushed(trace: &Trace) -> Vec<Done<'_>> {
+    let all = done(trace, Method::Flush);
+    let replaces = |later: &&Done<'_>| {
+        all.iter().any(|it| {
+            it.is_like(later)
+                && it.call.request.generation < later.call.request.generation
+                && it.key.op != Some(KeyOp::Lock)
+        })
+    };
+    all.iter().filter(replaces).copied().collect()
+}
+
+pub(super) fn flushes_lock_over_write(trace: &Trace) -> Vec<Scope> {
+    let locks = reflushed(trace).into_iter().filter(|it| it.key.op == Some(KeyOp::Lock));
+    locks.map(Done::record).collect()
+}
+
+pub(super) fn flushes_key_again(trace: &Trace) -> Vec<Scope> {
+    reflushed(trace).into_iter().map(Done::record).collect()
+}
+
+pub(super) fn reads_flushed_lock(trace: &Trace) -> Vec<Scope> {
+    crash(trace, ("Unexpected LockType::Lock. pipelined-dml", "src/storage/mod.rs"), || {
+        !done_with(trace, Method::Flush, KeyOp::Lock).is_empty()
+    })
+}
+
+pub(super) fn checks_in_async_commit(trace: &Trace) -> Vec<Scope> {
+    let prewrites = trace.calls().filter(|(_, call)| call.request.has(Flag::Async));
+    let is_unchecked = |call: &Call| {
+        let (request, mut all) = (&call.request, trace.records.values().flatten());
+        request.keys.iter().any(|it| it.op == Some(KeyOp::CheckNotExists))
             && !call.is_ok()
             && all.any(|it| it.start_ts == request.ts(Ts::Start) && it.commit_ts > it.start_ts)
-    })
+    };
+    let unchecked = prewrites.clone().filter(|(_, call)| is_unchecked(call));
+    let unchecked: BTreeSet<u64> = unchecked.map(|(_, it)| it.request.ts(Ts::Start)).collect();
+    let causes = prewrites.map(|(event, call)| (call.request.ts(Ts::Start), event));
+    transactions(trace, causes.filter(|(start_ts, _)| unchecked.contains(start_ts)))
 }
 
-pub(super) fn repeats_shared_lock(trace: &Trace) -> bool {
-    let all = done(trace, Method::PessimisticLock);
-    let shared = all.filter(|it| it.key.op == Some(KeyOp::SharedPessimisticLock));
-    shared.clone().any(|later| {
+pub(super) fn repeats_shared_lock(trace: &Trace) -> Vec<Scope> {
+    let shared = done_with(trace, Method::PessimisticLock, KeyOp::SharedPessimisticLock);
+    let is_repeated = |later: &&Done<'_>| {
         let mut reads = later.call.heard().into_iter().flat_map(|it| &it.reads);
-        let is_same = |it: &Done<'_>| (it.start_ts, it.key.key) == (later.start_ts, later.key.key);
+        let is_earlier = |it: &Done<'_>| it.event != later.event && it.event < later.returned;
         reads.any(|it| it.key == later.key.key && !it.exists)
-            && shared.clone().any(|it| it.event != later.event && is_same(&it))
-    })
+            && shared.iter().any(|it| is_earlier(it) && it.is_like(later))
+    };
+    shared
+        .iter()
+        .filter(is_repeated)
+        .map(|it| Scope::Response(it.event, Some(it.key.key)))
+        .collect()
 }
 
-pub(super) fn checks_status_under_shared_lock(trace: &Trace) -> bool {
-    let all = done(trace, Method::PessimisticLock);
-    let shared = all.filter(|it| it.key.op == Some(KeyOp::SharedPessimisticLock));
-    trace.calls().any(|(event, call)| {
+pub(super) fn checks_status_under_shared_lock(trace: &Trace) -> Vec<Scope> {
+    let shared = done_with(trace, Method::PessimisticLock, KeyOp::SharedPessimisticLock);
+    let rejected = trace.calls().filter(|(event, call)| {
         let request = &call.request;
         let mut errors = call.heard().into_iter().flat_map(|it| &it.errors);
-        let is_in_the_way = |lock: Done<'_>| {
-            lock.event < event
+        let is_in_the_way = |lock: &Done<'_>| {
+            lock.event < *event
                 && !request.is_about(lock.start_ts)
                 && request.on(lock.key.key).is_some()
         };
         request.method == Method::CheckTxnStatus
             && !request.has(Flag::OfPessimistic)
             && errors.any(|it| it.name == "PrimaryMismatch")
-            && shared.clone().any(is_in_the_way)
-    })
+            && shared.iter().any(is_in_the_way)
+    });
+    let scopes = |(event, call): (usize, &Call)| {
+        [Scope::Response(event, None), Scope::Obstacle(call.request.ts(Ts::Start))]
+    };
+    rejected.flat_map(scopes).collect()
 }
 
-pub(super) fn resolves_locks_in_memory(trace: &Trace) -> bool {
-    trace.left_by_gc.values().flatten().all(|lock| {
-        trace
-            .calls()
-            .any(|(_, call)| call.request.transactions.iter().any(|it| it.0 == lock.start_ts))
-    })
+pub(super) fn resolves_locks_in_memory(trace: &Trace) -> Vec<Scope> {
+    let left = trace.left_by_gc.iter().flat_map(|(key, all)| all.iter().map(|it| (*key, it)));
+    let scope = |(key, &Record { start_ts, .. }): (KeyName, &Record)| {
+        let is_resolved = |call: &Call| call.request.transactions.iter().any(|it| it.0 == start_ts);
+        let (since, _) = trace.calls().find(|(_, call)| is_resolved(call))?;
+        Some(Scope::Record { start_ts, key, since })
+    };
+    left.filter_map(scope).collect()
 }

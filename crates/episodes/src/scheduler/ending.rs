@@ -1,7 +1,7 @@
 //! The end of every episode, which has no faults: the clients finish, leaders move back, delayed
 //! requests arrive, and the locks that are left expire and are resolved. Then the keys are read.
 
-use super::Scheduler;
+use super::{Completion, Scheduler};
 use crate::{
     episode::{Client, Fate, KeyName, Kind, LANES, Op, Statement, Step},
     testbed::Trouble,
@@ -61,6 +61,9 @@ impl Scheduler<'_> {
             }
             self.inspect_safe_ts()?;
             self.check_feed()?;
+        } else if self.state.trace.is_resolver_stopped() {
+            self.completion =
+                Completion::Abandoned("its locks were not resolved, to avoid a crash".into());
         }
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! Subscriptions to the change feed, as steps and at the end of an episode.
 
-use super::Scheduler;
+use super::{Completion, Scheduler};
 use crate::{
     episode::{KeyName, Kind, Op},
     testbed::{ClusterEvent, Trouble},
@@ -26,10 +26,13 @@ impl Scheduler<'_> {
     /// have a wrong view of the locks, so every key is written once more before they go on.
     pub(super) fn check_feed(&mut self) -> Result<(), Trouble> {
         let events = &self.state.trace.events;
-        // GC removes versions that a subscription has delivered.
-        if !events.iter().any(|it| matches!(it, Event::Subscribed(..)))
-            || events.iter().any(|it| matches!(it, Event::Collected(..)))
-        {
+        if !events.iter().any(|it| matches!(it, Event::Subscribed(..))) {
+            return Ok(());
+        }
+        if events.iter().any(|it| matches!(it, Event::Collected(..))) {
+            self.completion = Completion::Abandoned(
+                "GC removed the versions that its change feed is compared with".into(),
+            );
             return Ok(());
         }
         if !events.iter().any(|it| matches!(it, Event::Subscribed(_, true))) {
@@ -41,6 +44,10 @@ impl Scheduler<'_> {
         self.run_alone("writer", Kind::Optimistic, Op::Write)?;
         self.state.trace.records = self.records()?;
         if self.state.trace.records.values().flatten().any(Record::is_lock) {
+            if self.state.trace.is_resolver_stopped() {
+                self.completion =
+                    Completion::Abandoned("its last write was stopped, to avoid a crash".into());
+            }
             return Ok(());
         }
         self.note_feed()
@@ -49,15 +56,16 @@ impl Scheduler<'_> {
     fn note_feed(&mut self) -> Result<(), Trouble> {
         let awaits_resolved = self.is_thorough || self.number.is_multiple_of(RESOLVED_ONE_IN);
         for it in self.bed.check_feed(&self.keys.all(), awaits_resolved)? {
-            let mut sentence = it.sentence;
-            for key in self.episode.keys() {
-                sentence = sentence
-                    .replace(&*String::from_utf8_lossy(&self.keys.key(key)), &key.to_string());
+            let (sentence, keys) = self.keys.shorten(it.sentence);
+            let (found, keys) = (&mut self.state.trace.feed, Some(keys));
+            if found.iter().all(|known| known.name != it.name || known.keys != keys) {
+                let (name, is_stall) = (it.name.into(), it.is_stall);
+                found.push(FeedViolation { name, sentence, is_stall, keys });
             }
-            let found = &mut self.state.trace.feed;
-            if found.iter().all(|known| known.name != it.name) {
-                found.push(FeedViolation { name: it.name.into(), sentence, is_stall: it.is_stall });
-            }
+        }
+        if let Some(gap) = self.bed.feed_gap() {
+            self.completion =
+                Completion::Incomplete(format!("the change feed was checked only in part: {gap}"));
         }
         Ok(())
     }

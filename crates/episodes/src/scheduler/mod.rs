@@ -10,6 +10,7 @@ mod requests;
 
 use crate::{
     episode::{Client, Episode, KeyName, Step},
+    limits,
     testbed::{CallId, Job, News, Testbed, Trouble},
     trace::{ClientRecord, End, Event, Request, Trace},
     transactions::{self, Keys},
@@ -70,6 +71,18 @@ pub(crate) struct State {
     pub(crate) moved: BTreeSet<KeyName>,
 }
 
+/// How far an episode was checked.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) enum Completion {
+    #[default]
+    Checked,
+    Crashed,
+    /// The tester gave it up, or left out a check.
+    Abandoned(String),
+    /// The cluster or the machine kept it from ending, or from being checked.
+    Incomplete(String),
+}
+
 /// The result of an execution.
 #[derive(Debug, Clone)]
 pub(crate) struct Executed {
@@ -80,6 +93,7 @@ pub(crate) struct Executed {
     /// For each step, the number of events before it.
     pub(crate) positions: Vec<usize>,
     pub(crate) history: Vec<histories::Event>,
+    pub(crate) completion: Completion,
 }
 
 struct Scheduler<'a> {
@@ -92,18 +106,20 @@ struct Scheduler<'a> {
     state: State,
     history: Vec<histories::Event>,
     is_thorough: bool,
+    completion: Completion,
 }
 
 /// Executes an episode on the keys of this number. With `is_thorough` the stores must really
-/// advance safe-ts wherever their count of locks is wrong, which takes seconds. Fails if the cluster cannot be restored.
+/// advance safe-ts wherever their count of locks is wrong, which takes seconds. The second result
+/// says whether the cluster was restored.
 pub(crate) fn execute(
     bed: &mut dyn Testbed,
     (episode, number): (&Episode, u64),
     chooser: &mut dyn Chooser,
     is_thorough: bool,
-) -> Result<Executed, Trouble> {
+) -> (Executed, Result<(), Trouble>) {
     let keys = Keys::new(bed, episode, number);
-    let (jobs, state, history) = Default::default();
+    let (jobs, state, history, completion) = Default::default();
     let mut scheduler = Scheduler {
         bed,
         chooser,
@@ -114,6 +130,7 @@ pub(crate) fn execute(
         state,
         history,
         is_thorough,
+        completion,
     };
     for (client, number) in episode.clients.iter().zip(1..) {
         scheduler.add_client(format!("T{number}"), client);
@@ -121,15 +138,21 @@ pub(crate) fn execute(
     let mut positions = Vec::new();
     let ended = scheduler.run_earlier().and_then(|()| scheduler.take_steps(&mut positions));
     let ended = ended.and_then(|()| scheduler.end());
-    match &ended {
-        Err(Trouble::Crash(message)) => scheduler.state.trace.crash = Some(message.clone()),
-        Err(Trouble::Other(message)) => scheduler.state.trace.trouble = Some(message.clone()),
-        Ok(()) => {}
+    let has_ended = ended.map_err(|trouble| scheduler.note_trouble(trouble)).is_ok();
+    let restored = scheduler.restore(has_ended);
+    if let Err(why) = limits::check(&scheduler.state.trace) {
+        scheduler.note_trouble(Trouble::Other(format!("an episode is too long: {why}")));
     }
-    scheduler.reset(ended.is_err())?;
-    let Scheduler { episode, keys, state: State { mut trace, .. }, history, .. } = scheduler;
+    let Scheduler { episode, keys, state: State { mut trace, .. }, history, completion, .. } =
+        scheduler;
     trace.shorten_timestamps();
-    Ok(Executed { episode, keys, trace, positions, history })
+    (Executed { episode, keys, trace, positions, history, completion }, restored)
+}
+
+/// The client that invoked the operation with this index in an episode's history.
+pub(crate) fn client_of(history: &[histories::Event], operation: u64) -> Option<usize> {
+    let Process::Client(process) = history.get(operation as usize)?.process else { return None };
+    Some((process % PROCESSES_PER_EPISODE) as usize)
 }
 
 impl State {
@@ -147,6 +170,32 @@ impl State {
 }
 
 impl Scheduler<'_> {
+    fn note_trouble(&mut self, trouble: Trouble) {
+        let (trace, message) = (&mut self.state.trace, trouble.to_string());
+        self.completion = match trouble {
+            Trouble::Crash(_) => Completion::Crashed,
+            Trouble::Abandoned(why) => Completion::Abandoned(why),
+            Trouble::Other(why) => Completion::Incomplete(why),
+        };
+        let has_crashed = self.completion == Completion::Crashed;
+        (trace.crash, trace.trouble) =
+            if has_crashed { (Some(message), None) } else { (None, Some(message)) };
+    }
+
+    /// Resets the testbed, and tries once more after a crash or a region change that PD dropped.
+    fn restore(&mut self, has_ended: bool) -> Result<(), Trouble> {
+        match self.reset(!has_ended) {
+            // A store can take longer to exit than the rest of the episode, or than a timeout.
+            Err(crash @ Trouble::Crash(_)) if self.state.trace.crash.is_none() => {
+                self.note_trouble(crash);
+                self.state.trace.has_ended_before_crash = has_ended;
+                self.reset(true)
+            }
+            Err(Trouble::Abandoned(_)) => self.reset(true),
+            result => result,
+        }
+    }
+
     fn add_client(&mut self, name: String, client: &Client) -> usize {
         let job = transactions::job(&self.episode, client, &name, &self.keys);
         let writes = match &job {

@@ -8,13 +8,15 @@ mod findings;
 mod generate;
 mod guide;
 mod subscriptions;
+#[cfg(test)]
+mod tests;
 mod totals;
 
 use crate::{
     check::{self, Severity},
     episode::Episode,
     finding::{Finding, Totals},
-    scheduler::{self, AsWritten, Chooser, Executed},
+    scheduler::{self, AsWritten, Chooser, Completion, Executed},
     sequence::{self, SequenceRow},
     testbed::{Testbed, Trouble},
 };
@@ -59,13 +61,16 @@ struct Runner<'a> {
     totals: Totals,
     /// True if episodes with wrong data go into the history, too.
     records_all: bool,
+    /// Why the cluster was not restored. The episode before that still counts.
+    unrestored: Option<Trouble>,
 }
 
 /// Runs episodes on a testbed.
 pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> Totals {
     let (began_ns, totals) = (bed.now_ns(), Totals::default());
     let records_all = matches!(goal, Goal::Replay(_));
-    let mut runner = Runner { bed, observer, began_ns, number: 0, totals, records_all };
+    let mut runner =
+        Runner { bed, observer, began_ns, number: 0, totals, records_all, unrestored: None };
     let mut findings = Findings::default();
     let result = match goal {
         Goal::Search(seed, time) => runner.search(*seed, *time, &mut findings),
@@ -74,7 +79,8 @@ pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> T
     };
     runner.totals.elapsed_ms = runner.elapsed().as_millis() as u64;
     findings.report(runner.observer);
-    runner.totals.stopped_by = result.err().map(|trouble| trouble.to_string());
+    let trouble = runner.unrestored.take().or(result.err());
+    runner.totals.stopped_by = trouble.map(|trouble| trouble.to_string());
     runner.totals
 }
 
@@ -92,10 +98,11 @@ impl Runner<'_> {
         self.totals.untested = totals::untested(self.bed.abilities());
         let (mut guide, mut collection) =
             (Guide::new(self.bed.abilities(), seed), Collection::default());
-        let mut troubles = 0;
+        let (mut troubles, mut searched) = (0, Totals::default());
         while self.elapsed() < time && !self.observer.should_stop() {
             let (episode, mut explorer) = guide.propose();
             let executed = self.execute(&episode, &mut explorer, false)?;
+            totals::count(&mut searched, &executed);
             troubles = if executed.trace.trouble.is_some() { troubles + 1 } else { 0 };
             if let Some(trouble) =
                 executed.trace.trouble.clone().filter(|_| troubles == TROUBLES_MAX)
@@ -109,7 +116,9 @@ impl Runner<'_> {
                 findings.add(self, &collected, Duration::ZERO)?;
             }
         }
-        findings.finish(self)
+        findings.finish(self)?;
+        // The totals include shrinking, which repeats crashes on purpose.
+        totals::shortfall(&searched).map_or(Ok(()), |why| Err(Trouble::Abandoned(why)))
     }
 
     fn replay(
@@ -118,6 +127,7 @@ impl Runner<'_> {
         shrink_for: Duration,
         findings: &mut Findings,
     ) -> Result<(), Trouble> {
+        let mut result = Ok(());
         for episode in episodes {
             if self.observer.should_stop() {
                 return Err(Trouble::Other("it was interrupted".into()));
@@ -125,8 +135,13 @@ impl Runner<'_> {
             let executed = self.execute(episode, &mut AsWritten, true)?;
             self.observer.replayed(&sequence::rows(&executed.trace, None));
             findings.add(self, &executed, Duration::ZERO)?;
+            if let Completion::Abandoned(why) = &executed.completion {
+                result =
+                    Err(Trouble::Abandoned(format!("an episode of the plan was abandoned: {why}")));
+            }
         }
-        findings.shrink_all(self, shrink_for)
+        findings.shrink_all(self, shrink_for)?;
+        result
     }
 
     /// Executes an episode, has the history checker check it, and adds it to the history.
@@ -136,15 +151,17 @@ impl Runner<'_> {
         chooser: &mut dyn Chooser,
         is_thorough: bool,
     ) -> Result<Executed, Trouble> {
-        let mut executed =
-            scheduler::execute(self.bed, (episode, self.number), chooser, is_thorough)?;
+        self.unrestored.clone().map_or(Ok(()), Err)?;
+        let (mut executed, restored) =
+            scheduler::execute(self.bed, (episode, self.number), chooser, is_thorough);
+        self.unrestored = restored.err();
         self.number += 1;
-        totals::count(&mut self.totals, &executed.trace);
+        totals::count(&mut self.totals, &executed);
         let history = std::mem::take(&mut executed.history);
         let is_wrong = |it: &check::Violation| it.symptom.severity() == Severity::WrongData;
         let has_wrong_data = check::violations(&executed.trace).iter().any(is_wrong);
         if !has_wrong_data {
-            executed.trace.anomaly = anomaly(&history, &executed);
+            note_anomaly(&history, &mut executed);
         }
         // The finding has the trace. In the history, the episode would hide later anomalies.
         if self.records_all || !has_wrong_data && executed.trace.anomaly.is_none() {
@@ -154,15 +171,20 @@ impl Runner<'_> {
     }
 }
 
-/// What the history checker finds in an episode's operations.
-fn anomaly(history: &[histories::Event], executed: &Executed) -> Option<String> {
+/// Adds what the history checker finds in an episode's operations to its trace.
+fn note_anomaly(history: &[histories::Event], Executed { keys, trace, .. }: &mut Executed) {
     let mut collector = checker::Collector::new();
-    history.iter().try_for_each(|event| collector.observe(event.borrowed())).ok()?;
-    let verdict = checker::check(&collector.finish(), &checker::Options::default());
-    let anomaly = verdict.transactions?.anomalies.into_iter().next()?;
-    let mut sentence = format!("{}: {}", anomaly.kind, anomaly.counterexample.sentence);
-    for (key, name) in executed.keys.all().iter().zip(executed.episode.keys()) {
-        sentence = sentence.replace(&*String::from_utf8_lossy(key), &name.to_string());
+    if history.iter().try_for_each(|event| collector.observe(event.borrowed())).is_err() {
+        return;
     }
-    Some(sentence)
+    let verdict = checker::check(&collector.finish(), &checker::Options::default());
+    let Some(anomaly) = verdict.transactions.and_then(|it| it.anomalies.into_iter().next()) else {
+        return;
+    };
+    let (sentence, keys) =
+        keys.shorten(format!("{}: {}", anomaly.kind, anomaly.counterexample.sentence));
+    let operations = anomaly.counterexample.operations.iter();
+    trace.anomalous_clients =
+        operations.filter_map(|it| scheduler::client_of(history, *it)).collect();
+    (trace.anomaly, trace.anomalous_keys) = (Some(sentence), keys);
 }

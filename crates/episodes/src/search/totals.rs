@@ -3,16 +3,26 @@
 use crate::{
     episode::Fate,
     finding::Totals,
+    scheduler::{Completion, Executed},
     testbed::Abilities,
-    trace::{Event, Records, Trace},
+    trace::{Event, Records},
 };
 use script::TransactionOption;
 
-pub(super) fn count(totals: &mut Totals, trace: &Trace) {
-    if let Some(trouble) = &trace.trouble {
-        totals.incomplete += 1;
-        totals.trouble.get_or_insert_with(|| trouble.clone());
-        return;
+pub(super) fn count(totals: &mut Totals, Executed { trace, completion, .. }: &Executed) {
+    let note = |count: &mut u64, first: &mut Option<String>, why: &String| {
+        *count += 1;
+        first.get_or_insert_with(|| why.clone());
+    };
+    match completion {
+        Completion::Incomplete(why) => {
+            return note(&mut totals.incomplete, &mut totals.trouble, why);
+        }
+        Completion::Abandoned(why) => {
+            return note(&mut totals.abandoned, &mut totals.abandoned_because, why);
+        }
+        Completion::Crashed => totals.crashed += 1,
+        Completion::Checked => {}
     }
     totals.episodes += 1;
     totals.requests += trace.calls().filter(|(_, call)| call.response.is_some()).count() as u64;
@@ -56,6 +66,16 @@ pub(super) fn count_event(totals: &mut Totals, event: &Event) {
     if count > 0 {
         *totals.events.entry(name.into()).or_default() += count as u64;
     }
+}
+
+/// Says why a search tested too little, if most of its episodes crashed or were abandoned.
+pub(super) fn shortfall(totals: &Totals) -> Option<String> {
+    let Totals { episodes, crashed, abandoned, .. } = *totals;
+    (crashed.saturating_add(abandoned) > episodes.saturating_sub(crashed)).then(|| {
+        let all = episodes.saturating_add(abandoned);
+        let why = totals.abandoned_because.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
+        format!("of {all} episodes, {crashed} crashed a server and {abandoned} were abandoned{why}")
+    })
 }
 
 /// Names what a search on this testbed leaves out.

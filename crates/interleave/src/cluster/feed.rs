@@ -1,7 +1,7 @@
 //! The subscriptions of one episode to the change feed, and their check against the MVCC records.
 
 use super::{Cluster, other};
-use change_feed::{Checker, REPEATS_OF_A_STALL, Record, Violation, Writes};
+use change_feed::{Checked, Checker, REPEATS_OF_A_STALL, Record, Violation, Writes};
 use client::{
     DirectClient, DirectOptions,
     direct::{ChangeFeed, FeedProgress},
@@ -37,6 +37,10 @@ pub(super) struct Subscriptions {
     feed: Arc<ChangeFeed>,
     records: Arc<Mutex<Vec<Record>>>,
     progress: Vec<Arc<FeedProgress>>,
+    /// The ranges of all subscriptions. An episode need not subscribe to all its keys.
+    ranges: Vec<(Key, Key)>,
+    /// Why the last check did not compare all writes.
+    gap: Option<String>,
     tasks: JoinSet<()>,
     is_held: bool,
     is_first: bool,
@@ -54,6 +58,8 @@ impl Subscriptions {
             feed: Arc::new(feed),
             records,
             progress: Vec::new(),
+            ranges: Vec::new(),
+            gap: None,
             tasks: JoinSet::new(),
             is_held: false,
             is_first: true,
@@ -63,7 +69,9 @@ impl Subscriptions {
     /// A check of the records so far against what the stores hold.
     fn checker(&self, keys: &[Key], stored: &[MvccInfo]) -> Checker {
         let mut writes = Writes::default();
-        for (key, info) in keys.iter().zip(stored) {
+        let is_followed =
+            |key: &Key| self.ranges.iter().any(|(start, end)| (start..end).contains(&key));
+        for (key, info) in keys.iter().zip(stored).filter(|(key, _)| is_followed(key)) {
             for write in info.writes.iter().filter(|it| matches!(it.r#type(), Op::Put | Op::Del)) {
                 let long = info.values.iter().find(|it| it.start_ts == write.start_ts);
                 // An earlier flush of the transaction may have left a long value behind.
@@ -79,6 +87,11 @@ impl Subscriptions {
         let mut checker = Checker::new(writes);
         locked(&self.records).iter().cloned().for_each(|record| checker.observe(record));
         checker
+    }
+
+    fn conclude(&mut self, checked: Checked) -> Vec<Violation> {
+        self.gap = checked.incomplete;
+        checked.violations
     }
 
     fn initialized(&self) -> usize {
@@ -101,6 +114,7 @@ impl Cluster {
         }
         let own = &mut self.subscriptions;
         let (wanted, began) = (own.initialized() + ranges.len(), Instant::now());
+        own.ranges.extend(ranges.iter().cloned());
         let (feed, progress) = (Arc::clone(&own.feed), Arc::new(FeedProgress::new(ranges, 0)));
         own.progress.push(Arc::clone(&progress));
         own.tasks.spawn(async move { match feed.follow(&progress, Duration::ZERO).await {} });
@@ -134,8 +148,9 @@ impl Cluster {
         let (stored, began) = (self.records(keys).await?, Instant::now());
         while !awaits_resolved && began.elapsed() < DELIVERED_WITHIN {
             let checker = self.subscriptions.checker(keys, &stored);
-            if checker.has_everything() {
-                return Ok(checker.finish().violations);
+            let result = checker.has_everything().then(|| checker.finish());
+            if let Some(result) = result.filter(|it| it.incomplete.is_none()) {
+                return Ok(self.subscriptions.conclude(result));
             }
             sleep(POLL).await;
         }
@@ -145,13 +160,24 @@ impl Cluster {
         own.progress.iter().for_each(|it| it.forget_repeats());
         let is_waited_for =
             |it: &Arc<FeedProgress>| it.behind(now).is_some_and(|n| n <= REPEATS_OF_A_STALL);
-        while own.progress.iter().any(is_waited_for) {
-            if began.elapsed() > CATCHES_UP_WITHIN || !self.target.lost_processes().is_empty() {
+        loop {
+            let is_late = began.elapsed() > CATCHES_UP_WITHIN;
+            // A subscription that was just renewed is behind again, so a gap may still close.
+            let checked = (!own.progress.iter().any(is_waited_for))
+                .then(|| own.checker(keys, &stored).finish())
+                .filter(|it| it.incomplete.is_none() || is_late);
+            if let Some(checked) = checked {
+                return Ok(self.subscriptions.conclude(checked));
+            }
+            if is_late || !self.target.lost_processes().is_empty() {
                 return self.checked(Err("the change feed did not catch up")).await;
             }
             sleep(POLL).await;
         }
-        Ok(own.checker(keys, &stored).finish().violations)
+    }
+
+    pub(crate) fn feed_gap(&self) -> Option<String> {
+        self.subscriptions.gap.clone()
     }
 
     pub(super) async fn end_subscriptions(&mut self) {
@@ -160,6 +186,52 @@ impl Cluster {
         let own = &mut self.subscriptions;
         own.tasks.shutdown().await;
         own.progress.clear();
+        own.ranges.clear();
         locked(&own.records).clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use histories::jsonl::Text;
+    use proto::unreleased::kvrpcpb::MvccWrite;
+
+    /// Checks a subscription to key a that has delivered nothing, while this key has a version.
+    fn check(written: &[u8], records: Vec<Record>) -> (Vec<&'static str>, bool) {
+        let mut own = Subscriptions::new(vec!["pd".into()], client::ApiVersion::V1);
+        own.ranges.push((b"a".to_vec(), b"a0".to_vec()));
+        *locked(&own.records) = records;
+        let write = MvccWrite {
+            start_ts: 1,
+            commit_ts: 2,
+            short_value: b"x".to_vec(),
+            ..MvccWrite::default()
+        };
+        let stored = MvccInfo { writes: vec![write], ..MvccInfo::default() };
+        let violations = own.conclude(own.checker(&[written.to_vec()], &[stored]).finish());
+        (violations.iter().map(|it| it.name).collect(), own.gap.is_some())
+    }
+
+    fn resolved_to(ts: u64) -> Vec<Record> {
+        let (start, end) = (Text(b"a".to_vec()), Text(b"a0".to_vec()));
+        vec![
+            Record::Subscribed { id: 1, region: 1, start, end, checkpoint: 0 },
+            Record::Initialized(1),
+            Record::Settled(5),
+            Record::Resolved { id: 1, ts },
+        ]
+    }
+
+    #[test]
+    fn only_subscribed_keys_must_be_delivered() {
+        assert_eq!(check(b"a", resolved_to(5)), (vec!["missed change"], false));
+        assert_eq!(check(b"b", resolved_to(5)), (vec![], false));
+    }
+
+    #[test]
+    fn a_feed_that_is_behind_or_closed_leaves_a_gap() {
+        assert_eq!(check(b"a", resolved_to(1)), (vec![], true));
+        assert_eq!(check(b"a", Vec::new()), (vec![], true));
     }
 }

@@ -15,7 +15,14 @@ use histories::Key;
 use nemesis::Target;
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
-use std::{fmt::Display, sync::Arc, time::Duration};
+use std::{
+    fmt::Display,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
@@ -48,6 +55,8 @@ pub(crate) struct Cluster {
     /// The transfers away from a usual store, less those back to it.
     leaders_away: i32,
     exits: exits::Exits,
+    /// True if a call has failed with a crash since the stores were last started.
+    has_reported_crash: AtomicBool,
     subscriptions: feed::Subscriptions,
 }
 
@@ -83,6 +92,7 @@ impl Cluster {
                 needs_tidying: true,
                 leaders_away: 0,
                 exits: exits::Exits::default(),
+                has_reported_crash: AtomicBool::new(false),
                 subscriptions: feed::Subscriptions::new(
                     target.pd_endpoints().to_vec(),
                     plan.config.cluster.api_version.into(),
@@ -155,6 +165,11 @@ impl Cluster {
     /// Restores the cluster after an episode.
     pub(crate) async fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
         self.end_subscriptions().await;
+        if !self.has_reported_crash.load(Ordering::Relaxed)
+            && let Some(crash @ Trouble::Crash(_)) = self.new_exit()
+        {
+            return Err(crash);
+        }
         if had_trouble {
             if let Some(point) = self.held_at.take() {
                 // A store that has crashed has lost it.
@@ -172,6 +187,7 @@ impl Cluster {
     async fn recover(&mut self) -> Result<(), Trouble> {
         let lost = self.target.lost_processes();
         self.exits.note_restart(lost.iter().map(|it| it.store));
+        self.has_reported_crash.store(false, Ordering::Relaxed);
         let stores = self.stores.addresses().keys().copied().collect();
         let started = self.target.start(stores).await;
         self.checked(started).await?;
@@ -190,17 +206,23 @@ impl Cluster {
         };
         let deadline = Instant::now() + EXIT_WITHIN;
         while Instant::now() < deadline {
-            let lost = self.target.lost_processes();
-            if let Some(at) = self.exits.newest(lost.iter().map(|it| it.store)) {
-                let lost = &lost[at];
-                let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
-                let quote = diagnosis
-                    .filter(|it| it.kind.is_finding())
-                    .and_then(histories::fault::ExitDiagnosis::quote);
-                return Err(quote.map_or_else(|| other(lost), Trouble::Crash));
+            if let Some(exit) = self.new_exit() {
+                return Err(exit);
             }
             sleep(Duration::from_millis(50)).await;
         }
         Err(Trouble::Other(error))
+    }
+
+    /// The last exit of a server that has not been restarted since.
+    fn new_exit(&self) -> Option<Trouble> {
+        let lost = self.target.lost_processes();
+        let lost = &lost[self.exits.newest(lost.iter().map(|it| it.store))?];
+        let diagnosis = lost.exit.as_ref().map(|exit| &exit.diagnosis);
+        let quote = diagnosis
+            .filter(|it| it.kind.is_finding())
+            .and_then(histories::fault::ExitDiagnosis::quote);
+        self.has_reported_crash.fetch_or(quote.is_some(), Ordering::Relaxed);
+        Some(quote.map_or_else(|| other(lost), Trouble::Crash))
     }
 }

@@ -124,8 +124,15 @@ impl Cluster {
             }
             sleep(POLL).await;
         }
-        let key = String::from_utf8_lossy(key);
-        self.checked(Err(format!("PD did not change the region of {key} as asked{refusal}"))).await
+        let name = String::from_utf8_lossy(key);
+        let why = format!("PD did not change the region of {name} as asked{refusal}");
+        if !self.target.lost_processes().is_empty() {
+            return self.checked(Err(why)).await;
+        }
+        // The same happens if a store hangs, which is no reason to go on.
+        self.checked(self.stores.await_responses().await).await?;
+        self.records(&[key.to_vec()]).await?;
+        Err(Trouble::Abandoned(why))
     }
 }
 
