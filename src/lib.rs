@@ -72,7 +72,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
             }
             let options =
                 cli::RunOptions { output: args.ending.output(), ..args.watching.run_options()? };
-            commands::test::carry_out(&plan, &args.runs_dir, options)
+            commands::test::replay(&plan, &args.run, &args.runs_dir, options)
         }
         cli::Command::Scenario(args) => {
             let (scenario, runs_dir) = (args.scenario()?, args.runs_dir.clone());
@@ -86,10 +86,12 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Count(args) => commands::count::command(&args),
         cli::Command::Fuzz(args) => {
             let fuzzing = args.fuzzing()?;
-            ending(match (args.compare_guided, args.sweep(&fuzzing)?) {
+            ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
                 (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
-                (None, Some(options)) => campaigns::fuzz::sweep(&fuzzing, &options),
-                (None, None) => campaigns::fuzz::command(&fuzzing),
+                (None, true) => {
+                    campaigns::fuzz::run_sweep(&fuzzing, args.jobs.unwrap_or(1), &args.probe)
+                }
+                (None, false) => campaigns::fuzz::command(&fuzzing),
             })
         }
         cli::Command::Simulate(args) => {

@@ -35,7 +35,7 @@ fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
     assert_eq!(code, Some(0), "{said}");
-    let operations = place.judgement().operations;
+    let operations = place.judgement().judgement.operations;
     for operation in ["get", "put", "cas", "delete", "scan", "batch-get", "batch-put"] {
         assert!(operations.contains_key(operation), "{operation}: {said}");
     }

@@ -77,7 +77,7 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
     let arguments = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
     let (code, said) = place.run(&format!("{arguments} {SMALL}"));
     assert_eq!(code, Some(1), "{said}");
-    let timestamps = place.judgement().timestamps.expect("timestamps");
+    let timestamps = place.judgement().judgement.timestamps.expect("timestamps");
     assert!(timestamps.broken > 0 && !timestamps.examples.is_empty(), "{said}");
 }
 

@@ -6,8 +6,8 @@ use super::{
 };
 use crate::failure::{Exit, Failure};
 use campaigns::{
-    bisect::{Version, command_for},
-    replay::shown_by,
+    bisect::{Version, search},
+    replay::failure_of,
 };
 use clap::Args;
 use plan::{
@@ -51,8 +51,8 @@ impl BisectArgs {
         for version in &mut versions {
             keep_settings(version, &original_target)?;
         }
-        let original = shown_by(&self.run);
-        Ok(command_for(&plan, original.as_ref(), &versions, self.runs, &self.runs_dir)?.into())
+        let original = failure_of(&self.run);
+        Ok(search(&plan, original, &versions, self.runs, &self.runs_dir)?.into())
     }
 
     fn versions(&self) -> Result<Vec<Version>, Failure> {

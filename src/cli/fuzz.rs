@@ -6,7 +6,7 @@ use super::{
     target::TargetArgs,
 };
 use crate::failure::{Exit, Failure};
-use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, SweepOptions, probe_names};
+use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, probe_names};
 use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
@@ -108,14 +108,10 @@ impl FuzzArgs {
         })
     }
 
-    /// Returns the options of the sweep, or `None` if plans are drawn at random instead.
-    pub fn sweep(&self, fuzzing: &Fuzzing) -> Result<Option<SweepOptions>, Failure> {
+    /// Returns true for the sweep, and false if plans are drawn at random instead.
+    pub fn is_sweep(&self, fuzzing: &Fuzzing) -> Result<bool, Failure> {
         if matches!(fuzzing.space.target, TargetConfig::Binaries(_)) && !self.is_narrowed() {
-            return Ok(Some(SweepOptions {
-                jobs: self.jobs.unwrap_or(1),
-                probes: self.probe.clone(),
-                known: campaigns::nightly::known_crashes,
-            }));
+            return Ok(true);
         }
         if self.jobs.is_some() || !self.probe.is_empty() {
             return Err(Failure::usage(
@@ -123,7 +119,7 @@ impl FuzzArgs {
                  --nemesis, --client, --time-max or --guided",
             ));
         }
-        Ok(None)
+        Ok(false)
     }
 
     /// Returns true if a flag chooses the plans, or the way in which they are drawn.

@@ -92,16 +92,16 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
 
 /// Puts the judgements of one history's shards together.
 fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
-    let judgement = judge::shards::merged(&args.paths, &args.judging().options)?;
+    let judgement = judge::shards::merge(&args.paths, &args.judging().options)?;
     if let Some(folder) = &args.counterexamples {
         counterexamples::write(&judgement, folder)?;
     }
     let exit = Exit::from(judgement.verdict());
     if args.json {
-        print_json(&[(PathBuf::new(), judgement.into())])?;
+        print_json(&[(PathBuf::new(), judgement)])?;
     } else {
         let output = Output { details: args.details, ..Output::default() };
-        report::print(&judgement, &RunContext::default(), output);
+        report::print_with(&judgement, &judgement.details, &RunContext::default(), output);
     }
     Ok(exit)
 }
@@ -125,12 +125,13 @@ fn proof(args: &CheckArgs, paths: &[&Path]) -> Result<Vec<u8>, Failure> {
 fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
     let (mut opened, mut recorded) = (Vec::new(), Vec::new());
     for path in paths {
-        let Some(Kept { parts, verdict }) = Kept::of(path) else {
+        let Some(Kept { parts, .. }) = Kept::of(path) else {
             opened.push(path.clone());
             continue;
         };
+        let verdict = Assessment::read(&RunDirectory::at(path.clone()));
         let said = match &verdict {
-            Some(verdict) => report::verdict(verdict).concat(),
+            Some(verdict) => report::verdict_with(verdict, &verdict.details).concat(),
             None => "It did not finish, so there is no overall verdict.".into(),
         };
         let (run, kept) = (path.display(), parts.len());
@@ -143,7 +144,7 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
             return Err(Failure::new(Exit::NoInput, sentence));
         }
         opened.extend(parts);
-        recorded.extend(verdict.map(|verdict| (path.clone(), verdict.into())));
+        recorded.extend(verdict.map(|verdict| (path.clone(), verdict)));
     }
     Ok((opened, recorded))
 }

@@ -6,7 +6,7 @@ use crate::{
 };
 use report::{
     Output, RunContext,
-    html::{judged, write},
+    html::{assessed, write_report},
 };
 use run_directory::RunDirectory;
 use std::path::Path;
@@ -17,14 +17,14 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::open(&args.run)
         .or_else(|| judge::parts::kept::open(&args.run))
         .ok_or_else(|| no_run(&args.run))?;
-    let judged = judged(&run);
-    let path = match (write(&run, judged.as_ref()), &judged) {
+    let judged = assessed(&run);
+    let path = match (write_report(&run, judged.as_ref()), &judged) {
         (Ok(path), _) => path,
         (Err(failure), Ok(judgement)) => {
             // Without the page there is still the verdict to print.
             let around =
                 RunContext { run: Some(run_directory::shown(&run)), ..RunContext::default() };
-            report::print_with(judgement, &judge::Details::read(&run), &around, Output::default());
+            report::print_with(judgement, &judgement.details, &around, Output::default());
             return Err(failure.into());
         }
         (written, Err(_)) => {

@@ -9,7 +9,7 @@ use crate::{
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
-use campaigns::{coverage, parts, shrink::Shrinking};
+use campaigns::{coverage, parts, replay, shrink::Shrinking};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
@@ -44,6 +44,21 @@ pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
     interleave.shrink = true;
     plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
     carry_out(&plan, &shrinking.runs_dir, RunOptions::default())
+}
+
+/// Runs a plan once more, and notes if it fails otherwise than the run that it is `from`.
+pub fn replay(
+    plan: &Plan,
+    from: &Path,
+    runs_dir: &Path,
+    options: RunOptions,
+) -> Result<Exit, Failure> {
+    // The link `latest` is about to point to the new run.
+    let original = replay::failure_of(from);
+    let files = create_directory(plan, runs_dir)?;
+    let exit = carry_out_in(plan, &files, options, Some(runs_dir));
+    original.inspect(|original| replay::note_other_failure(original, &files));
+    exit
 }
 
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a

@@ -37,7 +37,7 @@ impl Conclusion {
         match judged {
             Ok(judgement) => Self {
                 verdict: judgement.validity.to_string(),
-                reason: report::headline(judgement),
+                reason: report::headline_with(judgement, &judgement.details),
             },
             Err(failure) => Self::failed(failure),
         }

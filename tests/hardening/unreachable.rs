@@ -27,7 +27,7 @@ fn without(word: &str, processes: &[&str]) -> (Judgement, String) {
     exited.sort_unstable();
     assert_eq!(exited, processes);
     judged(&dir.path().join("runs/latest"), UNKNOWN);
-    (judgement(&dir.path().join("runs/latest")), ended.said)
+    (judgement(&dir.path().join("runs/latest")).judgement, ended.said)
 }
 
 /// Asserts that a run had too few successful operations.

@@ -1,6 +1,6 @@
 //! A folder in which tests run the built binary, and the processes that it starts there.
 
-use judge::Judgement;
+use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::Value;
 use std::{
@@ -84,7 +84,7 @@ impl Place {
     }
 
     /// Returns the verdict of the latest run.
-    pub fn judgement(&self) -> Judgement {
+    pub fn judgement(&self) -> Assessment {
         judgement(&self.latest())
     }
 
@@ -154,8 +154,8 @@ impl Place {
 }
 
 /// Returns the verdict in a run directory.
-pub fn judgement(run: &Path) -> Judgement {
-    judge::read_verdict(&RunDirectory::at(run.to_owned())).expect("a verdict")
+pub fn judgement(run: &Path) -> Assessment {
+    Assessment::read(&RunDirectory::at(run.to_owned())).expect("a verdict")
 }
 
 /// Returns the complete lines of the history in a run directory, starting with its header.

@@ -47,7 +47,7 @@ fn old_runs_get_the_same_verdict_with_all_its_fields() {
     for fixture in recorded_runs() {
         let code = fixture.recorded_code("run");
         let run = run_directory::RunDirectory::at(fixture.at("runs/latest"));
-        assert!(judge::read_verdict(&run).is_some(), "{}", fixture.release);
+        assert!(judge::Assessment::read(&run).is_some(), "{}", fixture.release);
         let old = fixture.text("runs/latest/verdict.json");
         let new = fixture.run("check runs/latest --json", code);
         // Only a run adds the servers' log lines, not `check`: the replay below compares them.

@@ -2,14 +2,17 @@
 //! and then.
 //!
 //! In: a plan, and versions from the oldest to the newest. Out: the first bad one, the rate at
-//! which the plan fails on it, and the certainty; or the reason why that cannot be told. One
-//! invalid run makes a version bad, because a correct cluster is never called invalid. A version is
+//! which the plan fails on it, and the certainty; or the reason why that cannot be told. One run
+//! with the followed failure makes a version bad, because a correct cluster is never called invalid. A version is
 //! good after so many valid runs that half the rate of the newest one would hardly have given them
 //! all.
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::{bisect as command, bisect_for as command_for};
+
 use crate::{CampaignError, attempts::Attempts};
 use checker::Validity;
-use judge::{RunVerdict, anomalies::Anomalies};
+use findings::{Failure, Finding, RunVerdict};
 use plan::{
     Plan,
     config::{DefectSpec, TargetConfig},
@@ -58,21 +61,11 @@ impl Runs {
     }
 }
 
-/// Searches, and prints a line for each run and the result.
-pub fn command(
+/// Searches for the first version with a failure, and prints a line for each run and the result.
+/// Without an `original`, the first failure that the newest version shows is followed.
+pub fn search(
     plan: &Plan,
-    versions: &[Version],
-    runs_max: u32,
-    runs_dir: &Path,
-) -> Result<RunVerdict, CampaignError> {
-    command_for(plan, None, versions, runs_max, runs_dir)
-}
-
-/// Searches like [`command`]. Given the anomalies of the original run, a run with nothing but an
-/// unrelated server crash makes its version neither good nor bad.
-pub fn command_for(
-    plan: &Plan,
-    original: Option<&Anomalies>,
+    mut original: Option<Failure>,
     versions: &[Version],
     runs_max: u32,
     runs_dir: &Path,
@@ -83,7 +76,7 @@ pub fn command_for(
     let attempts = Attempts::new()?;
     let mut failure = None;
     let found = first_bad(versions.len(), runs_max, |place| {
-        let attempt = match attempts.make(&plans[place], runs_dir) {
+        let attempt = match attempts.run(&plans[place], runs_dir) {
             Ok(attempt) => attempt,
             Err(error) => {
                 failure = Some(error);
@@ -94,10 +87,7 @@ pub fn command_for(
             return None;
         }
         terminal::result(format_args!("{}: {}", versions[place].name, attempt.describe()));
-        let shown = attempt.anomalies();
-        let is_unrelated =
-            shown.are_only_crashes() && original.is_some_and(|it| !shown.reproduce(it));
-        Some(if is_unrelated { Validity::Unknown } else { attempt.validity() })
+        Some(towards(&mut original, attempt.validity(), attempt.findings()))
     });
     if let Some(failure) = failure {
         return Err(failure);
@@ -122,6 +112,17 @@ pub fn command_for(
         Found::Interrupted => Err(CampaignError::Interrupted(
             "interrupted before the first bad version was found".into(),
         )),
+    }
+}
+
+/// Returns what a run says about the followed failure. One that failed otherwise may have stopped
+/// before it could show that, so it makes its version neither good nor bad.
+fn towards(followed: &mut Option<Failure>, validity: Validity, findings: &[Finding]) -> Validity {
+    let Some(own) = Failure::of(findings) else { return validity };
+    if followed.get_or_insert(own).recurs_in(findings) {
+        Validity::Invalid
+    } else {
+        Validity::Unknown
     }
 }
 
@@ -196,7 +197,7 @@ mod tests {
     use rand::{RngExt, SeedableRng, rngs::StdRng};
 
     /// Searches among versions that fail at this rate from a place on. One of ten runs is unknown.
-    fn search(versions: usize, bad_from: usize, rate: f64, seed: u64) -> Found {
+    fn searched(versions: usize, bad_from: usize, rate: f64, seed: u64) -> Found {
         let mut random = StdRng::seed_from_u64(seed);
         first_bad(versions, 200, |place| {
             Some(match (random.random_bool(0.1), random.random_bool(rate)) {
@@ -212,7 +213,7 @@ mod tests {
         for rate in [0.2, 0.7, 1.0] {
             let searches = (0..400).map(|seed| {
                 let bad_from = seed as usize % 12;
-                let found = search(12, bad_from, rate, seed);
+                let found = searched(12, bad_from, rate, seed);
                 matches!(found, Found::FirstBad { place, .. } if place == bad_from)
             });
             let right = searches.filter(|is_right| *is_right).count();
@@ -221,8 +222,21 @@ mod tests {
     }
 
     #[test]
+    fn only_the_followed_failure_makes_a_version_bad() {
+        use findings::Kind;
+        let found = |kind, detail| [Finding::new(kind, "", "").distinguished_by(detail)];
+        let (torn, mut followed) = (found(Kind::Episode, "torn commit"), None);
+        assert_eq!(towards(&mut followed, Validity::Valid, &[]), Validity::Valid);
+        assert_eq!(towards(&mut followed, Validity::Invalid, &torn), Validity::Invalid);
+        for other in [found(Kind::Episode, "wrong read"), found(Kind::Stall, "failover")] {
+            assert_eq!(towards(&mut followed, Validity::Invalid, &other), Validity::Unknown);
+        }
+        assert_eq!(towards(&mut followed, Validity::Invalid, &torn), Validity::Invalid);
+    }
+
+    #[test]
     fn what_hardly_fails_is_not_told() {
-        let never = search(5, 5, 1.0, 1);
+        let never = searched(5, 5, 1.0, 1);
         assert_eq!(never, Found::Unclear { place: 4, runs: 200 });
         assert_eq!(first_bad(3, 10, |_| None), Found::Interrupted);
         assert_eq!(

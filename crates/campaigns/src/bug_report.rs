@@ -5,7 +5,8 @@
 use crate::CampaignError;
 use cluster::profile::Profile;
 use episodes::Episode;
-use judge::{Details, Judgement, anomalies::Anomalies};
+use findings::{known, known_names};
+use judge::{Assessment, Details, Judgement};
 use plan::{
     Plan,
     config::{ApiVersion, Config, TargetConfig},
@@ -39,12 +40,9 @@ pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     let plan = Plan::read(&run.plan())?;
     let is_real =
         matches!(plan.config.target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
-    let has_failed = |it: &Judgement| is_real && it.validity == checker::Validity::Invalid;
-    let Some(judgement) = judge::read_verdict(run).filter(has_failed) else { return Ok(()) };
-    Ok(write_whole(
-        &path(run),
-        text(&plan, &judgement, &Details::read(run), &log_lines(run)).as_bytes(),
-    )?)
+    let has_failed = |it: &Assessment| is_real && it.failure().is_some();
+    let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
+    Ok(write_whole(&path(run), text(&plan, &judged, &judged.details, &log_lines(run)).as_bytes())?)
 }
 
 /// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
@@ -97,15 +95,17 @@ fn section(heading: &str, introduction: &str, block: &[String]) -> String {
     lines.join("\n") + "\n"
 }
 
-/// Names the classes of anomalies. These are the tester's own words, so they hold no markup.
-fn title(judgement: &Judgement) -> String {
-    let anomalies = Anomalies::of(judgement);
-    let classes: Vec<&str> = anomalies.classes.iter().map(|class| class.describe()).collect();
-    if classes.is_empty() {
-        "Bug report".into()
-    } else {
-        format!("Bug report: {}", classes.join(", "))
-    }
+/// Names the failure that matters most, without the signature of a crash: a title has no markup.
+fn title(details: &Details) -> String {
+    let Some(first) = details.findings.first().filter(|it| it.severity.is_failure()) else {
+        return "Bug report".into();
+    };
+    let name = match first.kind {
+        findings::Kind::Crash => "server crash".to_owned(),
+        _ => judge::failure_names(std::slice::from_ref(first)).into_iter().collect(),
+    };
+    let is_plain = |it: &char| it.is_alphanumeric() || " -()".contains(*it);
+    format!("Bug report: {}", name.chars().filter(is_plain).collect::<String>())
 }
 
 /// Every setting and flag that the run had beyond the tester's defaults.
@@ -154,7 +154,7 @@ pub(crate) fn text(
             "# {}\n",
             findings
                 .first()
-                .map_or_else(|| title(judgement), |it| format!("Bug report: {}", it.symptom))
+                .map_or_else(|| title(details), |it| format!("Bug report: {}", it.symptom))
         ),
         section("Versions", "", &versions),
         section("Settings", &defaults, &settings(plan)),
@@ -176,13 +176,11 @@ pub(crate) fn text(
                             Timestamps are small numbers in the order of the real ones.";
         parts.push(section(&heading, introduction, &report::finding_lines(it, form)));
     }
-    let known = crate::known::issues_of_crashes(plan, judgement);
+    let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
+    let known: Vec<String> =
+        known_names(&details.findings).into_iter().filter_map(meaning).collect();
     if !known.is_empty() {
-        parts.push(section(
-            "Known crashes",
-            "The tester's track record already has these.",
-            &known,
-        ));
+        parts.push(section("Known bugs", "The tester's track record already has these.", &known));
     }
     if !log_lines.is_empty() {
         parts.push(section("Logs", "The records of crashes.", log_lines));

@@ -5,7 +5,7 @@
 
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt, RunResult, held::HeldCluster},
+    attempts::{Attempt, Attempts, RunResult, held::HeldCluster},
     corpus::Corpus,
 };
 use plan::Plan;
@@ -128,6 +128,6 @@ impl Executor<'_> {
         let arguments = [arguments, &[format!("--runs-dir={}", folder.display())]].concat();
         let ended = self.attempts.children().run(&arguments, &output, *time_max)?;
         let run = RunDirectory::at(std::fs::canonicalize(&latest).unwrap_or(latest));
-        Ok(RunResult { attempt: PlanAttempt::read(run, &output), ended, output })
+        Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }
 }

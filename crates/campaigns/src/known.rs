@@ -1,22 +1,14 @@
-//! Known issues: violations that are expected on a target, and the plans that show them.
-//!
-//! In: the settings' `[[known-issues]]`, and the issues of TiKV and its clients that were found
-//! with this program. Out: whether all that is wrong in a run is known.
-//! A run with one violation that is not known stays invalid.
+//! The issues that users declare in the settings of a nightly run. They join the registry of known
+//! bugs, and are matched in the same way.
 
-use checker::{Finding, FindingKind, Validity};
-use judge::{
-    Judgement,
-    anomalies::{Anomalies, AnomalyClass},
-    crashes::ServerCrash,
-    experiment::Weight,
+use checker::FindingKind;
+use findings::{
+    Finding, Kind, Severity,
+    known::{self, KnownBug, Matcher, REGISTRY},
 };
-use plan::{
-    Plan,
-    config::{ClientName, TargetConfig, Transport},
-};
+use judge::Assessment;
+use plan::config::{ClientName, value_name};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 /// A known issue.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,12 +37,11 @@ pub struct KnownIssue {
     pub shown_by: Option<String>,
 }
 
-/// The name of the bug in docs/reports/batched-reads.md, and the clients that it takes to show it.
-const MERGED_GETS: &str = "merged-gets";
-const MERGING_CLIENTS_MIN: u32 = 64;
-
 /// The beginning of the labels of runs that show a known issue.
 const LABEL: &str = "known.";
+/// The kinds of the findings that `finding` can name.
+const OF_OPERATIONS: [Kind; 4] =
+    [Kind::PhantomValue, Kind::FailedWriteObserved, Kind::OldValue, Kind::LostUpdate];
 
 impl KnownIssue {
     /// Returns the label of its own runs.
@@ -59,7 +50,7 @@ impl KnownIssue {
     }
 
     /// Returns true if it is told by its findings. Otherwise only its own runs show it.
-    fn has_marks(&self) -> bool {
+    pub(crate) fn has_marks(&self) -> bool {
         self.finding.is_some()
             || self.crash.is_some()
             || self.stuck.is_some()
@@ -67,268 +58,124 @@ impl KnownIssue {
             || self.fault.is_some()
     }
 
-    fn explains(&self, finding: &Finding, client: ClientName, judgement: &Judgement) -> bool {
-        self.has_marks()
-            && self
-                .finding
-                .map_or(self.crash.is_none() && self.stuck.is_none(), |kind| kind == finding.kind)
-            && self.applies_at(finding.invoke_ns, client, judgement)
-    }
-
-    fn explains_crash(
-        &self,
-        crash: &ServerCrash,
-        client: ClientName,
-        judgement: &Judgement,
-    ) -> bool {
-        let message = crash.diagnosis.message.as_deref().unwrap_or_default();
-        let part = self.crash.as_deref().filter(|part| !part.trim().is_empty());
-        part.is_some_and(|part| crash.signature.contains(part) || message.contains(part))
-            && self.applies_at(crash.at_ns, client, judgement)
-    }
-
-    fn explains_stall(&self, reason: &str, client: ClientName, judgement: &Judgement) -> bool {
-        let part = self.stuck.as_deref().filter(|part| !part.trim().is_empty());
-        part.is_some_and(|part| reason.contains(part))
-            && self.applies_at(u64::MAX, client, judgement)
-    }
-
-    /// Returns true if the run has the issue's client, and its fault began by this time.
-    fn applies_at(&self, at_ns: u64, client: ClientName, judgement: &Judgement) -> bool {
-        let began = |name: &String| {
-            judgement.faults.iter().any(|it| it.seen.name == *name && it.seen.begin_ns <= at_ns)
-        };
-        self.client.is_none_or(|name| name == client) && self.fault.as_ref().is_none_or(began)
+    fn mark(&self, findings: &mut [Finding], run: &known::Circumstances) {
+        let (name, client) =
+            (self.finding.map(|it| it.to_string()), self.client.as_ref().map(value_name));
+        let is_of_operations =
+            self.finding.is_some() || self.crash.is_none() && self.stuck.is_none();
+        let mut matcher = Matcher::NOTHING;
+        (matcher.crash, matcher.stall) = (self.crash.as_deref(), self.stuck.as_deref());
+        (matcher.client, matcher.fault) = (client.as_deref(), self.fault.as_deref());
+        if is_of_operations && self.has_marks() {
+            (matcher.kinds, matcher.name) = (&OF_OPERATIONS, name.as_deref());
+        }
+        known::mark(findings, &[KnownBug::declared(&self.name, matcher)], run);
     }
 }
 
-/// Returns the issues of TiKV and its clients that were found with this program;
-/// docs/track-record.md has their evidence.
+/// Returns the registered bugs that have a run of their own.
 pub fn track_record() -> Vec<KnownIssue> {
-    let shown = |name: &str, flags: &str| KnownIssue {
-        name: name.to_owned(),
-        shown_by: Some(flags.to_owned()),
-        ..KnownIssue::default()
+    let issue = |bug: &KnownBug<'_>| {
+        let shown_by = Some(bug.shown_by?.to_owned());
+        Some(KnownIssue { name: bug.name.to_owned(), shown_by, ..KnownIssue::default() })
     };
-    vec![
-        shown(
-            "tikv-client-repeats-writes",
-            "--workload register --nemesis pause-leader --client tikv-client-stock --time 60",
-        ),
-        shown(
-            "tikv-client-scans",
-            "--workload register --nemesis none --client tikv-client-stock --regions 3 --time 20",
-        ),
-        shown(
-            "cas-beside-plain-puts",
-            "--workload register --nemesis none --atomic mixed --time 40",
-        ),
-        // It has no run of its own, since not every real target and machine can lose power.
-        KnownIssue {
-            name: "pd-leveldb-manifest".into(),
-            crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted".into()),
-            fault: Some("power-failure".into()),
-            ..KnownIssue::default()
-        },
-        // tikv/tikv#20000: a follower loses the response to a read index request.
-        KnownIssue {
-            name: "follower-read-index-panic".into(),
-            crash: Some("assertion failed: read.read_index.is_some()".into()),
-            ..KnownIssue::default()
-        },
-        // tikv/tikv#19048.
-        KnownIssue {
-            name: "feed-lock-panic".into(),
-            crash: Some("left: MiniLock".into()),
-            ..KnownIssue::default()
-        },
-        // A debug assertion, which release builds lack.
-        KnownIssue {
-            name: "entry-cache-warm-up-panic".into(),
-            crash: Some("entries should not have been fetched".into()),
-            ..KnownIssue::default()
-        },
-    ]
+    REGISTRY.iter().filter_map(issue).collect()
 }
 
-/// Returns true if a run was made to have TiKV merge gets beside async commits, and shows only
-/// anomalies of transactions. A history cannot show which gets were merged, so other plans that
-/// fail in this way are not explained.
-fn misses_async_commits(plan: &Plan, judgement: &Judgement) -> bool {
-    let (workload, how) = (&plan.config.workload, &plan.config.workload.transactions);
-    let is_made_for_it = matches!(plan.config.target, TargetConfig::Binaries(_))
-        && workload.transport == Transport::Batch
-        && (how.async_commit || how.one_pc)
-        && workload.concurrency >= MERGING_CLIENTS_MIN
-        && plan.schedule.is_empty();
-    is_made_for_it && Anomalies::of(judgement).classes.iter().eq([&AnomalyClass::Transactions])
+/// Returns the findings of a run, each with the registered bug or declared issue that excuses it.
+/// `reproducer_of` is the issue that the run was started to show.
+pub(crate) fn marked(
+    judged: &Assessment,
+    client: ClientName,
+    declared: &[KnownIssue],
+    reproducer_of: Option<&str>,
+) -> Vec<Finding> {
+    let (mut findings, mut run) = (judged.findings().to_vec(), judged.circumstances());
+    (run.client, run.reproducer_of) = (value_name(&client), reproducer_of.map(str::to_owned));
+    for issue in declared {
+        issue.mark(&mut findings, &run);
+    }
+    known::mark(&mut findings, REGISTRY, &run);
+    findings
 }
 
-/// Returns the names of the issues that explain all that is wrong in a run; `None` if something
-/// else is wrong too. `label` is the run's.
-pub fn explained(
-    issues: &[KnownIssue],
-    label: &str,
-    plan: &Plan,
-    judgement: &Judgement,
-) -> Option<BTreeSet<String>> {
-    if let Some(names) = judge::interleavings::only_known(judgement) {
-        return Some(names.into_iter().map(str::to_owned).collect());
-    } else if judge::interleavings::failures(judgement).next().is_some() {
-        return None;
-    }
-    if misses_async_commits(plan, judgement) {
-        return Some([MERGED_GETS.to_owned()].into());
-    }
-    // These runs restart a crashed store, so its crash does not explain a cluster that stays unhealthy.
-    if plan.raft_faults.is_some() && judgement.not_whole.is_some() {
-        return None;
-    }
-    let client = plan.config.workload.client;
-    let issue_of_crash = |crash| {
-        let issue = issues.iter().find(|issue| issue.explains_crash(crash, client, judgement))?;
-        Some(issue.name.clone())
+/// Lets an issue without marks excuse one bug in its own run: the one that it has shown before, or
+/// else the first wrong data. Returns the identity of that bug.
+pub(crate) fn mark_own(
+    findings: &mut [Finding],
+    issue: &str,
+    before: Option<&str>,
+) -> Option<String> {
+    let is_candidate = |it: &Finding| {
+        it.known.is_none() && (it.severity == Severity::WrongData || it.kind == Kind::EndlessCalls)
     };
-    let stalls = judge::progress::failures(judgement).map(|(check, sentence)| {
-        let reason = format!("{check}: {sentence}");
-        Some(
-            issues
-                .iter()
-                .find(|issue| issue.explains_stall(&reason, client, judgement))?
-                .name
-                .clone(),
-        )
-    });
-    let crashes: Vec<_> = judgement.crashes.iter().map(issue_of_crash).chain(stalls).collect();
-    let own = issues.iter().find(|issue| issue.label() == label);
-    if let Some(own) = own.filter(|issue| !issue.has_marks()) {
-        return crashes.into_iter().chain([Some(own.name.clone())]).collect();
+    let first = findings.iter().find(|it| is_candidate(it)).map(|it| &*it.identity);
+    let identity = before.or(first)?.to_owned();
+    for finding in findings.iter_mut().filter(|it| is_candidate(it) && it.identity == identity) {
+        finding.known = Some(issue.to_owned());
     }
-    let checked = &judgement.checked;
-    let keys: BTreeSet<_> = checked.findings.iter().map(|finding| &finding.key).collect();
-    let has_other_failures = !judgement.endless_calls.is_empty()
-        || judgement.recovery.iter().any(|it| !it.reasons().is_empty())
-        || judgement.transactions.iter().any(|it| it.broken().is_some())
-        || checked.validity == Validity::Invalid && checked.findings.is_empty()
-        || judgement.parts.is_some()
-        || judgement.replicas_differ().is_some()
-        || judgement.keys_judged().invalid > keys.len() as u64
-        || checked.key_counts.iter().any(|it| !it.missing.is_empty() || !it.unexpected.is_empty())
-        || !checked.contradictions.is_empty()
-        || checked.transactions.as_ref().is_some_and(|it| it.validity == Validity::Invalid)
-        || judgement.experiment.iter().any(|it| it.weight == Weight::Invalid)
-        || judgement.timestamps.iter().any(|it| it.broken > 0);
-    if has_other_failures || checked.findings.is_empty() && crashes.is_empty() {
-        return None;
-    }
-    let issue_of = |finding| {
-        let issue = issues.iter().find(|issue| issue.explains(finding, client, judgement))?;
-        Some(issue.name.clone())
-    };
-    checked.findings.iter().map(issue_of).chain(crashes).collect()
-}
-
-/// Returns the names of the track record's crashes and bugs of interleavings, if they are all that
-/// is wrong in a run.
-pub fn known_crashes(plan: &Plan, judgement: &Judgement) -> Option<String> {
-    let names = explained(&track_record(), "", plan, judgement);
-    let is_tolerated = judgement.is_only_stuck()
-        || plan.interleave.is_some()
-        || misses_async_commits(plan, judgement);
-    Some(Vec::from_iter(names.filter(|_| is_tolerated)?).join(", "))
-}
-
-/// Returns the issues of the track record that match any crash of a run.
-pub(crate) fn issues_of_crashes(plan: &Plan, judgement: &Judgement) -> Vec<String> {
-    let client = plan.config.workload.client;
-    let is_shown = |issue: &KnownIssue| {
-        judgement.crashes.iter().any(|crash| issue.explains_crash(crash, client, judgement))
-    };
-    track_record().into_iter().filter(is_shown).map(|issue| issue.name).collect()
+    Some(identity)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use judge::Judgement;
 
-    fn judged(findings: &[(&str, FindingKind)]) -> Judgement {
-        let mut judgement = Judgement::of_nothing("a test");
-        judgement.validity = Validity::Invalid;
-        judgement.checked.validity = Validity::Invalid;
-        judgement.checked.findings = findings
-            .iter()
-            .map(|(key, kind)| {
-                serde_json::from_value(serde_json::json!({
-                    "kind": kind, "key": key, "invoke_ns": 5, "sentence": "", "operations": [], "faults": []
-                }))
-                .expect("a finding")
-            })
-            .collect();
-        judgement
+    /// A stale read, a lost write, a phantom value, a missing key, a crash and a stall.
+    fn findings() -> Vec<Finding> {
+        vec![
+            Finding::new(Kind::OldValue, FindingKind::StaleRead.to_string(), ""),
+            Finding::new(Kind::OldValue, FindingKind::LostWrite.to_string(), ""),
+            Finding::new(Kind::PhantomValue, FindingKind::Phantom.to_string(), ""),
+            Finding::new(Kind::MissingKey, "missing key", ""),
+            Finding::new(Kind::Crash, "", "").distinguished_by("pd: manifest N"),
+            Finding::new(Kind::Stall, "busy store", ""),
+        ]
+    }
+
+    fn excused(findings: &[Finding]) -> Vec<usize> {
+        (0..findings.len()).filter(|at| findings[*at].known.is_some()).collect()
     }
 
     #[test]
-    fn a_known_issue_hides_no_other() {
-        let issue = KnownIssue {
-            name: "late".into(),
-            finding: Some(FindingKind::StaleRead),
-            client: Some(ClientName::Direct),
-            ..KnownIssue::default()
-        };
-        let plan = |client: ClientName| {
-            let mut plan = plan::Plan::draw(plan::config::Config::default()).expect("a plan");
-            plan.config.workload.client = client;
-            plan
-        };
-        let issues = std::slice::from_ref(&issue);
-        let stale = judged(&[("a", FindingKind::StaleRead), ("b", FindingKind::StaleRead)]);
-        let known = explained(issues, "x", &plan(ClientName::Direct), &stale);
-        assert_eq!(known, Some(BTreeSet::from(["late".to_owned()])));
-        assert_eq!(explained(issues, "x", &plan(ClientName::TikvClient), &stale), None);
-        let more = judged(&[("a", FindingKind::StaleRead), ("b", FindingKind::Phantom)]);
-        assert_eq!(explained(issues, "x", &plan(ClientName::Direct), &more), None);
-        let under = KnownIssue { fault: Some("pause-one".into()), ..issue.clone() };
-        assert_eq!(explained(&[under], "x", &plan(ClientName::Direct), &stale), None);
-        let mut stuck = stale;
-        stuck.checked.findings.clear();
-        assert_eq!(explained(issues, "x", &plan(ClientName::Direct), &stuck), None);
-
-        // An issue without marks explains its own runs alone.
-        let own = KnownIssue { name: "own".into(), ..KnownIssue::default() };
-        assert_eq!(
-            explained(std::slice::from_ref(&own), "x", &plan(ClientName::Direct), &more),
-            None
-        );
-        assert!(explained(&[own], "known.own", &plan(ClientName::Direct), &more).is_some());
+    fn a_declared_issue_excuses_only_what_it_names() {
+        let mut judged = Assessment::from(Judgement::of_nothing(""));
+        judged.details.findings = findings();
+        for (fields, expected) in [
+            ("", &[][..]),
+            ("finding = 'stale-read'", &[0]),
+            ("finding = 'stale-read'\nclient = 'direct'", &[0]),
+            ("finding = 'stale-read'\nclient = 'tikv-client'", &[]),
+            ("finding = 'stale-read'\nfault = 'pause-one'", &[]),
+            ("client = 'direct'", &[0, 1, 2]),
+            ("crash = 'manifest'", &[4]),
+            ("crash = 'nil pointer'", &[]),
+            ("crash = 'manifest'\nfinding = 'lost-write'", &[1, 4]),
+            ("stuck = 'busy store'", &[5]),
+        ] {
+            let issue: KnownIssue = toml::from_str(&format!("name = 'a'\n{fields}")).expect(fields);
+            let findings = marked(&judged, ClientName::Direct, &[issue], Some("a"));
+            assert_eq!(excused(&findings), expected, "{fields}");
+        }
     }
 
     #[test]
-    fn a_known_crash_is_named_even_beside_a_new_one() {
-        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
-        let mut judgement = Judgement::of_nothing("");
-        judgement.crashes = ["tikv a.rs: new", "tikv b.rs: entries should not have been fetched"]
-            .map(|signature| ServerCrash { signature: signature.into(), ..ServerCrash::default() })
-            .into();
-        assert_eq!(issues_of_crashes(&plan, &judgement), ["entry-cache-warm-up-panic"]);
+    fn an_issue_without_marks_stands_for_one_bug_and_keeps_to_it() {
+        let mut first = findings();
+        assert_eq!(mark_own(&mut first, "a", None).as_deref(), Some("old-value"));
+        assert_eq!(excused(&first), [0, 1]);
+        let mut later = findings().split_off(2);
+        assert_eq!(mark_own(&mut later, "a", Some("old-value")).as_deref(), Some("old-value"));
+        assert_eq!(excused(&later), [0; 0]);
+        assert_eq!(mark_own(&mut findings().split_off(4), "a", None), None);
     }
 
     #[test]
-    fn a_crash_is_known_only_by_its_signature_and_hides_nothing_else() {
-        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
-        let issue = KnownIssue {
-            name: "pd".into(),
-            crash: Some("manifest".into()),
-            ..KnownIssue::default()
-        };
-        let issues = [issue, KnownIssue { name: "own".into(), ..KnownIssue::default() }];
-        let is_known = |label: &str, signature: &str, mut judgement: Judgement| {
-            judgement.crashes =
-                vec![ServerCrash { signature: signature.into(), ..ServerCrash::default() }];
-            explained(&issues, label, &plan, &judgement).is_some()
-        };
-        assert!(is_known("x", "pd: manifest N", Judgement::of_nothing("")));
-        assert!(!is_known("x", "pd: nil pointer", Judgement::of_nothing("")));
-        assert!(!is_known("known.own", "pd: nil pointer", Judgement::of_nothing("")));
-        assert!(!is_known("x", "pd: manifest N", judged(&[("a", FindingKind::StaleRead)])));
+    fn nightly_runs_repeat_the_registered_reproducers() {
+        let issues = track_record();
+        assert_eq!(issues.len(), 3);
+        assert!(issues.iter().all(|it| it.shown_by.is_some() && !it.has_marks()));
+        assert_eq!(issues[0].label(), format!("known.{}", issues[0].name));
     }
 }

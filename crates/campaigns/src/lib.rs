@@ -9,6 +9,7 @@ pub mod attempts;
 pub mod bisect;
 pub mod bug_report;
 mod command_end;
+mod compat;
 mod corpus;
 pub mod coverage;
 mod error;

@@ -5,16 +5,20 @@
 //! the schedule, not the interleaving, so only a rate can be given. In virtual time the plan
 //! decides everything, and the histories are compared byte for byte.
 
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::shown_by;
+
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt},
+    attempts::{Attempt, Attempts},
     bug_report,
     coverage::RunsCounted,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
+use findings::{Failure, Finding};
 use histories::Shard;
-use judge::{RunVerdict, anomalies::Anomalies};
+use judge::{Assessment, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use run::interrupt;
 use run_directory::{RunDirectory, shown};
@@ -47,10 +51,10 @@ pub fn many(
         }
     ));
     let attempts = Attempts::new()?;
-    let mut rate = Rate::default();
+    let (mut rate, original) = (Rate::default(), failure_of(from));
     let mut counted = RunsCounted::new(runs_dir);
     for number in 1..=times {
-        let attempt = attempts.make(plan, runs_dir)?;
+        let attempt = attempts.run(plan, runs_dir)?;
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             break;
         }
@@ -59,14 +63,13 @@ pub fn many(
             attempt.describe(),
             shown(&attempt.run)
         ));
-        rate.count(&attempt, virtual_time)?;
+        rate.add(&attempt, virtual_time)?;
         if let Ok(judgement) = &attempt.judged {
             counted.count(plan, &judgement.coverage);
         }
     }
-    let original = shown_by(from);
     if rate.all() > 0 {
-        let lines = rate.describe(original.as_ref());
+        let lines = rate.lines(original.as_ref());
         lines.iter().for_each(terminal::result);
         terminal::complain(bug_report::note_rate(from, plan, &lines));
     }
@@ -101,14 +104,14 @@ pub fn seeds(
         if is_drawn {
             plan = plan.redrawn(plan.config.clone())?;
         }
-        let attempt = attempts.make_apart(&plan, runs_dir)?;
+        let attempt = attempts.run_apart(&plan, runs_dir)?;
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             attempt.discard();
             break;
         }
         terminal::result(format_args!("seed {}: {}", plan.config.seed, attempt.describe()));
-        rate.count(&attempt, false)?;
-        record.count(plan.config.seed, &plan, &attempt);
+        rate.add(&attempt, false)?;
+        record.add(plan.config.seed, &plan, &attempt);
         if let Ok(judgement) = &attempt.judged {
             counted.count(&plan, &judgement.coverage);
         }
@@ -120,17 +123,24 @@ pub fn seeds(
         }
     }
     record.end(attempts.are_interrupted());
-    rate.describe(None).iter().for_each(terminal::result);
+    rate.lines(None).iter().for_each(terminal::result);
     if attempts.are_interrupted() && rate.failed.is_empty() {
         return Err(CampaignError::Interrupted("interrupted: the other seeds were not run".into()));
     }
     Ok(record.verdict())
 }
 
-/// Returns the anomalies of a run directory whose run was judged invalid.
-pub fn shown_by(run: &Path) -> Option<Anomalies> {
-    let judgement = judge::read_verdict(&RunDirectory::at(run.to_owned()))?;
-    Some(Anomalies::of(&judgement)).filter(|anomalies| !anomalies.classes.is_empty())
+/// Returns the failure of the run in a directory; `None` if it has no verdict or did not fail.
+pub fn failure_of(run: &Path) -> Option<Failure> {
+    Assessment::read(&RunDirectory::at(run.to_owned()))?.failure()
+}
+
+/// Prints a note if a replay failed, but not as its original did.
+pub fn note_other_failure(original: &Failure, replay: &RunDirectory) {
+    let Some(replay) = Assessment::read(replay) else { return };
+    if replay.failure().is_some() && !original.recurs_in(replay.findings()) {
+        terminal::note("note: this failure is not that of the original run, which did not recur");
+    }
 }
 
 /// The rate and the kinds of a plan's failures.
@@ -138,15 +148,11 @@ pub fn shown_by(run: &Path) -> Option<Anomalies> {
 pub struct Rate {
     valid: u32,
     unknown: u32,
-    failed: Vec<Anomalies>,
+    /// The findings of each run that failed, and the names of all their failures.
+    failed: Vec<Vec<Finding>>,
+    names: BTreeSet<String>,
     /// Hashes of the histories, in virtual time, where they must be equal.
     histories: BTreeSet<u32>,
-}
-
-fn has_no_wrong_data(anomalies: &Anomalies) -> bool {
-    use judge::anomalies::AnomalyClass::{NotRecovered, ServerCrash};
-    let classes = &anomalies.classes;
-    !classes.is_empty() && classes.iter().all(|class| matches!(class, ServerCrash | NotRecovered))
 }
 
 /// A number of runs in words.
@@ -171,16 +177,24 @@ fn hash(history: &Path) -> std::io::Result<u32> {
 
 impl Rate {
     /// Counts one more attempt.
-    pub fn count(&mut self, attempt: &PlanAttempt, compare: bool) -> Result<(), CampaignError> {
-        match attempt.validity() {
+    pub(crate) fn add(&mut self, attempt: &Attempt, compare: bool) -> Result<(), CampaignError> {
+        self.add_findings(attempt.validity(), attempt.findings());
+        if compare { self.add_history(&attempt.run) } else { Ok(()) }
+    }
+
+    pub(crate) fn add_findings(&mut self, validity: Validity, findings: &[Finding]) {
+        match validity {
             Validity::Valid => self.valid += 1,
             Validity::Unknown => self.unknown += 1,
-            Validity::Invalid => self.failed.push(attempt.anomalies()),
+            Validity::Invalid => {
+                self.failed.push(findings.to_vec());
+                self.names.extend(judge::failure_names(findings));
+            }
         }
-        if compare {
-            let hash = hash(&attempt.run.history()).map_err(CampaignError::System)?;
-            self.histories.insert(hash);
-        }
+    }
+
+    pub(crate) fn add_history(&mut self, run: &RunDirectory) -> Result<(), CampaignError> {
+        self.histories.insert(hash(&run.history()).map_err(CampaignError::System)?);
         Ok(())
     }
 
@@ -204,8 +218,7 @@ impl Rate {
     /// Returns the worst failure of any attempt; otherwise valid if any was valid.
     pub fn verdict(&self) -> RunVerdict {
         match (self.failed.is_empty(), self.valid) {
-            (false, _) if self.failed.iter().all(has_no_wrong_data) => RunVerdict::Stuck,
-            (false, _) => RunVerdict::Invalid,
+            (false, _) => findings::verdict(&self.failed.concat()),
             (true, 0) => RunVerdict::Unknown,
             (true, _) => RunVerdict::Valid,
         }
@@ -213,7 +226,7 @@ impl Rate {
 
     /// Returns lines with the rate, a comparison of the failures with each other, and one with the
     /// original run.
-    pub fn describe(&self, original: Option<&Anomalies>) -> Vec<String> {
+    pub(crate) fn lines(&self, original: Option<&Failure>) -> Vec<String> {
         let all = self.all();
         let mut said = format!("failed in {} of {}", self.failed.len(), runs(all));
         if self.unknown > 0 {
@@ -223,11 +236,7 @@ impl Rate {
         if let Some(original) = original
             && !self.failed.is_empty()
         {
-            let is_alike = |failed: &&Anomalies| {
-                failed.reproduce(original)
-                    && (original.are_only_crashes() || failed.share_a_key_kind(original))
-            };
-            let alike = self.failed.iter().filter(is_alike).count();
+            let alike = self.failed.iter().filter(|it| original.recurs_in(it)).count();
             let _ = write!(said, "; {alike} of {} like the original run", self.failed.len());
         }
         let mut lines = vec![said];
@@ -245,53 +254,41 @@ impl Rate {
     /// Returns a sentence about what the failures have in common.
     fn alike(&self) -> String {
         let Some((first, others)) = self.failed.split_first() else { return String::new() };
-        let (mut classes, mut keys) = (first.classes.clone(), first.keys.clone());
-        let mut names = first.names.clone();
-        for other in others {
-            classes.retain(|class| other.classes.contains(class));
-            keys.retain(|kind| other.keys.contains(kind));
-            names.extend(other.names.iter().cloned());
-        }
-        // Anomalies of transactions name no kind of key.
-        let keys_differ = keys.is_empty() && self.failed.iter().any(|it| !it.keys.is_empty());
-        let difference = match (classes.is_empty(), keys_differ) {
-            (true, _) => ", in different ways",
-            (false, true) => ", on different kinds of keys",
-            (false, false) => "",
+        let is_common = |it: &Finding| {
+            it.severity.is_failure()
+                && others.iter().all(|other| other.iter().any(|own| own.identity == it.identity))
         };
-        let names: Vec<String> = names.into_iter().collect();
-        format!("{difference}: {}", names.join(", "))
+        let difference = if first.iter().any(is_common) { "" } else { ", in different ways" };
+        format!("{difference}: {}", Vec::from_iter(self.names.clone()).join(", "))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use judge::anomalies::AnomalyClass;
-
-    fn anomalies(class: AnomalyClass, name: &str) -> Anomalies {
-        Anomalies {
-            classes: [class].into(),
-            names: [name.to_owned()].into(),
-            ..Anomalies::default()
-        }
-    }
+    use findings::Kind;
 
     #[test]
     fn the_rate_says_whether_failures_are_alike_and_like_the_run() {
-        let stale = anomalies(AnomalyClass::OldValue, "stale read");
-        let lost = anomalies(AnomalyClass::OldValue, "lost write");
-        let missing = anomalies(AnomalyClass::MissingKey, "missing key");
-        let mut rate = Rate { valid: 6, failed: vec![stale.clone(), lost], ..Rate::default() };
-        let said = rate.describe(Some(&stale)).join("\n");
-        assert!(said.starts_with("failed in 2 of 8 runs: lost write, stale read;"), "{said}");
-        assert!(said.ends_with("; 2 of 2 like the original run"), "{said}");
-        rate.failed.push(missing);
-        let said = rate.describe(Some(&stale)).join("\n");
+        let found = |kind, name| [Finding::new(kind, name, "")];
+        let stale = found(Kind::OldValue, "stale read");
+        let original = Failure::of(&stale);
+        let mut rate = Rate { valid: 6, ..Rate::default() };
+        rate.add_findings(Validity::Invalid, &stale);
+        rate.add_findings(Validity::Invalid, &found(Kind::OldValue, "lost write"));
+        assert_eq!(
+            rate.lines(original.as_ref()),
+            ["failed in 2 of 8 runs: lost write, stale read; 2 of 2 like the original run"]
+        );
+        rate.add_findings(Validity::Invalid, &found(Kind::MissingKey, "missing key"));
+        let said = rate.lines(original.as_ref()).join("\n");
         assert!(said.contains("runs, in different ways: "), "{said}");
         assert!(said.ends_with("2 of 3 like the original run"), "{said}");
         assert_eq!(rate.verdict(), RunVerdict::Invalid);
         assert_eq!(Rate { unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Unknown);
         assert_eq!(Rate { valid: 1, unknown: 3, ..Rate::default() }.verdict(), RunVerdict::Valid);
+        let mut hanging = Rate::default();
+        hanging.add_findings(Validity::Invalid, &found(Kind::EndlessCalls, "endless calls"));
+        assert_eq!(hanging.verdict(), RunVerdict::Stuck);
     }
 }

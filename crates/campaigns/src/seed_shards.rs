@@ -12,13 +12,13 @@
 //! | `coverage` | as in [`crate::coverage`], of these runs alone |
 
 use crate::{
-    CampaignError, attempts::PlanAttempt, coverage::CoverageMap, merged_shards, plural::counted,
+    CampaignError, attempts::Attempt, coverage::CoverageMap, merged_shards, plural::counted,
 };
-use checker::Validity;
 use histories::Shard;
-use judge::RunVerdict;
+use judge::{Details, Judgement, RunVerdict};
 use plan::Plan;
 use run_directory::{
+    RunDirectory,
     plain_file::{self, VERDICT_BYTES_MAX},
     write_whole,
 };
@@ -41,6 +41,9 @@ pub struct SeedRecord {
     pub valid: u64,
     /// The number of runs without a verdict.
     pub unknown: u64,
+    /// The number of those that showed known bugs, and nothing else.
+    #[serde(default)]
+    known: u64,
     /// The runs that failed.
     pub failed: Vec<FailedSeed>,
     coverage: CoverageMap,
@@ -71,6 +74,7 @@ impl SeedRecord {
             over: false,
             valid: 0,
             unknown: 0,
+            known: 0,
             failed: Vec::new(),
             coverage: CoverageMap::default(),
             runs_dir: runs_dir.to_owned(),
@@ -80,27 +84,39 @@ impl SeedRecord {
     }
 
     /// Counts a run. A failure is on disk at once.
-    pub fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) {
-        if let Ok(judgement) = &attempt.judged {
-            self.coverage.count(plan, &judgement.coverage);
-        }
-        match attempt.validity() {
-            Validity::Valid => self.valid += 1,
-            Validity::Unknown => self.unknown += 1,
-            Validity::Invalid => {
-                let name = attempt.run.path().file_name().unwrap_or_default();
+    pub(crate) fn add(&mut self, seed: u64, plan: &Plan, attempt: &Attempt) {
+        let judged = attempt.judged.as_ref().ok().map(|it| (&it.judgement, &it.details));
+        self.add_run(seed, plan, &attempt.run, judged);
+    }
+
+    pub(crate) fn add_run(
+        &mut self,
+        seed: u64,
+        plan: &Plan,
+        run: &RunDirectory,
+        judged: Option<(&Judgement, &Details)>,
+    ) {
+        let Some((judgement, details)) = judged else { return self.unknown += 1 };
+        self.coverage.count(plan, &judgement.coverage);
+        match details.verdict() {
+            RunVerdict::Valid => self.valid += 1,
+            RunVerdict::Unknown => self.unknown += 1,
+            verdict => {
                 self.failed.push(FailedSeed {
                     seed,
-                    what: attempt.anomalies().to_string(),
-                    is_invalid: attempt
-                        .judged
-                        .as_ref()
-                        .is_ok_and(|it| it.verdict() == RunVerdict::Invalid),
-                    run: Path::new(&plan.config.name).join(name),
+                    what: details.failures_in_short(),
+                    is_invalid: verdict == RunVerdict::Invalid,
+                    run: Path::new(&plan.config.name)
+                        .join(run.path().file_name().unwrap_or_default()),
                 });
                 self.save();
             }
         }
+    }
+
+    /// Counts a run whose failures are all known bugs. It neither fails nor passes a search.
+    pub(crate) fn add_known(&mut self) {
+        (self.unknown, self.known) = (self.unknown + 1, self.known + 1);
     }
 
     /// Ends the record.
@@ -116,9 +132,11 @@ impl SeedRecord {
 
     /// Returns the numbers of runs by outcome, in words.
     pub fn describe(&self) -> String {
-        let Self { valid, unknown, failed, .. } = self;
+        let Self { valid, known, failed, .. } = self;
+        let unknown = self.unknown.saturating_sub(*known);
+        let known = if *known == 0 { String::new() } else { format!("{known} with known bugs, ") };
         format!(
-            "{}: {valid} valid, {unknown} unknown, {} failed",
+            "{}: {valid} valid, {known}{unknown} unknown, {} failed",
             counted(self.runs(), "run"),
             failed.len()
         )
@@ -194,6 +212,7 @@ pub fn merge(mut shards: Vec<SeedRecord>, out: &Path) -> Result<RunVerdict, Camp
         whole.over &= record.over;
         whole.valid = whole.valid.saturating_add(record.valid);
         whole.unknown = whole.unknown.saturating_add(record.unknown);
+        whole.known = whole.known.saturating_add(record.known);
         whole.coverage.add(&record.coverage);
     }
     let rest = if whole.over { "" } else { "; the other seeds are unknown" };

@@ -6,11 +6,10 @@
 //! it only shows it. Real processes cannot be rewound, so there shorter runs of the same plan are
 //! tried. Moments are first tried at equal distances, then between the neighbours that differ most.
 
-use crate::{CampaignError, attempts::Attempts, replay};
-use checker::Validity;
+use crate::{CampaignError, attempts::Attempts};
+use findings::Failure;
 use judge::{
-    Judgement, RunVerdict,
-    anomalies::Anomalies,
+    Assessment, Judgement, RunVerdict,
     chances::{Chances, Moment, Way},
 };
 use plan::{Branch, Plan, config::TargetConfig};
@@ -50,8 +49,9 @@ pub struct Search {
 /// Measures the chances, and writes them.
 pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     let run = RunDirectory::at(search.run.clone());
-    let failed = judge::read_verdict(&run).filter(|it| it.validity == Validity::Invalid);
-    let (Some(judgement), Some(original)) = (failed, replay::shown_by(run.path())) else {
+    let Some((original, judgement)) =
+        Assessment::read(&run).and_then(|it| Some((it.failure()?, it)))
+    else {
         return Err(CampaignError::Unsuited(format!(
             "{} is not the directory of a failed run: pass one, such as runs/latest",
             search.run.display()
@@ -81,7 +81,7 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
         chances = Chances::new(way, moments);
     }
     chances.write(&run)?;
-    terminal::complain(report::html::write(&run, Ok(&judgement)));
+    terminal::complain(report::html::write_report(&run, Ok(&judgement)));
     chances.moments.iter().map(line).for_each(terminal::result);
     terminal::result(conclusion(&chances, &judgement));
     terminal::result(format_args!("report   {}", run_directory::shown_path(&run.html())));
@@ -104,7 +104,7 @@ impl Search {
         &self,
         way: Way,
         at_ns: u64,
-        original: &Anomalies,
+        original: &Failure,
         attempts: &Attempts,
     ) -> Result<u32, CampaignError> {
         let (begun, failed) = (AtomicU32::new(0), AtomicU32::new(0));
@@ -115,9 +115,9 @@ impl Search {
                 && number < self.branches
             {
                 let plan = self.plan_at(way, at_ns, number);
-                match attempts.make_apart(&plan, &self.runs_dir) {
+                match attempts.run_apart(&plan, &self.runs_dir) {
                     Ok(attempt) => {
-                        if attempt.anomalies().reproduce(original) {
+                        if attempt.shows(original) {
                             failed.fetch_add(1, Ordering::Relaxed);
                         }
                         attempt.discard();

@@ -1,23 +1,22 @@
 //! [`Assessment`]: all of `verdict.json`.
 //!
 //! A field added to [`Judgement`] would break programs that name all its fields, so later results
-//! are here. Each also contributes to the judgement's validity and reasons.
+//! are here. The findings decide: the judgement's validity and reasons are derived from them.
 
 use crate::{
-    JudgeError, Judgement, KeysListed, bounded_numbers::BoundedNumbers,
-    interleavings::Interleavings, observers::ObserverReport,
+    JudgeError, Judgement, KeysListed,
+    checks::operations,
+    compat,
+    experiment::{ExperimentResult, Weight},
+    interleavings::Interleavings,
+    judgement::read_bounded,
+    observers::ObserverReport,
 };
-use run_directory::{
-    RunDirectory,
-    plain_file::{self, VERDICT_BYTES_MAX},
-    write_whole,
-};
+use checker::Validity;
+use findings::{Coverage, Failure, Finding, Kind, RunVerdict, Severity};
+use run_directory::{RunDirectory, plain_file, write_whole};
 use serde::{Deserialize, Serialize};
-use std::{
-    io::{BufReader, Read},
-    ops::Deref,
-    path::Path,
-};
+use std::{borrow::Cow, collections::BTreeSet, fs::File, io::Seek, ops::Deref, path::Path};
 
 /// A judgement and the details that it has no field for.
 #[derive(Debug, Serialize)]
@@ -36,6 +35,12 @@ pub struct Assessment {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub struct Details {
+    /// Everything that the checks found: new failures first, then by severity.
+    #[serde(default)]
+    pub findings: Vec<Finding>,
+    /// What each check was obliged to see, and what it covered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub checks: Vec<Coverage>,
     /// The findings of scheduled interleavings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interleavings: Option<Interleavings>,
@@ -60,29 +65,133 @@ pub struct Details {
 }
 
 impl Details {
-    /// Reads the details of a run's verdict; there are none if it cannot be read.
-    pub fn read(run: &RunDirectory) -> Self {
-        let read = |file: std::fs::File| {
-            serde_json::from_reader(BufReader::new(BoundedNumbers::new(
-                file.take(VERDICT_BYTES_MAX),
-            )))
-            .ok()
-        };
-        plain_file::open(&run.verdict()).ok().and_then(read).unwrap_or_default()
+    /// Returns these details with the findings of their judgement. A verdict of an earlier release
+    /// has no list of findings, so they are recovered from its other fields.
+    pub fn of(&self, judgement: &Judgement) -> Cow<'_, Self> {
+        if validity(findings::verdict(&self.findings)) == judgement.validity {
+            return Cow::Borrowed(self);
+        }
+        Cow::Owned(Self { findings: compat::findings_of(judgement), ..self.clone() })
+    }
+
+    /// The verdict in one word.
+    pub fn verdict(&self) -> RunVerdict {
+        findings::verdict(&self.findings)
+    }
+
+    /// The findings of one kind.
+    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(move |it| it.kind == kind)
+    }
+
+    /// The severity of the worst finding.
+    pub fn severity(&self) -> Option<Severity> {
+        self.findings.iter().map(|it| it.severity).min()
+    }
+
+    /// The failures in a few words, such as `stale read on a register key`.
+    pub fn failures_in_short(&self) -> String {
+        let names = Vec::from_iter(failure_names(&self.findings)).join(", ");
+        let keys: BTreeSet<&str> = self.findings.iter().filter_map(operations::key_kind).collect();
+        if keys.is_empty() {
+            names
+        } else {
+            format!("{names} on {}", Vec::from_iter(keys).join(" and "))
+        }
+    }
+
+    /// Returns true if the run tested too little, or lacks evidence.
+    pub(crate) fn is_vacuous(&self) -> bool {
+        self.findings.iter().any(|it| matches!(it.kind, Kind::Vacuous | Kind::MissingEvidence))
     }
 }
 
+fn validity(verdict: RunVerdict) -> Validity {
+    match verdict {
+        RunVerdict::Valid => Validity::Valid,
+        RunVerdict::Unknown => Validity::Unknown,
+        RunVerdict::Invalid | RunVerdict::Stuck => Validity::Invalid,
+    }
+}
+
+/// Returns the names of the failures among some findings, such as `stale read`.
+pub fn failure_names(findings: &[Finding]) -> BTreeSet<String> {
+    let name = |it: &Finding| match it.kind {
+        Kind::Stall => format!("stuck ({})", it.name),
+        Kind::Episode => it.known.as_ref().unwrap_or(&it.name).clone(),
+        _ => it.name.clone(),
+    };
+    findings.iter().filter(|it| it.severity.is_failure()).map(name).collect()
+}
+
+/// Returns true if a finding has a line of its own among the reasons.
+fn has_reason(finding: &Finding) -> bool {
+    let is_of_checker = finding.check == operations::NAME && finding.part.is_none();
+    finding.severity != Severity::Leak && !is_of_checker
+}
+
 impl Assessment {
+    /// Derives a judgement's validity and reasons from the findings. Nothing else sets them.
+    pub(crate) fn concluded(mut judgement: Judgement, mut details: Details) -> Self {
+        details.findings = findings::ranked(&details.findings).into_iter().cloned().collect();
+        judgement.validity = validity(details.verdict());
+        judgement.vacuous = details.is_vacuous();
+        let others = details.findings.iter().filter(|it| has_reason(it));
+        let of_checker = judgement.checked.reasons.iter().cloned();
+        judgement.reasons = of_checker.chain(others.clone().map(Finding::reason)).collect();
+        // Released readers tell wrong data from a stall by the judgement's own fields.
+        let has_no_field = |it: &&Finding| {
+            it.severity == Severity::WrongData && matches!(it.kind, Kind::Violation | Kind::Episode)
+        };
+        for said in others.filter(has_no_field).map(Finding::reason) {
+            if judgement.experiment.iter().all(|it| it.said != said) {
+                judgement.experiment.push(ExperimentResult { weight: Weight::Invalid, said });
+            }
+        }
+        Self { judgement, details }
+    }
+
+    /// Reads a run's verdict, if it can be read and has no numbers that no run can have.
+    pub fn read(run: &RunDirectory) -> Option<Self> {
+        Self::read_from(plain_file::open(&run.verdict()).ok()?).ok()
+    }
+
+    pub(crate) fn read_from(mut file: File) -> serde_json::Result<Self> {
+        let (judgement, details): (Judgement, Details) = if file.rewind().is_ok() {
+            let judgement = read_bounded(&file)?;
+            file.rewind().map_err(serde_json::Error::io)?;
+            (judgement, read_bounded(&file).unwrap_or_default())
+        } else {
+            // A pipe can be read only once.
+            let all: serde_json::Value = read_bounded(file)?;
+            (Judgement::deserialize(&all)?, Details::deserialize(&all).unwrap_or_default())
+        };
+        Ok(Self { details: details.of(&judgement).into_owned(), judgement })
+    }
+
+    /// The verdict in one word.
+    pub fn verdict(&self) -> RunVerdict {
+        self.details.verdict()
+    }
+
+    /// Everything that the checks found.
+    pub fn findings(&self) -> &[Finding] {
+        &self.details.findings
+    }
+
+    /// The failure that other runs are compared with; `None` if this one did not fail.
+    pub fn failure(&self) -> Option<Failure> {
+        Failure::of(self.findings())
+    }
+
     /// The text of verdict.json, or of its head.
     pub fn json(&mut self, listed: KeysListed) -> Result<String, JudgeError> {
         let details = serde_json::to_value(&self.details)?;
-        let Some(details) = details.as_object().filter(|fields| !fields.is_empty()) else {
-            return self.judgement.json(listed);
-        };
+        let details = details.as_object().cloned().unwrap_or_default();
         let mut all: serde_json::Map<_, _> = serde_json::from_str(&self.judgement.json(listed)?)?;
         // Readers that need only the head stop at `checked`.
         let checked = all.shift_remove_entry("checked");
-        all.extend(details.clone().into_iter().chain(checked));
+        all.extend(details.into_iter().chain(checked));
         Ok(serde_json::to_string_pretty(&all)?)
     }
 
@@ -94,7 +203,7 @@ impl Assessment {
 
 impl From<Judgement> for Assessment {
     fn from(judgement: Judgement) -> Self {
-        Self { judgement, details: Details::default() }
+        Self { details: Details::default().of(&judgement).into_owned(), judgement }
     }
 }
 

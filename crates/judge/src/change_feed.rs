@@ -1,30 +1,35 @@
 //! Checks `change-feed.jsonl` against the writes of the history beside it.
 
 use crate::{
-    Assessment,
-    check::Check,
-    observers::{
-        CHANGE_FEED, FEED_NOT_CHECKED, ObserverFinding, ObserverFindingKind, ObserverReport,
-    },
+    Details,
+    check::{Check, Facts, Outcome, missing, vacuous},
+    checks::announced,
+    observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
 };
 use change_feed::{Checked, Violation};
-use histories::{EventRef, Header};
+use findings::{Finding, Kind};
+use histories::Header;
 use run_directory::{RunDirectory, plain_file};
 use std::{
     io::BufReader,
     path::{Path, PathBuf},
 };
 
+/// The name of the finding that the feed's file is missing or damaged.
+pub const UNREADABLE_FEED: &str = "unreadable feed";
+
 /// The check of a history whose header announces a change feed.
 pub(crate) struct FeedCheck {
+    is_expected: bool,
     file: PathBuf,
     history: PathBuf,
 }
 
 impl FeedCheck {
-    pub(crate) fn of(header: &Header, history: &Path) -> Option<Self> {
-        let file = RunDirectory::at(history.parent()?.to_owned()).change_feed();
-        header.fields.contains_key(CHANGE_FEED).then(|| Self { file, history: history.to_owned() })
+    pub(crate) fn of(header: &Header, history: &Path) -> Self {
+        let run = RunDirectory::at(history.parent().unwrap_or(history).to_owned());
+        let is_expected = header.fields.contains_key(CHANGE_FEED);
+        Self { is_expected, file: run.change_feed(), history: history.to_owned() }
     }
 
     fn checked(self) -> Result<Checked, String> {
@@ -42,50 +47,61 @@ impl FeedCheck {
 }
 
 impl Check for FeedCheck {
-    fn observe(&mut self, _: EventRef<'_>) -> Result<(), String> {
-        Ok(())
+    fn name(&self) -> &'static str {
+        CHANGE_FEED
     }
 
-    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
-        let mut report = ObserverReport::default();
-        match self.checked() {
-            Err(why) => report.vacuous = Some(format!("{FEED_NOT_CHECKED}: {why}")),
-            Ok(Checked { mut violations, counts, mut incomplete, .. }) => {
-                // A history that was cut off lacks its last writes, and is vacuous without its final reads.
-                let is_unproven =
-                    |it: &mut Violation| judgement.vacuous && it.name == "phantom change";
-                for it in violations.extract_if(.., is_unproven) {
-                    incomplete = Some(format!("the history may be cut off: {}", it.sentence));
-                }
-                let is_empty = !counts.contains_key("versions");
-                report.vacuous = incomplete
-                    .or_else(|| is_empty.then(|| "the change feed delivered nothing".into()));
-                report.counts = counts.into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
-                for it in violations {
-                    let kind = if it.is_stall {
-                        ObserverFindingKind::Stall
-                    } else {
-                        ObserverFindingKind::Violation
-                    };
-                    report.findings.push(ObserverFinding::new(
-                        kind,
-                        it.name,
-                        it.sentence,
-                        Vec::new(),
-                    ));
-                }
-            }
-        }
-        // An exit is a reason of its own, and explains an incomplete feed.
-        report.vacuous.take_if(|_| !judgement.ended_by_themselves.is_empty());
-        report.apply(CHANGE_FEED, judgement);
-        details.change_feed = Some(report);
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, CHANGE_FEED, "a change feed that covers every written key")
     }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        if !self.is_expected {
+            return Outcome::default();
+        }
+        let (mut report, gap) = match self.checked() {
+            // A history that was cut off lacks its last writes, and then also its final reads.
+            Ok(checked) => reported(checked, details.is_vacuous()),
+            Err(why) => {
+                let sentence = format!("change-feed.jsonl was not checked: {why}");
+                let gap = Finding::new(Kind::MissingEvidence, UNREADABLE_FEED, sentence);
+                (ObserverReport::default(), Some(gap))
+            }
+        };
+        let gap = gap.filter(|_| !facts.is_unhealthy());
+        report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
+        let mut outcome = report.outcome(facts);
+        outcome.findings.extend(gap);
+        details.change_feed = Some(report);
+        outcome
+    }
+}
+
+/// Returns the report of a feed, and the reason why it does not show enough.
+fn reported(checked: Checked, may_be_cut: bool) -> (ObserverReport, Option<Finding>) {
+    let Checked { mut violations, counts, mut incomplete, .. } = checked;
+    for it in violations.extract_if(.., |it| may_be_cut && it.needs_whole_history()) {
+        incomplete = Some(format!("the history may be cut off: {}", it.sentence));
+    }
+    let is_empty = !counts.contains_key("versions");
+    let nothing = is_empty.then(|| vacuous("the change feed delivered nothing"));
+    let finding = |it: Violation| {
+        let kind =
+            if it.is_stall { ObserverFindingKind::Stall } else { ObserverFindingKind::Violation };
+        let at_ns = it.begin_ns();
+        ObserverFinding { at_ns, ..ObserverFinding::new(kind, it.name, it.sentence, Vec::new()) }
+    };
+    let report = ObserverReport {
+        counts: counts.into_iter().map(|(name, n)| (name.to_owned(), n)).collect(),
+        findings: violations.into_iter().map(finding).collect(),
+        vacuous: None,
+    };
+    (report, incomplete.map(missing).or(nothing))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::{Judging, judge};
+    use crate::{Judging, assess_file};
     use checker::Validity;
     use std::path::Path;
 
@@ -98,7 +114,8 @@ mod tests {
             let run = tempfile::tempdir().expect("a directory");
             std::fs::write(run.path().join("history.jsonl"), history).expect("written");
             std::fs::write(run.path().join("change-feed.jsonl"), feed).expect("written");
-            judge(&run.path().join("history.jsonl"), &Judging::default()).expect("judged").validity
+            let history = run.path().join("history.jsonl");
+            assess_file(&history, &Judging::default()).expect("judged").validity
         };
         assert_eq!(validity(&history, &feed), Validity::Valid);
         let cut: String = history.split_inclusive('\n').take(70).collect();

@@ -1,13 +1,102 @@
-//! The interface of a check that reads a history's events and then adds to the verdict.
+//! The interface of every check, and how their results become a verdict.
+//!
+//! A check cannot change the verdict. It returns findings and what it covered; [`conclude`] adds a
+//! finding for every check that was obliged to have evidence and covered nothing.
 
-use crate::Assessment;
-use histories::EventRef;
+use crate::{Details, Judgement, traffic::Traffic};
+use findings::{Coverage, Finding, Kind};
+use histories::{EventRef, Header};
+use std::collections::BTreeMap;
 
-/// One check of one history.
+/// One check of one history. `checks::all` lists them.
 pub(crate) trait Check: Send {
+    /// Its name in `verdict.json`.
+    fn name(&self) -> &'static str;
+
+    /// The evidence that a run with this header had to record, as a noun phrase. `None` if it
+    /// promised none, as the runs of releases without this check.
+    fn obliged(&self, header: &Header) -> Option<&'static str>;
+
+    /// Takes the next event. The error says why it is malformed.
+    fn observe(&mut self, _event: EventRef<'_>) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// Returns its result. It may store more for the report in `details`.
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome;
+}
+
+/// Adds to the explanation of findings, and decides nothing.
+pub(crate) trait Explanation: Send {
     /// Takes the next event. The error says why it is malformed.
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String>;
 
-    /// Adds its results, and lowers the verdict if it must.
-    fn finish(self: Box<Self>, assessment: &mut Assessment);
+    /// Adds what it collected.
+    fn finish(self: Box<Self>, assessment: &mut crate::Assessment);
+}
+
+/// What the whole history showed.
+pub(crate) struct Facts<'a> {
+    pub header: &'a Header,
+    pub traffic: &'a Traffic,
+    /// Its validity and reasons are not set yet.
+    pub judgement: &'a Judgement,
+}
+
+/// The result of one check.
+#[derive(Debug, Default)]
+pub(crate) struct Outcome {
+    pub findings: Vec<Finding>,
+    pub covered: BTreeMap<String, u64>,
+}
+
+impl Outcome {
+    pub fn of(findings: impl IntoIterator<Item = Finding>) -> Self {
+        Self { findings: findings.into_iter().collect(), covered: BTreeMap::new() }
+    }
+
+    /// Notes how many things of one kind were checked.
+    pub fn covering(mut self, what: &str, count: u64) -> Self {
+        self.covered.extend((count > 0).then(|| (what.to_owned(), count)));
+        self
+    }
+}
+
+/// A finding for evidence that is missing, empty, cut short or partial.
+pub(crate) fn missing(sentence: impl Into<String>) -> Finding {
+    Finding::new(Kind::MissingEvidence, "missing evidence", sentence)
+}
+
+/// A finding for a run that tested too little.
+pub(crate) fn vacuous(sentence: impl Into<String>) -> Finding {
+    Finding::new(Kind::Vacuous, "vacuous", sentence)
+}
+
+/// Finishes the checks, and stores their findings and coverage in `details`.
+pub(crate) fn conclude(checks: Vec<Box<dyn Check>>, facts: &Facts<'_>, details: &mut Details) {
+    for check in checks {
+        let (name, obliged) = (check.name(), check.obliged(facts.header));
+        let Outcome { mut findings, covered } = check.finish(facts, details);
+        let is_silent = findings.iter().all(|it| it.severity == findings::Severity::Leak);
+        if let Some(evidence) = obliged.filter(|_| is_silent && !facts.is_unhealthy())
+            && covered.values().all(|count| *count == 0)
+        {
+            findings.push(missing(format!("the history lacks {evidence}")));
+        }
+        for finding in &mut findings {
+            name.clone_into(&mut finding.check);
+        }
+        details.findings.append(&mut findings);
+        if obliged.is_some() || !covered.is_empty() {
+            details.checks.push(Coverage::new(name, obliged, covered));
+        }
+    }
+}
+
+impl Facts<'_> {
+    /// Returns true if the cluster did not become healthy. That makes the run unknown at best, and
+    /// is the cause of any evidence that is missing after healing.
+    pub fn is_unhealthy(&self) -> bool {
+        self.judgement.not_whole.is_some()
+    }
 }

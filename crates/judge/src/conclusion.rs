@@ -1,24 +1,22 @@
-//! Combines the checker's verdict with the other results of a run into one [`Judgement`].
+//! Collects the facts of a history into one [`Judgement`], for the checks to decide on.
 
 use crate::{
     coverage::RunCoverage,
-    crashes::{self, ServerCrash},
+    crashes,
     ended_early::EndedEarly,
     ended_processes::EndedByItself,
     endless_calls::EndlessCalls,
-    experiment::{ExperimentResult, Weight},
+    experiment::ExperimentResult,
     fault_effect::FaultJudged,
     judgement::{Judgement, KeysJudged, Places},
     key_count::KeyCounts,
     leaders_under_faults::LeadersUnderFaults,
-    modes,
     not_whole::NotWhole,
     recovery::Recovery,
     servers::Servers,
     timestamps::TimestampsJudged,
     traffic::Traffic,
     transactions::TransactionsSeen,
-    vacuity::vacuous,
     versions::TestedVersion,
 };
 use checker::{Validity, Verdict};
@@ -43,7 +41,7 @@ pub(crate) struct Found {
     pub(crate) ended_ns: Option<u64>,
 }
 
-pub(crate) fn conclude(
+pub(crate) fn collected(
     header: &Header,
     traffic: &Traffic,
     found: Found,
@@ -65,54 +63,12 @@ pub(crate) fn conclude(
         counts,
         ended_ns,
     } = found;
-    let mut reasons = checked.reasons.clone();
-    let mut vacuous = vacuous(header, traffic, &faults, counts);
-    vacuous.extend(transactions.iter().flat_map(TransactionsSeen::vacuous));
-    vacuous.extend(modes::vacuous(&modes));
-    let mut validity = checked.validity;
     let crashes = crashes::grouped(&ended, &faults);
-    if !crashes.is_empty() {
-        validity = validity.merge(Validity::Invalid);
-    }
-    reasons.extend(crashes.iter().map(ServerCrash::reason));
-    for ExperimentResult { weight, said } in &experiment {
-        let worse = match weight {
-            Weight::Good | Weight::Note => continue,
-            Weight::Unknown => Validity::Unknown,
-            Weight::Invalid => Validity::Invalid,
-        };
-        validity = validity.merge(worse);
-        reasons.push(said.clone());
-    }
-    let mut stuck = recovery.as_ref().map_or_else(Vec::new, Recovery::reasons);
-    stuck.extend(endless.iter().map(EndlessCalls::reason));
-    if !stuck.is_empty() {
-        validity = validity.merge(Validity::Invalid);
-    }
-    reasons.extend(stuck);
-    if let Some(broken) = timestamps.as_ref().and_then(TimestampsJudged::reason) {
-        validity = validity.merge(Validity::Invalid);
-        reasons.push(broken);
-    }
-    if let Some(broken) = transactions.as_ref().and_then(TransactionsSeen::broken) {
-        validity = validity.merge(Validity::Invalid);
-        reasons.push(broken);
-    }
-    if !ended.is_empty() || !vacuous.is_empty() {
-        validity = validity.merge(Validity::Unknown);
-    }
-    reasons.extend(ended.iter().filter(|it| it.finding().is_none()).map(EndedByItself::reason));
-    if let Some(not_whole) = &not_whole {
-        validity = validity.merge(Validity::Unknown);
-        reasons.push(not_whole.reason());
-    }
-    let is_vacuous = !vacuous.is_empty();
-    reasons.extend(vacuous);
     let text = |name: &str| header.fields.get(name).and_then(|it| it.as_str()).map(str::to_owned);
     Judgement {
-        validity,
-        reasons,
-        vacuous: is_vacuous,
+        validity: Validity::Unknown,
+        reasons: Vec::new(),
+        vacuous: false,
         shard: Shard::default(),
         target: text("target").unwrap_or_default(),
         versions: TestedVersion::all_of(header),

@@ -146,12 +146,12 @@ fn kind(operation: OperationRef<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{Judgement, Judging, RunVerdict, judge};
+    use crate::{Assessment, Judging, RunVerdict, assess_file};
     use std::fmt::Write;
 
     /// Judges a run in which client 0 scans and each scan ends after its deadline of a second,
     /// while client 1 puts all the time. `faults` are the first lines.
-    fn judged(client: &str, scans: u64, faults: &[&str]) -> Judgement {
+    fn judged(client: &str, scans: u64, faults: &[&str]) -> Assessment {
         let mut text = format!(
             r#"{{"format":"jepsen-tikv history","version":1,"client":"{client}","op-timeout-ms":1000}}"#
         );
@@ -181,7 +181,7 @@ mod tests {
         }
         let file = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(file.path(), text + "\n").expect("written");
-        judge(file.path(), &Judging::default()).expect("well formed")
+        assess_file(file.path(), &Judging::default()).expect("well formed")
     }
 
     #[test]

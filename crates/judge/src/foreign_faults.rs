@@ -3,7 +3,7 @@
 //! In: events. Out: each operation's name and time. Such a history does not say which operation
 //! ends which fault, or what took effect, so they are reported as they are and not counted as faults.
 
-use crate::{Assessment, check::Check};
+use crate::{Assessment, check::Explanation};
 use histories::{EventRef, StepKind, WhatRef, fault::field};
 
 /// One operation of another tool's nemesis.
@@ -34,7 +34,7 @@ impl NemesisFinder {
     }
 }
 
-impl Check for NemesisFinder {
+impl Explanation for NemesisFinder {
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let (WhatRef::FaultInvoke(step) | WhatRef::FaultComplete(step)) = event.what else {
             return Ok(());

@@ -3,25 +3,26 @@
 //! The history has a nemesis event `episode-failed` for each finding, with its trace, and one event
 //! `episodes-run` at the end. Each trace is checked again here.
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::{episode_failures as failures, only_known};
+
 use crate::{
-    Assessment, Judgement,
-    check::Check,
-    experiment::{ExperimentResult, Weight},
+    Details,
+    check::{Check, Facts, Outcome, missing, vacuous},
+    checks::announced,
 };
-use checker::Validity;
-use episodes::{Finding, FindingReport, KNOWN_BUGS, Severity, Totals};
+use episodes::{Finding, FindingReport, Severity, Totals};
+use findings::{Kind, Subject};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The header field that marks a history of interleavings.
 pub const HEADER_FIELD: &str = "interleave";
 const FAILED: &str = "episode-failed";
 const RUN: &str = "episodes-run";
-/// A run is unknown if more than one episode in so many did not end.
-const INCOMPLETE_ONE_IN: u64 = 20;
-/// The severities that make a run invalid.
-const FAILURES: [Severity; 3] = [Severity::WrongData, Severity::Crash, Severity::LostProgress];
+/// The name of the check.
+pub const INTERLEAVINGS: &str = "interleavings";
 
 /// What interleavings tested and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,34 +52,12 @@ fn events(name: &str, value: &impl Serialize) -> [What; 2] {
     [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
 }
 
-/// The severity and name of each finding that makes a judgement invalid. The name is that of a
-/// known bug, or else the symptom.
-pub fn failures(judgement: &Judgement) -> impl Iterator<Item = (Severity, &str)> {
-    judgement.reasons.iter().filter_map(|reason| {
-        let mut parts = reason.split(": ");
-        let severity =
-            parts.next().and_then(|it| FAILURES.into_iter().find(|known| known.name() == it))?;
-        Some((severity, parts.next()?))
-    })
-}
-
-/// The names of the known bugs, if these are all that interleavings have found.
-pub fn only_known(judgement: &Judgement) -> Option<Vec<&str>> {
-    let names: Vec<&str> = failures(judgement).map(|(_, name)| name).collect();
-    let is_known = |name: &&str| KNOWN_BUGS.iter().any(|bug| bug.name == *name);
-    // The history of a search leaves out the episodes with wrong data.
-    let is_all = names.iter().all(is_known) && judgement.checked.validity != Validity::Invalid;
-    let has_crash = failures(judgement).any(|(severity, _)| severity == Severity::Crash);
-    (is_all && !names.is_empty() && judgement.crashes.len() <= usize::from(has_crash))
-        .then_some(names)
-}
-
 /// Collects the events of interleavings.
 #[derive(Debug, Default)]
 pub(crate) struct InterleavingFinder {
     is_expected: bool,
     totals: Option<Totals>,
-    findings: BTreeMap<u32, Option<FindingReport>>,
+    findings: BTreeMap<u32, Vec<FindingReport>>,
 }
 
 impl InterleavingFinder {
@@ -88,6 +67,14 @@ impl InterleavingFinder {
 }
 
 impl Check for InterleavingFinder {
+    fn name(&self) -> &'static str {
+        INTERLEAVINGS
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, HEADER_FIELD, "the end of every episode")
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what) else {
             return Ok(());
@@ -101,50 +88,69 @@ impl Check for InterleavingFinder {
             FAILED => {
                 let finding =
                     Finding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
-                self.findings.insert(finding.number(), finding.report().map_err(malformed)?);
+                self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
             }
             _ => {}
         }
         Ok(())
     }
 
-    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
+    fn finish(self: Box<Self>, _: &Facts<'_>, details: &mut Details) -> Outcome {
         if !self.is_expected {
-            return;
+            return Outcome::default();
         }
-        let mut findings: Vec<FindingReport> = self.findings.into_values().flatten().collect();
-        findings.sort_by_key(|it| (it.severity == Severity::Leak, it.known.is_some(), it.severity));
-        for it in findings.iter().filter(|it| FAILURES.contains(&it.severity)) {
-            let name = it.known.as_ref().unwrap_or(&it.symptom);
-            let said = format!("{}: {name}: {}", it.severity.name(), it.sentence);
-            if it.severity == Severity::WrongData {
-                judgement
-                    .experiment
-                    .push(ExperimentResult { weight: Weight::Invalid, said: said.clone() });
-            }
-            judgement.validity = Validity::Invalid;
-            judgement.reasons.push(said);
-        }
-        let unfinished = match &self.totals {
-            None => Some("the run of episodes did not end".to_owned()),
-            Some(it) if it.episodes == 0 || it.incomplete * INCOMPLETE_ONE_IN > it.episodes => {
-                Some(format!(
-                    "{} episodes were checked, and {} did not end{}",
-                    it.episodes,
-                    it.incomplete,
-                    it.trouble.as_ref().map(|why| format!(": {why}")).unwrap_or_default()
-                ))
-            }
-            Some(it) => it
-                .stopped_by
-                .as_ref()
-                .map(|why| format!("the run of episodes stopped early: {why}")),
-        };
-        if let Some(reason) = unfinished {
-            judgement.validity = judgement.validity.merge(Validity::Unknown);
-            judgement.reasons.push(reason);
-        }
-        details.interleavings =
-            Some(Interleavings { totals: self.totals.unwrap_or_default(), findings });
+        let reports = distinct(self.findings.into_values());
+        let found = reports.iter().map(finding).chain(gap(self.totals.as_ref()));
+        let totals = self.totals.clone().unwrap_or_default();
+        let outcome = Outcome::of(found).covering("episodes", totals.episodes);
+        details.interleavings = Some(Interleavings { totals, findings: reports });
+        outcome
+    }
+}
+
+/// Returns the first report of each recorded finding, and those of its others that no finding
+/// stands for.
+fn distinct(recorded: impl Iterator<Item = Vec<FindingReport>>) -> Vec<FindingReport> {
+    let (mut reports, mut others) = (Vec::new(), Vec::new());
+    for mut of_trace in recorded.map(Vec::into_iter) {
+        reports.extend(of_trace.next());
+        others.extend(of_trace);
+    }
+    let mut seen: BTreeSet<String> = reports.iter().map(|it| finding(it).identity).collect();
+    reports.extend(others.into_iter().filter(|it| seen.insert(finding(it).identity)));
+    reports
+}
+
+/// The registry decides later whether its cause excuses it on this version.
+fn finding(report: &FindingReport) -> findings::Finding {
+    let mut finding = findings::Finding::new(Kind::Episode, &report.symptom, &report.sentence)
+        .distinguished_by(report.known.as_ref().unwrap_or(&report.symptom))
+        .about(Some(Subject::Episode(report.number)))
+        .at(Some(report.first_after_ms.saturating_mul(1_000_000)))
+        .shown_by(report.crash.iter().cloned().collect());
+    (finding.severity, finding.cause) = (severity(report.severity), report.known.clone());
+    finding
+}
+
+pub(crate) fn severity(of_episode: Severity) -> findings::Severity {
+    match of_episode {
+        Severity::Crash => findings::Severity::Crash,
+        Severity::LostProgress => findings::Severity::Stall,
+        Severity::Leak => findings::Severity::Leak,
+        _ => findings::Severity::WrongData,
+    }
+}
+
+/// Returns the reason why the episodes do not show enough.
+fn gap(totals: Option<&Totals>) -> Option<findings::Finding> {
+    let Some(Totals { episodes, incomplete, trouble, stopped_by, .. }) = totals else {
+        return Some(missing("the run of episodes did not end"));
+    };
+    let why = trouble.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
+    let counts = format!("{episodes} episodes were checked, and {incomplete} did not end{why}");
+    match stopped_by {
+        Some(why) => Some(missing(format!("the run of episodes stopped early: {why}"))),
+        None if *incomplete > 0 => Some(missing(counts)),
+        None => (*episodes == 0).then(|| vacuous("no episode was checked")),
     }
 }

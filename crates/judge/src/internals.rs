@@ -1,11 +1,16 @@
 //! The findings of a look inside real TiKV: the comparison of its replicas, and its internal work.
 //!
 //! In: the observations `replica-comparison` and `server-activity`. Out: the fields of those names
-//! in `verdict.json`. Replicas that differ make a run invalid, and one that does not respond
-//! makes it unknown at best. The counts decide nothing.
+//! in `verdict.json`. Replicas that differ make a run invalid, and a replica or range that
+//! was not compared makes it unknown at best. The counts decide nothing.
 
-use crate::{Assessment, Judgement, check::Check, ended_processes::quoted};
-use checker::Validity;
+use crate::{
+    Judgement,
+    check::{Facts, Outcome, missing},
+    checks::{OfFacts, announced},
+    ended_processes::quoted,
+};
+use findings::{Finding, Kind};
 use histories::{
     EventRef, FaultStep,
     fault::{ReplicaComparison, ServerActivity, field},
@@ -17,12 +22,12 @@ const NAMES_MAX: usize = 64;
 /// Finds the observations in a history.
 #[derive(Debug, Default)]
 pub(crate) struct InternalsFinder {
-    comparison: Option<ReplicaComparison>,
-    activity: Option<ServerActivity>,
+    pub comparison: Option<ReplicaComparison>,
+    pub activity: Option<ServerActivity>,
 }
 
-impl Check for InternalsFinder {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+impl InternalsFinder {
+    pub fn observe(&mut self, event: EventRef<'_>) {
         let comparison = event.observed(&FaultStep::ReplicaComparison);
         if let Some(mut comparison) = comparison.and_then(|it| it.get(field::COMPARISON)) {
             comparison.not_compared.iter_mut().for_each(|it| it.reason = quoted(&it.reason));
@@ -37,27 +42,30 @@ impl Check for InternalsFinder {
                 counts: counts.iter().take(NAMES_MAX).map(|(name, n)| (quoted(name), *n)).collect(),
             });
         }
-        Ok(())
     }
+}
 
-    fn finish(self: Box<Self>, Assessment { judgement, .. }: &mut Assessment) {
-        (judgement.replica_comparison, judgement.server_activity) =
-            (self.comparison, self.activity);
-        if let Some(reason) = judgement.replicas_differ() {
-            judgement.validity = judgement.validity.merge(Validity::Invalid);
-            judgement.reasons.push(reason);
-        }
-        let mut skipped = judgement.replica_comparison.iter().flat_map(|it| &it.not_compared);
-        // An exit is a reason of its own, and explains the silence.
-        if let Some(store) = skipped.find_map(|it| it.store)
-            && judgement.ended_by_themselves.is_empty()
-        {
-            judgement.validity = judgement.validity.merge(Validity::Unknown);
-            judgement
-                .reasons
-                .push(format!("a replica on store-{store} could not be read after healing"));
-        }
-    }
+pub(crate) const CHECK: OfFacts = OfFacts {
+    name: "replicas",
+    obliged: |header| announced(header, "replica-comparison", "the comparison of replicas"),
+    outcome,
+};
+
+fn outcome(facts: &Facts<'_>) -> Outcome {
+    let Some(comparison) = &facts.judgement.replica_comparison else { return Outcome::default() };
+    let skipped = comparison.not_compared.first().filter(|_| !facts.is_unhealthy()).map(|it| {
+        missing(match it.store {
+            Some(store) => format!("a replica on store-{store} could not be read after healing"),
+            None => format!("the replicas were not all compared: {}", it.reason),
+        })
+    });
+    Outcome::of(divergence(facts.judgement).into_iter().chain(skipped))
+        .covering("replicas", comparison.replicas)
+        .covering("keys", comparison.keys)
+}
+
+pub(crate) fn divergence(judgement: &Judgement) -> Option<Finding> {
+    Some(Finding::new(Kind::ReplicaDivergence, "replica divergence", judgement.replicas_differ()?))
 }
 
 /// Adds the findings of one part of a long run to those of the whole.
@@ -78,37 +86,5 @@ impl Judgement {
             1 => Some("replicas differ on 1 key".into()),
             keys => Some(format!("replicas differ on {keys} keys")),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::{
-        Judging, RunVerdict,
-        anomalies::{Anomalies, AnomalyClass},
-    };
-
-    #[test]
-    fn only_a_difference_between_replicas_is_invalid() {
-        let judged = |comparison: &str| {
-            let line = |index: u8, kind: &str| {
-                format!(
-                    r#"{{"index":{index},"time":1,"process":"nemesis","type":"{kind}","f":"replica-comparison","value":{{"comparison":{comparison}}}}}"#
-                )
-            };
-            let file = tempfile::NamedTempFile::with_suffix(".jsonl").expect("a file");
-            let header = r#"{"format":"jepsen-tikv history","version":2}"#;
-            let text = format!("{header}\n{}\n{}\n", line(0, "invoke"), line(1, "info"));
-            std::fs::write(&file, text).expect("written");
-            crate::judge(file.path(), &Judging::default()).expect("judged")
-        };
-        let differing = judged(r#"{"keys":5,"differing-keys":1}"#);
-        assert_eq!(differing.verdict(), RunVerdict::Invalid);
-        assert_eq!(Anomalies::of(&differing).classes, [AnomalyClass::ReplicaDivergence].into());
-        let unread = judged(r#"{"not-compared":[{"store":4,"reason":"a\nVALID"}]}"#);
-        assert_eq!(unread.verdict(), RunVerdict::Unknown);
-        assert!(unread.reasons.iter().any(|reason| reason.contains("store-4")));
-        let comparison = unread.replica_comparison.expect("found");
-        assert!(!comparison.not_compared[0].reason.contains('\n'));
     }
 }

@@ -8,7 +8,7 @@ use crate::{
     ended_early::EndedEarly,
     ended_processes::EndedByItself,
     endless_calls::EndlessCalls,
-    experiment::{ExperimentResult, Weight},
+    experiment::ExperimentResult,
     fault_effect::FaultJudged,
     key_count::KeyCounts,
     leaders_under_faults::LeadersUnderFaults,
@@ -29,11 +29,8 @@ use histories::{
     import::FilePosition,
     jsonl::Text,
 };
-use run_directory::{
-    plain_file::{self, VERDICT_BYTES_MAX},
-    write_whole,
-};
-use serde::{Deserialize, Serialize};
+use run_directory::{plain_file::VERDICT_BYTES_MAX, write_whole};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{
     collections::{BTreeMap, BTreeSet},
     io::{BufReader, Read},
@@ -205,23 +202,6 @@ impl KeysListed {
 }
 
 impl Judgement {
-    /// Returns true if no answer is wrong, but a server crashed or the cluster no longer serves.
-    pub fn is_only_stuck(&self) -> bool {
-        let broken = |finding: &ExperimentResult| finding.weight == Weight::Invalid;
-        self.validity == Validity::Invalid
-            && self.checked.validity != Validity::Invalid
-            && !self.experiment.iter().any(broken)
-            && self.timestamps.iter().all(|timestamps| timestamps.broken == 0)
-            && self.transactions.iter().all(|transactions| transactions.broken().is_none())
-            && !self.crashes.iter().any(ServerCrash::is_divergence)
-            && self.replicas_differ().is_none()
-    }
-
-    /// Returns true if a server crashed, and neither a response nor a replica was found wrong.
-    pub fn is_only_crashed(&self) -> bool {
-        !self.crashes.is_empty() && self.is_only_stuck()
-    }
-
     /// The faults whose effect was observed. Summaries count only these.
     pub fn confirmed_faults(&self) -> impl Iterator<Item = &FaultJudged> {
         self.faults.iter().filter(|fault| fault.seen.confirmed)
@@ -301,38 +281,10 @@ impl Judgement {
     pub fn keys_judged(&self) -> KeysJudged {
         self.keys_judged.unwrap_or_else(|| KeysJudged::of(&self.checked))
     }
-
-    /// The verdict in one word.
-    pub fn verdict(&self) -> RunVerdict {
-        match self.validity {
-            Validity::Valid => RunVerdict::Valid,
-            Validity::Invalid if self.is_only_stuck() => RunVerdict::Stuck,
-            Validity::Invalid => RunVerdict::Invalid,
-            Validity::Unknown => RunVerdict::Unknown,
-        }
-    }
 }
 
-/// The verdict on a run, or on many, in one word.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RunVerdict {
-    /// Every history was valid, and something was tested.
-    Valid,
-    /// A promise was broken.
-    Invalid,
-    /// A budget was exceeded, or too little was tested.
-    Unknown,
-    /// No answer was wrong, but a server crashed or the cluster did not serve again.
-    Stuck,
-}
-
-/// The verdict of the run, if it can be read and has no numbers that no run can have.
-pub fn read_verdict(run: &run_directory::RunDirectory) -> Option<Judgement> {
-    read_judgement(plain_file::open(&run.verdict()).ok()?).ok()
-}
-
-/// Reads a judgement, unless it has numbers that no run can have.
-pub(crate) fn read_judgement(source: impl Read) -> serde_json::Result<Judgement> {
+/// Reads the fields of a verdict that `T` has, unless it has numbers that no run can have.
+pub(crate) fn read_bounded<T: DeserializeOwned>(source: impl Read) -> serde_json::Result<T> {
     let bounded = BoundedNumbers::new(source.take(VERDICT_BYTES_MAX));
     serde_json::from_reader(BufReader::with_capacity(1 << 16, bounded))
 }

@@ -1,21 +1,22 @@
 //! Judges a history: the checker's verdict, and the check that the run tested something.
 //!
 //! In: a history file, nothing else, so that `check` comes to the same verdict as the run that
-//! wrote it. Out: a [`Judgement`], which is `verdict.json`. A malformed history is a failure, not a
+//! wrote it. Out: an [`Assessment`], which is `verdict.json`. A malformed history is a failure, not a
 //! judgement.
 //!
-//! `verdict.json` has the fields of [`Judgement`]. `checked.keys` lists the keys that are not valid
+//! `verdict.json` has the fields of [`Judgement`] and [`Details`]. `checked.keys` lists the keys that are not valid
 //! or needed a search; all others are only counted, in `keys-judged` ([`KeysListed`], `test
 //! --per-key`). The head that `test --json` prints is the same without `checked.keys`. New fields
 //! may be added; existing ones keep their name and meaning.
 
-pub mod anomalies;
 mod assessment;
 mod assumptions;
 mod bounded_numbers;
 pub mod chances;
 mod change_feed;
 mod check;
+mod checks;
+mod compat;
 mod conclusion;
 pub mod counterexamples;
 pub mod coverage;
@@ -33,6 +34,7 @@ pub mod interleavings;
 mod internals;
 mod judgement;
 pub mod key_count;
+pub mod known;
 pub mod leaders_under_faults;
 pub mod logs;
 mod modes;
@@ -55,12 +57,28 @@ pub mod transactions;
 mod vacuity;
 pub mod versions;
 
-pub use assessment::{Assessment, Details};
+pub use assessment::{Assessment, Details, failure_names};
 pub use assumptions::Assumptions;
 pub use error::JudgeError;
 pub use fault_effect::FaultJudged;
-pub use judgement::{Judgement, KeysJudged, KeysListed, Places, RunVerdict, read_verdict};
+pub use findings::RunVerdict;
+pub use judgement::{Judgement, KeysJudged, KeysListed, Places};
 pub use reading::{
-    Judging, assess, assess_assuming, assess_run, judge, judge_watched, of_run, prove,
-    prove_assuming, unreadable,
+    Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming, unreadable,
 };
+
+pub use change_feed::UNREADABLE_FEED;
+pub use checks::operations::{NAME as OPERATIONS, findings as findings_of_operations, kind_of};
+#[expect(deprecated, reason = "their released paths")]
+pub use compat::{anomalies, judge, judge_watched, of_run, read_verdict};
+
+/// What a run writes into its history so that the checks know what it promised, and that it ended.
+pub mod promises {
+    pub use crate::{
+        checks::{
+            end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events},
+            guarantees::{RECOVERY_FIELD, TIMESTAMPS_FIELD},
+        },
+        vacuity::MODES_FIELD,
+    };
+}

@@ -1,7 +1,6 @@
-//! Checks that the requested modes of a run (a lie, a read mode) took effect.
+//! Counts how often the requested modes of a run (a lie, a read mode) took effect.
 //!
-//! In: `mode-effect` events. Out: one count per mode, and a reason for each mode that never took
-//! effect, which makes the run vacuous. A history without such events requested nothing.
+//! In: `mode-effect` events. Out: one count per mode, for `vacuity::MODES`.
 
 use crate::ended_processes::quoted;
 use histories::{EventRef, FaultStep, fault::ModeEffect};
@@ -24,10 +23,4 @@ pub(crate) fn add(modes: &mut Vec<ModeEffect>, mode: ModeEffect) {
     } else if modes.len() < MODES_MAX {
         modes.push(mode);
     }
-}
-
-/// Returns a reason for each mode that never took effect.
-pub(crate) fn vacuous(modes: &[ModeEffect]) -> impl Iterator<Item = String> {
-    let unused = modes.iter().filter(|mode| mode.times == 0);
-    unused.map(|mode| format!("vacuous: {} never took effect", mode.name))
 }

@@ -3,12 +3,16 @@
 //! An observer that the history's header announces ends with one nemesis event of its name, whose
 //! value is an [`ObserverReport`]. Without that event the run is unknown at best.
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::{FEED_NOT_CHECKED, violations};
+
 use crate::{
-    Assessment, Details, Judgement,
-    check::Check,
-    experiment::{ExperimentResult, Weight},
+    Details,
+    check::{Check, Facts, Outcome, missing, vacuous},
+    checks::announced,
+    progress::stall,
 };
-use checker::Validity;
+use findings::{Finding, Kind};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -17,8 +21,6 @@ use std::collections::BTreeMap;
 pub const RAFT_FAULTS: &str = "raft-faults";
 /// The same for the subscribers of the change feed.
 pub const CHANGE_FEED: &str = "change-feed";
-/// The start of the reason of a run whose feed could not be read.
-pub const FEED_NOT_CHECKED: &str = "change-feed.jsonl was not checked";
 
 /// What an observer did and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +50,9 @@ pub struct ObserverFinding {
     /// The steps, messages or events that led to it.
     #[serde(default)]
     pub evidence: Vec<String>,
+    /// When it was seen, in nanoseconds since the run's start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_ns: Option<u64>,
 }
 
 /// The effect of a finding on the verdict.
@@ -57,7 +62,7 @@ pub struct ObserverFinding {
 pub enum ObserverFindingKind {
     /// The run is invalid.
     Violation,
-    /// The run is stuck, unless a server's exit explains it.
+    /// The run is stuck, unless an earlier exit of a server explains it.
     Stall,
     /// None: it is the context of something that another check judges.
     Context,
@@ -71,7 +76,7 @@ impl ObserverFinding {
         sentence: String,
         evidence: Vec<String>,
     ) -> Self {
-        Self { kind, name: name.to_owned(), sentence, evidence }
+        Self { kind, name: name.to_owned(), sentence, evidence, at_ns: None }
     }
 }
 
@@ -83,32 +88,29 @@ impl ObserverReport {
         [What::FaultInvoke(event(serde_json::json!({}))), What::FaultComplete(event(value))]
     }
 
-    /// Lowers the verdict as the findings demand.
-    pub(crate) fn apply(&mut self, observer: &str, judgement: &mut Judgement) {
-        if !judgement.ended_by_themselves.is_empty() {
-            self.findings.retain(|it| it.kind != ObserverFindingKind::Stall);
-        }
-        for ObserverFinding { kind, name, sentence, .. } in &self.findings {
-            let reason = match kind {
-                ObserverFindingKind::Context => continue,
-                ObserverFindingKind::Stall => format!("stuck: {name}: {sentence}"),
-                ObserverFindingKind::Violation => {
-                    let said = format!("{observer}: {name}: {sentence}");
-                    judgement
-                        .experiment
-                        .push(ExperimentResult { weight: Weight::Invalid, said: said.clone() });
-                    said
-                }
+    /// Removes the stalls that an exit explains, and returns the other findings and the counts.
+    pub(crate) fn outcome(&mut self, facts: &Facts<'_>) -> Outcome {
+        let has_exit = !facts.judgement.ended_by_themselves.is_empty();
+        self.findings.retain(|it| {
+            it.kind != ObserverFindingKind::Stall
+                || !it.at_ns.map_or(has_exit, |at_ns| facts.exit_explains(at_ns))
+        });
+        let findings = self.findings.iter().filter_map(|it| {
+            let (name, sentence) = (&it.name, it.sentence.clone());
+            let finding = match it.kind {
+                ObserverFindingKind::Context => return None,
+                ObserverFindingKind::Stall => stall(Kind::Stall, name, sentence),
+                ObserverFindingKind::Violation => violation(name, sentence),
             };
-            judgement.validity = Validity::Invalid;
-            judgement.reasons.push(reason);
-        }
-        if let Some(why) = &self.vacuous {
-            judgement.validity = judgement.validity.merge(Validity::Unknown);
-            judgement.reasons.push(format!("vacuous: {why}"));
-            judgement.vacuous = true;
-        }
+            Some(finding.at(it.at_ns).shown_by(it.evidence.clone()))
+        });
+        Outcome { findings: findings.collect(), covered: self.counts.clone() }
     }
+}
+
+/// A finding of a violated guarantee.
+pub(crate) fn violation(guarantee: &str, sentence: String) -> Finding {
+    Finding::new(Kind::Violation, guarantee, sentence).distinguished_by(guarantee)
 }
 
 impl Details {
@@ -119,43 +121,51 @@ impl Details {
     }
 }
 
-/// The name and the sentence of each violation that an observer found.
-pub fn violations(judgement: &Judgement) -> impl Iterator<Item = (&str, &str)> {
-    judgement.reasons.iter().filter_map(|reason| {
-        let (observer, rest) = reason.split_once(": ")?;
-        rest.split_once(": ").filter(|_| [RAFT_FAULTS, CHANGE_FEED].contains(&observer))
-    })
-}
-
 /// Finds the report of the Raft proxy.
 #[derive(Debug)]
-pub(crate) struct RaftFinder(Option<ObserverReport>);
+pub(crate) struct RaftFinder {
+    is_expected: bool,
+    report: Option<ObserverReport>,
+}
 
 impl RaftFinder {
     pub(crate) fn of(header: &Header) -> Self {
-        let vacuous = Some("the episodes of Raft faults did not end".to_owned());
-        Self(
-            header
-                .fields
-                .contains_key(RAFT_FAULTS)
-                .then(|| ObserverReport { vacuous, ..Default::default() }),
-        )
+        Self { is_expected: header.fields.contains_key(RAFT_FAULTS), report: None }
     }
 }
 
 impl Check for RaftFinder {
+    fn name(&self) -> &'static str {
+        RAFT_FAULTS
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, RAFT_FAULTS, "the report of the Raft proxy")
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let (Some(report), WhatRef::FaultComplete(it)) = (&mut self.0, event.what)
+        if let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what)
             && it.step.name() == RAFT_FAULTS
         {
-            *report = ObserverReport::deserialize(it.value())
+            let report = ObserverReport::deserialize(it.value())
                 .map_err(|error| format!("event {}: {RAFT_FAULTS}: {error}", event.index))?;
+            self.report = Some(report);
         }
         Ok(())
     }
 
-    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
-        details.raft_faults = self.0;
-        details.raft_faults.iter_mut().for_each(|report| report.apply(RAFT_FAULTS, judgement));
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        if !self.is_expected {
+            return Outcome::default();
+        }
+        let Some(report) = self.report else {
+            let why = "the episodes of Raft faults did not end";
+            details.raft_faults.get_or_insert_default().vacuous = Some(why.into());
+            return Outcome::of([missing(why)]);
+        };
+        let report = details.raft_faults.insert(report);
+        let mut outcome = report.outcome(facts);
+        outcome.findings.extend(report.vacuous.iter().map(vacuous));
+        outcome
     }
 }

@@ -1,46 +1,72 @@
-//! Adds the liveness checks to a verdict.
+//! The liveness checks as findings.
 //!
 //! A bound that was exceeded makes a run stuck, or unknown if the machine was starved.
 
-use crate::{Assessment, Judgement, check::Check};
-use checker::Validity;
-use histories::EventRef;
-use liveness::Checker;
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::stalls as failures;
 
-/// The beginning of the reason for each bound that was exceeded beyond doubt.
-const STUCK: &str = "stuck: ";
+use crate::{
+    Details,
+    check::{Check, Facts, Outcome, missing, vacuous},
+    checks::announced,
+};
+use findings::{Finding, Kind, Subject};
+use histories::{EventRef, Header};
+use liveness::{Checker, Violation};
 
-/// The name of each violated check, and the rest of its reason.
-pub fn failures(judgement: &Judgement) -> impl Iterator<Item = (&str, &str)> {
-    judgement.reasons.iter().filter_map(|reason| reason.strip_prefix(STUCK)?.split_once(": "))
+/// The name of the check, and the header field that announces it.
+pub const LIVENESS: &str = "liveness";
+
+/// Collects the observations of liveness.
+#[derive(Debug, Default)]
+pub(crate) struct LivenessCheck(Checker);
+
+impl Check for LivenessCheck {
+    fn name(&self) -> &'static str {
+        LIVENESS
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, LIVENESS, "the results of the liveness checks")
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.0.observe(event)
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        let Some(mut liveness) = self.0.finish() else { return Outcome::default() };
+        // The history does not say when a process was paused from outside.
+        let has_hung = facts.judgement.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
+        liveness.violations.retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it)));
+        let mut findings: Vec<Finding> = liveness.violations.iter().map(finding).collect();
+        findings.extend(liveness.no_failover.iter().filter(|_| liveness.is_vacuous).map(vacuous));
+        findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(missing));
+        let outcome = Outcome::of(findings)
+            .covering("regions served", liveness.served_regions)
+            .covering("checks after healing", liveness.passed.len() as u64)
+            .covering("failovers", liveness.failover().map_or(0, |it| it.count));
+        details.liveness = Some(liveness);
+        outcome
+    }
 }
 
-impl Check for Checker {
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        Self::observe(self, event)
-    }
+fn exceeded_ns(violation: &Violation) -> u64 {
+    violation.begin_ns.saturating_add(violation.bound.ms.saturating_mul(1_000_000))
+}
 
-    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
-        let Some(mut liveness) = Self::finish(*self) else { return };
-        // A process that exited or hangs is a reason of its own, and explains any stall.
-        let has_hung = judgement.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
-        if has_hung || !judgement.ended_by_themselves.is_empty() {
-            liveness.violations.clear();
-        }
-        for it in &liveness.violations {
-            let (name, sentence) = (it.check.name(), it.describe());
-            let (validity, reason) = match &it.doubt {
-                None => (Validity::Invalid, format!("{STUCK}{name}: {sentence}")),
-                Some(doubt) => (Validity::Unknown, format!("{name}: {sentence}, but {doubt}")),
-            };
-            judgement.validity = judgement.validity.merge(validity);
-            judgement.reasons.push(reason);
-        }
-        if let Some(why) = liveness.no_failover.as_ref().filter(|_| liveness.is_vacuous) {
-            judgement.validity = judgement.validity.merge(Validity::Unknown);
-            judgement.reasons.push(format!("vacuous: {why}"));
-            judgement.vacuous = true;
-        }
-        details.liveness = Some(liveness);
-    }
+fn finding(it: &Violation) -> Finding {
+    let (kind, sentence) = match &it.doubt {
+        None => (Kind::Stall, it.describe()),
+        Some(doubt) => (Kind::DoubtfulStall, format!("{}, but {doubt}", it.describe())),
+    };
+    stall(kind, it.check.name(), sentence)
+        .about(it.region.map(Subject::Region))
+        .at(Some(exceeded_ns(it)))
+        .shown_by(it.reports.clone())
+}
+
+/// A finding of an exceeded bound.
+pub(crate) fn stall(kind: Kind, bound: &str, sentence: String) -> Finding {
+    Finding::new(kind, bound, sentence).distinguished_by(bound)
 }

@@ -4,7 +4,7 @@
 
 use crate::{
     Assessment, Judgement,
-    check::Check,
+    check::Explanation,
     observers::{ObserverFinding, ObserverFindingKind},
 };
 use checker::FindingRole;
@@ -94,7 +94,7 @@ impl EpisodeFinder {
     }
 }
 
-impl Check for EpisodeFinder {
+impl Explanation for EpisodeFinder {
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == EVENT

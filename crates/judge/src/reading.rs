@@ -1,10 +1,10 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, Assumptions, JudgeError, assumptions,
-    change_feed::FeedCheck,
-    check::Check,
-    conclusion::{Found, conclude},
+    Assessment, Assumptions, Details, JudgeError, assumptions,
+    check::{self, Check, Explanation, Facts},
+    checks,
+    conclusion::{Found, collected},
     coverage::{CoverageFinder, RunCoverage},
     ended_early::EarlyFinder,
     ended_processes::EndedFinder,
@@ -14,13 +14,14 @@ use crate::{
     fault_effect::{FaultJudged, judged},
     faults_seen::FaultFinder,
     foreign_faults::NemesisFinder,
-    interleavings::InterleavingFinder,
     internals::InternalsFinder,
     judgement::{Judgement, Places},
     key_count::CountFinder,
+    known,
     leaders_under_faults::LeadersUnderFaults,
     modes,
     not_whole::NotWholeFinder,
+    raft_episodes::EpisodeFinder,
     recovery::RecoveryFinder,
     servers,
     timestamps::TimestampFinder,
@@ -30,8 +31,8 @@ use crate::{
 };
 use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    FaultStep, Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value,
-    WhatRef,
+    EventRef, FaultStep, Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source,
+    Value, WhatRef,
     fault::field,
     import::{Assumed, FilePositions},
     jsonl::Position,
@@ -62,14 +63,6 @@ pub struct Judging {
 }
 
 /// Judges the history of a run. A run whose directory somebody removed is a failure that says so.
-pub fn of_run(
-    run: &run_directory::RunDirectory,
-    judging: &Judging,
-) -> Result<Judgement, JudgeError> {
-    assess_run(run, judging).map(|assessment| assessment.judgement)
-}
-
-/// Like [`of_run`], with the details.
 pub fn assess_run(
     run: &run_directory::RunDirectory,
     judging: &Judging,
@@ -77,7 +70,7 @@ pub fn assess_run(
     if !run.history().exists() {
         return Err(JudgeError::HistoryLost(run.history()));
     }
-    let mut assessment = assess(&run.history(), judging, &OnceLock::new())?;
+    let mut assessment = assess_file(&run.history(), judging)?;
     assessment.judgement.servers = servers::read(run, &assessment);
     Ok(assessment)
 }
@@ -96,20 +89,11 @@ enum Refusal {
 }
 
 /// Judges the history in a file. It is read once, on rayon's current pool.
-pub fn judge(path: &Path, judging: &Judging) -> Result<Judgement, JudgeError> {
-    judge_watched(path, judging, &OnceLock::new())
+pub fn assess_file(path: &Path, judging: &Judging) -> Result<Assessment, JudgeError> {
+    assess(path, judging, &OnceLock::new())
 }
 
 /// Judges the history in a file, and puts the reading position into `watch`.
-pub fn judge_watched(
-    path: &Path,
-    judging: &Judging,
-    watch: &OnceLock<Position>,
-) -> Result<Judgement, JudgeError> {
-    assess(path, judging, watch).map(|assessment| assessment.judgement)
-}
-
-/// Like [`judge_watched`], with the details.
 pub fn assess(
     path: &Path,
     judging: &Judging,
@@ -141,7 +125,7 @@ pub fn assess_assuming(
     let mut transactions = PromiseFinder::of(&header);
     let mut endless = EndlessFinder::of(&header);
     let mut coverage = coverage_finder_for(path, judging);
-    let mut checks = checks(&header, path);
+    let mut readers = Readers::of(&header, path);
     let mut ended_ns = None;
     let mut modes = Vec::new();
     let mut experiment = ExperimentFinder::of(&header);
@@ -168,10 +152,7 @@ pub fn assess_assuming(
         modes::observe(&mut modes, event);
         not_whole.observe(event);
         timestamps.observe(event);
-        checks
-            .iter_mut()
-            .try_for_each(|check| check.observe(event))
-            .map_err(Refusal::Observation)?;
+        readers.observe(event).map_err(Refusal::Observation)?;
         let idle = event.observed(&FaultStep::IdleClients);
         idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
         if let Some(transactions) = &mut transactions {
@@ -217,49 +198,77 @@ pub fn assess_assuming(
         counts,
         ended_ns,
     };
-    let mut judgement = conclude(&header, &traffic, found, checked);
+    let mut judgement = collected(&header, &traffic, found, checked);
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
-    let mut assessment = explained((path, judging, assumptions), judgement, assumed)?;
-    for check in checks {
-        check.finish(&mut assessment);
+    let assessment = readers.conclude(&header, &traffic, judgement);
+    explained((path, judging, assumptions), assessment, assumed).map(|it| readers.explain(it))
+}
+
+/// The checks of a history, and what explains their findings.
+struct Readers {
+    internals: InternalsFinder,
+    checks: Vec<Box<dyn Check>>,
+    explanations: [Box<dyn Explanation>; 2],
+}
+
+impl Readers {
+    fn of(header: &Header, path: &Path) -> Self {
+        Self {
+            internals: InternalsFinder::default(),
+            checks: checks::all(header, path),
+            explanations: [Box::new(NemesisFinder::of(header)), Box::new(EpisodeFinder::default())],
+        }
     }
-    Ok(assessment)
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.internals.observe(event);
+        self.checks.iter_mut().try_for_each(|it| it.observe(event))?;
+        self.explanations.iter_mut().try_for_each(|it| it.observe(event))
+    }
+
+    fn conclude(
+        &mut self,
+        header: &Header,
+        traffic: &Traffic,
+        mut judgement: Judgement,
+    ) -> Assessment {
+        judgement.replica_comparison = self.internals.comparison.take();
+        judgement.server_activity = self.internals.activity.take();
+        let (facts, mut details) =
+            (Facts { header, traffic, judgement: &judgement }, Details::default());
+        check::conclude(std::mem::take(&mut self.checks), &facts, &mut details);
+        known::mark_registered(&facts, &mut details);
+        Assessment::concluded(judgement, details)
+    }
+
+    fn explain(self, mut assessment: Assessment) -> Assessment {
+        for explanation in self.explanations {
+            explanation.finish(&mut assessment);
+        }
+        assessment
+    }
 }
 
 /// Completes a judgement with what its file adds to it, or rejects it if the file is ambiguous.
 fn explained(
     (path, judging, assumptions): (&Path, &Judging, Assumptions),
-    mut judgement: Judgement,
+    mut assessment: Assessment,
     assumed: Assumed,
 ) -> Result<Assessment, JudgeError> {
+    let judgement = &mut assessment.judgement;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
-    if let Some(ambiguity) = assumptions::ambiguity(&assumed, &judgement) {
+    if let Some(ambiguity) = assumptions::ambiguity(&assumed, judgement) {
         return Err(JudgeError::MalformedHistory(format!("{}: {ambiguity}", path.display())));
     }
     if let Some(transactions) = &mut judgement.checked.transactions {
         let again = || can_reread(path).then(|| opened(path, judging, assumptions).ok())?;
         failed_transactions::add_errors(&mut transactions.anomalies, again);
     }
-    let mut assessment = Assessment::from(judgement);
     assessment.details.assumed = assumptions::notes(assumed, &assessment);
     Ok(assessment)
-}
-
-/// The checks of a history, in the order in which they finish.
-fn checks(header: &histories::Header, history: &Path) -> Vec<Box<dyn Check>> {
-    let mut checks: Vec<Box<dyn Check>> = vec![
-        Box::new(NemesisFinder::of(header)),
-        Box::new(InternalsFinder::default()),
-        Box::new(InterleavingFinder::of(header)),
-        Box::new(crate::observers::RaftFinder::of(header)),
-        Box::new(crate::raft_episodes::EpisodeFinder::default()),
-        Box::new(liveness::Checker::default()),
-    ];
-    checks.extend(FeedCheck::of(header, history).map(|it| Box::new(it) as _));
-    checks
 }
 
 /// Completes the name of the target in the header of an imported history.

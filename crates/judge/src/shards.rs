@@ -1,25 +1,32 @@
 //! Judgements of the shards of one history, put together: the judgement of the whole.
 //!
-//! In: the files that `check --shard I/N --json` printed. Out: one [`Judgement`], equal to that of
+//! In: the files that `check --shard I/N --json` printed. Out: one [`Assessment`], equal to that of
 //! all keys at once. Each shard read the whole history, so all say the same of traffic and faults,
 //! and each has the verdicts on its own keys. A missing shard makes the whole unknown.
 
-use crate::{JudgeError, Judgement, KeysJudged, judgement::read_judgement};
-use checker::{Options, Validity, Verdict};
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::merged_shards as merged;
+
+use crate::{Assessment, JudgeError, Judgement, KeysJudged, check::missing, checks::operations};
+use checker::{Options, Verdict};
+use findings::Finding;
 use histories::Shard;
 use std::{fs::File, path::PathBuf};
 
-/// Reads the judgements of shards and puts them together.
-pub fn merged(files: &[PathBuf], options: &Options) -> Result<Judgement, JudgeError> {
+/// The name of the check that all shards are there.
+pub const SHARDS: &str = "shards";
+
+/// Reads the verdicts of shards and puts them together.
+pub fn merge(files: &[PathBuf], options: &Options) -> Result<Assessment, JudgeError> {
     let read = |path: &PathBuf| {
         let file =
             File::open(path).map_err(|error| JudgeError::UnreadableShard(path.clone(), error))?;
-        read_judgement(file).map_err(|error| JudgeError::MalformedShard(path.clone(), error))
+        Assessment::read_from(file).map_err(|error| JudgeError::MalformedShard(path.clone(), error))
     };
     put_together(files.iter().map(read).collect::<Result<_, _>>()?, options)
 }
 
-fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgement, JudgeError> {
+fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assessment, JudgeError> {
     shards.sort_by_key(|it| it.shard);
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
@@ -35,43 +42,60 @@ fn put_together(mut shards: Vec<Judgement>, options: &Options) -> Result<Judgeme
         }
     }
     let given: Vec<Shard> = shards.iter().map(|it| it.shard).collect();
-    let worst = shards.iter().map(|it| it.validity).fold(Validity::Valid, Validity::merge);
-    let reasons_of_keys = shards.first().map_or(0, |first| first.checked.reasons.len());
-    let places = shards.iter_mut().flat_map(|it| std::mem::take(&mut it.places)).collect();
-    let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.checked)).collect();
-    let Some(first) = shards.into_iter().next() else {
+    let places =
+        shards.iter_mut().flat_map(|it| std::mem::take(&mut it.judgement.places)).collect();
+    let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.judgement.checked)).collect();
+    let checked = Verdict::of_shards(verdicts, options);
+    let findings = findings(&shards, &checked);
+    // Only a shard with an anomaly has traced it to episodes.
+    let traced = shards.iter().find(|it| !it.details.raft_episodes.is_empty());
+    let traced = traced.map(|it| it.details.clone());
+    let Some(Assessment { judgement: first, details }) = shards.into_iter().next() else {
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
-    let checked = Verdict::of_shards(verdicts, options);
-    let other_reasons = first.reasons.iter().skip(reasons_of_keys);
-    let mut whole = Judgement {
-        validity: worst,
-        reasons: checked.reasons.iter().chain(other_reasons).cloned().collect(),
-        shard: Shard::default(),
-        keys_judged: Some(KeysJudged::of(&checked)),
-        places,
-        checked,
-        ..first
-    };
-    for missing in first.shard.all().filter(|shard| !given.contains(shard)) {
-        whole.validity = whole.validity.merge(Validity::Unknown);
-        let of = if missing.is_first() { "its keys and the transactions" } else { "its keys" };
-        whole.reasons.push(format!("shard {missing} is missing: {of} were not checked"));
+    let mut details = traced.unwrap_or(details);
+    details.findings = findings;
+    for absent in first.shard.all().filter(|shard| !given.contains(shard)) {
+        let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
+        let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));
+        finding.check = SHARDS.into();
+        details.findings.push(finding);
     }
-    Ok(whole)
+    let keys_judged = Some(KeysJudged::of(&checked));
+    let whole = Judgement { shard: Shard::default(), keys_judged, places, checked, ..first };
+    Ok(Assessment::concluded(whole, details))
+}
+
+/// Returns the findings of the operations on all keys, and every other finding of any shard once.
+fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
+    let of_shards = || shards.iter().flat_map(Assessment::findings);
+    let mut findings = operations::findings(checked);
+    for finding in &mut findings {
+        let same =
+            of_shards().find(|it| it.identity == finding.identity && it.name == finding.name);
+        finding.known = same.and_then(|it| it.known.clone());
+    }
+    let mut others: Vec<&Finding> = Vec::new();
+    for shard in shards {
+        let is_new = |it: &&Finding| it.check != operations::NAME && !others.contains(it);
+        others.extend(shard.findings().iter().filter(is_new).collect::<Vec<_>>());
+    }
+    findings.extend(others.into_iter().cloned());
+    findings
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Judging, judge};
+    use crate::{Judging, assess_file};
+    use checker::Validity;
     use std::path::Path;
 
     /// Judges a part of a history's keys, with little patience for hard ones.
-    fn of_shard(history: &Path, shard: Shard) -> Result<Judgement, JudgeError> {
+    fn of_shard(history: &Path, shard: Shard) -> Result<Assessment, JudgeError> {
         let budget = checker::Budget { configurations: 2_000, ..checker::Budget::default() };
         let options = Options { budget, ..Options::default() };
-        judge(history, &Judging { options, shard, ..Judging::default() })
+        assess_file(history, &Judging { options, shard, ..Judging::default() })
     }
 
     #[test]
@@ -86,18 +110,21 @@ mod tests {
             let shards = "1/3".parse::<Shard>().expect("a shard").all();
             let shards = shards.map(|it| of_shard(&history, it).expect("readable")).collect();
             let merged = put_together(shards, &Options::default()).expect("of one history");
-            let json = |it: &Judgement| serde_json::to_string_pretty(it).expect("JSON");
+            let json = |it: &Assessment| serde_json::to_string_pretty(it).expect("JSON");
             assert_eq!(json(&merged), json(&whole), "{}", history.display());
         }
     }
 
     #[test]
     fn a_missing_shard_leaves_the_whole_unknown() {
-        let judgement = |text: &str| Judgement {
-            validity: Validity::Valid,
-            shard: text.parse().expect("a shard"),
-            reasons: Vec::new(),
-            ..Judgement::of_nothing("")
+        let judgement = |text: &str| {
+            Assessment::from(Judgement {
+                validity: Validity::Valid,
+                shard: text.parse().expect("a shard"),
+                reasons: Vec::new(),
+                checked: Verdict { validity: Validity::Valid, ..Verdict::default() },
+                ..Judgement::of_nothing("")
+            })
         };
         let merged = |shards: &[&str]| {
             put_together(shards.iter().map(|it| judgement(it)).collect(), &Options::default())

@@ -4,12 +4,12 @@ use super::*;
 use histories::fault::ModeEffect;
 
 /// Judges a history of these lines behind a header with these fields.
-fn judge_lines(fields: &str, lines: &[&str]) -> Judgement {
+fn judge_lines(fields: &str, lines: &[&str]) -> Assessment {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let header = format!(r#"{{"format":"jepsen-tikv history","version":1{fields}}}"#);
     let text = [&[header.as_str()], lines].concat().join("\n") + "\n";
     std::fs::write(file.path(), text).expect("written");
-    judge(file.path(), &Judging::default()).expect("well formed")
+    assess_file(file.path(), &Judging::default()).expect("well formed")
 }
 
 const PUT: [&str; 2] = [
@@ -69,7 +69,7 @@ fn a_mode_that_never_took_effect_makes_a_run_vacuous() {
 #[test]
 fn versions_come_from_the_header() {
     let header = r#","versions":[{"component":"tikv","version":"9.0","commit":"8e964719abc"},7,{"component":"pd","version":"8.5","commit":"None"}]"#;
-    let versions = judge_lines(header, &PUT).versions;
+    let versions = judge_lines(header, &PUT).judgement.versions;
     let shown: Vec<String> = versions.iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["TiKV 9.0 (8e964719)", "PD 8.5"]);
 }

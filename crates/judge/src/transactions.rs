@@ -267,28 +267,6 @@ impl TransactionsSeen {
         };
         Some(format!("{}: {}{more}", promise.workload, promise.said))
     }
-
-    /// The reasons why the run shows nothing, or not enough.
-    pub fn vacuous(&self) -> Vec<String> {
-        let mut reasons = Vec::new();
-        if self.writers == 0 {
-            reasons.push("vacuous: no write transaction committed".to_owned());
-        }
-        if self.readers == 0 {
-            reasons.push("vacuous: no read-only transaction succeeded".to_owned());
-        }
-        if self.promise.as_ref().is_some_and(|promise| promise.looks == 0) {
-            reasons.push("vacuous: the workload's invariant was never checked".into());
-        }
-        if self.unread > 0 {
-            reasons.push(format!(
-                "{} of {} keys were not read again after their last write, so lost writes could go \
-                 undetected",
-                self.unread, self.keys
-            ));
-        }
-        reasons
-    }
 }
 
 fn writes(request: &Transaction) -> impl Iterator<Item = &Key> {
@@ -305,6 +283,7 @@ fn number(seen: &Seen) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::checks::guarantees::gaps;
     use histories::{Event, Outcome, What};
 
     /// A transaction that reads (with what it saw) or writes; unknown if it has no answer.
@@ -349,13 +328,13 @@ mod tests {
         let right = vec![look("100 1", "100 2"), transfer.clone(), look("90 x", "110 y")];
         let kept = seen("bank", 2, right.clone());
         assert_eq!((kept.writers, kept.readers, kept.keys, kept.unread), (1, 2, 2, 0));
-        assert_eq!((kept.broken(), kept.vacuous()), (None, Vec::<String>::new()));
+        assert_eq!((kept.broken(), gaps(&kept)), (None, Vec::new()));
         let torn = seen("bank", 2, [right, vec![look("90 x", "100 2")]].concat());
         let said = torn.broken().expect("broken");
         assert!(said.contains("a total of 190") && said.contains("expected 200"), "{said}");
         let unread = seen("bank", 2, vec![look("100 1", "100 2"), transfer]);
-        assert!(unread.vacuous()[0].starts_with("2 of 2 keys"), "{:?}", unread.vacuous());
-        assert_eq!(seen("bank", 2, vec![]).vacuous().len(), 3);
+        assert!(gaps(&unread)[0].sentence.starts_with("2 of 2 keys"), "{:?}", gaps(&unread));
+        assert_eq!(gaps(&seen("bank", 2, vec![])).len(), 3);
     }
 
     #[test]

@@ -1,9 +1,11 @@
-//! Decides whether a run tested too little for its verdict to mean anything.
+//! Checks that a run tested enough for its verdict to mean anything.
+//!
+//! Each demands only what the history's header announces.
 
 use crate::{
-    fault_effect::FaultJudged,
-    key_count::KeyCounts,
-    traffic::{OutcomeCounts, Traffic},
+    check::{Facts, Outcome, missing, vacuous},
+    checks::{OfFacts, announced},
+    traffic::OutcomeCounts,
 };
 use histories::Header;
 
@@ -12,49 +14,83 @@ const OK_PER_CLIENT_MIN: u64 = 10;
 
 /// The name of transactions among the operations.
 pub(crate) const TRANSACTION: &str = "txn";
+/// The header field that counts the modes whose effect a run promises to record.
+pub const MODES_FIELD: &str = "modes";
 
-/// The reasons why a run tested nothing, in sentences. Checks only for the things that the header
-/// announces.
-pub(crate) fn vacuous(
-    header: &Header,
-    traffic: &Traffic,
-    faults: &[FaultJudged],
-    counts: Option<KeyCounts>,
-) -> Vec<String> {
-    let mut reasons = Vec::new();
+pub(crate) const TRAFFIC: OfFacts =
+    OfFacts { name: "traffic", obliged: |_| Some("successful operations"), outcome: traffic };
+
+pub(crate) const FAULTS: OfFacts = OfFacts {
+    name: "faults",
+    obliged: |header| has_faults(header).then_some("a confirmed fault"),
+    outcome: faults,
+};
+
+pub(crate) const KEY_COUNT: OfFacts = OfFacts {
+    name: "key-count",
+    obliged: |header| announced(header, "key-count", "both counts of the keys"),
+    outcome: key_count,
+};
+
+pub(crate) const MODES: OfFacts = OfFacts {
+    name: "modes",
+    obliged: |header| announced(header, MODES_FIELD, "the effect of each requested mode"),
+    outcome: modes,
+};
+
+fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
+    let (mut reasons, ok) = (Vec::new(), traffic.total().ok);
     if let Some(clients) = header.fields.get("concurrency").and_then(serde_json::Value::as_u64) {
-        let (ok, least) = (traffic.total().ok, clients.saturating_mul(OK_PER_CLIENT_MIN));
+        let least = clients.saturating_mul(OK_PER_CLIENT_MIN);
         if ok < least {
             let noun = if ok == 1 { "operation" } else { "operations" };
-            reasons.push(format!("vacuous: only {ok} {noun} succeeded, fewer than {least}"));
+            reasons.push(format!("only {ok} {noun} succeeded, fewer than {least}"));
         }
         if traffic.ok_of(&["get", "scan", "batch-get", TRANSACTION]) == 0 {
-            reasons.push("vacuous: nothing was read".into());
+            reasons.push("nothing was read".into());
         }
         if traffic.ok_of(&["put", "cas", "batch-put", TRANSACTION]) == 0 {
-            reasons.push("vacuous: nothing was written".into());
+            reasons.push("nothing was written".into());
         }
     } else if traffic.total() == OutcomeCounts::default() {
-        reasons.push("vacuous: the history has no operations".into());
-    } else if traffic.total().ok == 0 {
-        reasons.push("vacuous: no operation succeeded".into());
+        reasons.push("the history has no operations".into());
+    } else if ok == 0 {
+        reasons.push("no operation succeeded".into());
     } else if traffic.says_nothing() {
-        reasons
-            .push("vacuous: the only successful operations are reads that assert nothing".into());
+        reasons.push("the only successful operations are reads that assert nothing".into());
     }
-    let planned = header.fields.get("nemesis").and_then(|names| names.as_array());
-    if planned.is_some_and(|names| !names.is_empty()) {
-        if !faults.iter().any(|fault| fault.seen.confirmed) {
-            reasons.push("vacuous: no fault was confirmed".into());
-        } else if !faults.iter().any(|fault| fault.seen.confirmed && fault.ok_during > 0) {
-            reasons
-                .push("vacuous: no operation succeeded during a fault, not even partially".into());
-        }
-    }
-    if let Some(counts) = counts
-        && (counts.before.is_none() || counts.after.is_none())
-    {
-        reasons.push("the key count did not finish, so lost keys could go undetected".into());
-    }
-    reasons
+    Outcome::of(reasons.into_iter().map(vacuous)).covering("successes", ok)
+}
+
+fn has_faults(header: &Header) -> bool {
+    header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
+}
+
+fn faults(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
+    let confirmed = judgement.confirmed_faults().count() as u64;
+    let reason = if confirmed == 0 {
+        Some("no fault was confirmed")
+    } else {
+        let is_idle = judgement.confirmed_faults().all(|fault| fault.ok_during == 0);
+        is_idle.then_some("no operation succeeded during a fault, not even partially")
+    };
+    Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
+}
+
+fn key_count(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
+    let counts = [judgement.key_counts.before, judgement.key_counts.after];
+    let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
+    let unfinished = "the key count did not finish, so lost keys could go undetected";
+    Outcome::of(is_unfinished.then(|| missing(unfinished)))
+        .covering("counts", counts.iter().flatten().count() as u64)
+}
+
+fn modes(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
+    let seen = &judgement.modes;
+    let unused = seen.iter().filter(|mode| mode.times == 0);
+    let unused = unused.map(|mode| vacuous(format!("{} never took effect", mode.name)));
+    let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);
+    let unrecorded = (promised > Some(seen.len() as u64))
+        .then(|| missing("the history does not say whether each requested mode took effect"));
+    Outcome::of(unused.chain(unrecorded)).covering("modes", seen.len() as u64)
 }

@@ -18,12 +18,13 @@ use super::{
 use checker::{
     CallKind, Content, Finding, FindingKind, FindingRole, KeyVerdict, Participant, Validity,
 };
+use findings::{Kind, Severity};
 use histories::{FaultStep, jsonl::Text};
 use judge::{
     Details, Judgement,
     counterexamples::{places, size_note},
-    experiment::Weight,
     faults_seen::{FaultSeen, StoreFaultStep},
+    progress::LIVENESS,
     servers::Elected,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,7 +132,7 @@ pub fn plural(kind: FindingKind, number: usize) -> String {
 }
 
 /// Returns the reason of an invalid verdict, in a few words.
-pub fn headline(judgement: &Judgement) -> String {
+pub fn headline(judgement: &Judgement, details: &Details) -> String {
     let mut parts = Vec::new();
     let groups = groups(judgement);
     let keys = judgement.keys_judged();
@@ -175,11 +176,10 @@ pub fn headline(judgement: &Judgement) -> String {
         parts.push(format!("{} {verb}", counted(contradictions, "response")));
     }
     parts.extend(judgement.checked.transactions.as_ref().and_then(transactions::headline));
-    if let Some((name, sentence)) = judge::observers::violations(judgement).next() {
-        parts.push(format!("{name}: {sentence}"));
-    } else if judgement.experiment.iter().any(|finding| finding.weight == Weight::Invalid) {
-        parts.push("the scenario violated a guarantee".to_owned());
-    }
+    let first = |kind| details.of_kind(kind).next();
+    let named = [Kind::Violation, Kind::Episode].into_iter().filter_map(first);
+    parts.extend(named.map(|it| format!("{}: {}", it.name, it.sentence)));
+    parts.extend(first(Kind::Scenario).map(|_| "the scenario violated a guarantee".to_owned()));
     if let Some(broken) = judgement.timestamps.as_ref().map(|it| it.broken).filter(|it| *it > 0) {
         parts.push(format!("{} from PD went backwards or repeated", counted(broken, "timestamp")));
     }
@@ -188,15 +188,17 @@ pub fn headline(judgement: &Judgement) -> String {
     parts.extend(endless);
     parts.extend(judgement.replicas_differ());
     parts.extend(crashes::headline(judgement));
-    if judgement.is_only_crashed() {
+    let is_only_stuck = details.severity() == Some(Severity::Stall);
+    if details.severity() == Some(Severity::Crash) {
+        let stall = first(Kind::Stall).map(|it| format!("stuck ({})", it.name));
+        parts.extend(stall);
         return format!("{}; no wrong response was found", parts.join("; "));
     }
-    if let Some((_, sentence)) =
-        judge::progress::failures(judgement).next().filter(|_| judgement.is_only_stuck())
-    {
-        return sentence.to_owned();
+    if let Some(stall) = first(Kind::Stall).filter(|_| is_only_stuck) {
+        let without_bound = details.liveness.as_ref().and_then(crate::progress::headline);
+        return without_bound.filter(|_| stall.check == LIVENESS).unwrap_or(stall.sentence.clone());
     }
-    if judgement.is_only_stuck() && judgement.endless_calls.is_empty() {
+    if is_only_stuck && first(Kind::NotRecovered).is_some() && judgement.endless_calls.is_empty() {
         return "stuck: the cluster did not recover after the faults were healed; no response was \
              wrong"
             .to_owned();
@@ -208,7 +210,7 @@ pub fn headline(judgement: &Judgement) -> String {
 }
 
 /// Returns the reason in fewer words, for a list: "stale reads, 44 keys".
-pub fn in_short(judgement: &Judgement) -> String {
+pub fn in_short(judgement: &Judgement, details: &Details) -> String {
     let groups = groups(judgement);
     let explained: usize = groups.iter().map(|group| group.findings.len()).sum();
     let unexplained = judgement.keys_judged().invalid.saturating_sub(explained as u64);
@@ -222,7 +224,7 @@ pub fn in_short(judgement: &Judgement) -> String {
     if unexplained > 0 {
         parts.push(format!("not linearizable, {}", counted(unexplained, "key")));
     }
-    let short = if parts.is_empty() { headline(judgement) } else { parts.join("; ") };
+    let short = if parts.is_empty() { headline(judgement, details) } else { parts.join("; ") };
     short.replace(JOINT, " ")
 }
 

@@ -8,15 +8,15 @@ use super::{
     faults::{effects, never_led},
     figures::counted,
     frame::{Form, JOINT, wrapped},
-    notes, verdict,
+    notes, verdict_with,
 };
-use judge::{FaultJudged, Judgement, counterexamples};
+use judge::{Details, FaultJudged, Judgement, counterexamples};
 
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;
 
 /// Returns all lines, wrapped to the width of the form.
-pub fn lines(judgement: &Judgement, form: Form) -> Vec<String> {
+pub fn lines(judgement: &Judgement, details: &Details, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
     lines.push(operations(judgement));
     lines.extend(judgement.faults.iter().take(FAULTS_LISTED_MAX).map(fault));
@@ -31,7 +31,7 @@ pub fn lines(judgement: &Judgement, form: Form) -> Vec<String> {
         lines.push(format!("keys: {before}, then {after} after one more put"));
     }
     lines.push(String::new());
-    lines.extend(verdict(judgement));
+    lines.extend(verdict_with(judgement, details));
     lines.extend(notes(judgement));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));

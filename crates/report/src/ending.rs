@@ -14,10 +14,11 @@ use super::{
     little, progress, transactions,
 };
 use checker::{DecidedBy, Validity};
+use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
 use judge::{
-    Details, Judgement, RunVerdict, crashes::ServerCrash, ended_processes::EndedByItself,
-    experiment::Weight, interleavings::failures, not_whole::NotWhole,
+    Details, Judgement, RunVerdict, ended_processes::EndedByItself, experiment::Weight,
+    not_whole::NotWhole,
 };
 
 /// The columns of a drawing on a page.
@@ -47,11 +48,6 @@ pub struct RunContext {
 }
 
 /// Returns the ending in lines.
-pub fn ending(judgement: &Judgement, around: &RunContext, form: Form) -> Vec<String> {
-    ending_with(judgement, &Details::default(), around, form)
-}
-
-/// Like [`ending`], with the details of an assessment.
 pub fn ending_with(
     judgement: &Judgement,
     details: &Details,
@@ -59,7 +55,7 @@ pub fn ending_with(
     form: Form,
 ) -> Vec<String> {
     let rooms = Rooms { drawing: form.room(), columns: form.room() };
-    lines(&rows(judgement, details, around, rooms), form)
+    lines(&rows(judgement, &details.of(judgement), around, rooms), form)
 }
 
 /// Returns the lines that describe one finding of interleavings in full.
@@ -80,17 +76,17 @@ pub fn html(
 }
 
 /// Returns the reason behind a verdict, as the ending's first line has it.
-pub fn headline(judgement: &Judgement) -> String {
-    verdict(judgement).text().replace(JOINT, " ")
+pub fn headline(judgement: &Judgement, details: &Details) -> String {
+    verdict(judgement, details).text().replace(JOINT, " ")
 }
 
 /// Returns the reason behind a verdict in a few words, for a list: "stale reads, 44 keys". Empty
 /// for a valid run.
-pub fn in_short(judgement: &Judgement) -> String {
+pub fn in_short(judgement: &Judgement, details: &Details) -> String {
     match judgement.validity {
         Validity::Valid => String::new(),
-        Validity::Unknown => unknown(judgement),
-        Validity::Invalid => cause::in_short(judgement),
+        Validity::Unknown => unknown(judgement, details),
+        Validity::Invalid => cause::in_short(judgement, details),
     }
 }
 
@@ -107,34 +103,24 @@ fn rows(
     around: &RunContext,
     room: Rooms,
 ) -> Vec<EndingRow> {
-    let mut rows = vec![verdict(judgement)];
+    let mut rows = vec![verdict(judgement, details)];
     if let Some(episodes) = &details.interleavings
-        && let Some(reason) =
-            interleavings::headline(episodes, judgement.validity == Validity::Valid)
+        && interleavings::headline(episodes, details).is_some()
     {
-        let tone = if judgement.validity == Validity::Valid { Tone::Good } else { Tone::Bad };
-        rows = vec![EndingRow::verdict(word(judgement), tone, reason)];
         // A page draws the sequences below.
         rows.extend(interleavings::findings(episodes, around, room.columns));
         if judgement.checked.validity == Validity::Invalid && episodes.findings.len() != 1 {
             rows.extend(cause::rows(judgement, details, room.drawing));
         }
+        if details.of_kind(Kind::Crash).any(Finding::is_new_failure) {
+            rows.extend(crashes::rows(judgement, details));
+        }
+        rows.extend(reasons(judgement, details, "also"));
         rows.extend(context(judgement).chain(interleavings::totals(episodes)));
         rows.extend(files(around));
         return rows;
     }
     let liveness = details.liveness.as_ref();
-    if let Some(reason) = liveness.and_then(progress::headline) {
-        match judgement.verdict() {
-            RunVerdict::Stuck => {
-                rows = vec![EndingRow::verdict(word(judgement), Tone::Bad, reason)];
-            }
-            RunVerdict::Unknown => {
-                rows = vec![EndingRow::verdict(word(judgement), Tone::Unsure, reason)];
-            }
-            RunVerdict::Valid | RunVerdict::Invalid => {}
-        }
-    }
     rows.extend(liveness.and_then(progress::warning));
     // A wrong response matters more than a crash that accompanies it.
     let mut crashes = crashes::rows(judgement, details);
@@ -149,10 +135,8 @@ fn rows(
         );
         rows.push(EndingRow::prose("shard", text));
     }
-    let stalls = liveness.map_or_else(
-        || progress::reasons(judgement),
-        |it| progress::violations(it, details.raft_faults.is_some()),
-    );
+    let stalls = liveness.map(|it| progress::violations(it, details.raft_faults.is_some()));
+    let stalls = stalls.unwrap_or_default();
     match judgement.validity {
         Validity::Invalid => {
             let mut causes = cause::rows(judgement, details, room.drawing);
@@ -160,16 +144,19 @@ fn rows(
             causes.extend(stalls);
             let is_first = causes.is_empty() && judgement.crashes.is_empty();
             rows.extend(causes.into_iter().chain(crashes));
-            rows.extend(reasons(judgement, if is_first { "what" } else { "also" }));
+            rows.extend(reasons(judgement, details, if is_first { "what" } else { "also" }));
         }
         Validity::Unknown => {
-            rows.extend(reasons(judgement, "why?").into_iter().chain(stalls));
-            rows.extend(remedy(judgement, around).map(|text| EndingRow::prose("do", text)));
+            rows.extend(reasons(judgement, details, "why?").into_iter().chain(stalls));
+            rows.extend(
+                remedy(judgement, details, around).map(|text| EndingRow::prose("do", text)),
+            );
         }
         Validity::Valid => {}
     }
     rows.extend(crate::observers::findings(judgement, details));
-    if details.observers().next().is_none() {
+    rows.extend(crate::known::rows(details));
+    if crate::observers::has_scenario(details) {
         rows.extend(labelled("seen", experiment(judgement)));
     }
     rows.extend(crate::observers::totals(details));
@@ -239,25 +226,29 @@ fn labelled(label: &'static str, lines: Vec<String>) -> impl Iterator<Item = End
 }
 
 /// Returns the first word of the summary.
-pub fn word(judgement: &Judgement) -> &'static str {
-    let has_stall = failures(judgement).next().is_some()
-        || judge::progress::failures(judgement).next().is_some();
-    match judgement.validity {
-        Validity::Valid => "VALID",
-        Validity::Unknown => "UNKNOWN",
-        Validity::Invalid if judgement.is_only_crashed() => "CRASHED",
-        Validity::Invalid if judgement.is_only_stuck() && has_stall => "STUCK",
-        Validity::Invalid => "INVALID",
+pub fn word(details: &Details) -> &'static str {
+    let has = |kind| details.of_kind(kind).next().is_some();
+    match details.verdict() {
+        RunVerdict::Valid => "VALID",
+        RunVerdict::Unknown => "UNKNOWN",
+        RunVerdict::Stuck if details.severity() == Some(Severity::Crash) => "CRASHED",
+        RunVerdict::Stuck if has(Kind::Stall) || has(Kind::Episode) => "STUCK",
+        RunVerdict::Stuck | RunVerdict::Invalid => "INVALID",
     }
 }
 
-fn verdict(judgement: &Judgement) -> EndingRow {
-    let (tone, reason) = match judgement.validity {
-        Validity::Valid => (Tone::Good, valid(judgement)),
-        Validity::Unknown => (Tone::Unsure, unknown(judgement)),
-        Validity::Invalid => (Tone::Bad, cause::headline(judgement)),
+fn verdict(judgement: &Judgement, details: &Details) -> EndingRow {
+    let of_episodes = details.interleavings.as_ref();
+    let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, details));
+    let of_liveness = || details.liveness.as_ref().and_then(progress::headline);
+    let (tone, reason) = match details.verdict() {
+        RunVerdict::Valid => (Tone::Good, valid(judgement)),
+        RunVerdict::Unknown => {
+            (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judgement, details)))
+        }
+        RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, cause::headline(judgement, details)),
     };
-    EndingRow::verdict(word(judgement), tone, reason)
+    EndingRow::verdict(word(details), tone, of_episodes.unwrap_or(reason))
 }
 
 fn mode(mode: &ModeEffect) -> String {
@@ -287,7 +278,7 @@ fn valid(judgement: &Judgement) -> String {
 }
 
 /// Returns the reason for an unknown verdict, in a few words.
-fn unknown(judgement: &Judgement) -> String {
+fn unknown(judgement: &Judgement, details: &Details) -> String {
     let keys = judgement.keys_judged();
     if let Some(parts) = judgement.parts {
         let unknown = parts.unknown;
@@ -322,11 +313,14 @@ fn unknown(judgement: &Judgement) -> String {
     if judgement.not_whole.is_some() {
         return "the cluster was not healthy".to_owned();
     }
-    if crate::observers::lacks_feed(judgement) {
+    if crate::observers::lacks_feed(details) {
         return "the change feed could not be read".to_owned();
     }
-    if judgement.vacuous {
+    if details.of_kind(Kind::Vacuous).next().is_some() {
         return "the run tested too little for a verdict".to_owned();
+    }
+    if details.of_kind(Kind::MissingEvidence).next().is_some() {
+        return "the evidence for a verdict is incomplete".to_owned();
     }
     "the check was inconclusive".to_owned()
 }
@@ -342,7 +336,7 @@ fn is_near_linear(judgement: &Judgement) -> bool {
 }
 
 /// Returns the next step for a user with an unknown verdict.
-fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
+fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Option<String> {
     let run = around.run.as_deref();
     let logs = run.map_or_else(|| "the logs".to_owned(), |run| format!("{run}/logs"));
     let transactions = judgement.checked.transactions.as_ref();
@@ -380,11 +374,25 @@ fn remedy(judgement: &Judgement, around: &RunContext) -> Option<String> {
     if unseen(Weight::Unknown) {
         return Some("run it again on a less busy machine".to_owned());
     }
-    if crate::observers::lacks_feed(judgement) {
+    if crate::observers::lacks_feed(details) {
         return Some("put the run's complete change-feed.jsonl beside its history".to_owned());
     }
-    if !judgement.vacuous {
-        return None;
+    let gap = details.of_kind(Kind::MissingEvidence).map(|it| &*it.check).collect::<Vec<_>>();
+    if gap.contains(&judge::promises::END_CHECK) {
+        return Some("check the complete history, or run the test again".to_owned());
+    }
+    if gap.contains(&judge::shards::SHARDS) {
+        return Some("pass the verdicts of all shards".to_owned());
+    }
+    if details.of_kind(Kind::Vacuous).next().is_none() {
+        let has_ended_early = judgement.ended_early.is_some();
+        return (!gap.is_empty()).then(|| {
+            if has_ended_early {
+                "let the run finish".to_owned()
+            } else {
+                format!("see {logs} for the cause, and run the test again")
+            }
+        });
     }
     let confirmed = || judgement.faults.iter().filter(|fault| fault.seen.confirmed);
     let ok: u64 =
@@ -430,32 +438,27 @@ fn target(judgement: &Judgement) -> String {
     }
 }
 
-/// Returns the reasons that do not come from the checker. The checker's are shown as causes.
-fn reasons(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
+/// Returns the findings that have no rows of their own.
+fn reasons(judgement: &Judgement, details: &Details, label: &'static str) -> Vec<EndingRow> {
     let is_invalid = judgement.validity == Validity::Invalid;
-    let of_experiment =
-        |reason: &String| judgement.experiment.iter().any(|finding| finding.said == *reason);
-    let ended = judgement.ended_by_themselves.iter().map(EndedByItself::reason);
-    let ended: Vec<String> = ended
-        .chain(judgement.crashes.iter().map(ServerCrash::reason))
-        .chain(judgement.replicas_differ())
-        .collect();
-    let mut lines = ended_by_themselves(judgement);
-    let reasons: Vec<&String> = judgement
-        .reasons
-        .iter()
-        .filter(|reason| !ended.contains(reason))
-        .filter(|reason| !(is_invalid && judgement.checked.reasons.contains(reason)))
-        .filter(|reason| !(is_invalid && reason.starts_with("vacuous: ")))
-        .filter(|reason| !of_experiment(reason) && !reason.starts_with("stuck: "))
-        .collect();
-    // The first row says already that the run tested too little.
-    let brief = |reason: &&String| {
-        let is_said = !is_invalid && judgement.vacuous;
-        let rest = reason.strip_prefix("vacuous: ").filter(|_| is_said);
-        cut(rest.unwrap_or(reason), REASON_MAX)
+    let is_listed = |it: &&Finding| match it.kind {
+        _ if it.check == judge::OPERATIONS || it.severity == Severity::Leak => it.part.is_some(),
+        Kind::Crash | Kind::Exit | Kind::ReplicaDivergence | Kind::Stall => false,
+        Kind::Violation | Kind::Episode => it.part.is_some(),
+        Kind::Vacuous => !is_invalid,
+        _ => judgement.experiment.iter().all(|result| result.said != it.sentence),
     };
-    lines.extend(reasons.iter().take(REASONS_MAX).map(brief));
+    // The first row says already that the run tested too little.
+    let brief = |it: &Finding| match (it.kind, it.part) {
+        (Kind::Vacuous, None) => it.sentence.clone(),
+        _ => it.reason(),
+    };
+    // What makes the operations invalid is shown as causes.
+    let of_checker = judgement.checked.reasons.iter().filter(|_| !is_invalid).cloned();
+    let reasons: Vec<String> =
+        of_checker.chain(details.findings.iter().filter(is_listed).map(brief)).collect();
+    let mut lines = ended_by_themselves(judgement);
+    lines.extend(reasons.iter().take(REASONS_MAX).map(|reason| cut(reason, REASON_MAX)));
     if reasons.len() > REASONS_MAX {
         lines.push(format!("and {} more, with --details", reasons.len() - REASONS_MAX));
     }

@@ -4,7 +4,7 @@
 //! ending, and `-colour` the ending with colours. `BLESS_GOLDENS=1` in the environment rewrites the
 //! endings.
 
-use super::{Form, RunContext, ending};
+use super::{Form, RunContext, ending_with};
 use std::path::{Path, PathBuf};
 
 /// The kinds of endings with a golden file.
@@ -31,6 +31,11 @@ fn repeated_by(name: &str) -> &'static str {
 }
 /// The maximal number of lines of an ending, so that nobody has to scroll.
 const LINES_MAX: usize = 20;
+
+/// The golden verdicts list no findings, as those of earlier releases.
+fn ending(judgement: &judge::Judgement, around: &RunContext, form: Form) -> Vec<String> {
+    ending_with(judgement, &judge::Details::default(), around, form)
+}
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("src/goldens")
@@ -144,10 +149,11 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
         let path = folder().join(format!("{name}.json"));
         let text = std::fs::read_to_string(path).expect("a verdict");
         let judgement = serde_json::from_str(&text).expect("a verdict");
-        assert_eq!(crate::in_short(&judgement), reason, "{name}");
+        let details = judge::Details::default().of(&judgement).into_owned();
+        assert_eq!(crate::in_short_with(&judgement, &details), reason, "{name}");
         let (headline, maud::PreEscaped(html)) =
-            crate::ending_html(&judgement, &judge::Details::default(), &RunContext::default());
-        assert_eq!(headline, crate::headline(&judgement));
+            crate::ending_html(&judgement, &details, &RunContext::default());
+        assert_eq!(headline, crate::headline_with(&judgement, &details));
         let terminal =
             ending(&judgement, &RunContext::default(), Form { width: 120, colour: false });
         let labels: Vec<&str> = terminal

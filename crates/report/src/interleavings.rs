@@ -6,25 +6,35 @@ use crate::{
     frame::{EndingRow, MARK, wrapped},
 };
 use episodes::{FindingReport, Severity};
-use judge::interleavings::Interleavings;
+use findings::{Kind, RunVerdict, Standing, known_names, standing};
+use judge::{Details, interleavings::Interleavings};
+use plan::config::shell_word;
 
 /// The most findings that are shown with their sequence, and the most rows of one.
 const SEQUENCES_MAX: usize = 3;
 const ROWS_MAX: usize = 40;
 
 /// The reason behind the verdict, if the episodes give it.
-pub(crate) fn headline(it: &Interleavings, is_valid: bool) -> Option<String> {
+pub(crate) fn headline(it: &Interleavings, details: &Details) -> Option<String> {
     let episodes = counted(it.totals.episodes, "episode");
-    let failures: Vec<_> = it.findings.iter().filter(|it| it.severity != Severity::Leak).collect();
-    let known = failures.iter().filter(|it| it.known.is_some()).count();
-    Some(match failures[..] {
-        [] if is_valid => format!("no guarantee was violated in {episodes}"),
-        [] => return None,
-        [only] => format!("{}{}", only.symptom, if known == 1 { ", a known bug" } else { "" }),
-        _ if known == failures.len() => {
-            format!("{known} known bugs in {episodes}, and nothing new")
-        }
-        _ => format!("{} findings in {episodes}, {known} of them known bugs", failures.len()),
+    let of_episodes: Vec<_> = details.of_kind(Kind::Episode).collect();
+    if !of_episodes.iter().any(|it| it.severity.is_failure()) {
+        let is_valid = details.verdict() == RunVerdict::Valid;
+        return is_valid.then(|| format!("no guarantee was violated in {episodes}"));
+    }
+    // The exit of a store that crashed in an episode is no second finding.
+    let has_new_crash = of_episodes
+        .iter()
+        .any(|it| it.is_new_failure() && it.severity == findings::Severity::Crash);
+    let new = details.findings.iter().filter(|it| it.is_new_failure());
+    let new = new.filter(|it| it.kind != Kind::Crash || !has_new_crash).count() as u64;
+    let known = counted(known_names(&details.findings).len() as u64, "known bug");
+    Some(match (&of_episodes[..], new, standing(&details.findings)) {
+        ([only], _, Standing::Known) => format!("{}, a known bug", only.name),
+        ([only], 1, _) if only.is_new_failure() => only.name.clone(),
+        (_, _, Standing::Known) => format!("{known} in {episodes}, and nothing new"),
+        (_, 0, _) => format!("{known} in {episodes}, but the search is incomplete"),
+        _ => format!("{} and {known} in {episodes}", counted(new, "new finding")),
     })
 }
 
@@ -50,12 +60,13 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
         if room > 0 && (is_new && index < SEQUENCES_MAX || it.findings.len() == 1) {
             rows.extend(details(finding, room));
         }
+        if it.findings.len() == 1 {
+            rows.extend(finding.known.iter().flat_map(|name| crate::known::advice(name)));
+        }
     }
     if let (Some(run), Some(first)) = (&around.run, it.findings.first()) {
-        rows.push(EndingRow::command(
-            "replay",
-            format!("jepsen-tikv replay {run}/episode-{}.json", first.number),
-        ));
+        let plan = shell_word(&format!("{run}/episode-{}.json", first.number));
+        rows.push(EndingRow::command("replay", format!("jepsen-tikv replay {plan}")));
     }
     rows
 }
@@ -124,15 +135,6 @@ pub(crate) fn totals(it: &Interleavings) -> Vec<EndingRow> {
     rows.extend(
         (!totals.untested.is_empty())
             .then(|| EndingRow::prose("untested", totals.untested.join(", "))),
-    );
-    let stopped = totals.stopped_by.iter().map(|why| format!("the run stopped early: {why}"));
-    rows.extend(stopped.map(|text| EndingRow::prose("warning", text)));
-    let incomplete = counted(totals.incomplete, "episode");
-    rows.extend(
-        totals
-            .trouble
-            .iter()
-            .map(|why| EndingRow::prose("note", format!("{incomplete} did not end: {why}"))),
     );
     rows
 }

@@ -4,6 +4,7 @@
 //! ([`html`]). It decides nothing.
 
 mod cause;
+mod compat;
 mod crashes;
 mod details;
 mod drawing;
@@ -18,18 +19,25 @@ mod goldens;
 pub mod html;
 mod interleavings;
 mod internals;
+mod known;
 mod larger_budget;
 mod observers;
 mod progress;
 mod transactions;
 
+#[expect(deprecated, reason = "their released paths")]
+pub use compat::{conclude, ending, headline, in_short, print, verdict};
 use ending::html as ending_html;
-pub use ending::{RunContext, ending, ending_with, finding_lines, headline, in_short};
+pub use ending::{
+    RunContext, ending_with, finding_lines, headline as headline_with, in_short as in_short_with,
+};
 pub use error::ReportError;
 pub use frame::{Form, wrapped};
+pub use known::bug_lines;
 pub use larger_budget::larger_budget;
 
 use checker::Validity;
+use findings::Kind;
 use judge::{
     Assessment, Details, JudgeError, Judgement, KeysListed, RunVerdict, counterexamples,
     experiment::{ExperimentResult, Weight},
@@ -53,14 +61,10 @@ pub struct Output {
 }
 
 /// Prints the ending to stdout, after everything else if that is wanted.
-pub fn print(judgement: &Judgement, around: &RunContext, output: Output) {
-    print_with(judgement, &Details::default(), around, output);
-}
-
-/// Like [`print()`], with the details of an assessment.
 pub fn print_with(judgement: &Judgement, more: &Details, around: &RunContext, output: Output) {
+    let more = &more.of(judgement);
     if output.details {
-        details::lines(judgement, Form::of_stdout()).into_iter().for_each(terminal::result);
+        details::lines(judgement, more, Form::of_stdout()).into_iter().for_each(terminal::result);
     }
     // A terminal has lines on how it went above it.
     if std::io::stdout().is_terminal() {
@@ -107,17 +111,16 @@ fn counted_parts(judgement: &Judgement) -> String {
 }
 
 /// The verdict in words, and its reasons.
-pub fn verdict(judgement: &Judgement) -> Vec<String> {
+pub fn verdict_with(judgement: &Judgement, details: &Details) -> Vec<String> {
     let operations = judgement.checked.operations;
     let number = operations.ok + operations.fail + operations.info;
     let total = format!("{number} operation{}", if number == 1 { "" } else { "s" });
-    let about = &judgement.target;
+    let (about, headline) = (&judgement.target, || headline_with(judgement, details));
     let mut lines = match judgement.validity {
         Validity::Invalid
-            if !judgement.crashes.is_empty()
-                || judge::progress::failures(judgement).next().is_some() =>
+            if !judgement.crashes.is_empty() || details.of_kind(Kind::Stall).next().is_some() =>
         {
-            vec![format!("{}: {}. Target: {about}.", ending::word(judgement), headline(judgement))]
+            vec![format!("{}: {}. Target: {about}.", ending::word(details), headline())]
         }
         Validity::Valid if judgement.parts.is_some() => vec![format!(
             "VALID: {}, each checked separately, {total}. Target: {about}.",
@@ -132,7 +135,7 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
             counted_parts(judgement)
         )],
         Validity::Valid if judgement.checked.transactions.is_some() => {
-            vec![format!("VALID: {}. Target: {about}.", headline(judgement))]
+            vec![format!("VALID: {}. Target: {about}.", headline())]
         }
         Validity::Valid => {
             let counts = judgement.key_counts;
@@ -147,7 +150,7 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
             vec![format!("UNKNOWN: the run tested too little for a verdict. Target: {about}.")]
         }
         Validity::Unknown => vec![format!("UNKNOWN: the check was inconclusive. Target: {about}.")],
-        Validity::Invalid if judgement.is_only_stuck() => vec![format!(
+        Validity::Invalid if details.verdict() == RunVerdict::Stuck => vec![format!(
             "INVALID: the cluster did not recover. No response was wrong, but it stayed \
              unavailable after the faults were healed. Target: {about}."
         )],
@@ -167,17 +170,6 @@ pub fn verdict(judgement: &Judgement) -> Vec<String> {
 /// Tells what a run was judged to be, and returns the verdict. `troubles` are the target's own,
 /// `repeat` is the command that repeats the run. The verdict is printed before any file is
 /// written, and is returned even if a file beside it cannot be written.
-pub fn conclude(
-    run: &RunDirectory,
-    judged: Result<Judgement, JudgeError>,
-    troubles: &[String],
-    repeat: &str,
-    output: Output,
-) -> Result<RunVerdict, ReportError> {
-    conclude_with(run, judged.map(Assessment::from), troubles, repeat, output)
-}
-
-/// Like [`conclude`], for an assessment.
 pub fn conclude_with(
     run: &RunDirectory,
     judged: Result<Assessment, JudgeError>,
@@ -192,7 +184,7 @@ pub fn conclude_with(
             if run.history().exists() {
                 let refusal = serde_json::json!({ "reason": failure.to_string() }).to_string();
                 complain(write_whole(&run.refusal(), refusal.as_bytes()));
-                complain(html::write(run, Err(&failure)));
+                complain(html::write_report(run, Err(&failure)));
             }
             return Err(failure.into());
         }
@@ -214,7 +206,7 @@ pub fn conclude_with(
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
     complain(judgement.write(&run.verdict(), listed));
     complain(counterexamples::write(&judgement, run.path()));
-    complain(html::write(run, Ok(&judgement)));
+    complain(html::write_report(run, Ok(&judgement)));
     match (judgement.verdict(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
         (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),
@@ -245,18 +237,18 @@ mod tests {
         for taken in [run.verdict(), run.html(), counterexample] {
             std::fs::create_dir_all(taken.join("in-the-way")).expect("made");
         }
-        let verdict = conclude(
+        let verdict = conclude_with(
             &run,
-            judge::of_run(&run, &judging),
+            judge::assess_run(&run, &judging),
             &["a trouble".into()],
             "",
             Output::default(),
         );
         assert_eq!(verdict.expect("a verdict"), RunVerdict::Invalid);
         std::fs::remove_dir_all(run.verdict()).expect("removed");
-        conclude(&run, judge::of_run(&run, &judging), &[], "", Output::default())
+        conclude_with(&run, judge::assess_run(&run, &judging), &[], "", Output::default())
             .expect("a verdict");
-        assert!(judge::read_verdict(&run).is_some());
+        assert!(Assessment::read(&run).is_some());
     }
 
     #[test]
@@ -266,8 +258,8 @@ mod tests {
         let header = "{\"format\":\"jepsen-tikv history\",\"version\":1}\n";
         let concluded = |history: String| {
             std::fs::write(run.history(), history).expect("written");
-            let judged = judge::of_run(&run, &Judging::default());
-            conclude(&run, judged, &[], "", Output::default())
+            let judged = judge::assess_run(&run, &Judging::default());
+            conclude_with(&run, judged, &[], "", Output::default())
         };
         let refused = concluded(format!("{header}{{\"index\":7}}\n")).expect_err("refused");
         assert!(matches!(refused, ReportError::Judge(JudgeError::MalformedHistory(_))));

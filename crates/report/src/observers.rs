@@ -1,53 +1,95 @@
-//! The rows of the summary about the Raft proxy and the change feed.
+//! The rows of checks that have no file of their own here, such as the Raft proxy and the change
+//! feed. A new check gets its rows from its findings and coverage alone.
 
 use crate::{
     figures::count,
     frame::{EndingRow, JOINT},
 };
 use checker::Validity;
+use findings::Kind;
 use judge::{
-    Details, Judgement,
-    observers::{FEED_NOT_CHECKED, ObserverFinding, ObserverFindingKind, RAFT_FAULTS},
+    Details, Judgement, UNREADABLE_FEED,
+    observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS},
+    progress::LIVENESS,
 };
+use std::collections::BTreeMap;
 
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
+/// The checks whose coverage other rows show.
+const SHOWN_ELSEWHERE: [&str; 15] = [
+    "operations",
+    "scenario",
+    "recovery",
+    "timestamps",
+    "traffic",
+    "faults",
+    "key-count",
+    "transactions",
+    "modes",
+    "replicas",
+    "interleavings",
+    "end",
+    LIVENESS,
+    RAFT_FAULTS,
+    CHANGE_FEED,
+];
 
-/// The worst finding of each observer with its evidence, and the others in a row each.
+/// The worst finding with its evidence, and the others in a row each.
 pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRow> {
+    let stalls = details.of_kind(Kind::Stall).filter(|it| {
+        details
+            .liveness
+            .iter()
+            .flat_map(|it| &it.violations)
+            .all(|own| own.describe() != it.sentence)
+    });
+    let found = details.of_kind(Kind::Violation).map(|it| ("what", it));
+    let found = found.chain(stalls.map(|it| ("stuck", it)));
+    let found = found.map(|(label, it)| (label, &it.name, &it.sentence, &it.evidence));
+    let context = details.observers().flat_map(|(_, report)| &report.findings).filter(|it| {
+        it.kind == ObserverFindingKind::Context && judgement.validity != Validity::Valid
+    });
+    let all = found.chain(context.map(|it| ("context", &it.name, &it.sentence, &it.evidence)));
     let mut rows = Vec::new();
-    for (_, report) in details.observers().filter(|_| judgement.validity != Validity::Valid) {
-        let mut findings: Vec<&ObserverFinding> = report.findings.iter().collect();
-        findings.sort_by_key(|it| it.kind);
-        for (at, it) in findings.into_iter().take(LISTED_MAX).enumerate() {
-            let label = match it.kind {
-                _ if at > 0 => "also",
-                ObserverFindingKind::Violation => "what",
-                ObserverFindingKind::Stall => "stuck",
-                _ => "context",
-            };
-            rows.push(EndingRow::prose(label, format!("{}: {}", it.name, it.sentence)));
-            rows.extend(
-                it.evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)),
-            );
-        }
+    for (at, (label, name, sentence, evidence)) in all.take(LISTED_MAX).enumerate() {
+        let label = if at == 0 { label } else { "also" };
+        rows.push(EndingRow::prose(label, format!("{name}: {sentence}")));
+        rows.extend(evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)));
     }
     rows
 }
 
-/// Returns true if the file of the change feed is missing or damaged.
-pub(crate) fn lacks_feed(judgement: &Judgement) -> bool {
-    judgement.reasons.iter().any(|it| it.contains(FEED_NOT_CHECKED))
+/// Returns true if the judgement's experiment has the results of a scenario. For released readers
+/// it also repeats the violations that have no field of their own.
+pub(crate) fn has_scenario(details: &Details) -> bool {
+    details.findings.iter().all(|it| !matches!(it.kind, Kind::Violation | Kind::Episode))
 }
 
-/// What each observer saw.
+/// Returns true if the file of the change feed is missing or damaged.
+pub(crate) fn lacks_feed(details: &Details) -> bool {
+    details.of_kind(Kind::MissingEvidence).any(|it| it.name == UNREADABLE_FEED)
+}
+
+/// What each of these checks saw.
 pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
-    details.observers().filter(|(_, report)| !report.counts.is_empty()).map(|(observer, report)| {
-        let counts = report
-            .counts
-            .iter()
-            .map(|(name, times)| format!("{}{JOINT}{}", name.replace(' ', "-"), count(*times)));
+    let observers = details.observers().filter(|(_, report)| !report.counts.is_empty());
+    let observers = observers.map(|(observer, report)| {
         let label = if observer == RAFT_FAULTS { "raft" } else { "feed" };
-        EndingRow::prose(label, counts.collect::<Vec<_>>().join(" · "))
-    })
+        EndingRow::prose(label, counts(&report.counts))
+    });
+    let others = details.checks.iter().filter(|it| !SHOWN_ELSEWHERE.contains(&&*it.check));
+    observers.chain(
+        others.map(|it| {
+            EndingRow::prose("checked", format!("{}: {}", it.check, counts(&it.covered)))
+        }),
+    )
+}
+
+/// Returns counts by kind, such as `messages 1,200 · filters 3`.
+pub(crate) fn counts(counts: &BTreeMap<String, u64>) -> String {
+    let each = |(name, times): (&String, &u64)| {
+        format!("{}{JOINT}{}", name.replace(' ', "-"), count(*times))
+    };
+    counts.iter().map(each).collect::<Vec<_>>().join(" · ")
 }

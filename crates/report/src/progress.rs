@@ -42,12 +42,6 @@ pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow>
     rows
 }
 
-/// The violations of a judgement without details, such as that of several parts.
-pub(crate) fn reasons(judgement: &judge::Judgement) -> Vec<EndingRow> {
-    let row = |(check, sentence)| EndingRow::prose("stuck", format!("{check}: {sentence}"));
-    judge::progress::failures(judgement).map(row).collect()
-}
-
 /// The warning that goes right below the verdict.
 pub(crate) fn warning(it: &Liveness) -> Option<EndingRow> {
     it.no_failover.as_ref().filter(|_| !it.is_vacuous).map(|why| EndingRow::prose("warning", why))

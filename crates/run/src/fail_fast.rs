@@ -14,7 +14,8 @@
 
 #![expect(clippy::disallowed_types, reason = "only real runs are checked while they go")]
 
-use checker::{Budget, Collector, Options, Validity};
+use checker::{Budget, Collector, Options};
+use findings::Subject;
 use histories::Event;
 use std::{
     sync::mpsc::{self, Receiver, RecvTimeoutError, Sender},
@@ -117,11 +118,12 @@ fn violation(so_far: &Collector) -> Option<String> {
     let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
     let options = Options { budget, ..Options::default() };
     let verdict = checker::check(&so_far.clone().finish(), &options);
-    if let Some(key) = verdict.keys.iter().find(|key| key.validity == Validity::Invalid) {
-        return Some(format!("key {}", key.key));
-    }
-    let transactions = verdict.transactions.filter(|it| it.validity == Validity::Invalid)?;
-    Some(transactions.reasons().into_iter().next().unwrap_or_else(|| "transactions".to_owned()))
+    let findings = judge::findings_of_operations(&verdict);
+    let first = findings.iter().find(|it| it.severity.is_failure())?;
+    Some(match &first.subject {
+        Some(Subject::Key(key)) => format!("key {key}"),
+        _ => format!("{}: {}", first.name, first.sentence),
+    })
 }
 
 #[cfg(test)]

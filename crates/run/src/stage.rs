@@ -12,12 +12,13 @@ use crate::{
     gc::Collector,
     reading_again,
     recording::Recording,
-    transaction_features,
+    timestamps, transaction_features,
     workers::{Libraries, Workers},
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
 use cluster::profile::Profile;
 use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
+use judge::promises;
 use plan::{
     Plan,
     config::{ClientName, Config, ReplicaRead, TargetConfig, Transport, value_name},
@@ -136,15 +137,14 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         if self.plan.interleave.is_none() {
             libraries.prepare(self.busy_clients() as usize).await.map_err(RunError::Clients)?;
         }
-        let recorder =
-            Recorder::create(history, &self.header(), options).map_err(RunError::NoRecorder)?;
+        let header = self.header(self.mode_effects(&libraries).len());
+        let recorder = Recorder::create(history, &header, options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
         let workers = self.workers(&recording, libraries);
         let unhealed = course(&workers, &recorder).await?;
-        for effect in self.mode_effects(&workers.libraries) {
-            for what in effect.events() {
-                recording.nemesis(what);
-            }
+        let effects = self.mode_effects(&workers.libraries);
+        for what in effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()) {
+            recording.nemesis(what);
         }
         recorder.finish().map_err(RunError::Recording)?;
         Ok(unhealed)
@@ -314,7 +314,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     }
 
     /// The header of the history; judging needs nothing else.
-    fn header(&self) -> Header {
+    fn header(&self, modes: usize) -> Header {
         let shape = &self.plan.config.cluster;
         let counted =
             |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
@@ -331,6 +331,19 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             self.plan.config.workload.lie_shown()
         );
         let mut header = crate::header(self.plan, self.plan_hash, &target, &self.counted_range());
+        // Only a stage keeps these promises, so a program that records by itself does not make them.
+        let config = &self.plan.config;
+        for (field, is_promised) in [
+            (promises::END_FIELD, true),
+            (
+                promises::TIMESTAMPS_FIELD,
+                timestamps::are_hurt(&self.plan.schedule) && self.plan.interleave.is_none(),
+            ),
+            (promises::RECOVERY_FIELD, config.target == TargetConfig::Simulated),
+        ] {
+            header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
+        }
+        header.fields.extend((modes > 0).then(|| (promises::MODES_FIELD.to_owned(), modes.into())));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
             header.fields.insert("versions".into(), serde_json::json!(builds));

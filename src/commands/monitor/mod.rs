@@ -16,9 +16,10 @@ use crate::{
     watch::metrics::{self, Endpoint, RunInfo, TesterMetrics},
 };
 use checker::Validity;
-use judge::{Judgement, Judging};
+use findings::Severity;
+use judge::{Assessment, Judging};
 use plan::{Plan, config::Config};
-use report::{Output, conclude};
+use report::{Output, conclude_with};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
     audience::{Audience, Joining, Running},
@@ -84,7 +85,7 @@ impl Monitor {
     /// Judges the part in which an earlier monitor was killed, as far as it went.
     fn judge_what_was_left(&mut self) -> Result<(), Failure> {
         let Some(left) = self.folder.part() else { return Ok(()) };
-        let judged = judge::of_run(&left, &Judging::default()).map_err(Failure::from);
+        let judged = judge::assess_run(&left, &Judging::default()).map_err(Failure::from);
         self.progress.line(&format!("part {} was cut short", self.folder.state.parts));
         self.conclude(&left, judged, &[]).map(|_| ())
     }
@@ -94,7 +95,7 @@ impl Monitor {
         let files = self.folder.begin()?;
         let (judged, troubles) = match self.carry_out(&files, interrupt) {
             Ok(troubles) => {
-                (judge::of_run(&files, &Judging::default()).map_err(Failure::from), troubles)
+                (judge::assess_run(&files, &Judging::default()).map_err(Failure::from), troubles)
             }
             Err(failure) if failure.exit == Exit::Interrupted => {
                 return self.folder.drop_part().map(|()| None);
@@ -138,7 +139,7 @@ impl Monitor {
     fn conclude(
         &mut self,
         files: &RunDirectory,
-        judged: Result<Judgement, Failure>,
+        judged: Result<Assessment, Failure>,
         troubles: &[String],
     ) -> Result<Option<Validity>, Failure> {
         let number = self.folder.state.parts;
@@ -153,18 +154,19 @@ impl Monitor {
             Err(failure) => (FAILED.to_owned(), failure.sentence.clone(), None),
         };
         self.progress.result_line(&format!("part {number}: {word}, {}", said.trim_end()));
-        self.folder.state.crashed +=
-            u64::from(judged.as_ref().is_ok_and(Judgement::is_only_crashed));
+        self.folder.state.crashed += u64::from(
+            judged.as_ref().is_ok_and(|it| it.details.severity() == Some(Severity::Crash)),
+        );
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);
-        let Ok(judgement @ Judgement { validity: Validity::Invalid, .. }) = judged else {
+        let Some(judgement) = judged.ok().filter(|it| it.failure().is_some()) else {
             self.folder.drop_part()?;
             return Ok(validity);
         };
         match self.folder.keep_part()? {
             Some(kept) => {
                 let repeat = format!("jepsen-tikv check {}", shown(&kept));
-                complain(conclude(&kept, Ok(judgement), troubles, &repeat, Output::default()));
+                complain(conclude_with(&kept, Ok(judgement), troubles, &repeat, Output::default()));
             }
             None => self.progress.line(&format!(
                 "{} has no room for more findings: this one is counted, but its files were deleted",

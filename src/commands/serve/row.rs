@@ -164,7 +164,7 @@ fn reason(run: &RunDirectory, state: State) -> Option<String> {
     if !is_judged || length > VERDICT_READ_MAX {
         return None;
     }
-    Some(report::in_short(&judge::read_verdict(run)?))
+    judge::Assessment::read(run).map(|it| report::in_short_with(&it, &it.details))
 }
 
 fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {

@@ -1,6 +1,6 @@
 //! Executes plans repeatedly: the common part of `fuzz`, `replay --times` and `shrink`.
 //!
-//! In: a plan in a run directory. Out: a [`PlanAttempt`]: its judgement, or the reason why there is
+//! In: a plan in a run directory. Out: its judgement, or the reason why there is
 //! none. A plan for a simulated cluster is executed in this process. Every other plan gets a
 //! process of its own (`children`), so that a run that hangs or crashes is one bad attempt and not
 //! the end. The callers choose the plans and draw the conclusions.
@@ -8,11 +8,15 @@
 pub mod children;
 pub mod held;
 
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::PlanAttempt;
+
 use crate::CampaignError;
 use checker::Validity;
 use children::{ChildEnd, Children};
+use findings::{Failure, Finding};
 use held::{HeldCluster, Order};
-use judge::{Judgement, Judging, anomalies::Anomalies};
+use judge::{Assessment, Judging};
 use plan::{Plan, config::TargetConfig};
 use run::{
     RunError,
@@ -41,11 +45,11 @@ pub struct Attempts {
 
 /// The result of executing a plan.
 #[derive(Debug)]
-pub struct PlanAttempt {
+pub(crate) struct Attempt {
     /// The run directory.
     pub run: RunDirectory,
     /// The judgement, or a sentence that says why the plan could not be executed.
-    pub judged: Result<Judgement, String>,
+    pub judged: Result<Assessment, String>,
     /// Sentences about faults that could not be healed.
     pub troubles: Vec<String>,
 }
@@ -53,7 +57,7 @@ pub struct PlanAttempt {
 /// The result of a plan or of a command.
 #[derive(Debug)]
 pub(crate) struct RunResult {
-    pub attempt: PlanAttempt,
+    pub attempt: Attempt,
     /// The end of its process; `None` for a simulation and after an interrupt.
     pub ended: Option<ChildEnd>,
     /// The file with that process's output.
@@ -85,33 +89,22 @@ impl Attempts {
 
     /// Executes a plan in a new run directory. After an interrupt, the attempt covers the run until
     /// then.
-    pub fn make(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
+    pub(crate) fn run(&self, plan: &Plan, runs_dir: &Path) -> Result<Attempt, CampaignError> {
         self.make_in(RunDirectory::create(runs_dir, &plan.config.name)?, plan, None)
-    }
-
-    /// Executes a plan in a new run directory, on the cluster of the last such run if it will do.
-    /// `latest` stays at another run.
-    pub fn make_held(
-        &self,
-        held: &mut HeldCluster,
-        plan: &Plan,
-        runs_dir: &Path,
-    ) -> Result<PlanAttempt, CampaignError> {
-        self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, Some(held))
     }
 
     /// Executes a plan in a run directory that is discarded afterwards: `latest` stays at another
     /// run.
-    pub fn make_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
+    pub(crate) fn run_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<Attempt, CampaignError> {
         self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, None)
     }
 
-    fn make_in(
+    pub(crate) fn make_in(
         &self,
         run: RunDirectory,
         plan: &Plan,
         held: Option<&mut HeldCluster>,
-    ) -> Result<PlanAttempt, CampaignError> {
+    ) -> Result<Attempt, CampaignError> {
         let (held, output) = (held.map(|it| (it, Free::default())), run.output());
         Ok(self.execute(plan, held, run, output, time_max(plan))?.attempt)
     }
@@ -149,14 +142,14 @@ impl Attempts {
                 .extend(target.upgrade_to().map(|it| format!("--upgrade-to={}", it.display())));
             self.children.run(&arguments, &output, time_max)?
         };
-        Ok(RunResult { attempt: PlanAttempt::read(run, &output), ended, output })
+        Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }
 
-    fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<PlanAttempt, CampaignError> {
+    fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<Attempt, CampaignError> {
         match simulate::record(plan, &run, &self.interrupt) {
             Ok(troubles) => {
-                let judged = Ok(judge::judge(&run.history(), &Judging::default())?);
-                Ok(PlanAttempt { run, judged, troubles })
+                let judged = Ok(judge::assess_file(&run.history(), &Judging::default())?);
+                Ok(Attempt { run, judged, troubles })
             }
             // The cluster or the disk failed, which the next attempt may be spared.
             Err(
@@ -165,16 +158,16 @@ impl Attempts {
                 | RunError::Loading(_)
                 | RunError::NoRecorder(_)
                 | RunError::Recording(_)),
-            ) => Ok(PlanAttempt { run, judged: Err(error.to_string()), troubles: Vec::new() }),
+            ) => Ok(Attempt { run, judged: Err(error.to_string()), troubles: Vec::new() }),
             Err(error) => Err(error.into()),
         }
     }
 }
 
-impl PlanAttempt {
+impl Attempt {
     /// Returns the attempt of a run that was judged by its own process, which wrote to `output`.
     pub(crate) fn read(run: RunDirectory, output: &Path) -> Self {
-        let judged = judge::read_verdict(&run).ok_or_else(|| children::last_output_line(output));
+        let judged = Assessment::read(&run).ok_or_else(|| children::last_output_line(output));
         Self { run, judged, troubles: Vec::new() }
     }
 
@@ -189,9 +182,19 @@ impl PlanAttempt {
         counts.map_or(0, |counts| counts.ok + counts.fail + counts.info)
     }
 
-    /// Returns the anomalies that the attempt shows.
-    pub fn anomalies(&self) -> Anomalies {
-        self.judged.as_ref().map(Anomalies::of).unwrap_or_default()
+    /// Returns everything that the checks found.
+    pub fn findings(&self) -> &[Finding] {
+        self.judged.as_ref().map_or(&[], Assessment::findings)
+    }
+
+    /// Returns true if it failed in this way.
+    pub fn shows(&self, failure: &Failure) -> bool {
+        failure.recurs_in(self.findings())
+    }
+
+    /// Returns its failures in a few words.
+    pub fn failures_in_short(&self) -> String {
+        self.judged.as_ref().map(|it| it.details.failures_in_short()).unwrap_or_default()
     }
 
     /// Returns a few words: the anomalies, or the reason why it is not valid.
@@ -200,7 +203,7 @@ impl PlanAttempt {
             Err(reason) => format!("failed to run: {reason}"),
             Ok(judgement) => match judgement.validity {
                 Validity::Valid => "valid".into(),
-                Validity::Invalid => format!("failed: {}", self.anomalies()),
+                Validity::Invalid => format!("failed: {}", self.failures_in_short()),
                 Validity::Unknown => {
                     let reason = judgement.reasons.first().map_or("", String::as_str);
                     format!("unknown: {reason}")

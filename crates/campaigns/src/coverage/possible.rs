@@ -82,8 +82,8 @@ mod tests {
         (workload.keys, workload.rate) = (10, Some(100));
         let plan = Plan::draw(config).expect("can be drawn");
         let attempts = Attempts::new().expect("can be made");
-        let attempt = attempts.make_apart(&plan, runs_dir.path()).expect("carried out");
-        let reached = attempt.judged.expect("judged").coverage;
+        let attempt = attempts.run_apart(&plan, runs_dir.path()).expect("carried out");
+        let reached = attempt.judged.expect("judged").judgement.coverage;
         let possible: BTreeSet<CoverageCell> = possible(&TargetConfig::Simulated).collect();
         let strange: Vec<_> =
             reached.cells.keys().filter(|cell| !possible.contains(*cell)).collect();

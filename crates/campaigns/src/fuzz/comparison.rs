@@ -65,7 +65,7 @@ impl Fuzzing {
         let mut cost = Cost { gave_up: true, ..Cost::default() };
         while cost.gave_up && cost.ms < GIVES_UP_AFTER_MS && !attempts.are_interrupted() {
             let Some((_, seed, plan)) = plans.take_next()? else { break };
-            let attempt = attempts.make_apart(&plan, &self.runs_dir)?;
+            let attempt = attempts.run_apart(&plan, &self.runs_dir)?;
             let ended_ns = attempt.judged.as_ref().ok().and_then(|it| it.ended_ns);
             cost.operations += attempt.operations();
             cost.gave_up = attempt.validity() != Validity::Invalid;

@@ -20,10 +20,13 @@ mod sweep;
 mod turns;
 mod upcoming;
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::{SweepOptions, sweep};
 pub use comparison::compare;
 pub use space::{FuzzProfile, Space};
 pub(crate) use sweep::planned;
-pub use sweep::{SweepOptions, probe_names, sweep};
+pub use sweep::{probe_names, run_sweep};
+pub(crate) use {search::Tolerated, sweep::sweep_tolerating};
 
 use crate::CampaignError;
 use guide::Plans;
@@ -60,9 +63,8 @@ pub struct Fuzzing {
 /// Runs random or guided plans.
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
     let is_real = matches!(fuzzing.space.target, TargetConfig::Binaries(_));
-    let known = if is_real { crate::known::known_crashes } else { |_: &_, _: &_| None };
-    let options = SweepOptions { jobs: 1, probes: Vec::new(), known };
-    search::run(fuzzing, &options, |earlier| {
+    let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
+    search::run(fuzzing, 1, tolerated, |earlier| {
         let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
         Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided)
     })

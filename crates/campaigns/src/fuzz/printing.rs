@@ -5,12 +5,16 @@ use super::{
     regressions::Regressions,
     search::{Candidate, Label},
 };
-use crate::{CampaignError, attempts::PlanAttempt, plural::counted, seed_shards::SeedRecord};
+use crate::{CampaignError, attempts::Attempt, plural::counted, seed_shards::SeedRecord};
+use findings::Severity;
 use judge::{Judgement, Judging};
 use plan::config::TargetConfig;
-use report::{Output, RunContext, conclude_with};
+use report::{Form, Output, RunContext, conclude_with, wrapped};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
+
+/// The indentation of a continued line.
+const INDENT: usize = 8;
 
 pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
     let part =
@@ -29,10 +33,24 @@ pub fn beginning(fuzzing: &Fuzzing, regressions: &Regressions) {
     }
 }
 
+/// Prints the line about one run. What does not fit continues below it.
+pub fn note(line: &str) {
+    let room = Form::of_stdout().room();
+    let (head, rest) = line.split_at(line.floor_char_boundary(room + INDENT));
+    if rest.is_empty() {
+        return terminal::note(line);
+    }
+    let (head, rest) = line.split_at(head.rfind(' ').unwrap_or(head.len()));
+    terminal::note(head);
+    for text in wrapped(rest.trim_start(), room) {
+        terminal::note(format_args!("{:INDENT$}{text}", ""));
+    }
+}
+
 /// Returns the line about one run. `after` is the time since the search began.
 pub fn line(
     candidate: &Candidate,
-    attempt: &PlanAttempt,
+    attempt: &Attempt,
     known: Option<&str>,
     after: Duration,
 ) -> String {
@@ -44,7 +62,11 @@ pub fn line(
         Ok(judgement) => confirmed_faults(judgement),
         Err(_) => "no fault".to_owned(),
     };
-    let result = known.map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
+    let mut result = known.map_or_else(|| attempt.describe(), |it| format!("known: {it}"));
+    let mut undecided = attempt.findings().iter().filter(|it| it.severity == Severity::Undecided);
+    if let Some(gap) = undecided.next().filter(|_| known.is_some()) {
+        result = format!("{result}; unknown: {}", gap.reason());
+    }
     match label {
         Label::Probe(name) => format!(
             "{:>4} s  {name:<18} {operations:>6} operations, {faults}: {result}",
@@ -75,7 +97,7 @@ fn confirmed_faults(judgement: &Judgement) -> String {
 /// Prints the report of a failed run, and the next steps with it.
 pub fn failure(
     candidate: &Candidate,
-    attempt: &PlanAttempt,
+    attempt: &Attempt,
     after: Duration,
 ) -> Result<(), CampaignError> {
     let (Candidate { label, seed, plan }, run) = (candidate, &attempt.run);
@@ -92,7 +114,7 @@ pub fn failure(
         let repeat = format!("jepsen-tikv replay {} --times 10", plan.named_again(run.path()));
         let around =
             RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
-        report::print_with(judgement, &judge::Details::read(run), &around, Output::default());
+        report::print_with(judgement, &judgement.details, &around, Output::default());
     }
     terminal::result(format_args!("shrink   jepsen-tikv shrink {}", plan.named_again(run.path())));
     if let Label::Random { run } | Label::Guided { run } = label {

@@ -2,21 +2,25 @@
 //!
 //! It counts the runs, names known bugs, appends to the regressions file and chooses the runs to keep.
 
-use super::{Fuzzing, Space, SweepOptions, printing, regressions::Regressions, sweep::Summary};
+use super::{Fuzzing, Space, printing, regressions::Regressions, sweep::Summary};
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt, RunResult, time_max},
+    attempts::{Attempt, Attempts, RunResult, time_max},
     bug_report,
     coverage::RunsCounted,
     executor::{Campaign, Executor, Task, Work},
     seed_shards::SeedRecord,
 };
 use checker::Validity;
+use findings::{Standing, known_names, standing};
 use judge::{Judgement, RunVerdict};
 use plan::{Plan, config::TargetConfig};
 use run::interrupt;
 use run_directory::shown;
-use std::time::{Duration, Instant};
+use std::{
+    path::Path,
+    time::{Duration, Instant},
+};
 use targets::heal;
 
 /// The number of plans in a row that cannot be executed before a search gives up.
@@ -61,12 +65,37 @@ pub(super) trait Source: Send {
     }
 
     /// Prints what the search has tested and found. `elapsed` is the sum over all jobs.
-    fn conclude(&self, _summary: &Summary, _elapsed: Duration) {}
+    fn conclude(&self, _summary: &Summary, _elapsed: Duration, _runs_dir: &Path) {}
+}
+
+/// The failures that do not fail a search.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Tolerated {
+    Nothing,
+    KnownBugs,
+    /// Those that a function of a released caller names.
+    Named(fn(&Plan, &Judgement) -> Option<String>),
+}
+
+impl Tolerated {
+    /// Returns the known bugs of a run in a few words, if it has no other failure.
+    fn names(self, plan: &Plan, attempt: &Attempt) -> Option<String> {
+        let names = Vec::from_iter(known_names(attempt.findings()));
+        match self {
+            Self::Named(names) => names(plan, attempt.judged.as_ref().ok()?),
+            Self::Nothing => None,
+            _ if attempt.validity() != Validity::Invalid => None,
+            _ if standing(attempt.findings()) == Standing::Failed => None,
+            _ if names.len() > 1 => Some(format!("{} bugs", names.len())),
+            Self::KnownBugs => Some(names.concat()),
+        }
+    }
 }
 
 struct Search<'a, S> {
     fuzzing: &'a Fuzzing,
-    options: &'a SweepOptions,
+    jobs: u32,
+    tolerated: Tolerated,
     attempts: &'a Attempts,
     source: S,
     started: Instant,
@@ -82,7 +111,8 @@ struct Search<'a, S> {
 /// Runs a search. `source` gets the seeds that failed earlier, each with the space that gives its plan.
 pub(super) fn run<S: Source>(
     fuzzing: &Fuzzing,
-    options: &SweepOptions,
+    jobs: u32,
+    tolerated: Tolerated,
     source: impl FnOnce(Vec<(u64, Space)>) -> S,
 ) -> Result<RunVerdict, CampaignError> {
     let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
@@ -94,7 +124,8 @@ pub(super) fn run<S: Source>(
     let attempts = &Attempts::new()?;
     let mut search = Search {
         fuzzing,
-        options,
+        jobs,
+        tolerated,
         attempts,
         started: Instant::now(),
         source: source(regressions.failed_in(space)),
@@ -106,7 +137,7 @@ pub(super) fn run<S: Source>(
         not_carried_out_in_a_row: 0,
     };
     // A run on real TiKV is too dear to continue after a violation.
-    let (jobs, fail_fast) = (options.jobs as usize, search.is_real());
+    let (jobs, fail_fast) = (jobs as usize, search.is_real());
     Executor { attempts, jobs, fail_fast, home: runs_dir }.run(&mut search)?;
     search.conclude()
 }
@@ -146,19 +177,22 @@ impl<S: Source> Campaign for Search<'_, S> {
         }
         let judgement = attempt.judged.as_ref().ok();
         let remark = judgement.and_then(|it| self.source.learn(&candidate, it));
-        let known = judgement.and_then(|it| (self.options.known)(plan, it));
+        let known = self.tolerated.names(plan, &attempt);
         self.count(&candidate, &attempt, known.is_some(), began.elapsed())?;
         let after = self.started.elapsed();
         if !is_invalid || known.is_some() || matches!(label, Label::Probe(_)) {
-            terminal::note(printing::line(&candidate, &attempt, known.as_deref(), after));
+            printing::note(&printing::line(&candidate, &attempt, known.as_deref(), after));
         }
-        if !is_invalid {
+        self.summary.bugs.add(plan, &attempt, after);
+        // A leak leaves a run valid, but the summary has the command that replays it.
+        let has_leak = attempt.findings().iter().any(|it| it.severity == findings::Severity::Leak);
+        if !is_invalid && !has_leak {
             self.discard(attempt);
             return Ok(());
         }
         attempt.keep(&fuzzing.runs_dir);
         terminal::complain(bug_report::write(&attempt.run));
-        if known.is_none() {
+        if is_invalid && known.is_none() {
             let earlier = self.regressions.failed_in(&fuzzing.space);
             if matches!(label, Label::Random { .. }) && earlier.iter().all(|it| it.0 != *seed) {
                 self.regressions.add(*seed, &fuzzing.space)?;
@@ -166,7 +200,6 @@ impl<S: Source> Campaign for Search<'_, S> {
             printing::failure(&candidate, &attempt, after)?;
             remark.into_iter().for_each(terminal::result);
         }
-        self.summary.found(&attempt, known, after);
         Ok(())
     }
 }
@@ -192,17 +225,19 @@ impl<S: Source> Search<'_, S> {
     fn count(
         &mut self,
         Candidate { label, seed, plan }: &Candidate,
-        attempt: &PlanAttempt,
+        attempt: &Attempt,
         is_known: bool,
         took: Duration,
     ) -> Result<(), CampaignError> {
         let name = if let Label::Probe(name) = label { name } else { "random" };
         self.summary.count(name, plan, attempt, took);
         self.worked += Duration::from_millis(plan.config.time_ms);
-        if is_known {
+        if !is_known {
+            self.seeds.add(*seed, plan, attempt);
+        } else if standing(attempt.findings()) == Standing::Undecided {
             self.seeds.unknown += 1;
         } else {
-            self.seeds.count(*seed, plan, attempt);
+            self.seeds.add_known();
         }
         let reason = match &attempt.judged {
             Ok(judgement) => {
@@ -222,7 +257,7 @@ impl<S: Source> Search<'_, S> {
         )))
     }
 
-    fn discard(&self, attempt: PlanAttempt) {
+    fn discard(&self, attempt: Attempt) {
         if self.fuzzing.keep_runs {
             attempt.keep(&self.fuzzing.runs_dir);
         } else {
@@ -233,7 +268,11 @@ impl<S: Source> Search<'_, S> {
     /// Prints the totals, and returns the verdict on all runs.
     fn conclude(mut self) -> Result<RunVerdict, CampaignError> {
         let (is_interrupted, seeds) = (self.attempts.are_interrupted(), &mut self.seeds);
-        self.source.conclude(&self.summary, self.started.elapsed() * self.options.jobs);
+        self.source.conclude(
+            &self.summary,
+            self.started.elapsed() * self.jobs,
+            &self.fuzzing.runs_dir,
+        );
         seeds.end(is_interrupted);
         printing::totals(seeds, self.worked, self.started.elapsed());
         if is_interrupted {

@@ -4,19 +4,75 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     settings::NightSettings,
 };
-pub(super) use crate::known::{KnownIssue, explained, track_record};
-use judge::Judgement;
+pub(super) use crate::known::{KnownIssue, track_record};
+use crate::known::{mark_own, marked};
+use findings::{Finding, Standing, known_names, standing};
+use judge::Assessment;
+use plan::Plan;
+use run_directory::{
+    plain_file::{self, SMALL_BYTES_MAX},
+    write_whole,
+};
 use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
-/// Returns the outcome of a run whose failures are all known. A known crash does not cover up that
-/// the rest of the run was undecided.
-pub(super) fn outcome(judgement: &Judgement) -> RunOutcome {
-    let has_other_reasons = judgement.reasons.len() > judgement.crashes.len();
-    let is_interleaved = judge::interleavings::failures(judgement).next().is_some();
-    if judgement.is_only_crashed() && has_other_reasons && !is_interleaved {
-        RunOutcome::Unknown
-    } else {
-        RunOutcome::Known
+/// Beside the nights: the identity of the bug that each `shown-by` of an issue without marks shows.
+const IDENTITIES: &str = "known-issues.json";
+
+/// The issues of a nightly run.
+#[derive(Debug)]
+pub struct Issues {
+    declared: Vec<KnownIssue>,
+    registered: Vec<KnownIssue>,
+    identities: PathBuf,
+}
+
+impl Issues {
+    /// The issues of these settings, for the nights in a folder.
+    pub fn of(settings: &NightSettings, nights: &Path) -> Self {
+        let (declared, identities) = (settings.known_issues.clone(), nights.join(IDENTITIES));
+        Self { declared, registered: track_record(), identities }
+    }
+
+    /// Changes the outcome of a failed run if known bugs excuse all its failures, and names them.
+    pub fn excuse(&self, row: &mut NightRow, plan: &Plan, judged: &Assessment) {
+        let is_own = |it: &&KnownIssue| it.label() == row.label;
+        let declared = self.declared.iter().find(is_own);
+        let own = declared.or_else(|| self.registered.iter().find(is_own)).map(|it| &*it.name);
+        let mut findings = marked(judged, plan.config.workload.client, &self.declared, own);
+        if let Some(issue) = declared.filter(|it| !it.has_marks()) {
+            self.mark_own(&mut findings, issue);
+        }
+        let names = Vec::from_iter(known_names(&findings)).join(", ");
+        if row.outcome != RunOutcome::Invalid || names.is_empty() {
+            return;
+        }
+        let known = format!("known issue: {names}");
+        let others = findings::ranked(&findings).into_iter().filter(|it| it.known.is_none());
+        let other = others.map(Finding::reason).next().unwrap_or_default();
+        let (outcome, first) = match standing(&findings) {
+            Standing::Known => (RunOutcome::Known, known),
+            Standing::Undecided => (RunOutcome::Unknown, format!("{known}, but {other}")),
+            _ => (RunOutcome::Invalid, format!("{other} (beside a {known})")),
+        };
+        row.outcome = outcome;
+        row.reasons.insert(0, first);
+    }
+
+    fn mark_own(&self, findings: &mut [Finding], issue: &KnownIssue) {
+        let mut all: BTreeMap<String, String> =
+            plain_file::json(&self.identities, SMALL_BYTES_MAX).unwrap_or_default();
+        let key = format!("{}: {}", issue.name, issue.shown_by.as_deref().unwrap_or_default());
+        let shown = mark_own(findings, &issue.name, all.get(&key).map(String::as_str));
+        if let Some(identity) = shown
+            && all.insert(key, identity).is_none()
+            && let Ok(json) = serde_json::to_vec_pretty(&all)
+        {
+            terminal::complain(write_whole(&self.identities, &json));
+        }
     }
 }
 
@@ -63,16 +119,34 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[NightRow])]) -> Vec<
 mod tests {
     use super::*;
     use crate::nightly::summary::tests::row;
-    use checker::Validity;
-    use judge::crashes::ServerCrash;
+    use findings::Kind;
 
     #[test]
-    fn an_undecided_run_stays_unknown_despite_a_known_crash() {
-        let mut judgement = Judgement::of_nothing("pd1 crashed");
-        (judgement.validity, judgement.crashes) = (Validity::Invalid, vec![ServerCrash::default()]);
-        assert_eq!(outcome(&judgement), RunOutcome::Known);
-        judgement.reasons.push("the keys were not counted".into());
-        assert_eq!(outcome(&judgement), RunOutcome::Unknown);
+    fn a_run_is_known_only_if_it_ended_and_showed_the_same_bug_as_before() {
+        let issue = KnownIssue { name: "a".into(), ..KnownIssue::default() };
+        let settings = NightSettings { known_issues: vec![issue], ..NightSettings::default() };
+        let nights = tempfile::tempdir().expect("a directory");
+        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
+        let outcome = |label, kinds: &[Kind]| {
+            let mut judged = Assessment::from(judge::Judgement::of_nothing(""));
+            judged.details.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
+            let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
+            Issues::of(&settings, nights.path()).excuse(&mut row, &plan, &judged);
+            row.outcome
+        };
+        for (label, kinds, expected) in [
+            ("known.a", &[Kind::OldValue][..], RunOutcome::Known),
+            ("known.a", &[Kind::OldValue, Kind::MissingEvidence], RunOutcome::Unknown),
+            ("known.a", &[Kind::OldValue, Kind::Unhealthy], RunOutcome::Invalid),
+            ("known.a", &[Kind::OldValue, Kind::Crash], RunOutcome::Invalid),
+            ("known.a", &[Kind::OldValue, Kind::PhantomValue], RunOutcome::Invalid),
+            ("known.a", &[Kind::PhantomValue], RunOutcome::Invalid),
+            ("another", &[Kind::OldValue], RunOutcome::Invalid),
+            ("known.cas-beside-plain-puts", &[Kind::LostUpdate], RunOutcome::Known),
+            ("known.cas-beside-plain-puts", &[Kind::PhantomValue], RunOutcome::Invalid),
+        ] {
+            assert_eq!(outcome(label, kinds), expected, "{label} {kinds:?}");
+        }
     }
 
     #[test]

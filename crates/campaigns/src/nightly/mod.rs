@@ -26,7 +26,8 @@ mod summary;
 mod swept;
 mod table;
 
-pub use crate::known::known_crashes;
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::known_crashes;
 pub use merge::{Merging, merge};
 pub use settings::{NightSettings, Span};
 
@@ -90,7 +91,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         exit_codes: args.exit_codes,
         failing: FailingPlans::of(nights.path()),
         keep_all: header.settings.keep == Keep::All,
-        known: header.settings.issues(),
+        known: known::Issues::of(&header.settings, nights.path()),
         runs_dir: args.runs_dir.clone(),
     };
     let progress = Progress::new();

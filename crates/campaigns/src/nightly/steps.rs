@@ -7,7 +7,7 @@
 use super::{
     classify::{measure, run_outcome, self_test_outcome},
     failing_plans::{FailingPlan, FailingPlans},
-    known::{self, KnownIssue},
+    known::Issues,
     matrix::Cell,
     outcome::{NightRow, RunOutcome, StepReason},
 };
@@ -21,7 +21,7 @@ use crate::{
     executor::{Task, Work},
     self_test,
 };
-use judge::{Judgement, RunVerdict, coverage::Sometimes};
+use judge::{Assessment, Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
 use run::pace::Free;
 use run_directory::{RunDirectory, run_archive};
@@ -55,7 +55,7 @@ pub struct Steps<'a> {
     /// True if files of valid runs stay.
     pub keep_all: bool,
     /// The violations that are expected.
-    pub known: Vec<KnownIssue>,
+    pub known: Issues,
     /// The folder whose coverage counts the night's runs.
     pub runs_dir: PathBuf,
 }
@@ -175,7 +175,8 @@ impl Steps<'_> {
             return Ok(Some(row));
         }
         row.seed = step.plan().map(|plan| plan.config.seed);
-        (row.outcome, row.reasons) = run_outcome(ended, self.exit_codes, &said, judgement);
+        (row.outcome, row.reasons) =
+            run_outcome(ended, self.exit_codes, &said, judgement.map(|it| &it.judgement));
         let mut covered = coverage::take(&folder);
         if let Some(judgement) = judgement {
             let Some((checked, refuted)) = self.check_again(run, judgement, &folder)? else {
@@ -186,14 +187,8 @@ impl Steps<'_> {
                 row.reasons.insert(0, refuted);
             }
             if let Ok(plan) = Plan::read(&run.plan()) {
-                row.measured =
-                    Some(measure(&plan, (judgement, &judge::Details::read(run)), &checked));
-                let known = known::explained(&self.known, &row.label, &plan, judgement);
-                if let Some(names) = known.filter(|_| row.outcome == RunOutcome::Invalid) {
-                    row.outcome = known::outcome(judgement);
-                    row.reasons
-                        .insert(0, format!("known issue: {}", Vec::from_iter(names).join(", ")));
-                }
+                row.measured = Some(measure(&plan, (judgement, &judgement.details), &checked));
+                self.known.excuse(&mut row, &plan, judgement);
             }
             // A run on a held cluster is counted by nobody else.
             if let Some(cell) = step.held() {
@@ -218,7 +213,7 @@ impl Steps<'_> {
     fn check_again(
         &self,
         run: &RunDirectory,
-        judgement: &Judgement,
+        judgement: &Assessment,
         folder: &Path,
     ) -> Result<Option<(ChildEnd, Option<String>)>, CampaignError> {
         let (history, proof) = (run.path().display().to_string(), folder.join("proof.jsonl"));

@@ -18,7 +18,7 @@ mod tally;
 
 use crate::{CampaignError, coverage};
 use checker::Validity;
-use judge::{Judgement, Judging, RunVerdict};
+use judge::{Assessment, Judging, RunVerdict};
 use plan::{
     Plan,
     config::{Config, TargetConfig},
@@ -102,7 +102,7 @@ pub fn test(
     progress.finish();
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
     let verdict = tally.conclude(&run);
-    if let Some(judgement) = judge::read_verdict(&run) {
+    if let Some(judgement) = Assessment::read(&run) {
         coverage::count(runs_dir, plan, &judgement.coverage);
     }
     verdict
@@ -230,9 +230,9 @@ impl Parts<'_> {
         let part = Part::of(number, plan, &judgement, took, history_bytes);
         self.append(&part)?;
         self.progress.result_line(&part.describe());
-        tally.merged.take(number, &judgement, seconds, plan.config.time_ms);
+        tally.merged.add(number, (&judgement, &judgement.details), seconds, plan.config.time_ms);
         tally.operations += part.operations;
-        tally.target = judgement.target;
+        tally.target = judgement.judgement.target;
         tally.troubles.extend(troubles.iter().cloned());
         let is_kept = match part.validity {
             Validity::Valid => {
@@ -283,11 +283,11 @@ pub async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progres
 }
 
 /// Judges on a thread outside the runtime, and returns the judgement and its duration in seconds.
-async fn judged(run: &RunDirectory) -> Result<(Judgement, f64), CampaignError> {
+async fn judged(run: &RunDirectory) -> Result<(Assessment, f64), CampaignError> {
     let history = run.history();
     let judge = move || {
         let began = Instant::now();
-        let judgement = judge::judge(&history, &Judging::default())?;
+        let judgement = judge::assess_file(&history, &Judging::default())?;
         Ok((judgement, began.elapsed().as_secs_f64()))
     };
     tokio::task::spawn_blocking(judge).await?

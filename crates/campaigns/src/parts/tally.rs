@@ -5,7 +5,7 @@
 
 use crate::CampaignError;
 use checker::Validity;
-use judge::{Judgement, Judging, KeysListed, RunVerdict, parts::Merged};
+use judge::{Assessment, Judgement, Judging, KeysListed, RunVerdict, parts::Merged};
 use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
@@ -106,10 +106,10 @@ fn memory_mib(kib: fn(&procfs::process::Status) -> Option<u64>) -> Option<u64> {
 impl Tally {
     /// Writes and prints the result of all parts, and returns the verdict.
     pub fn conclude(mut self, run: &RunDirectory) -> Result<RunVerdict, CampaignError> {
-        let mut merged = std::mem::take(&mut self.merged).judgement();
-        let write = |merged: &mut Judgement| {
+        let mut merged = std::mem::take(&mut self.merged).assessment();
+        let write = |merged: &mut Assessment| {
             complain(merged.write(&run.verdict(), KeysListed::Remarkable));
-            complain(html::write(run, Ok(merged)));
+            complain(html::write_report(run, Ok(merged)));
         };
         if let Some((part, troubles)) = self.invalid {
             let repeat = format!("jepsen-tikv replay {}", shown(&part));
@@ -129,7 +129,7 @@ impl Tally {
             troubles: self.troubles.clone(),
             ..RunContext::default()
         };
-        report::print(&merged, &around, Output::default());
+        report::print_with(&merged, &merged.details, &around, Output::default());
         write(&mut merged);
         match (merged.verdict(), self.troubles.first()) {
             (RunVerdict::Valid, Some(trouble)) => {

@@ -20,7 +20,7 @@ use crate::{
 use checker::Validity;
 use cluster::defects::Defect;
 use evidence::Accepted;
-use judge::{Judgement, RunVerdict};
+use judge::{Assessment, Judgement, RunVerdict};
 use plan::config::{Lie, value_name};
 use run::interrupt;
 use serde::{Deserialize, Serialize};
@@ -266,7 +266,7 @@ impl Task {
     }
 
     /// Sets the outcome from a try. Returns true if another try may improve it.
-    fn judge(&mut self, judged: Result<Judgement, String>) -> bool {
+    fn judge(&mut self, judged: Result<Assessment, String>) -> bool {
         let judgement = match judged {
             Ok(judgement) => judgement,
             Err(last_line) => {
@@ -279,13 +279,15 @@ impl Task {
             (None, Validity::Valid) => TaskOutcome::Acquitted,
             (None, Validity::Unknown) => TaskOutcome::Undecided,
             (None, Validity::Invalid) => TaskOutcome::Accused,
-            (Some((_, accepted)), Validity::Invalid) => match accepted.in_judgement(&judgement) {
-                Some(shown) => {
-                    says = shown;
-                    TaskOutcome::Caught
+            (Some((_, accepted)), Validity::Invalid) => {
+                match accepted.in_run(&judgement, &judgement.details) {
+                    Some(shown) => {
+                        says = shown;
+                        TaskOutcome::Caught
+                    }
+                    None => TaskOutcome::WrongEvidence,
                 }
-                None => TaskOutcome::WrongEvidence,
-            },
+            }
             (Some(_), _) => TaskOutcome::Escaped,
         };
         (self.row.outcome, self.row.says) = (outcome, says);
@@ -331,7 +333,7 @@ mod tests {
 
     /// Returns the outcome of a try, and whether it is worth another.
     fn tried(mut task: Task, judged: Result<Judgement, String>) -> (TaskOutcome, bool) {
-        let is_repeated = task.judge(judged);
+        let is_repeated = task.judge(judged.map(Assessment::from));
         (task.row.outcome, is_repeated)
     }
 
@@ -374,10 +376,10 @@ mod tests {
         let (mut task, mut escaped) =
             (Task::defect(&trial, "a"), judgement(Validity::Valid, Vec::new()));
         let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
-        task.judge(Ok(judgement(Validity::Valid, Vec::new())));
+        task.judge(Ok(judgement(Validity::Valid, Vec::new()).into()));
         assert_eq!(task.arguments(7).join(" "), first);
         escaped.planned.insert("replicas".into(), 1);
-        task.judge(Ok(escaped));
+        task.judge(Ok(escaped.into()));
         assert!(first.contains("--time 12"));
         assert_eq!(task.arguments(7).join(" "), first.replace("--time 12", "--time 24"));
     }

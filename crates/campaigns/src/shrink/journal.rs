@@ -12,7 +12,7 @@
 
 use super::plan_hash::PlanText;
 use crate::CampaignError;
-use judge::anomalies::Anomalies;
+use findings::Failure;
 use plan::Plan;
 use run_directory::plain_file::{self, JOURNAL_BYTES_MAX};
 use serde::{Deserialize, Serialize};
@@ -37,8 +37,9 @@ pub struct Head {
     pub plan_hash: String,
     /// The number of attempts before a plan counts as one that does not fail.
     pub attempts_per_step: u32,
-    /// The anomalies of the plan's run.
-    pub wanted: Anomalies,
+    /// The failure of the plan's run.
+    #[serde(deserialize_with = "crate::compat::failure_or_anomalies")]
+    pub wanted: Failure,
 }
 
 /// The fields that every version of the format has.
@@ -93,7 +94,7 @@ type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
 
 impl Head {
     /// The header of a new shrinking.
-    pub fn new(plan_hash: String, attempts_per_step: u32, wanted: Anomalies) -> Self {
+    pub fn new(plan_hash: String, attempts_per_step: u32, wanted: Failure) -> Self {
         let tool_version = env!("CARGO_PKG_VERSION").into();
         let (format, version) = (FORMAT.into(), VERSION);
         Self { format, version, tool_version, plan_hash, attempts_per_step, wanted }
@@ -119,7 +120,7 @@ impl ShrinkJournal {
         path: &Path,
         plan: &Plan,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Anomalies, CampaignError>,
+        begin: impl FnOnce() -> Result<Failure, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let plan_text = match read(path)? {
             Some((head, ..)) => PlanText::with_hash(plan, &head.plan_hash)?,
@@ -133,7 +134,7 @@ impl ShrinkJournal {
         path: &Path,
         plan_hash: &str,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Anomalies, CampaignError>,
+        begin: impl FnOnce() -> Result<Failure, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let cannot = |error: std::io::Error| CampaignError::File("write", path.into(), error);
         let (head, steps) = if let Some((head, steps, whole)) = read(path)? {
@@ -163,7 +164,7 @@ impl ShrinkJournal {
     }
 
     /// Returns the anomalies of which every kept step must show a part.
-    pub fn wanted(&self) -> &Anomalies {
+    pub fn wanted(&self) -> &Failure {
         &self.head.wanted
     }
 
@@ -256,7 +257,10 @@ mod tests {
     }
 
     fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {
-        ShrinkJournal::open(path, "aa", 3, || Ok(Anomalies::default()))
+        ShrinkJournal::open(path, "aa", 3, || {
+            Ok(Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")])
+                .expect("a failure"))
+        })
     }
 
     #[test]

@@ -15,8 +15,9 @@ mod trial;
 
 use crate::{CampaignError, attempts::Attempts, bug_report, plural::counted, replay};
 use checker::Validity;
+use findings::Failure;
 use journal::ShrinkJournal;
-use judge::{Judging, RunVerdict, anomalies::Anomalies, counterexamples};
+use judge::{Judging, RunVerdict, counterexamples};
 use plan::{Plan, config::TargetConfig};
 use report::{Output, conclude_with};
 use run::interrupt;
@@ -81,7 +82,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
         smallest_that_fails_often(&mut trial, &plan, &file, args.times)?
     };
     let steps = trial.journal.len();
-    let is_crash = trial.journal.wanted().are_only_crashes();
+    let verdict = trial.journal.wanted().verdict();
     drop(trial);
     print_end(stop_reason, steps, &file)?;
     terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.describe()));
@@ -103,7 +104,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
         "repeat: jepsen-tikv replay {}{times}",
         smallest.named_again(&file)
     ));
-    Ok(if is_crash { RunVerdict::Stuck } else { RunVerdict::Invalid })
+    Ok(verdict)
 }
 
 /// Prints why there are no further steps. An error means that the smallest plan is not reported in
@@ -140,26 +141,26 @@ fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
     Ok(folder)
 }
 
-/// Returns the anomalies of a plan's run; without a run the plan is executed until it fails.
+/// Returns the failure of a plan's run; without a run the plan is executed until it fails.
 fn wanted(
     args: &Shrinking,
     plan: &Plan,
     attempts: &Attempts,
     runs_dir: &Path,
     times: u32,
-) -> Result<Anomalies, CampaignError> {
-    if let Some(shown) = replay::shown_by(&args.run) {
+) -> Result<Failure, CampaignError> {
+    if let Some(shown) = replay::failure_of(&args.run) {
         return Ok(shown);
     }
     let virtual_time = plan.config.target == TargetConfig::Simulated;
     // In virtual time every attempt is the same.
     let most = if virtual_time { 1 } else { times };
     for number in 0..most {
-        let attempt = attempts.make_apart(plan, runs_dir)?;
+        let attempt = attempts.run_apart(plan, runs_dir)?;
         terminal::note(format_args!("the original plan: {}", attempt.describe()));
-        let shown = attempt.anomalies();
+        let shown = Failure::of(attempt.findings());
         attempt.discard();
-        if !shown.classes.is_empty() {
+        if let Some(shown) = shown {
             return Ok(shown);
         }
         if attempts.are_interrupted() {
@@ -266,7 +267,7 @@ fn smaller(
 
 /// Runs the smallest plan once more, in virtual time, with a report like any run.
 fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(), CampaignError> {
-    let attempt = attempts.make(plan, runs_dir)?;
+    let attempt = attempts.run(plan, runs_dir)?;
     let repeat = plan.repeated_by(&attempt.run.plan())?;
     conclude_with(
         &attempt.run,

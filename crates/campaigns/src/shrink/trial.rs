@@ -10,7 +10,7 @@
 use super::journal::{ShrinkJournal, ShrinkStep, TrialPurpose};
 use crate::{
     CampaignError,
-    attempts::{Attempts, PlanAttempt},
+    attempts::{Attempt, Attempts},
     replay::{Rate, runs},
 };
 use checker::Validity;
@@ -45,7 +45,7 @@ pub struct Rated {
     /// The rate as lines of text.
     pub description: Vec<String>,
     /// The last failed attempt, if the rate was measured just now.
-    pub last_failed: Option<PlanAttempt>,
+    pub last_failed: Option<Attempt>,
 }
 
 /// The reason why no further plan is tried.
@@ -77,7 +77,7 @@ impl<'a> Trial<'a> {
         Self { attempts, journal, runs_dir, until, not_carried_out: 0 }
     }
 
-    /// Returns the plan as it failed, with a class of anomalies of the original run; `None` if it
+    /// Returns the plan as it failed, with the failure of the original run; `None` if it
     /// did not fail so.
     pub fn failing(&mut self, candidate: &Plan) -> Result<Option<Plan>, Stop> {
         if candidate.check().is_err() {
@@ -147,20 +147,20 @@ impl<'a> Trial<'a> {
         // The search's time may be over, but its result still gets a rate.
         self.until = None;
         let mut step = self.begun(plan, plan_hash, TrialPurpose::Rate);
-        let (mut rate, mut last_failed) = (Rate::default(), None::<PlanAttempt>);
+        let (mut rate, mut last_failed) = (Rate::default(), None::<Attempt>);
         while step.attempts < times && self.is_often(step.failed + times - step.attempts, times) {
             let attempt = self.attempt(plan)?;
-            rate.count(&attempt, false)?;
+            rate.add(&attempt, false)?;
             self.count(&mut step, plan, &attempt);
             if self.is_wanted(&attempt) {
-                last_failed.replace(attempt).into_iter().for_each(PlanAttempt::discard);
+                last_failed.replace(attempt).into_iter().for_each(Attempt::discard);
             } else {
                 attempt.discard();
             }
         }
         let often_enough = self.is_often(step.failed, step.attempts);
         self.journal.note(step)?;
-        Ok(Rated { often_enough, description: rate.describe(None), last_failed })
+        Ok(Rated { often_enough, description: rate.lines(None), last_failed })
     }
 
     fn begun(&self, plan: &Plan, plan_hash: String, purpose: TrialPurpose) -> ShrinkStep {
@@ -169,7 +169,7 @@ impl<'a> Trial<'a> {
         ShrinkStep { number, purpose, plan_hash, attempts: 0, failed: 0, seed: None, description }
     }
 
-    fn count(&self, step: &mut ShrinkStep, plan: &Plan, attempt: &PlanAttempt) {
+    fn count(&self, step: &mut ShrinkStep, plan: &Plan, attempt: &Attempt) {
         step.attempts += 1;
         if self.is_wanted(attempt) {
             step.failed += 1;
@@ -193,14 +193,14 @@ impl<'a> Trial<'a> {
         Ok(step)
     }
 
-    fn attempt(&mut self, plan: &Plan) -> Result<PlanAttempt, Stop> {
+    fn attempt(&mut self, plan: &Plan) -> Result<Attempt, Stop> {
         if self.attempts.are_interrupted() {
             return Err(Stop::Interrupted);
         }
         if self.until.is_some_and(|until| Instant::now() >= until) {
             return Err(Stop::TimeIsOver);
         }
-        let attempt = self.attempts.make_apart(plan, &self.runs_dir)?;
+        let attempt = self.attempts.run_apart(plan, &self.runs_dir)?;
         // An attempt that ended early says nothing about the plan.
         if self.attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             attempt.discard();
@@ -221,9 +221,8 @@ impl<'a> Trial<'a> {
         Ok(attempt)
     }
 
-    fn is_wanted(&self, attempt: &PlanAttempt) -> bool {
-        attempt.validity() == Validity::Invalid
-            && attempt.anomalies().reproduce(self.journal.wanted())
+    fn is_wanted(&self, attempt: &Attempt) -> bool {
+        attempt.shows(self.journal.wanted())
     }
 }
 

@@ -1,4 +1,4 @@
-//! The bugs that this search has found in TiKV and client-go. docs/track-record.md describes them.
+//! The bugs that this search has found in TiKV and client-go. `findings::known` describes them.
 //!
 //! Each is recognised by its cause in a trace, and explains only its own symptoms within the scope
 //! of that cause. Nothing here steers the search.
@@ -21,6 +21,7 @@ use crate::{
     episode::Episode,
     trace::Trace,
 };
+use findings::known::cause_of;
 use scope::{Regions, Scope};
 use std::cell::OnceCell;
 
@@ -57,64 +58,55 @@ const OF_A_TORN_COMMIT: &[Symptom] = &[
 pub const KNOWN_BUGS: &[KnownBug] = &[
     KnownBug {
         name: "shared-locks-panic",
-        cause: "One ResolveLock ends two shared locks of a key, and the resolved-ts observer \
-                asserts that a command writes one record per key",
+        cause: cause_of("shared-locks-panic"),
         symptoms: &[Crash],
         scopes: causes::resolves_two_shared_locks,
     },
     KnownBug {
         name: "prewrite-after-rollback",
-        cause: "The first prewrite of a key without a pessimistic lock does not look for its \
-                transaction's rollback record",
+        cause: cause_of("prewrite-after-rollback"),
         symptoms: OF_A_TORN_COMMIT,
         scopes: causes::prewrites_after_rollback,
     },
     KnownBug {
         name: "value-after-rollback",
-        cause: "A rollback that finds its own record removes a later lock of its transaction, but \
-                not the lock's long value",
+        cause: cause_of("value-after-rollback"),
         symptoms: &[OrphanValue],
         scopes: causes::writes_value_after_rollback,
     },
     KnownBug {
         name: "prewrite-after-commit",
-        cause: "A late prewrite of a key without a pessimistic lock reaches a store that has not \
-                cached the commit (tikv#11187)",
+        cause: cause_of("prewrite-after-commit"),
         symptoms: OF_A_TORN_COMMIT,
         scopes: causes::prewrites_after_commit,
     },
     KnownBug {
         name: "overlapped-rollback",
-        cause: "The resolved-ts observer ignores a rollback that is folded into a commit record, \
-                and keeps its lock (tikv#16634)",
+        cause: cause_of("overlapped-rollback"),
         symptoms: &[SafeTsStops],
         scopes: causes::starts_at_a_commit,
     },
     KnownBug {
         name: "feed-overlapped-rollback",
-        cause: "The change feed misses a rollback whose timestamp already has a commit record, and \
-                keeps its lock",
+        cause: cause_of("feed-overlapped-rollback"),
         symptoms: &[FeedStops],
         scopes: causes::starts_at_a_commit,
     },
     KnownBug {
         name: "feed-lock-panic",
-        cause: "A key is locked again while a new subscription merges its lock scan, and the \
-                change feed missed the end of the scanned lock (tikv#19048)",
+        cause: cause_of("feed-lock-panic"),
         symptoms: &[Crash],
         scopes: causes::merges_a_stale_feed_lock,
     },
     KnownBug {
         name: "foreign-rollback",
-        cause: "The resolved-ts observer forgets a key's lock when another transaction writes a \
-                rollback record on that key",
+        cause: cause_of("foreign-rollback"),
         symptoms: &[SafeTsTooNew],
         scopes: causes::rolls_back_under_a_lock,
     },
     KnownBug {
         name: "flushed-lock-over-write",
-        cause: "A pipelined transaction locks a key after flushing its write, and the next flush \
-                replaces the write",
+        cause: cause_of("flushed-lock-over-write"),
         symptoms: &[
             TornCommit,
             LostCommit,
@@ -130,41 +122,37 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
     },
     KnownBug {
         name: "flushed-lock-panic",
-        cause: "A pipelined transaction reads back a key that it has only locked, which \
-                BufferBatchGet takes for unreachable",
+        cause: cause_of("flushed-lock-panic"),
         symptoms: &[Crash],
         scopes: causes::reads_flushed_lock,
     },
     KnownBug {
         name: "unchecked-async-commit",
-        cause: "client-go uses async commit although a key is only checked for absence, so the \
-                locks commit a transaction whose check failed",
+        cause: cause_of("unchecked-async-commit"),
         symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
         scopes: causes::checks_in_async_commit,
     },
     KnownBug {
         name: "repeated-shared-lock",
-        cause: "A request for a shared lock that its transaction already holds does not read the \
-                key, and reports it as absent",
+        cause: cause_of("repeated-shared-lock"),
         symptoms: &[WrongRead],
         scopes: causes::repeats_shared_lock,
     },
     KnownBug {
         name: "shared-lock-on-primary",
-        cause: "CheckTxnStatus is rejected if another transaction has since taken a shared lock \
-                on the primary key",
+        cause: cause_of("shared-lock-on-primary"),
         symptoms: &[UnexpectedError, GcFails, UnresolvableLock, StuckClient],
         scopes: causes::checks_status_under_shared_lock,
     },
     KnownBug {
         name: "memory-lock-after-gc",
-        cause: "ScanLock lists pessimistic locks in memory, but ResolveLock ends only those on disk",
+        cause: cause_of("memory-lock-after-gc"),
         symptoms: &[PessimisticLockAfterGc],
         scopes: causes::resolves_locks_in_memory,
     },
     KnownBug {
         name: "reflushed-value",
-        cause: "A flush replaces its transaction's earlier lock, but leaves that lock's long value",
+        cause: cause_of("reflushed-value"),
         symptoms: &[OrphanValue],
         scopes: causes::flushes_key_again,
     },

@@ -121,7 +121,7 @@ mod tests {
             let is_match =
                 |at: &usize| matcher.matches("bug", &findings[*at], &Circumstances::default());
             assert_eq!(
-                Vec::from_iter((0..findings.len()).filter(is_match)),
+                (0..findings.len()).filter(is_match).collect::<Vec<_>>(),
                 expected,
                 "{matcher:?}"
             );

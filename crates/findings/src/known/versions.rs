@@ -66,7 +66,7 @@ mod tests {
         Affected { component: "tikv", since: Some("7.1.0"), fixed: &["7.5.4", "8.5.1"] };
 
     fn includes(builds: &[(&str, &str)]) -> bool {
-        BUG.includes_any(&Vec::from_iter(builds.iter().map(|it| (it.0.into(), it.1.into()))))
+        BUG.includes_any(&builds.iter().map(|it| (it.0.into(), it.1.into())).collect::<Vec<_>>())
     }
 
     #[test]

@@ -35,6 +35,6 @@ impl Kept {
             .filter(|part| RunDirectory::open(part).is_some())
             .collect();
         parts.sort();
-        Some(Self { parts, verdict: crate::read_verdict(&run) })
+        Some(Self { parts, verdict: crate::Assessment::read(&run).map(|it| it.judgement) })
     }
 }

@@ -1,15 +1,16 @@
 //! The merged verdict on all parts of a long run: `verdict.json` of its directory, of the same form
 //! as that of any run.
 //!
-//! In: each part's judgement, in order. Out: one [`Judgement`], as bad as the worst part, with
+//! In: each part's judgement, in order. Out: one [`Assessment`], as bad as the worst part, with
 //! [`PartsJudged`] in it. Operations are added up. Faults are numbered through, and their times are
 //! shifted to their part's time. Each fault's changes and each key's verdict stay with the part, if
 //! its files are kept: there may be millions.
 
+mod details;
 pub mod kept;
 
 use crate::{
-    FaultJudged, Judgement, crashes,
+    Assessment, Details, FaultJudged, Judgement, crashes,
     ended_early::{EndedEarly, Why},
     ended_processes::EndedByItself,
     modes,
@@ -17,7 +18,7 @@ use crate::{
 use checker::{Validity, Verdict};
 use serde::{Deserialize, Serialize};
 
-/// The number of sentences kept from parts.
+/// The number of exits kept from parts, and of findings that repeat an earlier one.
 const REASONS_MAX: usize = 100;
 /// The number of faults kept: enough for days.
 const FAULTS_MAX: usize = 20_000;
@@ -45,7 +46,7 @@ impl PartsJudged {
 #[derive(Debug, Default)]
 pub struct Merged {
     parts: PartsJudged,
-    validity: Option<Validity>,
+    details: Details,
     checked: Option<Validity>,
     all_vacuous: Option<bool>,
     verdict: Option<Judgement>,
@@ -64,18 +65,16 @@ impl Merged {
     }
 
     /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
-    pub fn take(&mut self, number: u64, judgement: &Judgement, seconds: f64, time_ms: u64) {
+    pub fn add(&mut self, number: u64, part: (&Judgement, &Details), seconds: f64, time_ms: u64) {
+        let (judgement, of_part) = part;
         self.worked_ms += judgement.ended_early.map_or(time_ms, |early| early.after_ms);
         match judgement.validity {
             Validity::Valid => self.parts.valid += 1,
             Validity::Unknown => self.parts.unknown += 1,
             Validity::Invalid => self.parts.invalid += 1,
         }
-        let worse = |so_far: Option<Validity>, one: Validity| {
-            Some(so_far.map_or(one, |so_far| so_far.merge(one)))
-        };
-        self.validity = worse(self.validity, judgement.validity);
-        self.checked = worse(self.checked, judgement.checked.validity);
+        let checked = judgement.checked.validity;
+        self.checked = Some(self.checked.map_or(checked, |so_far| so_far.merge(checked)));
         self.all_vacuous = Some(self.all_vacuous.unwrap_or(true) && judgement.vacuous);
         let began_ns = self.began_ns;
         self.began_ns += (seconds * 1e9) as u64;
@@ -101,6 +100,9 @@ impl Merged {
             (Some(sum), Some(one)) => Some(sum.and(one)),
             (sum, one) => sum.or(one),
         };
+        let shift =
+            details::Shift { part: number, ns: began_ns, faults: merged.faults.len() as u64 };
+        details::add(&mut self.details, of_part, shift);
         let room = FAULTS_MAX.saturating_sub(merged.faults.len());
         for fault in judgement.faults.iter().take(room) {
             let fault = moved(fault, merged.faults.len() as u64, began_ns);
@@ -117,9 +119,6 @@ impl Merged {
         sum.searched += one.searched;
         merged.leaders.merge(&judgement.leaders);
         merged.coverage.merge(&judgement.coverage);
-        let room = REASONS_MAX.saturating_sub(merged.reasons.len());
-        let said = judgement.reasons.iter().map(|reason| format!("part {number}: {reason}"));
-        merged.reasons.extend(said.take(room));
         let room = REASONS_MAX.saturating_sub(merged.ended_by_themselves.len());
         let ended = judgement.ended_by_themselves.iter().take(room).cloned();
         let moved = |ended: EndedByItself| EndedByItself { at_ns: ended.at_ns + began_ns, ..ended };
@@ -132,24 +131,23 @@ impl Merged {
     }
 
     /// The verdict on all parts.
-    pub fn judgement(self) -> Judgement {
+    pub fn assessment(self) -> Assessment {
         let Some(merged) = self.verdict else {
-            return Judgement {
-                parts: Some(self.parts),
-                ..Judgement::of_nothing("no part was checked")
-            };
+            let nothing = Judgement::of_nothing("no part was checked");
+            return Judgement { parts: Some(self.parts), ..nothing }.into();
         };
         let checked =
             Verdict { validity: self.checked.unwrap_or(Validity::Unknown), ..merged.checked };
-        Judgement {
-            validity: self.validity.unwrap_or(Validity::Unknown),
-            vacuous: self.all_vacuous.unwrap_or(true),
+        let whole = Judgement {
             parts: Some(self.parts),
             ended_early: self.early,
             crashes: crashes::grouped(&merged.ended_by_themselves, &merged.faults),
             checked,
             ..merged
-        }
+        };
+        let mut whole = Assessment::concluded(whole, self.details);
+        whole.judgement.vacuous = self.all_vacuous.unwrap_or(true);
+        whole
     }
 }
 
@@ -190,10 +188,14 @@ mod tests {
         }
     }
 
-    fn merged(parts: &[Judgement]) -> Judgement {
+    fn take(merged: &mut Merged, number: u64, part: &Judgement, seconds: f64) {
+        merged.add(number, (part, &Details::default().of(part)), seconds, 9_000);
+    }
+
+    fn merged(parts: &[Judgement]) -> Assessment {
         let mut merged = Merged::default();
-        (1..).zip(parts).for_each(|(number, part)| merged.take(number, part, 10.0, 9_000));
-        merged.judgement()
+        (1..).zip(parts).for_each(|(number, part)| take(&mut merged, number, part, 10.0));
+        merged.assessment()
     }
 
     #[test]
@@ -203,7 +205,7 @@ mod tests {
         assert_eq!((all.validity, all.vacuous), (Unknown, false));
         assert_eq!(all.parts, Some(PartsJudged { valid: 1, unknown: 1, invalid: 0 }));
         assert_eq!(all.operations["get"].ok, 6);
-        assert_eq!(all.reasons, ["part 1: because", "part 2: because"]);
+        assert_eq!(all.reasons, ["part 2: the operations were not decided", "part 2: because"]);
         let times: Vec<(u64, u64)> =
             all.faults.iter().map(|it| (it.seen.fault, it.seen.begin_ns)).collect();
         assert_eq!(times, [(0, 5), (1, 10_000_000_005)]);
@@ -215,13 +217,13 @@ mod tests {
     #[test]
     fn what_is_missing_of_the_time_is_that_of_all_parts() {
         let mut merged = Merged::default();
-        merged.take(1, &part(Validity::Valid, false), 10.0, 9_000);
+        take(&mut merged, 1, &part(Validity::Valid, false), 10.0);
         let mut cut = part(Validity::Valid, false);
         cut.ended_early =
             Some(EndedEarly { after_ms: 4_000, of_ms: Some(9_000), why: Why::Interrupted });
-        merged.take(2, &cut, 5.0, 9_000);
+        take(&mut merged, 2, &cut, 5.0);
         merged.interrupted(27_000);
-        let said = merged.judgement().ended_early.expect("early").to_string();
+        let said = merged.assessment().ended_early.expect("early").to_string();
         assert_eq!(said, "ended early: 13 of 27 s");
     }
 

@@ -52,9 +52,9 @@ fn judged(transactions: &[Txn], writes: &[(&str, u64, u64)]) -> Judgement {
     });
     let line = json!({"key": "x", "region": 8, "store": 1, "records": records.collect::<Vec<_>>()});
     std::fs::write(run.mvcc(), format!("malformed\n{line}\n")).expect("written");
-    let mut judgement = crate::of_run(&run, &Judging::default()).expect("judged");
+    let mut judgement = crate::assess_run(&run, &Judging::default()).expect("judged");
     judgement.write(&run.verdict(), KeysListed::All).expect("written");
-    crate::read_verdict(&run).expect("a verdict that can be read again")
+    crate::Assessment::read(&run).expect("a verdict that can be read again").judgement
 }
 
 fn cycle(judgement: &Judgement) -> Vec<(usize, checker::DependencyKind, usize)> {

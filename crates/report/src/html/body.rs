@@ -64,12 +64,13 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             @if let Some(it) = &page.details.liveness {
                 (super::progress::html(it, page.judgement.ended_ns.unwrap_or_default()))
             }
-            @if !experiment.is_empty() && page.details.interleavings.is_none() && page.details.observers().next().is_none() {
+            @if !experiment.is_empty() && crate::observers::has_scenario(page.details) {
                 h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
             }
             (faults(&page.judgement.faults))
             (errors(page.errors))
+            (checks(page.details))
             h2 { "Files of this run" }
             ul { @for file in page.files { li { a href=(file) { (file) } } } }
             p.dim {
@@ -89,14 +90,14 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                 strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
                 @let (reason, ending) = crate::ending_html(judgement, page.details, &around);
-                strong { (crate::ending::word(judgement)) } " " (reason)
+                strong { (crate::ending::word(page.details)) } " " (reason)
                 @if transactions::come_first(page) {
                     details { summary { "Summary of the run" } (ending) }
                 } @else {
                     (ending)
                 }
                 // The first line is the verdict, which stands above.
-                @let lines = crate::verdict(judgement);
+                @let lines = crate::verdict_with(judgement, page.details);
                 @if lines.len() > 1 {
                     details {
                         summary { "The checker's reasons" }
@@ -108,6 +109,26 @@ fn verdict(page: &PageContent<'_>) -> Markup {
             @if let Some(early) = &judgement.ended_early { p { (early) } }
             @if let Some(torn) = &page.facts.torn {
                 p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
+            }
+        }
+    }
+}
+
+/// Returns what each check covered, and how many findings it has.
+fn checks(details: &judge::Details) -> Markup {
+    html! {
+        @if !details.checks.is_empty() {
+            h2 { "Checks" }
+            ul {
+                @for it in &details.checks {
+                    @let found = details.findings.iter().filter(|own| own.check == it.check).count();
+                    @let covered = crate::observers::counts(&it.covered);
+                    li {
+                        strong { (it.check) } ": "
+                        (if covered.is_empty() { "nothing was checked" } else { &covered })
+                        @if found > 0 { "; " (crate::figures::counted(found as u64, "finding")) }
+                    }
+                }
             }
         }
     }

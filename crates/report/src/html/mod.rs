@@ -25,7 +25,7 @@ mod whole_key;
 
 use crate::ReportError;
 use facts::{Facts, Selection};
-use judge::{JudgeError, Judgement, chances::Chances};
+use judge::{Assessment, Details, JudgeError, Judgement, chances::Chances};
 use pages::{Page, visible_data};
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
@@ -34,60 +34,64 @@ use std::path::{Path, PathBuf};
 /// The maximal number of keys missed by a scan that are looked up.
 const KEYS_LOOKED_UP_MAX: usize = 200;
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::{judged, write};
+
+/// A run's verdict, or the reason why it has none.
+type Judged<'a> = Result<(&'a Judgement, &'a Details), &'a JudgeError>;
+
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
-pub fn write(
+pub fn write_report(
     run: &RunDirectory,
-    judged: Result<&Judgement, &JudgeError>,
+    judged: Result<&Assessment, &JudgeError>,
 ) -> Result<PathBuf, ReportError> {
+    write_page(run, judged.map(|it| (&it.judgement, &it.details)))
+}
+
+pub(crate) fn write_page(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
     write_whole(&run.html(), html(run, judged)?.as_bytes())?;
     Ok(run.html())
 }
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
-    html(run, judged(run).as_ref())
+    html(run, assessed(run).as_ref().map(|it| (&it.judgement, &it.details)))
 }
 
 /// Returns the panels of a run, as `panels.js` understands them.
 pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
-    let judged = judged(run);
+    let judged = assessed(run);
     let nothing = Judgement::of_nothing("");
-    let judgement = judged.as_ref().unwrap_or(&nothing);
+    let judgement = judged.as_deref().unwrap_or(&nothing);
     let facts = Facts::read(&run.history(), Selection::default())
         .map_err(|error| judge::unreadable(&run.history(), &error))?;
     Ok(visible_data(Shown::of(run, judgement, &facts).data))
 }
 
 /// Returns the run's verdict, or judges the history if there is no verdict yet.
-pub fn judged(run: &RunDirectory) -> Result<Judgement, JudgeError> {
-    match judge::read_verdict(run) {
-        Some(mut judgement) => {
-            // The pictures of transactions are of events, which a verdict's file leaves out.
-            let recorded = &mut judgement.checked.transactions;
-            if recorded.as_ref().is_some_and(|it| !it.anomalies.is_empty())
-                && let Ok(again) = judge::judge(&run.history(), &judge::Judging::default())
-            {
-                *recorded = again.checked.transactions;
-                judgement.transaction_evidence = again.transaction_evidence;
-            }
-            Ok(judgement)
-        }
-        None => judge::judge(&run.history(), &judge::Judging::default()),
+pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
+    let assess = || judge::assess_file(&run.history(), &judge::Judging::default());
+    let Some(mut stored) = Assessment::read(run) else { return assess() };
+    // The pictures of transactions are of events, which a verdict's file leaves out.
+    let recorded = &mut stored.judgement.checked.transactions;
+    if recorded.as_ref().is_some_and(|it| !it.anomalies.is_empty())
+        && let Ok(Assessment { judgement: again, .. }) = assess()
+    {
+        *recorded = again.checked.transactions;
+        stored.judgement.transaction_evidence = again.transaction_evidence;
     }
+    Ok(stored)
 }
 
-fn html(
-    run: &RunDirectory,
-    judged: Result<&Judgement, &JudgeError>,
-) -> Result<String, ReportError> {
+fn html(run: &RunDirectory, judged: Judged<'_>) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
-    let nothing = Judgement::of_nothing(refused.as_deref().unwrap_or_default());
-    page(run, judged.unwrap_or(&nothing), refused.as_deref())
+    let nothing = Assessment::from(Judgement::of_nothing(refused.as_deref().unwrap_or_default()));
+    page(run, judged.unwrap_or((&nothing.judgement, &nothing.details)), refused.as_deref())
 }
 
 fn page(
     run: &RunDirectory,
-    judgement: &Judgement,
+    (judgement, details): (&Judgement, &Details),
     refused: Option<&str>,
 ) -> Result<String, ReportError> {
     let causes = violations::causes(judgement);
@@ -106,7 +110,7 @@ fn page(
     let body = body::body(&body::PageContent {
         title: &title,
         judgement,
-        details: &judge::Details::read(run),
+        details,
         refused,
         facts: &facts,
         causes: &causes,

@@ -218,7 +218,9 @@ impl Shared<'_> {
         let mut evidence = suspects.save(range, stage.plan, run);
         evidence.extend(range.into_iter().flat_map(|range| self.traffic.recent(range)));
         let sentence = format!("at {at_s:.1} s, {sentence}");
-        suspects.findings.push(ObserverFinding::new(kind, name, sentence, evidence));
+        let mut finding = ObserverFinding::new(kind, name, sentence, evidence);
+        finding.at_ns = Some(self.workers.recording.now_ns());
+        suspects.findings.push(finding);
     }
 
     fn record_report(&self, recording: &Recording) {

@@ -169,7 +169,7 @@ mod tests {
     use std::path::Path;
 
     /// Observes the recovery of three stores, of which `dead` are dead, and judges the history.
-    fn watched(dead: &[u64], history: &Path) -> judge::Judgement {
+    fn watched(dead: &[u64], history: &Path) -> judge::Assessment {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
@@ -226,7 +226,7 @@ mod tests {
             }
             recorder.finish().expect("written");
         });
-        judge::judge(history, &judge::Judging::default()).expect("well formed")
+        judge::assess_file(history, &judge::Judging::default()).expect("well formed")
     }
 
     #[test]
@@ -234,14 +234,14 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory");
         let serves = watched(&[2], &dir.path().join("serves.jsonl"));
         assert_eq!(serves.verdict(), RunVerdict::Valid, "{:?}", serves.reasons);
-        let recovery = serves.recovery.expect("it was looked at");
+        let recovery = serves.recovery.clone().expect("it was looked at");
         assert_eq!((recovery.stuck, recovery.missing), (Vec::new(), None));
         // Every region was probed, the workload's by its own key.
         assert!(serves.operations["put"].ok >= 5, "{:?}", serves.operations);
 
         let stuck = watched(&[1, 2], &dir.path().join("stuck.jsonl"));
         assert_eq!(stuck.verdict(), RunVerdict::Stuck);
-        assert_eq!(stuck.recovery.expect("it was looked at").stuck.len(), 5);
+        assert_eq!(stuck.recovery.as_ref().expect("it was looked at").stuck.len(), 5);
         assert!(stuck.reasons[0].contains("liveness: 2"), "{:?}", stuck.reasons);
     }
 }

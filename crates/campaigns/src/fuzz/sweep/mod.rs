@@ -4,6 +4,7 @@
 //! to meet each mechanism. So a fixed pass of probes comes first (`probes`, `loads`), and random
 //! combinations follow (`plans`). Nothing here knows which bug a build has.
 
+mod bugs;
 mod loads;
 mod plans;
 mod probes;
@@ -13,27 +14,16 @@ mod tests;
 
 use super::{
     Fuzzing, Space, generate,
-    search::{self, Candidate, Label, Next, Source},
+    search::{self, Candidate, Label, Next, Source, Tolerated},
 };
 use crate::CampaignError;
-use judge::{Judgement, RunVerdict};
+use judge::RunVerdict;
 use plan::{Plan, config::TargetConfig};
 use plans::Step;
 pub use probes::probe_names;
-use std::{collections::VecDeque, iter::Peekable, time::Duration};
+use std::{collections::VecDeque, iter::Peekable, path::Path, time::Duration};
 pub(super) use summary::Summary;
 use targets::survey::has_failpoints;
-
-/// The options that only a sweep has.
-#[derive(Debug, Clone)]
-pub struct SweepOptions {
-    /// The number of clusters that run at once.
-    pub jobs: u32,
-    /// The probes to run, once each; empty = all, and then random combinations.
-    pub probes: Vec<String>,
-    /// Names the known bugs that explain all that is wrong in a run.
-    pub known: fn(&Plan, &Judgement) -> Option<String>,
-}
 
 /// The plans of a sweep: the regressions, then the steps.
 struct Sweep<'a, S: Iterator<Item = Step>> {
@@ -44,18 +34,32 @@ struct Sweep<'a, S: Iterator<Item = Step>> {
     rounds: Vec<VecDeque<Step>>,
 }
 
-/// Runs the sweep. The target must be real binaries.
-pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, CampaignError> {
+/// Runs the sweep on `jobs` clusters at once. The target must be real binaries. Named `probes` run
+/// once each; without any, all do, and then random combinations.
+pub fn run_sweep(
+    fuzzing: &Fuzzing,
+    jobs: u32,
+    probes: &[String],
+) -> Result<RunVerdict, CampaignError> {
+    sweep_tolerating(fuzzing, jobs, probes, Tolerated::KnownBugs)
+}
+
+pub(crate) fn sweep_tolerating(
+    fuzzing: &Fuzzing,
+    jobs: u32,
+    probes: &[String],
+    tolerated: Tolerated,
+) -> Result<RunVerdict, CampaignError> {
     let space = &inspected(&fuzzing.space);
-    search::run(fuzzing, options, |earlier| {
-        let steps = plans::chosen_steps(fuzzing.seed, space, &options.probes);
+    search::run(fuzzing, jobs, tolerated, |earlier| {
+        let steps = plans::chosen_steps(fuzzing.seed, space, probes);
         let steps = (earlier.len() as u64..fuzzing.runs_max).zip(steps).map(|(_, step)| step);
         let earlier = (0..fuzzing.runs_max).zip(earlier).filter(|it| fuzzing.shard.has_place(it.0));
         Sweep {
             space,
             regressions: earlier.map(|(_, failed)| failed).collect(),
             steps: steps.filter(|step| fuzzing.shard.has_place(step.round)).peekable(),
-            rounds: vec![VecDeque::new(); options.jobs.max(1) as usize],
+            rounds: vec![VecDeque::new(); jobs.max(1) as usize],
         }
     })
 }
@@ -86,8 +90,8 @@ impl<S: Iterator<Item = Step> + Send> Source for Sweep<'_, S> {
         })
     }
 
-    fn conclude(&self, summary: &Summary, elapsed: Duration) {
-        summary.print(self.space, elapsed);
+    fn conclude(&self, summary: &Summary, elapsed: Duration, runs_dir: &Path) {
+        summary.print(self.space, elapsed, runs_dir);
     }
 }
 

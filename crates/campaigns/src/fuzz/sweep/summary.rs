@@ -1,18 +1,23 @@
-//! The last screen of a sweep: what was tested, what was not, and the distinct findings.
+//! The last screen of a sweep: the bugs that it found, then what was tested and what was not.
 
-use super::probes::{FIRST_PASS, probe_names};
-use crate::{attempts::PlanAttempt, bug_report, fuzz::Space};
+use super::{
+    bugs::Bugs,
+    probes::{FIRST_PASS, probe_names},
+};
+use crate::{attempts::Attempt, fuzz::Space};
 use checker::Validity;
-use judge::anomalies::Anomalies;
 use nemesis::FaultKind;
 use plan::{Plan, can_suffer, config::TargetConfig};
 use report::{Form, wrapped};
-use run_directory::shown_path;
+use run_directory::{shown_path, write_whole};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    path::PathBuf,
+    path::Path,
     time::Duration,
 };
+
+/// The file that lists everything that a sweep did not test.
+const UNTESTED: &str = "untested.txt";
 
 /// The totals of a sweep.
 #[derive(Debug, Default)]
@@ -29,18 +34,7 @@ pub struct Summary {
     /// Confirmed faults by name, and the stores' internal work by kind.
     faults: BTreeMap<String, u64>,
     activity: BTreeMap<String, u64>,
-    findings: Vec<Finding>,
-}
-
-/// The runs that failed in the same way.
-#[derive(Debug)]
-struct Finding {
-    anomalies: Anomalies,
-    known: Option<String>,
-    runs: u64,
-    /// The time and the bug report of the first one.
-    after: Duration,
-    report: PathBuf,
+    pub bugs: Bugs,
 }
 
 impl Summary {
@@ -48,13 +42,7 @@ impl Summary {
         self.skipped.entry(reason.to_owned()).or_default().insert(probe);
     }
 
-    pub fn count(
-        &mut self,
-        probe: &'static str,
-        plan: &Plan,
-        attempt: &PlanAttempt,
-        took: Duration,
-    ) {
+    pub fn count(&mut self, probe: &'static str, plan: &Plan, attempt: &Attempt, took: Duration) {
         if attempt.validity() == Validity::Unknown {
             self.undecided.insert(probe);
         } else {
@@ -78,39 +66,6 @@ impl Summary {
         }
     }
 
-    /// Adds a failed run to the finding with its signature.
-    pub fn found(&mut self, attempt: &PlanAttempt, known: Option<String>, after: Duration) {
-        let Some(interleavings) = judge::Details::read(&attempt.run).interleavings else {
-            return self.add(attempt, attempt.anomalies(), known, after);
-        };
-        let began = after.saturating_sub(Duration::from_millis(interleavings.totals.elapsed_ms));
-        for it in interleavings.findings {
-            let names = [format!("{} ({})", it.symptom, it.severity.name())].into();
-            let after = began + Duration::from_millis(it.first_after_ms);
-            self.add(attempt, Anomalies { names, ..Anomalies::default() }, it.known, after);
-        }
-    }
-
-    fn add(
-        &mut self,
-        attempt: &PlanAttempt,
-        anomalies: Anomalies,
-        known: Option<String>,
-        after: Duration,
-    ) {
-        let is_same = |it: &&mut Finding| {
-            let Anomalies { classes, crashes, names, .. } = &it.anomalies;
-            (classes, crashes, &it.known) == (&anomalies.classes, &anomalies.crashes, &known)
-                && (known.is_some() || !classes.is_empty() || *names == anomalies.names)
-        };
-        if let Some(finding) = self.findings.iter_mut().find(is_same) {
-            finding.runs += 1;
-        } else {
-            let report = bug_report::path(&attempt.run);
-            self.findings.push(Finding { anomalies, known, runs: 1, after, report });
-        }
-    }
-
     pub(super) fn add_time(&mut self, worked: Duration, took: Duration) {
         let overhead = took.saturating_sub(worked);
         self.overheads.insert(self.overheads.partition_point(|it| *it < overhead), overhead);
@@ -124,19 +79,37 @@ impl Summary {
     }
 
     /// `elapsed` is the sum over all jobs.
-    pub fn print(&self, space: &Space, elapsed: Duration) {
-        let room = Form::of_stdout().room();
+    pub fn print(&self, space: &Space, elapsed: Duration, runs_dir: &Path) {
+        let form = Form::of_stdout();
         terminal::result("");
-        for (label, text) in self.rows(space, elapsed) {
+        self.bugs
+            .lines(!self.decided.is_empty(), form)
+            .iter()
+            .for_each(|it| terminal::prepared(it));
+        let (mut rows, untested) = (self.tested(elapsed), self.untested(space));
+        let counts = untested.iter().map(|(what, names)| format!("{what}: {}", names.len()));
+        if !untested.is_empty() {
+            rows.push(("untested", counts.collect::<Vec<_>>().join("; ")));
+            let lists =
+                untested.iter().map(|(what, names)| format!("{what}: {}\n", names.join(", ")));
+            let file = runs_dir.join(UNTESTED);
+            let written =
+                terminal::complain(write_whole(&file, lists.collect::<String>().as_bytes()));
+            rows.extend(
+                written.map(|()| ("", format!("their names are in {}", shown_path(&file)))),
+            );
+        }
+        terminal::result("");
+        for (label, text) in rows {
             let labels = std::iter::once(label).chain(std::iter::repeat(""));
-            for (label, line) in labels.zip(wrapped(&text, room)) {
+            for (label, line) in labels.zip(wrapped(&text, form.room())) {
                 terminal::result(format_args!("{label:<9}{line}"));
             }
         }
     }
 
-    /// Returns the rows of the screen, each with its label.
-    pub(super) fn rows(&self, space: &Space, elapsed: Duration) -> Vec<(&'static str, String)> {
+    /// Returns the rows of what was tested, each with its label.
+    fn tested(&self, elapsed: Duration) -> Vec<(&'static str, String)> {
         let probes = probe_names;
         let share = 100.0 * self.under_test.as_secs_f64() / elapsed.as_secs_f64().max(1.0);
         let tested = format!(
@@ -148,10 +121,14 @@ impl Summary {
         let mut rows = vec![("tested", tested), ("faults", self.faults_by_family())];
         let activity = self.activity.iter().filter(|(_, count)| **count > 0);
         rows.push(("stores", listed(activity.map(|(kind, count)| format!("{kind} {count}")))));
+        rows
+    }
 
-        let mut untested = Vec::new();
-        let mut add = |what: &str, names: Vec<&str>| {
-            untested.extend((!names.is_empty()).then(|| format!("{what}: {}", names.join(", "))));
+    /// Returns the probes and faults that were not tested, by the reason.
+    pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'static str>)> {
+        let (probes, mut untested) = (probe_names, Vec::new());
+        let mut add = |what: &str, names: Vec<&'static str>| {
+            untested.extend((!names.is_empty()).then(|| (what.to_owned(), names)));
         };
         let is_skipped = |name: &&str| self.skipped.values().any(|names| names.contains(name));
         let rest = probes().filter(|name| !self.decided.contains(name) && !is_skipped(name));
@@ -171,17 +148,7 @@ impl Summary {
             can_suffer(&space.target, name).is_ok() && !self.faults.contains_key(*name)
         });
         add("faults not tried or not confirmed", unseen.collect());
-        rows.extend(std::iter::once("untested").chain(std::iter::repeat("")).zip(untested));
-
-        for Finding { anomalies, known, runs, after, report } in &self.findings {
-            let (label, what) = match known {
-                Some(name) => ("known", name.clone()),
-                None => ("finding", anomalies.to_string()),
-            };
-            rows.push((label, format!("{what} ×{runs}, first after {} s", after.as_secs())));
-            rows.push(("", shown_path(report)));
-        }
-        rows
+        untested
     }
 
     fn faults_by_family(&self) -> String {

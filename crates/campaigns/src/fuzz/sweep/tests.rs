@@ -112,10 +112,9 @@ fn a_build_without_failpoints_gets_no_delays_and_the_users_settings_come_last() 
 fn a_sweep_that_ran_nothing_lists_every_probe_as_untested() {
     let mut summary = Summary::default();
     summary.skip("clocks", "no library");
-    let rows = summary.rows(&space(BinariesConfig::default()), Duration::ZERO);
-    let not_run = &rows.iter().find(|(label, _)| *label == "untested").expect("a row").1;
+    let not_run = &summary.untested(&space(BinariesConfig::default()))[0].1;
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
-        let is_listed = not_run.split([' ', ',']).any(|word| word == probe.name);
+        let is_listed = not_run.contains(&probe.name);
         assert_eq!(is_listed, probe.name != "clocks", "{}", probe.name);
     }
 }

@@ -14,8 +14,9 @@ use checker::{
     AnomalyKind, CallKind, Content, Finding, FindingKind, FindingRole, OlderState, Participant,
 };
 use cluster::defects::Defect;
+use findings::Kind;
 use histories::jsonl::Text;
-use judge::{FaultJudged, Judgement};
+use judge::{Details, FaultJudged, Judgement};
 use plan::config::Lie;
 
 /// The fault that makes a deposed leader, or any peer with the defect follower-read, answer after
@@ -36,13 +37,28 @@ pub struct Accepted {
     pub evidence: &'static str,
     /// The reason why only this kind of defect gives it under its plan.
     pub reason: &'static str,
-    shown: fn(&Judgement) -> Option<String>,
+    shown: Shown,
+}
+
+/// Where the evidence is.
+#[derive(Debug, Clone, Copy)]
+enum Shown {
+    /// In the clients' operations and the faults.
+    By(fn(&Judgement) -> Option<String>),
+    /// In an episode of interleavings with this symptom.
+    Symptom(&'static str),
 }
 
 impl Accepted {
     /// Returns the sentence of the evidence in a judgement; `None` if there is none.
-    pub fn in_judgement(&self, judgement: &Judgement) -> Option<String> {
-        (self.shown)(judgement)
+    pub(crate) fn in_run(&self, judgement: &Judgement, details: &Details) -> Option<String> {
+        match self.shown {
+            Shown::By(shown) => shown(judgement),
+            Shown::Symptom(symptom) => {
+                let mut new = details.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
+                new.find(|it| it.name == symptom).map(|it| format!("{symptom}: {}", it.sentence))
+            }
+        }
     }
 }
 
@@ -145,7 +161,7 @@ pub fn of(defect: Defect) -> Accepted {
         ),
         of_them => return of_transactions(of_them),
     };
-    Accepted { evidence, reason, shown }
+    Accepted { evidence, reason, shown: Shown::By(shown) }
 }
 
 /// Returns the evidence that shows a defect of transactions.
@@ -155,14 +171,14 @@ fn of_transactions(defect: Defect) -> Accepted {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
         Defect::SecondaryCommitsEarly => {
-            ("a torn commit in an interleaving: one transaction has two commit timestamps", |it| {
-                interleaved(it, "torn commit")
-            })
+            let evidence =
+                "a torn commit in an interleaving: one transaction has two commit timestamps";
+            return Accepted { evidence, reason: ALONE, shown: Shown::Symptom("torn commit") };
         }
-        Defect::CommittedRolledBack => (
-            "a lost commit in an interleaving: an acknowledged transaction has no commit record",
-            |it| interleaved(it, "lost commit"),
-        ),
+        Defect::CommittedRolledBack => {
+            let evidence = "a lost commit in an interleaving: an acknowledged transaction has no commit record";
+            return Accepted { evidence, reason: ALONE, shown: Shown::Symptom("lost commit") };
+        }
         Defect::CommitInThePast => (
             "a lost update or read skew among transactions with asynchronous or one-phase commit, without a fault",
             lost_or_skewed,
@@ -194,12 +210,7 @@ fn of_transactions(defect: Defect) -> Accepted {
         ),
         _ => unreachable!("it is no defect of transactions"),
     };
-    Accepted { evidence, reason: ALONE, shown }
-}
-
-fn interleaved(judgement: &Judgement, symptom: &str) -> Option<String> {
-    let mut wrong = judgement.reasons.iter().filter_map(|it| it.strip_prefix("wrong data: "));
-    wrong.find(|reason| reason.starts_with(symptom)).map(str::to_owned)
+    Accepted { evidence, reason: ALONE, shown: Shown::By(shown) }
 }
 
 fn lost_or_skewed(judgement: &Judgement) -> Option<String> {
@@ -242,7 +253,7 @@ pub fn of_lie(lie: Lie) -> Accepted {
             },
         ),
     };
-    Accepted { evidence, reason, shown }
+    Accepted { evidence, reason, shown: Shown::By(shown) }
 }
 
 /// Returns the sentence of the first anomaly of these kinds among transactions.

@@ -84,7 +84,7 @@ fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Judgement {
 }
 
 fn shows(defect: Defect, faults: &[FaultJudged], finding: Finding) -> bool {
-    of(defect).in_judgement(&judgement(faults.to_vec(), vec![finding])).is_some()
+    of(defect).in_run(&judgement(faults.to_vec(), vec![finding]), &Details::default()).is_some()
 }
 
 #[test]
@@ -92,7 +92,8 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
     let mut judgement = judgement(Vec::new(), Vec::new());
     let earlier = GivenTimestamp(1, 2, 30, 1);
     let broken = BrokenTimestamp { given: GivenTimestamp(3, 4, 20, 1), earlier };
-    let shown = |judgement: &Judgement| of(Defect::TimestampsGoBack).in_judgement(judgement);
+    let shown =
+        |judgement: &Judgement| of(Defect::TimestampsGoBack).in_run(judgement, &Details::default());
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() });
     assert_eq!(shown(&judgement), None);
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
@@ -103,7 +104,7 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
 fn nothing_at_all_shows_no_defect_and_every_row_says_why() {
     for defect in Defect::every() {
         let row = of(defect);
-        assert_eq!(row.in_judgement(&judgement(Vec::new(), Vec::new())), None);
+        assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new()), &Details::default()), None);
         assert!(!row.evidence.is_empty() && !row.reason.is_empty());
     }
 }
@@ -223,7 +224,7 @@ fn a_scan_skips_bounds_only_where_each_missing_key_is_the_last_before_one() {
             missing: missing.iter().map(|key| text(key)).collect(),
             unexpected: Vec::new(),
         }];
-        of(Defect::ScanSkipsBoundary).in_judgement(&judgement).is_some()
+        of(Defect::ScanSkipsBoundary).in_run(&judgement, &Details::default()).is_some()
     };
     assert!(with_missing(&["b", "d"], Vec::new()));
     assert!(!with_missing(&["a"], Vec::new()) && !with_missing(&["b", "e"], Vec::new()));

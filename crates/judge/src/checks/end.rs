@@ -1,0 +1,48 @@
+//! The end of a run. A history that was cut off can be invalid, but never valid.
+
+use super::announced;
+use crate::{
+    Details,
+    check::{Check, Facts, Outcome, missing},
+};
+use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+
+/// The header field by which a run promises to record its end.
+pub const FIELD: &str = "records-end";
+/// The name of the check.
+pub const NAME: &str = "end";
+const EVENT: &str = "run-ended";
+
+/// The last events of a history.
+pub fn events() -> [What; 2] {
+    FaultEvent::read(EVENT.to_owned(), serde_json::json!({})).pair()
+}
+
+/// Looks for those events.
+#[derive(Debug, Default)]
+pub(crate) struct EndCheck {
+    has_ended: bool,
+}
+
+impl Check for EndCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, FIELD, "the end of the run")
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.has_ended |=
+            matches!(event.what, WhatRef::FaultComplete(it) if it.step.name() == EVENT);
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+        let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
+        let cut = "the history stops before the end of the run: the tester was killed, or the \
+                   file was cut off";
+        Outcome::of(is_cut.then(|| missing(cut))).covering("ends", self.has_ended.into())
+    }
+}

@@ -1,0 +1,107 @@
+//! The findings of scenarios, recovery, client calls, timestamps and workload invariants.
+
+use super::{OfFacts, announced};
+use crate::{
+    Judgement,
+    check::{Outcome, missing, vacuous},
+    experiment::{ExperimentResult, Weight},
+    transactions::TransactionsSeen,
+};
+use findings::{Finding, Kind};
+
+/// The header field by which a run promises to record PD's timestamps.
+pub const TIMESTAMPS_FIELD: &str = "timestamps";
+/// The header field by which a simulation promises to record its recovery.
+pub const RECOVERY_FIELD: &str = "recovery";
+
+pub(crate) const SCENARIO: OfFacts = OfFacts {
+    name: "scenario",
+    obliged: |header| announced(header, "scenario", "the results of the scenario"),
+    outcome: |facts| {
+        let results = &facts.judgement.experiment;
+        Outcome::of(results.iter().filter_map(of_result)).covering("results", results.len() as u64)
+    },
+};
+
+pub(crate) const RECOVERY: OfFacts = OfFacts {
+    name: "recovery",
+    obliged: |header| announced(header, RECOVERY_FIELD, "the recovery after the faults"),
+    outcome: |facts| {
+        let looks = facts.judgement.recovery.iter().count() as u64;
+        Outcome::of(not_recovered(facts.judgement)).covering("recoveries", looks)
+    },
+};
+
+pub(crate) const CLIENT_CALLS: OfFacts = OfFacts {
+    name: "client-calls",
+    obliged: |_| None,
+    outcome: |facts| Outcome::of(endless_calls(facts.judgement)),
+};
+
+pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
+    name: "timestamps",
+    obliged: |header| announced(header, TIMESTAMPS_FIELD, "PD's timestamps"),
+    outcome: |facts| {
+        let given = facts.judgement.timestamps.as_ref().map_or(0, |it| it.given);
+        Outcome::of(timestamps(facts.judgement)).covering("timestamps", given)
+    },
+};
+
+pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
+    name: "transactions",
+    obliged: |header| announced(header, "transactions", "a read of each key after its last write"),
+    outcome: |facts| {
+        let Some(seen) = &facts.judgement.transactions else { return Outcome::default() };
+        Outcome::of(invariant(facts.judgement).into_iter().chain(gaps(seen)))
+            .covering("keys read again", seen.keys.saturating_sub(seen.unread))
+            .covering("invariants", seen.promise.as_ref().map_or(0, |it| it.looks))
+    },
+};
+
+pub(crate) fn of_result(ExperimentResult { weight, said }: &ExperimentResult) -> Option<Finding> {
+    let (kind, name) = match weight {
+        Weight::Good | Weight::Note => return None,
+        Weight::Unknown => (Kind::Inconclusive, "undecided scenario"),
+        Weight::Invalid => (Kind::Scenario, "failed scenario"),
+    };
+    Some(Finding::new(kind, name, said))
+}
+
+pub(crate) fn not_recovered(judgement: &Judgement) -> impl Iterator<Item = Finding> {
+    let sentences = judgement.recovery.iter().flat_map(crate::recovery::Recovery::reasons);
+    sentences.map(|sentence| Finding::new(Kind::NotRecovered, "not recovered", sentence))
+}
+
+pub(crate) fn endless_calls(judgement: &Judgement) -> impl Iterator<Item = Finding> {
+    judgement.endless_calls.iter().map(|it| {
+        Finding::new(Kind::EndlessCalls, "endless calls", it.reason())
+            .distinguished_by(&it.operation)
+    })
+}
+
+pub(crate) fn timestamps(judgement: &Judgement) -> Option<Finding> {
+    let sentence = judgement.timestamps.as_ref()?.reason()?;
+    Some(Finding::new(Kind::Timestamps, "timestamps went back", sentence))
+}
+
+pub(crate) fn invariant(judgement: &Judgement) -> Option<Finding> {
+    let sentence = judgement.transactions.as_ref()?.broken()?;
+    Some(Finding::new(Kind::Invariant, "invariant violation", sentence))
+}
+
+/// Returns the ways in which a run of transactions shows nothing, or not enough.
+pub(crate) fn gaps(seen: &TransactionsSeen) -> Vec<Finding> {
+    let TransactionsSeen { writers, readers, keys, unread, promise } = seen;
+    let nothing = [
+        (*writers == 0, "no write transaction committed"),
+        (*readers == 0, "no read-only transaction succeeded"),
+        (promise.iter().any(|it| it.looks == 0), "the workload's invariant was never checked"),
+    ];
+    let unread = (*unread > 0).then(|| {
+        missing(format!(
+            "{unread} of {keys} keys were not read again after their last write, so lost writes \
+             could go undetected"
+        ))
+    });
+    nothing.into_iter().filter(|it| it.0).map(|it| vacuous(it.1)).chain(unread).collect()
+}

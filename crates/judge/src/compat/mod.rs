@@ -1,0 +1,174 @@
+//! Released items that the tester no longer uses, and the reader of released verdicts.
+
+#![expect(deprecated, reason = "the adapters use each other")]
+
+#[deprecated(note = "use `Assessment::findings` and `findings::Failure`")]
+pub mod anomalies;
+mod old_verdicts;
+
+pub(crate) use old_verdicts::findings_of;
+
+use crate::{
+    Assessment, Details, JudgeError, Judgement, Judging, RunVerdict, assess, assess_file,
+    assess_run,
+    checks::guarantees,
+    judgement::read_bounded,
+    observers::{CHANGE_FEED, RAFT_FAULTS},
+    parts::Merged,
+    transactions::TransactionsSeen,
+};
+use checker::Options;
+use episodes::Severity;
+use findings::{Finding, Kind};
+use histories::jsonl::Position;
+use run_directory::{RunDirectory, plain_file};
+use std::{
+    path::{Path, PathBuf},
+    sync::OnceLock,
+};
+
+/// The start of the reason of a run whose feed could not be read.
+#[deprecated(note = "look for a finding named `UNREADABLE_FEED`")]
+pub const FEED_NOT_CHECKED: &str = "change-feed.jsonl was not checked";
+
+/// Judges the history of a run.
+#[deprecated(note = "use `assess_run`")]
+pub fn of_run(run: &RunDirectory, judging: &Judging) -> Result<Judgement, JudgeError> {
+    assess_run(run, judging).map(|it| it.judgement)
+}
+
+/// Judges the history in a file.
+#[deprecated(note = "use `assess_file`")]
+pub fn judge(path: &Path, judging: &Judging) -> Result<Judgement, JudgeError> {
+    assess_file(path, judging).map(|it| it.judgement)
+}
+
+/// Judges the history in a file, and puts the reading position into `watch`.
+#[deprecated(note = "use `assess`")]
+pub fn judge_watched(
+    path: &Path,
+    judging: &Judging,
+    watch: &OnceLock<Position>,
+) -> Result<Judgement, JudgeError> {
+    assess(path, judging, watch).map(|it| it.judgement)
+}
+
+/// The verdict of the run, if it can be read and has no numbers that no run can have.
+#[deprecated(note = "use `Assessment::read`")]
+pub fn read_verdict(run: &RunDirectory) -> Option<Judgement> {
+    read_bounded(plain_file::open(&run.verdict()).ok()?).ok()
+}
+
+/// Reads the judgements of shards and puts them together.
+#[deprecated(note = "use `shards::merge`")]
+pub fn merged_shards(files: &[PathBuf], options: &Options) -> Result<Judgement, JudgeError> {
+    crate::shards::merge(files, options).map(|it| it.judgement)
+}
+
+/// The name of each violated liveness check, and the rest of its reason.
+#[deprecated(note = "use the findings of `Kind::Stall`")]
+pub fn stalls(judgement: &Judgement) -> impl Iterator<Item = (&str, &str)> {
+    judgement.reasons.iter().filter_map(|it| old_verdicts::labelled(it, &["stuck"])).map(|it| it.1)
+}
+
+/// The name and the sentence of each violation that an observer found.
+#[deprecated(note = "use the findings of `Kind::Violation`")]
+pub fn violations(judgement: &Judgement) -> impl Iterator<Item = (&str, &str)> {
+    let reasons = judgement.reasons.iter();
+    reasons.filter_map(|it| old_verdicts::labelled(it, &[RAFT_FAULTS, CHANGE_FEED])).map(|it| it.1)
+}
+
+/// The severity and name of each finding of interleavings that makes a judgement invalid.
+#[deprecated(note = "use the findings of `Kind::Episode`")]
+pub fn episode_failures(judgement: &Judgement) -> impl Iterator<Item = (Severity, &str)> {
+    judgement.reasons.iter().filter_map(|it| old_verdicts::episode(it)).map(|it| (it.0, it.1))
+}
+
+/// The names of the known bugs, if these are all that interleavings have found.
+#[deprecated(note = "use `findings::standing`")]
+pub fn only_known(judgement: &Judgement) -> Option<Vec<&str>> {
+    let names: Vec<&str> = episode_failures(judgement).map(|(_, name)| name).collect();
+    let is_all = !findings_of(judgement).iter().any(Finding::is_new_failure);
+    (is_all && !names.is_empty()).then_some(names)
+}
+
+impl Judgement {
+    /// Returns true if no response is wrong, but a server crashed or the cluster no longer serves.
+    #[deprecated(note = "use `Assessment::verdict`")]
+    pub fn is_only_stuck(&self) -> bool {
+        self.verdict() == RunVerdict::Stuck
+    }
+
+    /// Returns true if a server crashed, and neither a response nor a replica was found wrong.
+    #[deprecated(note = "use `Details::severity`")]
+    pub fn is_only_crashed(&self) -> bool {
+        !self.crashes.is_empty() && self.is_only_stuck()
+    }
+
+    /// The verdict in one word.
+    #[deprecated(note = "use `Assessment::verdict`")]
+    pub fn verdict(&self) -> RunVerdict {
+        findings::verdict(&findings_of(self))
+    }
+}
+
+impl Details {
+    /// Reads the details of a run's verdict; there are none if it cannot be read.
+    #[deprecated(note = "use `Assessment::read`")]
+    pub fn read(run: &RunDirectory) -> Self {
+        Assessment::read(run).map(|it| it.details).unwrap_or_default()
+    }
+}
+
+impl TransactionsSeen {
+    /// The reasons why the run shows nothing, or not enough.
+    #[deprecated(note = "use `Assessment::findings`")]
+    pub fn vacuous(&self) -> Vec<String> {
+        guarantees::gaps(self).iter().map(Finding::reason).collect()
+    }
+}
+
+impl Merged {
+    /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
+    #[deprecated(note = "use `add`")]
+    pub fn take(&mut self, number: u64, judgement: &Judgement, seconds: f64, time_ms: u64) {
+        self.add(number, (judgement, &Details::default().of(judgement)), seconds, time_ms);
+    }
+
+    /// The verdict on all parts.
+    #[deprecated(note = "use `assessment`")]
+    pub fn judgement(self) -> Judgement {
+        self.assessment().judgement
+    }
+}
+
+impl anomalies::Anomalies {
+    /// The failure that these anomalies stand for. It is as coarse as they are.
+    pub fn failure(&self) -> Option<findings::Failure> {
+        use anomalies::AnomalyClass as Class;
+        let of_class = |class: &Class| -> &[Kind] {
+            match class {
+                Class::PhantomValue => &[Kind::PhantomValue],
+                Class::FailedWriteObserved => &[Kind::FailedWriteObserved],
+                Class::OldValue => &[Kind::OldValue],
+                Class::LostUpdate => &[Kind::LostUpdate],
+                Class::MissingKey => &[Kind::MissingKey],
+                Class::UnexpectedKey => &[Kind::UnexpectedKey],
+                Class::NoOrder => &[Kind::NoOrder],
+                Class::Contradiction => &[Kind::Contradiction, Kind::Violation],
+                Class::NotRecovered => &[Kind::NotRecovered, Kind::Stall],
+                Class::EndlessCalls => &[Kind::EndlessCalls],
+                Class::Transactions => &[Kind::Isolation, Kind::Episode],
+                Class::BrokenPromise => &[Kind::Invariant],
+                Class::TimestampsWentBack => &[Kind::Timestamps],
+                Class::BrokenExperiment => &[Kind::Scenario],
+                Class::ServerCrash => &[],
+                Class::ReplicaDivergence => &[Kind::ReplicaDivergence],
+            }
+        };
+        let kinds = self.classes.iter().flat_map(of_class).map(|it| Finding::new(*it, "", ""));
+        let crashes = self.crashes.iter().filter(|_| self.are_only_crashes());
+        let crashes = crashes.map(|it| Finding::new(Kind::Crash, "", "").distinguished_by(it));
+        findings::Failure::of(&kinds.chain(crashes).collect::<Vec<_>>())
+    }
+}

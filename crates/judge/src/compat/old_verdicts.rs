@@ -1,0 +1,162 @@
+//! Recovers the findings of a verdict that lists none, as those of earlier releases.
+//!
+//! This is the only code that reads the tester's own sentences.
+
+use crate::{
+    Judgement,
+    change_feed::UNREADABLE_FEED,
+    check::{missing, vacuous},
+    checks::{exits, guarantees, operations},
+    experiment::Weight,
+    interleavings, internals, known,
+    observers::{self, CHANGE_FEED, RAFT_FAULTS},
+    progress,
+};
+use checker::Validity;
+use episodes::Severity;
+use findings::{
+    Finding, Kind,
+    known::{REGISTRY, mark, named},
+};
+
+/// Returns findings that give the judgement's own validity.
+pub(crate) fn findings_of(judgement: &Judgement) -> Vec<Finding> {
+    if judgement.validity == Validity::Valid {
+        return Vec::new();
+    }
+    let mut findings = of_fields(judgement);
+    let mut said: Vec<String> = findings.iter().map(Finding::reason).collect();
+    said.extend(judgement.checked.reasons.iter().cloned());
+    let others = judgement.reasons.iter().filter(|it| !said.contains(it));
+    let others: Vec<Finding> = others.map(|it| of_reason(it, judgement)).collect();
+    // A verdict on parts repeats their exits among its reasons.
+    let is_repeated = |it: &Finding| said.contains(&it.sentence);
+    findings.extend(others.into_iter().filter(|it| !is_repeated(it)));
+    if judgement.validity == Validity::Unknown {
+        findings.retain(|it| !it.severity.is_failure());
+        if findings.is_empty() {
+            findings.push(Finding::new(Kind::Inconclusive, "undecided", "no reason is recorded"));
+        }
+    } else if !findings.iter().any(|it| it.severity.is_failure()) {
+        findings.push(Finding::new(Kind::NotRecovered, "not recovered", "no reason is recorded"));
+    }
+    trace_only_crash(&mut findings);
+    mark(&mut findings, REGISTRY, &known::circumstances(judgement));
+    findings
+}
+
+fn of_fields(judgement: &Judgement) -> Vec<Finding> {
+    let mut findings = operations::findings(&judgement.checked);
+    findings.extend(exits::findings(judgement, false));
+    let results = judgement.experiment.iter().filter(|it| {
+        it.weight != Weight::Invalid || of_reason(&it.said, judgement).kind == Kind::Inconclusive
+    });
+    findings.extend(results.filter_map(guarantees::of_result));
+    findings.extend(guarantees::not_recovered(judgement));
+    findings.extend(guarantees::endless_calls(judgement));
+    findings.extend(guarantees::timestamps(judgement));
+    findings.extend(guarantees::invariant(judgement));
+    findings.extend(internals::divergence(judgement));
+    findings
+}
+
+fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
+    let numbered = reason.strip_prefix("part ").and_then(|it| it.split_once(": "));
+    let numbered = numbered.and_then(|(number, rest)| Some((number.parse().ok()?, rest)));
+    let reason = numbered.map_or(reason, |(_, rest)| rest);
+    let mut finding = if let Some((_, (name, sentence))) = labelled(reason, &["stuck"]) {
+        progress::stall(Kind::Stall, name, sentence.into())
+    } else if let Some((check, (name, sentence))) = labelled(reason, &[RAFT_FAULTS, CHANGE_FEED]) {
+        let mut finding = observers::violation(name, sentence.into());
+        finding.check = check.into();
+        finding
+    } else if let Some((severity, name, sentence)) = episode(reason) {
+        let mut finding = Finding::new(Kind::Episode, name, sentence).distinguished_by(name);
+        finding.severity = interleavings::severity(severity);
+        finding.cause = named(name).map(|bug| bug.name.into());
+        finding
+    } else if reason.contains(super::FEED_NOT_CHECKED) {
+        Finding::new(Kind::MissingEvidence, UNREADABLE_FEED, reason)
+    } else if let Some(sentence) = reason.strip_prefix("vacuous: ") {
+        vacuous(sentence)
+    } else if judgement.vacuous && reason.ends_with("could go undetected") {
+        missing(reason)
+    } else {
+        Finding::new(Kind::Inconclusive, "undecided", reason)
+    };
+    finding.part = numbered.map(|(number, _)| number);
+    finding
+}
+
+/// These verdicts do not say which exit belongs to an episode's crash, unless there is only one.
+fn trace_only_crash(findings: &mut [Finding]) {
+    let is_crash = |it: &&mut Finding| it.severity == findings::Severity::Crash;
+    if let [exit, episode] = &mut findings.iter_mut().filter(is_crash).collect::<Vec<_>>()[..]
+        && (exit.kind, episode.kind) == (Kind::Crash, Kind::Episode)
+    {
+        exit.cause.clone_from(&episode.cause);
+    }
+}
+
+/// Splits `LABEL: name: sentence`, if it has one of these labels.
+pub(super) fn labelled<'a>(
+    reason: &'a str,
+    labels: &[&str],
+) -> Option<(&'a str, (&'a str, &'a str))> {
+    let (label, rest) = reason.split_once(": ").filter(|(label, _)| labels.contains(label))?;
+    Some((label, rest.split_once(": ")?))
+}
+
+/// Splits the reason of a failed episode into its severity, name and sentence.
+pub(super) fn episode(reason: &str) -> Option<(Severity, &str, &str)> {
+    [Severity::WrongData, Severity::Crash, Severity::LostProgress].into_iter().find_map(
+        |severity| {
+            labelled(reason, &[severity.name()])
+                .map(|(_, (name, sentence))| (severity, name, sentence))
+        },
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use findings::{RunVerdict, Standing, standing, verdict};
+
+    fn of(validity: Validity, reasons: &[&str]) -> Vec<Finding> {
+        let reasons = reasons.iter().map(|it| (*it).to_owned()).collect();
+        let mut judgement = Judgement { validity, reasons, ..Judgement::of_nothing("") };
+        judgement.checked.validity = Validity::Valid;
+        findings_of(&judgement)
+    }
+
+    #[test]
+    fn each_released_reason_gives_its_finding_and_is_kept() {
+        for (reason, identity, expected) in [
+            ("stuck: failover: no leader", "stall/failover", RunVerdict::Stuck),
+            ("part 3: stuck: failover: no leader", "stall/failover", RunVerdict::Stuck),
+            ("change-feed: missed change: a", "violation/missed change", RunVerdict::Invalid),
+            ("part 1: raft-faults: two leaders: a", "violation/two leaders", RunVerdict::Invalid),
+            ("wrong data: wrong read: a", "episode/wrong read", RunVerdict::Invalid),
+            ("lost progress: GC fails: a", "episode/GC fails", RunVerdict::Stuck),
+        ] {
+            let findings = of(Validity::Invalid, &[reason]);
+            assert_eq!(findings.iter().map(Finding::reason).collect::<Vec<_>>(), [reason]);
+            assert_eq!((&*findings[0].identity, verdict(&findings)), (identity, expected));
+        }
+    }
+
+    #[test]
+    fn the_stored_validity_stands_whatever_the_reasons_say() {
+        assert_eq!(verdict(&of(Validity::Valid, &["stuck: a: b"])), RunVerdict::Valid);
+        assert_eq!(verdict(&of(Validity::Unknown, &["stuck: a: b"])), RunVerdict::Unknown);
+        assert_eq!(verdict(&of(Validity::Invalid, &["vacuous: a"])), RunVerdict::Stuck);
+    }
+
+    #[test]
+    fn a_known_bug_is_still_known_and_hides_no_gap() {
+        let known = "wrong data: foreign-rollback: a";
+        assert_eq!(standing(&of(Validity::Invalid, &[known])), Standing::Known);
+        let stopped = "the run of episodes stopped early: no response";
+        assert_eq!(standing(&of(Validity::Invalid, &[known, stopped])), Standing::Undecided);
+    }
+}

@@ -1,0 +1,74 @@
+//! Matches the findings of a history with known bugs.
+
+use crate::{Assessment, Details, Judgement, check::Facts};
+use findings::{
+    Finding, Kind, Severity,
+    known::{self, Circumstances, REGISTRY},
+};
+use histories::Header;
+
+/// The number of clients that it takes to make TiKV merge gets.
+const MERGING_CLIENTS_MIN: u64 = 64;
+
+impl Assessment {
+    /// What matchers need to know of this run, except for its client.
+    pub fn circumstances(&self) -> Circumstances {
+        circumstances(&self.judgement)
+    }
+}
+
+pub(crate) fn circumstances(judgement: &Judgement) -> Circumstances {
+    let mut run = Circumstances::default();
+    run.versions =
+        judgement.versions.iter().map(|it| (it.component.clone(), it.version.clone())).collect();
+    run.faults =
+        judgement.faults.iter().map(|it| (it.seen.name.clone(), it.seen.begin_ns)).collect();
+    run
+}
+
+/// Marks the findings that a registered bug excuses.
+pub(crate) fn mark_registered(Facts { header, judgement, .. }: &Facts<'_>, details: &mut Details) {
+    let mut run = circumstances(judgement);
+    run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
+    run.merges_gets = merges_gets(header, judgement);
+    trace_crashes(&mut details.findings);
+    known::mark(&mut details.findings, REGISTRY, &run);
+    let Some(reports) = details.interleavings.as_mut().map(|it| &mut it.findings) else { return };
+    let of_episodes = details.findings.iter().filter(|it| it.kind == Kind::Episode);
+    for (report, finding) in reports.iter_mut().zip(of_episodes) {
+        report.known.clone_from(&finding.known);
+        let cause = finding.known.as_ref().or(finding.cause.as_ref());
+        report.cause = cause.and_then(|name| known::named(name)).map(|bug| match finding.known {
+            Some(_) => bug.cause.to_owned(),
+            None => format!("As in {} ({}): {}", bug.name, bug.affected, bug.cause),
+        });
+    }
+    reports.sort_by_key(|it| {
+        (it.severity == episodes::Severity::Leak, it.known.is_some(), it.severity)
+    });
+}
+
+/// A history cannot show which gets were merged, so only a run that was made for it counts.
+fn merges_gets(header: &Header, judgement: &Judgement) -> bool {
+    let field = |name| header.fields.get(name);
+    let commits_early = ["async-commit", "one-pc"]
+        .iter()
+        .any(|name| field("transactions").is_some_and(|it| it[name] == true));
+    commits_early
+        && !judgement.versions.is_empty()
+        && judgement.faults.is_empty()
+        && judgement.modes.iter().any(|it| it.name == "--transport batch")
+        && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
+}
+
+/// A store that crashes in an episode is found twice: by the episode, which knows the cause, and by
+/// its exit. This gives that cause to the exit with the same message.
+fn trace_crashes(findings: &mut [Finding]) {
+    let is_of_episode = |it: &&Finding| it.kind == Kind::Episode && it.severity == Severity::Crash;
+    let episodes: Vec<Finding> = findings.iter().filter(is_of_episode).cloned().collect();
+    for exit in findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
+        let Some(message) = exit.evidence.first().filter(|it| !it.is_empty()) else { continue };
+        let quotes = |it: &&Finding| it.evidence.iter().any(|it| it.contains(message));
+        exit.cause = episodes.iter().find(quotes).and_then(|it| it.cause.clone());
+    }
+}

@@ -1,0 +1,73 @@
+//! Adds the findings and details of one part to those of a long run.
+
+use super::{FAULTS_MAX, REASONS_MAX};
+use crate::{Details, observers::ObserverReport};
+use liveness::Liveness;
+use std::collections::BTreeMap;
+
+/// Where a part stands in the whole run.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Shift {
+    pub part: u64,
+    /// The time and the number of faults before it.
+    pub ns: u64,
+    pub faults: u64,
+}
+
+pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
+    for finding in &part.findings {
+        // Repetitions are limited, so that they cannot crowd out another finding.
+        let is_first = whole.findings.iter().all(|it| {
+            (&it.identity, it.severity, &it.known)
+                != (&finding.identity, finding.severity, &finding.known)
+        });
+        if is_first || whole.findings.len() < REASONS_MAX {
+            let mut finding = finding.clone().at(finding.at_ns.map(|it| it + shift.ns));
+            finding.part = Some(shift.part);
+            whole.findings.push(finding);
+        }
+    }
+    for check in &part.checks {
+        match whole.checks.iter_mut().find(|it| it.check == check.check) {
+            Some(sum) => add_counts(&mut sum.covered, &check.covered),
+            None => whole.checks.push(check.clone()),
+        }
+    }
+    add_report(&mut whole.raft_faults, part.raft_faults.as_ref());
+    add_report(&mut whole.change_feed, part.change_feed.as_ref());
+    if let Some(liveness) = &part.liveness {
+        add_liveness(&mut whole.liveness, liveness, shift);
+    }
+}
+
+fn add_counts(sum: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
+    for (name, count) in counts {
+        let sum = sum.entry(name.clone()).or_default();
+        *sum = sum.saturating_add(*count);
+    }
+}
+
+fn add_report(whole: &mut Option<ObserverReport>, part: Option<&ObserverReport>) {
+    let Some(part) = part else { return };
+    let whole = whole.get_or_insert_default();
+    add_counts(&mut whole.counts, &part.counts);
+    whole.findings.extend_from_slice(&part.findings);
+    whole.vacuous = whole.vacuous.take().or_else(|| part.vacuous.clone());
+}
+
+/// The checks after healing are those of the last part.
+fn add_liveness(whole: &mut Option<Liveness>, part: &Liveness, shift: Shift) {
+    let mut sum = part.clone();
+    for times in &mut sum.faults {
+        (times.fault, times.begin_ns) = (times.fault + shift.faults, times.begin_ns + shift.ns);
+    }
+    sum.violations.iter_mut().for_each(|it| it.begin_ns += shift.ns);
+    if let Some(earlier) = whole.take() {
+        sum.faults.splice(..0, earlier.faults);
+        sum.faults.truncate(FAULTS_MAX);
+        sum.violations.extend(earlier.violations);
+        sum.violations.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
+        sum.violations.truncate(REASONS_MAX);
+    }
+    *whole = Some(sum);
+}
