@@ -19,11 +19,11 @@ pub fn check<R: BufRead>(
 ) -> Result<Checked, String> {
     let checker = check_in_windows(history, open, WINDOW)?;
     let has_settled = checker.settled.is_some();
-    let mut checked = checker.finish();
+    let mut result = checker.finish();
     if !has_settled {
-        checked.lacks(|| "the record ends before the feed was awaited".into());
+        result.lacks(|| "the record ends before the feed was awaited".into());
     }
-    Ok(checked)
+    Ok(result)
 }
 
 pub(crate) fn check_in_windows<R: BufRead>(

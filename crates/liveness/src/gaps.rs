@@ -30,7 +30,7 @@ impl Results {
     pub(crate) fn observe(&mut self, event: EventRef<'_>) {
         match event.what {
             WhatRef::Invoke(OperationRef::Other(Operation::Transaction(_))) => {
-                self.has_transactions = true
+                self.has_transactions = true;
             }
             WhatRef::FaultInvoke(it) if it.step == FaultStep::Recovery => self.is_simulated = true,
             WhatRef::FaultInvoke(it) if it.step == FaultStep::Kill => {

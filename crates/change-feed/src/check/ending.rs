@@ -42,7 +42,8 @@ impl Checker {
         }
         let outside: Vec<_> = self.writes.keys.iter().filter(|it| !followed.contains(it)).collect();
         if let Some(first) = outside.iter().min() {
-            let (count, all, first) = (outside.len(), self.writes.keys.len(), Text(first.to_vec()));
+            let (count, all, first) =
+                (outside.len(), self.writes.keys.len(), Text((*first).clone()));
             self.checked.lacks(|| {
                 format!(
                     "no subscription followed {count} of the {all} written keys to the end, \
@@ -76,7 +77,9 @@ impl Checker {
     /// The checks that need every version of a key.
     fn check_complete(&mut self, followed: &Keys) {
         let resolved = self.resolved_by_all();
-        std::mem::take(&mut self.open).into_values().for_each(|it| self.coverage.add(it));
+        for subscription in std::mem::take(&mut self.open).into_values() {
+            self.coverage.add(subscription);
+        }
         self.check_untimed(followed);
         self.forget(u64::MAX);
         let torn = std::mem::take(&mut self.torn).into_iter().filter(|it| followed.contains(&it.0));

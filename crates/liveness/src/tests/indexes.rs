@@ -37,7 +37,7 @@ fn the_index_finds_the_overlapping_intervals_in_order() {
         for (from, to) in (0..20).map(pair) {
             let scanned: Vec<_> =
                 (0..length).filter(|at| all[*at].0 <= to && from < all[*at].1).collect();
-            assert_eq!(Vec::from_iter(index.overlapping((from, to))), scanned, "{all:?}");
+            assert_eq!(index.overlapping((from, to)).collect::<Vec<_>>(), scanned, "{all:?}");
         }
     }
 }
@@ -89,7 +89,7 @@ fn the_stretches_of_an_outage_are_those_of_a_plain_scan() {
         });
         let found = paused(&faults).outage([from, to], |_| {}).checked().violations;
         let found: Vec<_> = found.iter().map(|it| (it.check, it.begin_ns)).collect();
-        assert_eq!(found, Vec::from_iter(late), "{faults:?} {from} {to}");
+        assert_eq!(found, late.collect::<Vec<_>>(), "{faults:?} {from} {to}");
         isolated += found.iter().filter(|it| it.0 == Check::Isolation).count();
     }
     assert!(isolated > 10, "{isolated}");
