@@ -25,7 +25,7 @@ use crate::{
     inspection::Inspection,
     interrupt::{Interrupt, Urgency},
     listener::RunEvent,
-    liveness::Monitor,
+    liveness::{Monitor, required_checks},
     mvcc_dump,
     recording::Recording,
     recording_cost,
@@ -220,6 +220,7 @@ impl Course<'_> {
         let mut setup = ::liveness::Setup::new(target.timing().await);
         setup.failover_max_ms = plan.liveness.failover_max_ms;
         setup.chose_lengths = self.options.free.pause_max;
+        setup.required = Some(required_checks(&self.stage, &setup.timing));
         Some(Monitor::begin(&self.stage, recording, setup))
     }
 

@@ -1,6 +1,6 @@
 //! The fault `lose-store`: a leader's store dies for good, and PD must replace its replicas unaided.
 
-use super::{Monitor, locked};
+use super::{Monitor, locked, waits::from_pd};
 use ::liveness::{Check, Observation};
 use histories::{
     FaultEvent, FaultStep, What,
@@ -53,16 +53,15 @@ impl Monitor<'_, UnderTest> {
         ));
 
         let left = || async {
-            let regions = self.cluster.pd().regions().await.map_err(|error| error.to_string());
+            let regions = self.cluster.pd().regions().await.map_err(from_pd)?;
             let has_it =
                 |it: &client::pd_http::PdRegion| it.peers.iter().any(|peer| peer.store_id == store);
-            match regions.map(|all| all.into_iter().filter(has_it).count()) {
-                Ok(0) => self.cluster.missing().await,
-                Ok(count) => {
+            Ok(match regions.into_iter().filter(has_it).count() {
+                0 => self.cluster.missing().await,
+                count => {
                     Some(format!("{count} regions still have a replica on the lost store-{store}"))
                 }
-                Err(error) => Some(error),
-            }
+            })
         };
         if lost.is_ok() && self.wait(Check::SelfRepair, left).await {
             let said = format!("PD replaced every replica of store-{store}");

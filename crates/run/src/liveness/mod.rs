@@ -1,13 +1,17 @@
 //! Makes the observations that the liveness checks need, in real and in virtual time.
 //!
-//! `prober` times each region's outages while faults are active, `waits` awaits what must happen by
-//! itself after healing, `machine` gathers evidence of starvation, and `lost_store` is the fault
-//! that is never healed. Between faults nothing is sent, so that regions can be idle.
+//! `prober` times each region's outages while faults are active, `waits` and `background` await
+//! what must happen by itself after healing, `machine` gathers evidence of starvation, and
+//! `lost_store` is the fault that is never healed. Between faults nothing is sent, so that regions
+//! can be idle.
 
+mod background;
 mod lost_store;
 mod machine;
 mod prober;
 mod waits;
+
+pub(crate) use background::required_checks;
 
 use crate::{
     recording::Recording,

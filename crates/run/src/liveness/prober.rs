@@ -3,7 +3,7 @@
 //! A probe goes to the believed leader. If that does not serve it promptly, every replica is asked
 //! again and again, so that neither a stale route nor a slow client can lengthen an outage.
 
-use super::{Activity, Monitor, locked};
+use super::{Activity, Monitor, locked, waits::from_pd};
 use crate::stage::ClusterUnderTest;
 use ::liveness::{Check, Degraded, Observation, Outage};
 use client::direct::{Probe, ProbeFailure, ProbedRegion};
@@ -70,8 +70,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             // Later than those of an earlier run, and decades old.
             self.serial.store(timestamp / 2, Ordering::Relaxed);
         }
-        let (mut idle, mut activity) = (Vec::new(), self.activity.subscribe());
-        self.find_regions(Some(&mut idle)).await;
+        let mut activity = self.activity.subscribe();
+        let idle = self.find_all_regions().await.unwrap_or_default();
         let (mut running, mut busy) = (FuturesUnordered::new(), BTreeSet::<Key>::new());
         let (mut seen, mut turn, mut serves) = (Activity::default(), 0, true);
         let mut tick = tokio::time::interval(ROUND_EVERY);
@@ -100,7 +100,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             }
             turn += 1;
             if finding.is_empty() {
-                finding.push(self.find_regions(None).boxed());
+                finding.push(self.find_regions().map(drop).boxed());
             }
         }
         let (rest, is_swept) =
@@ -108,22 +108,27 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         serves && rest && is_swept
     }
 
-    /// Asks PD for the regions. If it does not respond, those that are known stay.
-    async fn find_regions(&self, idle: Option<&mut Vec<ProbedRegion>>) {
+    /// Asks PD for the workload's regions. If it does not respond, those that are known stay.
+    async fn find_regions(&self) -> Result<(), String> {
         let (start, end) = &self.range;
-        if let Ok(regions) = self.client.probed_regions(self.mode, (start, end)).await {
-            *locked(&self.regions) = regions;
-        }
-        if let Some((idle, (start, end))) = idle.zip(self.idle_range.as_ref())
-            && let Ok(regions) = self.client.probed_regions(self.mode, (start, end)).await
-        {
-            *idle = regions;
-        }
+        let regions = self.client.probed_regions(self.mode, (start, end)).await.map_err(from_pd)?;
+        *locked(&self.regions) = regions;
+        Ok(())
+    }
+
+    /// Asks until PD has listed those, and the idle regions, which it returns.
+    async fn find_all_regions(&self) -> Option<Vec<ProbedRegion>> {
+        let find = || async {
+            self.find_regions().await?;
+            let Some((start, end)) = &self.idle_range else { return Ok(Vec::new()) };
+            self.client.probed_regions(self.mode, (start, end)).await.map_err(from_pd)
+        };
+        self.ask(Check::Service, find).await
     }
 
     /// Has every region serve a write and a read.
-    async fn sweep(&self, mut idle: Vec<ProbedRegion>) -> bool {
-        self.find_regions(Some(&mut idle)).await;
+    async fn sweep(&self, idle: Vec<ProbedRegion>) -> bool {
+        let idle = self.find_all_regions().await.unwrap_or(idle);
         let all = [locked(&self.regions).clone(), idle].concat();
         let served = join_all((0..).zip(all).map(|(turn, region)| async move {
             sleep(Duration::from_millis(20) * turn).await;

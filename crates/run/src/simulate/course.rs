@@ -17,7 +17,7 @@ use crate::{
     timestamps::{self, Oracle},
     workers::Workers,
 };
-use ::liveness::{Setup, Timing};
+use ::liveness::{Check, Setup, Timing};
 use futures::future::join_all;
 use histories::{Key, Recorder, RecorderOptions, What};
 use judge::ended_early::{EndedEarly, Why};
@@ -90,6 +90,8 @@ impl SimulatedCourse<'_> {
         (timing.lease_ms, timing.wake_ms, timing.is_assumed) = (profile.leader_lease_ms, 0, false);
         timing.region_heartbeat_ms = profile.region_heartbeat_ms;
         setup.failover_max_ms = self.stage.plan.liveness.failover_max_ms;
+        // `recover` takes the place of the waits.
+        setup.required = Some(vec![Check::Service]);
         Monitor::begin(&self.stage, recording, setup)
     }
 

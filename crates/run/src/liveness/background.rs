@@ -1,0 +1,151 @@
+//! Decides which checks a real run requires, and waits for a healthy cluster's background work.
+
+use super::{Monitor, locked, waits::from_pd};
+use crate::stage::{Stage, transactional_options};
+use ::liveness::{Check, Timing};
+use client::{DirectTransactions, ScriptClient, direct::Probe};
+use script::Options;
+use std::{sync::Arc, time::Duration};
+use targets::{observe::Processes, under_test::UnderTest};
+use tokio::time::{sleep, timeout};
+
+const ATTEMPT_WITHIN: Duration = Duration::from_secs(20);
+/// Safe-ts is not awaited if it advances less often than this.
+const ADVANCE_MS_MAX: u64 = 60_000;
+
+/// The checks that must have a result at the end of a real run.
+pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> Vec<Check> {
+    let is_transactional = stage.workload.is_transactional();
+    // Embedded stores have no safe-ts, and do not show their safe point.
+    let has_mvcc = is_transactional && !stage.cluster.offers().defects;
+    let collects = stage.plan.config.workload.transactions.gc;
+    let checks = [
+        (Check::SelfRepair, stage.plan.loses_store()),
+        (Check::Service, true),
+        (Check::Timestamps, true),
+        (Check::Replicas, true),
+        (Check::Operators, true),
+        // On a shared cluster, other applications may keep a store busy.
+        (Check::Busy, stage.cluster.shared_range().is_none()),
+        (Check::Locks, is_transactional),
+        (Check::SafeTs, has_mvcc && (1..=ADVANCE_MS_MAX).contains(&timing.advance_ts_ms)),
+        (Check::Gc, has_mvcc && collects),
+    ];
+    checks.into_iter().filter_map(|(check, is_required)| is_required.then_some(check)).collect()
+}
+
+impl Monitor<'_, UnderTest> {
+    /// Waits for the background work of a healthy cluster. The final reads must be over.
+    pub(crate) async fn await_background(&self, stage: &Stage<'_, UnderTest>) {
+        let required = locked(&self.setup).required.clone().unwrap_or_default();
+        self.await_operators().await;
+        if required.contains(&Check::Busy) {
+            let busy = || async {
+                let stores = self.cluster.pd().busy_stores().await.map_err(from_pd)?;
+                Ok(stores
+                    .first()
+                    .map(|it| format!("store-{it} still reports to PD that it is busy")))
+            };
+            self.wait(Check::Busy, busy).await;
+        }
+        if required.contains(&Check::Locks) && !self.await_locks(stage).await {
+            return;
+        }
+        if required.contains(&Check::SafeTs) {
+            self.await_safe_ts().await;
+        }
+        if required.contains(&Check::Gc) {
+            self.await_safe_point().await;
+        }
+    }
+
+    /// Waits for the operators that exist now. PD may make new ones at any time.
+    async fn await_operators(&self) {
+        let is_shared = self.cluster.shared_range().is_some();
+        let own: Vec<String> =
+            locked(&self.regions).iter().map(|it| format!("region:{}(", it.id())).collect();
+        let operators = || async { self.cluster.pd().operators().await.map_err(from_pd) };
+        let Some(mut first) = self.ask(Check::Operators, operators).await else { return };
+        first.retain(|it| !is_shared || own.iter().any(|region| it.contains(region)));
+        let left = || async {
+            let mut now = operators().await?;
+            // The text ends with the current step.
+            let name = |it: &str| it.split("currentStep").next().map(str::to_owned);
+            now.retain(|it| first.iter().any(|old| name(old) == name(it)));
+            now.sort();
+            Ok(now
+                .first()
+                .map(|it| format!("PD still runs {} operators, among them {it}", now.len())))
+        };
+        self.wait(Check::Operators, left).await;
+    }
+
+    async fn await_locks(&self, stage: &Stage<'_, UnderTest>) -> bool {
+        let options = transactional_options(&stage.plan.config, ATTEMPT_WITHIN);
+        let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
+        let (ranges, options) = ([self.range.clone()], Options::new());
+        let resolve = || async {
+            Ok(match timeout(ATTEMPT_WITHIN, client.resolve_for_gc(&ranges, &options)).await {
+                Ok(resolved) => resolved
+                    .err()
+                    .map(|it| format!("the old locks cannot be resolved: {}", it.message)),
+                Err(_) => Some("the old locks are not resolved".into()),
+            })
+        };
+        self.wait(Check::Locks, resolve).await
+    }
+
+    async fn await_safe_ts(&self) {
+        let is_shared = self.cluster.shared_range().is_some();
+        let timestamp = || async { self.client.probe_timestamp().await.map_err(from_pd) };
+        let Some(now) = self.ask(Check::SafeTs, timestamp).await else { return };
+        let behind = || async {
+            let (start, end) = &self.range;
+            let mut regions =
+                self.client.probed_regions(self.mode, (start, end)).await.map_err(from_pd)?;
+            // Another application's lock may rightly hold a shared region back.
+            regions.retain(|it| !(is_shared && it.is_shared));
+            for region in &regions {
+                for store in &region.voters()[0] {
+                    let read = self.client.probe(region, *store, Probe::StaleRead(now));
+                    let state = match timeout(ATTEMPT_WITHIN, read).await {
+                        Ok(Ok(())) => continue,
+                        Ok(Err(it)) => it.safe_ts.map_or(it.message, |ts| format!("it is {ts}")),
+                        Err(_) => "no response".into(),
+                    };
+                    let region = region.id();
+                    return Ok(Some(format!(
+                        "the safe-ts of region {region} on store-{store} is behind, although no key is locked: {state}"
+                    )));
+                }
+            }
+            Ok(None)
+        };
+        self.wait(Check::SafeTs, behind).await;
+    }
+
+    async fn await_safe_point(&self) {
+        let safe_point = || async { self.client.gc_safe_point().await.map_err(from_pd) };
+        let Some(wanted) = self.ask(Check::Gc, safe_point).await else { return };
+        if wanted == 0 {
+            return self.record_unchecked(Check::Gc, "PD has no GC safe point".into());
+        }
+        let behind = || async {
+            let stores = self.cluster.pd().tikv_stores().await.map_err(from_pd)?;
+            let known = self.cluster.safe_points().await;
+            // The metric is a floating-point number.
+            let behind = known.iter().find(|it| *it.1 < wanted as f64 * (1.0 - 1e-12));
+            let silent = stores.iter().find(|it| it.state == "Up" && !known.contains_key(&it.id));
+            let seen = match (behind, silent) {
+                (Some((id, _)), _) => {
+                    Ok(Some(format!("store-{id} has not learned PD's GC safe point")))
+                }
+                (None, Some(store)) => Err(format!("store-{} shows no GC safe point", store.id)),
+                (None, None) => return Ok(None),
+            };
+            sleep(Duration::from_secs(1)).await;
+            seen
+        };
+        self.wait(Check::Gc, behind).await;
+    }
+}
