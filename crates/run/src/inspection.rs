@@ -12,7 +12,7 @@ use histories::{
     FaultEvent, FaultStep, Key,
     fault::{ModeEffect, ServerActivity, field},
 };
-use plan::config::TargetConfig;
+use plan::{Plan, config::TargetConfig};
 use std::time::Duration;
 use targets::{observe::ActivityCounter, under_test::UnderTest};
 
@@ -48,7 +48,7 @@ impl<'a> Inspection<'a> {
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
     pub async fn compare_replicas(&self, recording: &Recording, is_whole: bool) {
-        if self.stage.plan.config.cluster.stores == 1 {
+        if !compares_replicas(self.stage.plan) {
             return;
         }
         let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
@@ -91,6 +91,15 @@ impl<'a> Inspection<'a> {
             FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity),
         );
     }
+}
+
+/// Returns true if a run of this plan ends with a comparison of its replicas.
+pub(crate) fn compares_replicas(plan: &Plan) -> bool {
+    let (target, shape) = (&plan.config.target, &plan.config.cluster);
+    let is_own = matches!(target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
+    (is_own || target.has_topology())
+        && plan.interleave.is_none()
+        && shape.stores.min(shape.replicas) > 1
 }
 
 /// Returns the function that reads a page of the workload's keys before `end` from all replicas.

@@ -246,6 +246,12 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     if plan.raft_faults.is_some() {
         fields.insert(judge::observers::RAFT_FAULTS.into(), true.into());
     }
+    if plan.checks_liveness() {
+        fields.insert("liveness".into(), true.into());
+    }
+    if inspection::compares_replicas(plan) {
+        fields.insert("replica-comparison".into(), true.into());
+    }
     if !splits.is_empty() {
         let splits: Vec<Text> = splits.into_iter().map(Text).collect();
         fields.insert("split-at".into(), serde_json::json!(splits));

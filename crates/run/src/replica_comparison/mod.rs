@@ -28,8 +28,9 @@ use tokio::time::{Instant, sleep};
 const ROUNDS: u32 = 3;
 /// The time between two rounds. Two of these outlast the granularity of TTLs, a second.
 const BETWEEN_ROUNDS: Duration = Duration::from_millis(700);
-/// The time for the whole comparison.
-const WITHIN: Duration = Duration::from_mins(1);
+/// The time for all pages that need more than one round. The others have no limit, so that the
+/// amount of data does not decide whether it is compared.
+const RETRIES_WITHIN: Duration = Duration::from_mins(1);
 /// The number of bytes kept of a value.
 const VALUE_BYTES_MAX: usize = 256;
 
@@ -48,15 +49,18 @@ pub async fn compare(
     (mut start, end): (Key, Key),
     patience: &Patience<'_>,
 ) -> ReplicaComparison {
-    let (mut tally, deadline) = (Tally::default(), Instant::now() + WITHIN);
+    let (mut tally, mut retried) = (Tally::default(), Duration::ZERO);
     while start < end {
-        let page = if Instant::now() < deadline {
+        let page = if retried < RETRIES_WITHIN {
             settled(read, &start, &tally.unreadable_stores, patience).await
         } else {
-            Err(format!("the comparison took over {} s", WITHIN.as_secs()))
+            Err(format!("reading earlier pages again took over {} s", RETRIES_WITHIN.as_secs()))
         };
         match page {
-            Ok(page) => start = tally.take(page),
+            Ok(page) => {
+                retried += page.retried;
+                start = tally.take(page);
+            }
             Err(reason) => {
                 tally.skip(None, None, format!("from {} on: {reason}", Text(start)));
                 break;
@@ -73,6 +77,8 @@ struct Settled {
     lasting: BTreeMap<Key, Responses>,
     /// True if there were differences, but none lasted.
     is_changing: bool,
+    /// The time that the page took, if it needed more than one round.
+    retried: Duration,
 }
 
 /// Reads a page until its replicas agree, a difference lasts, or the time is over. Does not wait for
@@ -108,7 +114,8 @@ async fn settled(
                     page.is_err() && !given_up.contains(store)
                 };
                 if is_late || !is_changing && !round.pages.iter().any(is_awaited) {
-                    return Ok(Settled { round, lasting, is_changing });
+                    let retried = if rounds > 1 { began.elapsed() } else { Duration::ZERO };
+                    return Ok(Settled { round, lasting, is_changing, retried });
                 }
             }
         }
@@ -147,7 +154,7 @@ struct Tally {
 
 impl Tally {
     /// Counts a page, and returns the start of the next.
-    fn take(&mut self, Settled { round, lasting, is_changing }: Settled) -> Key {
+    fn take(&mut self, Settled { round, lasting, is_changing, .. }: Settled) -> Key {
         let region = round.region;
         let is_compared = !is_changing && round.pages.values().flatten().count() > 1;
         for (store, page) in &round.pages {

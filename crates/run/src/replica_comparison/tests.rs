@@ -62,3 +62,33 @@ async fn what_cannot_be_read_is_not_compared() {
     assert_eq!((changing.replicas, changing.differing_keys), (0, 0));
     assert_eq!(places(&changing), [(Some(10), None), (Some(20), None)]);
 }
+
+/// Compares 200 pages that each take a second and have no keys, until PD fails at one of them.
+async fn slowly(fails_at: u8) -> ReplicaComparison {
+    let read = move |start: Key| {
+        async move {
+            sleep(Duration::from_secs(1)).await;
+            let pages = (1..=3).map(|store| (store, Ok(BTreeMap::new()))).collect();
+            let page = ReplicaPages { region: 10, leader: 1, until: vec![start[0] + 1], pages };
+            if start[0] == fails_at { Err("PD did not respond".into()) } else { Ok(page) }
+        }
+        .boxed()
+    };
+    compare(&read, (vec![0], vec![200]), &|| Duration::from_secs(10)).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_range_is_compared_to_its_end() {
+    let expected = ReplicaComparison { regions: 1, replicas: 3, ..ReplicaComparison::default() };
+    assert_eq!(slowly(u8::MAX).await, expected);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_error_of_pd_is_recorded_wherever_it_ends_the_comparison() {
+    for at in [0, 100, 199] {
+        let found = slowly(at).await;
+        let [rest] = &found.not_compared[..] else { panic!("{found:?}") };
+        assert_eq!((rest.region, rest.store), (None, None));
+        assert!(rest.reason.ends_with("PD did not respond"), "{}", rest.reason);
+    }
+}
