@@ -10,6 +10,7 @@ mod engine;
 mod files;
 mod generate;
 mod imports;
+mod scaling;
 mod simulated;
 mod table;
 mod transactions;
@@ -111,6 +112,21 @@ enum Command {
         #[arg(long, default_value_t = 1)]
         repetitions: u32,
     },
+    /// `jepsen-tikv check` on ten times the puts of a raw change feed, and ten times the faults
+    Scaling {
+        /// The binary to measure [default: jepsen-tikv in this program's directory]
+        #[arg(long)]
+        program: Option<PathBuf>,
+        /// Puts of the smaller feed
+        #[arg(long, default_value_t = 100_000)]
+        puts: u64,
+        /// Faults of the smaller history
+        #[arg(long, default_value_t = 8_000)]
+        faults: u64,
+        /// Number of repetitions
+        #[arg(long, default_value_t = 3)]
+        repetitions: u32,
+    },
     /// Small registers with repeated values and many lost responses, compared with Porcupine
     Simulated {
         /// The shapes of the histories
@@ -164,6 +180,9 @@ fn main() -> Result<(), AnyError> {
         }
         Command::ChangeFeed { program, sizes, repetitions } => {
             change_feed::print(&program_or_sibling(program)?, &sizes, repetitions)
+        }
+        Command::Scaling { program, puts, faults, repetitions } => {
+            scaling::print(&program_or_sibling(program)?, puts, faults, repetitions)
         }
         Command::Simulated { shapes } => simulated::print(&shapes),
         Command::Transactions { shape, repetitions, write: None } => {
