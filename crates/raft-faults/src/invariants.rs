@@ -7,6 +7,9 @@
 //! A follower's messages can leave out of order: TiKV's write worker sends those that needed a write,
 //! and the peer's thread the others. So its term and log are compared only across streams, as after a restart.
 
+#[cfg(test)]
+mod evidence_tests;
+
 use crate::message::{Message, kind};
 use std::collections::{BTreeMap, HashMap};
 
