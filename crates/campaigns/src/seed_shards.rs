@@ -106,7 +106,7 @@ impl SeedRecord {
                     seed,
                     what: details.failures_in_short(),
                     is_invalid: verdict == RunVerdict::Invalid,
-                    run: Path::new(&plan.config.name)
+                    run: Path::new(&run_directory::file_name::of(&plan.config.name))
                         .join(run.path().file_name().unwrap_or_default()),
                 });
                 self.save();

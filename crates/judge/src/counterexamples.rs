@@ -184,7 +184,5 @@ pub fn places(found: &Counterexample, places: &Places) -> Option<String> {
 
 /// A key as part of a file's name.
 pub fn file_name(key: &str) -> String {
-    let plain = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
-    let name: String = key.chars().map(|c| if plain(c) { c } else { '_' }).take(100).collect();
-    if name.is_empty() { "empty".to_owned() } else { name }
+    run_directory::file_name::readable(key)
 }

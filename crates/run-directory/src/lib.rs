@@ -5,6 +5,7 @@
 //! no contents.
 
 mod error;
+pub mod file_name;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
@@ -45,7 +46,7 @@ impl RunDirectory {
     /// Makes a new directory below `runs_dir` for a run that may be removed again, and leaves
     /// `latest` as it is.
     pub fn create_apart(runs_dir: &Path, test_name: &str) -> Result<Self, RunDirectoryError> {
-        let folder = runs_dir.join(test_name);
+        let folder = runs_dir.join(file_name::of(test_name));
         let refuse = |error: io::Error| RunDirectoryError::Create(folder.clone(), error);
         std::fs::create_dir_all(&folder).map_err(refuse)?;
         let stamp = claim(&folder).map_err(refuse)?;
@@ -205,6 +206,16 @@ mod tests {
         let distinct: std::collections::BTreeSet<&PathBuf> = made.iter().collect();
         assert_eq!((made.len(), distinct.len()), (160, 160));
         assert!(runs.path().join("latest/logs").is_dir(), "it is one of them");
+    }
+
+    #[test]
+    fn a_run_is_in_the_runs_directory_whatever_its_name() {
+        let runs = tempfile::tempdir().expect("a directory");
+        for name in ["../a", "a/b", "", &"x".repeat(260)] {
+            let run = RunDirectory::create(runs.path(), name).expect("made");
+            assert_eq!(run.path().ancestors().nth(2), Some(runs.path()));
+            assert!(runs.path().join("latest/logs").is_dir());
+        }
     }
 
     #[test]

@@ -11,6 +11,7 @@
 
 pub mod progress;
 pub mod reading_progress;
+pub mod shell;
 
 use std::{
     fmt::{self, Display, Write as _},
@@ -130,6 +131,8 @@ pub fn is_dangerous(character: char) -> bool {
             // Separators of lines and paragraphs, embeddings, overrides and isolates.
             | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
             | '\u{feff}' | '\u{fff9}'..='\u{fffb}'
+            // XML has no way to write these.
+            | '\u{fffe}' | '\u{ffff}'
             // Tags: a hidden alphabet.
             | '\u{e0000}'..='\u{e007f}')
 }

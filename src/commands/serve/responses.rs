@@ -53,7 +53,7 @@ pub fn file(name: &str, body: Body) -> Response {
 
 /// An archive, which the browser saves as `NAME.zip`.
 pub fn archive(name: &str, body: Body) -> Response {
-    let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c), "_");
+    let name = run_directory::file_name::of(name);
     let saved = [(header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}.zip\""))];
     let kind = [(CONTENT_TYPE, "application/zip"), (CONTENT_SECURITY_POLICY, FILE_POLICY)];
     plain((kind, saved, body))
