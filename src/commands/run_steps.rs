@@ -15,7 +15,7 @@ use targets::{
     consent, heal,
     survey::{refuse_place, reject_bad_settings},
 };
-use terminal::progress::Progress;
+use terminal::{progress::Progress, shell::shell_command};
 
 /// Creates the run directory with its plan.json, once the user and the machine allow the run.
 pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Failure> {
@@ -52,10 +52,9 @@ pub fn record(
 
 /// Announces the judging. A signal quits the process for as long as the returned value lives.
 pub fn begin_judging(files: &RunDirectory, page: &EndedPage) -> Result<SignalListener, Failure> {
-    let shown_run = shown(files);
-    let quits = quits_at_once(format!(
-        "interrupted before the verdict; the history is complete: jepsen-tikv check {shown_run}"
-    ))?;
+    let check = shell_command(["jepsen-tikv", "check", &shown(files)]);
+    let quits =
+        quits_at_once(format!("interrupted before the verdict; the history is complete: {check}"))?;
     terminal::note("checking the history");
     page.phase("judging");
     Ok(quits)
@@ -118,7 +117,7 @@ fn real(
 pub fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
     let read = Plan::read(&files.plan());
     let repeated = read.as_ref().unwrap_or(plan).repeated_by(&files.plan());
-    repeated.unwrap_or_else(|_| format!("jepsen-tikv replay {}", shown(files)))
+    repeated.unwrap_or_else(|_| shell_command(["jepsen-tikv", "replay", &shown(files)]))
 }
 
 /// Measures the cost of recording: windows of work with and without it in turn, in one run.

@@ -212,7 +212,9 @@ impl Supervisor<'_> {
         let ClusterOptions { flags, directory, .. } = self.options;
         let tag = directory.tag();
         let runs_dir = directory.runs_dir().filter(|_| flags.runs_dir != Path::new("runs"));
-        let runs_dir = runs_dir.map_or(String::new(), |it| format!(" --runs-dir {}", it.display()));
+        let runs_dir = runs_dir.map_or(String::new(), |it| {
+            format!(" --runs-dir {}", terminal::shell::shell_word(&it.to_string_lossy()))
+        });
         let end = if flags.detach { "" } else { "Ctrl-C, or " };
         let lines = [
             String::new(),

@@ -30,7 +30,7 @@ use run_directory::{RunDirectory, shown, write_whole};
 use state::MonitorFolder;
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 use targets::{consent, heal, survey::surveyed};
-use terminal::{complain, progress::Progress};
+use terminal::{complain, progress::Progress, shell::shell_command};
 use tokio::runtime::Runtime;
 
 /// The time until the next part if one could not be carried out, or was cut short by what it found.
@@ -165,7 +165,7 @@ impl Monitor {
         };
         match self.folder.keep_part()? {
             Some(kept) => {
-                let repeat = format!("jepsen-tikv check {}", shown(&kept));
+                let repeat = shell_command(["jepsen-tikv", "check", &shown(&kept)]);
                 complain(conclude_with(&kept, Ok(judgement), troubles, &repeat, Output::default()));
             }
             None => self.progress.line(&format!(

@@ -10,7 +10,7 @@ use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
-use terminal::complain;
+use terminal::{complain, shell::shell_command};
 
 /// One part and its result.
 #[derive(Debug, Serialize)]
@@ -112,7 +112,7 @@ impl Tally {
             complain(html::write_report(run, Ok(merged)));
         };
         if let Some((part, troubles)) = self.invalid {
-            let repeat = format!("jepsen-tikv replay {}", shown(&part));
+            let repeat = shell_command(["jepsen-tikv", "replay", &shown(&part)]);
             let verdict = conclude_with(
                 &part,
                 judge::assess_run(&part, &Judging::default()),

@@ -259,7 +259,7 @@ impl Healed {
             self.doubtful.push(format!(
                 "store-{store} was not restarted, since the run of {place} was in another \
                  container: {}",
-                start.join(" ")
+                terminal::shell::shell_command(start)
             ));
             return false;
         }
