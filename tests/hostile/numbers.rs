@@ -115,6 +115,47 @@ fn replace_numbers(value: &mut Value, number: &Value) {
     }
 }
 
+/// Replaces every time of a verdict by the next of these.
+fn replace_times(value: &mut Value, times: &mut impl Iterator<Item = u64>) {
+    match value {
+        Value::Array(values) => values.iter_mut().for_each(|it| replace_times(it, times)),
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                if value.is_u64() && (name.ends_with("-ns") || name.ends_with("_ns")) {
+                    *value = times.next().into();
+                }
+                replace_times(value, times);
+            }
+        }
+        _ => {}
+    }
+}
+
+#[test]
+fn shards_with_the_largest_times_are_merged_and_overflow_nothing() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let run = |line: &str| run(dir.path(), &line.split_whitespace().collect::<Vec<_>>());
+    let simulated = run(
+        "simulate --workload register --keys 3 --stores 3 --time 8 --nemesis pause-leader --seed 1 \
+         --rate 100 --concurrency 4 --defect failed-cas-writes",
+    );
+    assert_eq!(simulated.status.code(), Some(1), "{simulated:?}");
+    let verdict = dir.path().join("runs/latest/verdict.json");
+    let original: Value = serde_json::from_slice(&fs::read(&verdict).expect("read")).expect("JSON");
+    let most = i64::MAX as u64;
+    for times in [[most, most], [0, most], [most, 0], [1_700_000_000_000_000_000; 2]] {
+        let mut changed = original.clone();
+        replace_times(&mut changed, &mut times.into_iter().cycle());
+        fs::write(&verdict, changed.to_string()).expect("written");
+        for (line, code) in
+            [("check --merge runs/latest/verdict.json", 1), ("report runs/latest", 0)]
+        {
+            let output = run(line);
+            assert_eq!(output.status.code(), Some(code), "{line}, {times:?}: {output:?}");
+        }
+    }
+}
+
 #[test]
 fn extreme_numbers_in_a_verdict_or_a_header_overflow_nothing() {
     let dir = tempfile::tempdir().expect("a directory");
