@@ -68,6 +68,9 @@ fn what_the_program_reads_of_the_seeds_is_read_without_a_panic() {
         let files = entries(&root().join("fuzz/seeds").join(target)).into_iter();
         files.map(|path| std::fs::read(path).expect("a seed")).collect::<Vec<_>>()
     };
+    for bytes in read("journal") {
+        campaigns::fuzz_entry_points::journal(&bytes);
+    }
     for text in read("plan") {
         jepsen_tikv::fuzz_entry_points::plan(&text);
     }

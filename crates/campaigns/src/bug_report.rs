@@ -1,8 +1,11 @@
 //! `bug-report.md`: a failed run in the form that TiKV's issue tracker asks for.
 //!
-//! All text from servers and plans stands in indented code blocks, where Markdown has no markup.
+//! All text from servers and plans is shown as code, where Markdown has no markup.
 
-use crate::CampaignError;
+use crate::{
+    CampaignError,
+    markdown_text::{Place, literal},
+};
 use cluster::profile::Profile;
 use episodes::Episode;
 use findings::{known, known_names};
@@ -91,7 +94,7 @@ fn section(heading: &str, introduction: &str, block: &[String]) -> String {
         lines.extend([introduction.to_owned(), String::new()]);
     }
     lines.extend(block.is_empty().then(|| "    none".to_owned()));
-    lines.extend(block.iter().map(|line| format!("    {}", terminal::escaped(line))));
+    lines.extend(block.iter().map(|line| literal(line, Place::Block)));
     lines.join("\n") + "\n"
 }
 
@@ -152,9 +155,10 @@ pub(crate) fn text(
     let mut parts = vec![
         format!(
             "# {}\n",
-            findings
-                .first()
-                .map_or_else(|| title(details), |it| format!("Bug report: {}", it.symptom))
+            findings.first().map_or_else(
+                || title(details),
+                |it| format!("Bug report: {}", literal(&it.symptom, Place::Inline))
+            )
         ),
         section("Versions", "", &versions),
         section("Settings", &defaults, &settings(plan)),
@@ -171,7 +175,12 @@ pub(crate) fn text(
         ));
     }
     for it in findings {
-        let heading = format!("Finding {}: {} ({})", it.number, it.symptom, it.severity.name());
+        let heading = format!(
+            "Finding {}: {} ({})",
+            it.number,
+            literal(&it.symptom, Place::Inline),
+            it.severity.name()
+        );
         let introduction = "Each request returned before the next was sent, unless its line says otherwise. \
                             Timestamps are small numbers in the order of the real ones.";
         parts.push(section(&heading, introduction, &report::finding_lines(it, form)));

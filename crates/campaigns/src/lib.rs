@@ -15,7 +15,11 @@ pub mod coverage;
 mod error;
 mod executor;
 pub mod fuzz;
+#[doc(hidden)]
+pub mod fuzz_entry_points;
+mod journal;
 mod known;
+mod markdown_text;
 mod merged_shards;
 pub mod nightly;
 pub mod parts;

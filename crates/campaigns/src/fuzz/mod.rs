@@ -12,7 +12,7 @@ mod guide;
 #[cfg(test)]
 mod options_tests;
 mod printing;
-mod regressions;
+pub(crate) mod regressions;
 mod rounds;
 mod search;
 mod space;

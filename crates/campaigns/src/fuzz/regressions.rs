@@ -1,6 +1,7 @@
 //! The seeds that failed once, which the next fuzzing tries first.
 //!
-//! The file `fuzz-regressions.jsonl` in the runs directory, format version 2: a header line
+//! The file `fuzz-regressions.jsonl` in the runs directory, a [`crate::journal`] of version 2:
+//! a header line
 //! `{"format":"jepsen-tikv fuzz regressions","version":2}`, then a line for each failure:
 //! `{"seed":…,"generator":…,"space":{…}}`: the plan's seed, the version of the generator, and the
 //! space that the plan was drawn from. A line is appended when a run fails; none is ever removed. A
@@ -8,32 +9,36 @@
 //! plans, so they are kept but not tried, and a note says so.
 
 use super::{generate::GENERATOR, space::Space};
-use crate::{CampaignError, plural::counted};
-use plan::config::TargetConfig;
-use run_directory::plain_file::{self, SMALL_BYTES_MAX};
-use serde::{Deserialize, Serialize};
-use std::{
-    collections::BTreeSet,
-    fs::OpenOptions,
-    io::Write,
-    path::{Path, PathBuf},
+use crate::{
+    CampaignError,
+    journal::{Format, Journal, Kind},
+    plural::counted,
 };
+use plan::config::TargetConfig;
+use run_directory::plain_file::SMALL_BYTES_MAX;
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeSet, marker::PhantomData, path::Path};
 
 const FILE: &str = "fuzz-regressions.jsonl";
-const HEADER: &str = r#"{"format":"jepsen-tikv fuzz regressions","version":2}"#;
+pub const FORMAT: Format<Kind, Failed> = Format {
+    name: "jepsen-tikv fuzz regressions",
+    version: 2,
+    bytes_max: SMALL_BYTES_MAX,
+    noun: "regressions file",
+    advice: "move it away to start over",
+    types: PhantomData,
+};
 
 /// The failures of earlier fuzzings.
 #[derive(Debug)]
 pub struct Regressions {
-    path: PathBuf,
-    /// True if the header has not been written yet.
-    is_new: bool,
+    file: Journal<Failed>,
     failures: Vec<Failed>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-struct Failed {
+pub struct Failed {
     seed: u64,
     generator: u32,
     space: Space,
@@ -43,30 +48,9 @@ impl Regressions {
     /// Reads the file; a missing file counts as empty.
     pub fn open(runs_dir: &Path) -> Result<Self, CampaignError> {
         let path = runs_dir.join(FILE);
-        let text = match plain_file::read_to_string(&path, SMALL_BYTES_MAX) {
-            Ok(text) => text,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => String::new(),
-            Err(error) => {
-                return Err(CampaignError::Unreadable(path, error));
-            }
-        };
-        let malformed = |reason: &str| {
-            CampaignError::Malformed(format!(
-                "{}: {reason}; move it away to start over",
-                path.display()
-            ))
-        };
-        let is_new = text.is_empty();
-        let mut lines = text.lines();
-        if lines.next().is_some_and(|header| header != HEADER) {
-            return Err(malformed("not a regressions file of this version"));
-        }
-        let read = |(number, line): (usize, &str)| {
-            let reason = |error| malformed(&format!("line {}: {error}", number + 2));
-            serde_json::from_str(line).map_err(reason)
-        };
-        let failures = lines.enumerate().map(read).collect::<Result<_, _>>()?;
-        Ok(Self { path, is_new, failures })
+        let failures = FORMAT.read(&path)?.map(|it| it.records).unwrap_or_default();
+        let header = Kind { format: FORMAT.name.into(), version: FORMAT.version };
+        Ok(Self { file: Journal::at(&path, &header)?, failures })
     }
 
     /// Returns the seeds that failed under the flags of this space, each with the space that gives
@@ -93,7 +77,7 @@ impl Regressions {
                  would give different plans; kept in {}",
                 counted(others.len(), "regression"),
                 Vec::from_iter(generators).join(", "),
-                self.path.display()
+                self.file.path().display()
             )
         })
     }
@@ -104,16 +88,8 @@ impl Regressions {
         if self.failures.contains(&failed) {
             return Ok(());
         }
-        let cannot = |error: std::io::Error| CampaignError::File("write", self.path.clone(), error);
-        let mut text = serde_json::to_string(&failed)? + "\n";
-        if self.is_new {
-            text = format!("{HEADER}\n{text}");
-        }
-        let mut options = OpenOptions::new();
-        let mut file =
-            plain_file::open_with(&self.path, options.create(true).append(true)).map_err(cannot)?;
-        file.write_all(text.as_bytes()).map_err(cannot)?;
-        self.is_new = false;
+        let cannot = |error| CampaignError::File("write", self.file.path().into(), error);
+        self.file.append(&failed).map_err(cannot)?;
         self.failures.push(failed);
         Ok(())
     }
@@ -142,6 +118,8 @@ fn remembered(space: &Space) -> Space {
 mod tests {
     use super::*;
     use crate::fuzz::FuzzProfile;
+
+    const HEADER: &str = r#"{"format":"jepsen-tikv fuzz regressions","version":2}"#;
 
     fn space(defects: &[&str]) -> Space {
         let defects = defects.iter().map(|it| it.parse().expect("a defect")).collect();
@@ -179,6 +157,7 @@ mod tests {
 
         let path = directory.path().join(FILE);
         let text = std::fs::read_to_string(&path).expect("there");
+        assert_eq!(text.lines().next(), Some(HEADER), "earlier releases compare these bytes");
         let current = format!("\"generator\":{GENERATOR}");
         std::fs::write(&path, text.replacen(&current, "\"generator\":0", 1)).expect("written");
         let mixed = Regressions::open(directory.path()).expect("readable");

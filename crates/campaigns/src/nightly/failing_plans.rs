@@ -8,7 +8,10 @@
 
 use super::outcome::RunOutcome;
 use crate::CampaignError;
-use run_directory::plain_file::{self, PLAN_BYTES_MAX};
+use run_directory::{
+    file_name,
+    plain_file::{self, PLAN_BYTES_MAX},
+};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -70,12 +73,13 @@ impl FailingPlans {
 
     /// Keeps a plan under a name. An existing plan stays unchanged, and stands for others like it.
     pub fn keep(&self, plan: &Path, name: &str, outcome: RunOutcome) -> Result<(), CampaignError> {
+        let name = file_name::of(name);
         let is_there = |name: &str| self.path.join(format!("{name}.plan.json")).exists();
         let crashed = outcome == RunOutcome::Crash;
         let same_kind = |kept: &FailingPlan| kept.name.starts_with(CRASH) == crashed;
         let apart = apart_from_its_seed(plan);
         let like = |kept: &FailingPlan| apart.is_some() && apart_from_its_seed(&kept.path) == apart;
-        if is_there(name) || self.all().iter().any(|kept| same_kind(kept) && like(kept)) {
+        if is_there(&name) || self.all().iter().any(|kept| same_kind(kept) && like(kept)) {
             return Ok(());
         }
         let name = format!("{}{name}", if crashed { CRASH } else { "" });
@@ -106,6 +110,18 @@ mod tests {
         assert_eq!(all.len(), 1);
         assert_eq!(all[0].name, "register-7");
         assert_eq!(std::fs::read_to_string(&all[0].path).expect("there"), "first");
+    }
+
+    #[test]
+    fn a_plan_is_kept_in_the_folder_whatever_its_name() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let plans = FailingPlans::of(directory.path());
+        let plan = directory.path().join("plan.json");
+        std::fs::write(&plan, "a plan").expect("written");
+        for name in ["../up", "known.tikv/tikv#20000-7", &"x".repeat(260)] {
+            plans.keep(&plan, name, RunOutcome::Crash).expect("kept");
+        }
+        assert_eq!(plans.all().len(), 3);
     }
 
     #[test]

@@ -4,6 +4,8 @@
 //! them. Runs without a verdict are errors, known issues are skipped, and
 //! runs that were not begun are left out, and counted in the matrix's output. No run that is not
 //! valid looks as if it had passed.
+//!
+//! All text goes through [`escaped`], which leaves only characters that XML allows.
 
 use super::{
     outcome::{NightRow, RunOutcome, StepReason},
@@ -76,17 +78,30 @@ fn case(row: &NightRow) -> TestCase {
 #[cfg(test)]
 mod tests {
     use super::{
-        super::summary::tests::{assert_shows_everything, hostile, row, summary},
+        super::summary::tests::{assert_shows_everything, row, summary, with_text},
         *,
     };
+    use crate::markdown_text::tests::{any_text, seeded};
+    use proptest::prelude::*;
 
-    #[test]
-    fn texts_that_a_terminal_would_obey_are_shown_and_stay_xml() {
-        let xml = xml(&hostile()).expect("XML");
-        assert_shows_everything(&xml);
-        let report = Report::deserialize_from_str(&xml).expect("JUnit");
-        assert_eq!((report.tests, report.failures), (1, 1));
-        assert!(!xml.contains("</pre>"), "{xml}");
+    proptest! {
+        #![proptest_config(seeded(128))]
+
+        #[test]
+        fn an_xml_parser_finds_any_text_unchanged_or_visibly_escaped(text in any_text()) {
+            let night = with_text(&text);
+            let xml = xml(&night).expect("XML");
+            assert_shows_everything(&xml);
+            let document = roxmltree::Document::parse(&xml).expect("well-formed");
+            let element = |name| document.descendants().rfind(|it| it.has_tag_name(name)).expect(name);
+            let (text, command) = (escaped(text), escaped(&night.rows[0].command));
+            prop_assert_eq!(element("testcase").attribute("name"), Some(&*text));
+            prop_assert_eq!(element("failure").attribute("message"), Some(&*text));
+            let description = format!("{text}\n\n{command}\n");
+            prop_assert_eq!(element("failure").text(), Some(&*description));
+            let output = element("testcase").children().find(|it| it.has_tag_name("system-out"));
+            prop_assert_eq!(output.and_then(|it| it.text()), Some(&*command));
+        }
     }
 
     #[test]

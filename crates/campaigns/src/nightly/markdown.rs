@@ -7,9 +7,11 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
     summary::{Summary, Trend, distrust},
 };
-use crate::plural::counted;
+use crate::{
+    markdown_text::{Place, literal},
+    plural::counted,
+};
 use std::fmt::Write as _;
-use terminal::escaped;
 
 /// The length of the longest list that is not folded.
 const LISTED_MAX: usize = 20;
@@ -91,12 +93,12 @@ fn failures(summary: &Summary, text: &mut String) {
         for reason in row.reasons.iter().take(3) {
             let _ = writeln!(text, "- {}", inline(reason));
         }
-        let _ = writeln!(text, "\nTo reproduce:\n\n    {}\n", escaped(&row.command));
+        let _ = writeln!(text, "\nTo reproduce:\n\n{}\n", literal(&row.command, Place::Block));
         if let Some(archive) = &row.archive {
             let _ = writeln!(
                 text,
                 "To investigate, unpack {} and pass its directory to `jepsen-tikv check`, `report` or `replay`.\n",
-                code(archive)
+                inline(archive)
             );
         }
     }
@@ -111,8 +113,8 @@ fn known_issues(issues: &[TimesShown], text: &mut String) {
     );
     text.push_str("|---|---|---|---|\n");
     for TimesShown { name, command, runs, shown, last } in issues {
-        let (name, last) = (inline(name), inline(last.as_deref().unwrap_or("never")));
-        let _ = writeln!(text, "| {name} | {shown} of {runs} | {last} | {} |", code(command));
+        let (name, last) = (cell(name), last.as_deref().map_or("never".into(), cell));
+        let _ = writeln!(text, "| {name} | {shown} of {runs} | {last} | {} |", cell(command));
     }
     text.push('\n');
 }
@@ -126,7 +128,7 @@ fn runs(summary: &Summary, text: &mut String) {
         let measured = measured.map(|it| [it.ok_per_second, it.longest_gap_ms, it.check_ms]);
         let measured = figures(measured.map_or([None; 3], |it| it.map(Some)));
         let seed = row.seed.map_or_else(String::new, |seed| seed.to_string());
-        let (label, reason) = (inline(&row.label), inline(row.reason()));
+        let (label, reason) = (cell(&row.label), cell(row.reason()));
         let _ = writeln!(
             text,
             "| {outcome} | {label} | {kind} | {seconds:.0} | {measured} | {seed} | {reason} |"
@@ -211,52 +213,40 @@ fn trend(nights: &[Trend], text: &mut String) {
         let _ = writeln!(
             text,
             "| {} | {outcome} | {runs} | {measured} | {failover} | {recovery} |",
-            inline(began)
+            cell(began)
         );
     }
     text.push_str("\nEach nightly run tests different plans, so these figures show a trend and are not a benchmark.\n");
 }
 
-/// Formats a path as code, without characters that would end the code.
-fn code(path: &str) -> String {
-    format!("`{}`", escaped(path).replace('`', ""))
+fn inline(text: &str) -> String {
+    literal(text, Place::Inline)
 }
 
-/// Escapes a sentence so that it breaks neither a table nor the page.
-fn inline(sentence: &str) -> String {
-    let mut shown = String::new();
-    for character in escaped(sentence.replace(['\n', '\r'], " ")).chars() {
-        match character {
-            '&' => shown.push_str("&amp;"),
-            '<' => shown.push_str("&lt;"),
-            '|' | '`' | '[' | ']' | '*' | '_' | '!' => shown.extend(['\\', character]),
-            other => shown.push(other),
-        }
-    }
-    shown
+fn cell(text: &str) -> String {
+    literal(text, Place::Cell)
 }
 
 #[cfg(test)]
 mod tests {
     use super::{
-        super::summary::tests::{assert_shows_everything, hostile, row, summary},
+        super::summary::tests::{assert_shows_everything, row, summary, with_text},
         *,
     };
+    use crate::markdown_text::tests::{any_text, code_and_rest, seeded};
+    use proptest::prelude::*;
 
-    #[test]
-    fn texts_that_a_terminal_would_obey_are_shown_and_make_no_markdown() {
-        let text = text(&hostile());
-        assert_shows_everything(&text);
-        // Code is shown literally, and nothing in it ends the code.
-        let prose: Vec<&str> = text.lines().filter(|line| !line.starts_with("    ")).collect();
-        let prose: String = prose.join("\n").replace("\\`", "").split('`').step_by(2).collect();
-        assert!(!prose.contains("**VALID**") && !prose.contains("</pre>"), "{text}");
-        let headings: Vec<&str> = text.lines().filter(|line| line.starts_with('#')).collect();
-        assert!(headings.iter().all(|line| !line.starts_with("# VALID")), "{headings:?}");
-        let cells = |line: &str| line.replace("\\|", "").matches('|').count();
-        let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("| ")).collect();
-        for table in rows.chunk_by(|a, b| cells(a) == cells(b)) {
-            assert!([10, 9, 7].contains(&cells(table[0])), "{table:?}");
+    proptest! {
+        #![proptest_config(seeded(64))]
+
+        #[test]
+        fn any_text_is_shown_and_changes_nothing_else(any in any_text()) {
+            let page = text(&with_text(&any));
+            assert_shows_everything(&page);
+            let (code, rest) = code_and_rest(&text(&with_text("TEXT")));
+            prop_assert!(rest.iter().all(|it| !it.contains("TEXT")), "{rest:?}");
+            let code = code.iter().map(|it| it.replace("TEXT", &terminal::escaped(&any))).collect();
+            prop_assert_eq!(code_and_rest(&page), (code, rest));
         }
     }
 
@@ -288,8 +278,8 @@ mod tests {
         night.not_run.push("the-last".into());
         let text = text(&night);
         let folded =
-            "- <details><summary>21 runs did not fit in the budget</summary>\n\n  cell-0., ";
+            "- <details><summary>21 runs did not fit in the budget</summary>\n\n  `cell-0.`, ";
         assert!(text.contains(folded), "{text}");
-        assert!(text.contains(", the-last\n\n  </details>\n"), "{text}");
+        assert!(text.contains(", `the-last`\n\n  </details>\n"), "{text}");
     }
 }

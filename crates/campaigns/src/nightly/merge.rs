@@ -9,6 +9,7 @@
 
 use super::{
     failing_plans::FailingPlans,
+    folders,
     journal::NightJournal,
     matrix::{self, Matrix, ReadFlags},
     night::publish,
@@ -28,7 +29,7 @@ use histories::Shard;
 use run_directory::plain_file::{self, Fresh};
 use std::{
     io,
-    path::{Component, Path, PathBuf},
+    path::{Path, PathBuf},
 };
 use terminal::complain;
 
@@ -64,9 +65,13 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
         let has_seeds = !records.is_empty();
         of_seeds.extend(records);
         // A machine that failed leaves nothing behind, and the others count all the same.
-        match NightJournal::read(&folder.join(JOURNAL)) {
-            Ok(journal) => shards.push(ShardNight { folder, journal }),
-            Err(_) if has_seeds => {}
+        let file = folder.join(JOURNAL);
+        match NightJournal::open(&file) {
+            Ok(Some(journal)) => shards.push(ShardNight { folder, journal }),
+            _ if has_seeds => {}
+            Ok(None) => {
+                terminal::note(format_args!("skipped: {} is missing or empty", file.display()));
+            }
             Err(failure) => terminal::note(format_args!("skipped: {failure}")),
         }
     }
@@ -148,37 +153,27 @@ fn refuse_other_nights(shards: &[ShardNight]) -> Result<(), CampaignError> {
 /// Copies the files of a shard's run that a night keeps outside of its run directories, and changes
 /// the row so that it names the copies.
 fn adopt(row: &mut NightRow, from: &Path, night: &Path, failing: &FailingPlans) {
-    let run = row.run.take().and_then(|run| below(from, &run));
+    let run = row.run.take().and_then(|run| folders::inside(from, &run));
     if let Some(plan) = run.map(|run| run.join("plan.json")).filter(|plan| plan.is_file())
         && row.kind == StepReason::Matrix
         && row.outcome >= RunOutcome::Invalid
     {
         complain(failing.keep(&plan, &row.plan_name(), row.outcome));
     }
-    let archive = row.archive.take().and_then(|archive| below(from, &archive));
-    let Some((archive, name)) = archive.as_ref().and_then(|it| Some((it, it.file_name()?))) else {
+    let Some(archive) = row.archive.take().and_then(|it| folders::inside(from, &it)) else {
         return;
     };
+    let Some(to) = complain(folders::archive(night, &row.label)) else { return };
     let copy = || {
-        let folder = night.join("failing");
-        std::fs::create_dir_all(&folder)?;
-        let mut source = plain_file::open(archive)?;
-        let to = folder.join(name);
+        let mut source = plain_file::open(&archive)?;
         let mut copied = Fresh::next_to(&to)?;
         io::copy(&mut source, &mut copied)?;
         copied.keep(&to)
     };
     match copy() {
-        Ok(()) => row.archive = Some(format!("failing/{}", name.to_string_lossy())),
+        Ok(()) => row.archive = to.strip_prefix(night).ok().map(|it| it.display().to_string()),
         Err(error) => terminal::note(format_args!("cannot copy {}: {error}", archive.display())),
     }
-}
-
-/// Returns a relative path in a folder, unless it leads out of it.
-fn below(folder: &Path, path: &str) -> Option<PathBuf> {
-    let path = Path::new(path);
-    let is_inside = path.components().all(|part| matches!(part, Component::Normal(_)));
-    is_inside.then(|| folder.join(path))
 }
 
 /// Returns the rows of the whole night, in the order in which one machine would have them. Of
@@ -297,14 +292,5 @@ mod tests {
         std::fs::remove_file(folder.path().join("2-3")).expect("removed");
         let two = shard(folder.path(), "2/3", true, &[escaped]);
         assert!(!said(&[&two, &one]).1, "no machine speaks for another's self-test");
-    }
-
-    #[test]
-    fn paths_of_other_machines_stay_in_their_folder() {
-        let folder = Path::new("night");
-        assert_eq!(below(folder, "failing/a.zip"), Some(folder.join("failing/a.zip")));
-        for path in ["/etc/passwd", "../other/a.zip", "failing/../../a.zip"] {
-            assert_eq!(below(folder, path), None);
-        }
     }
 }

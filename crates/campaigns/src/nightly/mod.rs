@@ -10,7 +10,9 @@
 mod annotations;
 mod classify;
 mod failing_plans;
-mod journal;
+mod folders;
+pub(crate) mod fuzzed;
+pub(crate) mod journal;
 mod junit;
 mod known;
 mod markdown;

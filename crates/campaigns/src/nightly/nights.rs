@@ -94,7 +94,7 @@ impl Nights {
     pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, CampaignError> {
         let Some(last) = self.all().pop() else { return Ok(None) };
         let journal = NightJournal::open(&last.join(JOURNAL))?;
-        Ok(journal.over.is_none().then_some((last, journal)))
+        Ok(journal.filter(|it| it.over.is_none()).map(|it| (last, it)))
     }
 
     /// Creates a new night.
@@ -136,6 +136,8 @@ mod tests {
         assert_eq!((same, journal.header.seed), (path, 7));
         journal.is_over().expect("noted");
         assert!(nights.interrupted().expect("readable").is_none());
+        std::fs::write(directory.path().join("latest").join(JOURNAL), "{\"form").expect("cut");
+        assert!(nights.interrupted().expect("readable").is_none(), "it had not begun");
     }
 
     #[test]

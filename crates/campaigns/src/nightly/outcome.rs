@@ -138,7 +138,7 @@ pub struct Measurements {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct NightRow {
-    /// The run's name, which is also its folder's.
+    /// The run's name, from which its folder's is derived.
     pub label: String,
     /// The reason for the run.
     pub kind: StepReason,
@@ -190,7 +190,7 @@ impl NightRow {
 
     /// Returns the name under which the run's plan is kept if it fails.
     pub fn plan_name(&self) -> String {
-        format!("{}-{}", self.label, self.seed.unwrap_or_default())
+        run_directory::file_name::of(&format!("{}-{}", self.label, self.seed.unwrap_or_default()))
     }
 
     /// Returns the first reason, for a line.

@@ -7,6 +7,7 @@
 use super::{
     classify::{measure, run_outcome, self_test_outcome},
     failing_plans::{FailingPlan, FailingPlans},
+    folders,
     known::Issues,
     matrix::Cell,
     outcome::{NightRow, RunOutcome, StepReason},
@@ -30,6 +31,7 @@ use std::{
     time::Duration,
 };
 use targets::heal;
+use terminal::shell::shell_command;
 
 /// The time that a run may take beyond that of clients and faults: start, load, heal, count, judge.
 const RUN_BEYOND_MAX: Duration = Duration::from_mins(10);
@@ -119,7 +121,7 @@ impl Step {
 impl Steps<'_> {
     /// Returns the task of a step, in an empty folder.
     pub fn task(&self, step: Step) -> Result<Task<Step>, CampaignError> {
-        let folder = self.folder(&step);
+        let folder = folders::run(&self.night, &step.label())?;
         // Heals a cluster before the record of an interrupted try is deleted.
         let healed = heal::left_in(&folder)?;
         healed.failed.iter().chain(&healed.doubtful).for_each(terminal::note);
@@ -143,20 +145,17 @@ impl Steps<'_> {
         Ok(Task { work, folder, time_max: step.plan().map_or(SELF_TEST_MAX, of_plan), label: step })
     }
 
-    fn folder(&self, step: &Step) -> PathBuf {
-        self.night.join("runs").join(step.label())
-    }
-
     /// Returns the row of a step, without its duration; `None` if the night was interrupted.
     pub fn row(&self, step: &Step, result: &RunResult) -> Result<Option<NightRow>, CampaignError> {
         let Some(ended) = &result.ended else { return Ok(None) };
-        let (folder, said) = (self.folder(step), output_text(&result.output));
+        let (folder, said) =
+            (folders::run(&self.night, &step.label())?, output_text(&result.output));
         let (run, judgement) = (&result.attempt.run, result.attempt.judged.as_ref().ok());
         let arguments = match step {
             Step::Cell(cell, _) if cell.is_probe() => {
                 format!("replay {}", cell.plan.named_again(&run.plan()))
             }
-            _ => step.arguments().join(" "),
+            _ => shell_command(step.arguments()),
         };
         let mut row = NightRow::new(
             step.label(),
@@ -267,9 +266,7 @@ impl Steps<'_> {
         if row.outcome == RunOutcome::Invalid {
             terminal::complain(bug_report::write(run));
         }
-        let archives = self.night.join("failing");
-        std::fs::create_dir_all(&archives).map_err(CampaignError::Io)?;
-        let archive = archives.join(format!("{}.zip", row.label));
+        let archive = folders::archive(&self.night, &row.label)?;
         run_archive::write(run, &row.command, &archive)?;
         row.archive = Some(self.below(&archive));
         if row.outcome >= RunOutcome::Invalid && run.plan().is_file() {

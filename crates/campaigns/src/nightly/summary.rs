@@ -147,7 +147,7 @@ impl Summary {
             not_run,
             impossible: impossible.collect(),
             never_reached: never_reached(&journal.rows),
-            interrupted: journal.interrupted.clone(),
+            interrupted: journal.interrupted.iter().cloned().collect(),
             trend: Vec::new(),
             known_issues: Vec::new(),
         };
@@ -323,15 +323,23 @@ pub mod tests {
     /// A night of one run, and a night before, in which every text that may come from somebody else
     /// is hostile.
     pub fn hostile() -> Summary {
-        let mut bad = row(HOSTILE, StepReason::Matrix, RunOutcome::Invalid, Some(1));
-        bad.reasons = vec![HOSTILE.into()];
-        (bad.run, bad.archive) = (Some(HOSTILE.into()), Some(HOSTILE.into()));
+        with_text(HOSTILE)
+    }
+
+    /// The same night with any text.
+    pub fn with_text(text: &str) -> Summary {
+        let mut bad = row(text, StepReason::Matrix, RunOutcome::Invalid, Some(1));
+        bad.reasons = vec![text.into()];
+        (bad.run, bad.archive) = (Some(text.into()), Some(text.into()));
         let mut summary = summary(vec![bad]);
-        summary.began = HOSTILE.into();
-        summary.not_run = vec![HOSTILE.into()];
-        summary.interrupted = vec![HOSTILE.into()];
+        summary.began = text.into();
+        summary.not_run = vec![text.into()];
+        summary.interrupted = vec![text.into()];
+        summary.impossible = vec![Impossible { label: text.into(), reason: text.into() }];
+        let (name, command, last) = (text.into(), text.into(), Some(text.into()));
+        summary.known_issues = vec![TimesShown { name, command, runs: 1, shown: 1, last }];
+        summary.trend[0].began = text.into();
         summary.trend.push(summary.trend[0].clone());
-        summary.trend[0].began = HOSTILE.into();
         summary
     }
 

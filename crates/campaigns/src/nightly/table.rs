@@ -9,9 +9,13 @@ use super::{
 /// The longest reason; a longer one is cut here, and whole in summary.json.
 const REASON_MAX: usize = 120;
 
+/// The widest column of labels; a longer label only shifts its own row.
+const LABEL_WIDTH_MAX: usize = 120;
+
 /// Returns the lines of the table.
 pub fn lines(summary: &Summary) -> Vec<String> {
-    let width = summary.rows.iter().map(|row| row.label.len()).max().unwrap_or_default().max(3);
+    let width = summary.rows.iter().map(|row| row.label.len()).max().unwrap_or_default();
+    let width = width.clamp(3, LABEL_WIDTH_MAX);
     let head = format!("{:8} {:>6}  {:width$}  seed", "verdict", "s", "run");
     let mut lines: Vec<String> = (!summary.rows.is_empty()).then_some(head).into_iter().collect();
     for row in &summary.rows {

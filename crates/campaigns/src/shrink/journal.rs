@@ -8,23 +8,27 @@
 //! `seed` of one that failed, and the plan `in-words`. Purposes are `step` (is this smaller plan
 //! kept?) and `rate` (how often does a kept one fail?). A rate outranks the step of the same plan,
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
-//! equal steps. A torn last line is cut off.
+//! equal steps. [`crate::journal`] reads and writes the lines.
 
 use super::plan_hash::PlanText;
-use crate::CampaignError;
+use crate::{
+    CampaignError,
+    journal::{Contents, Format, Journal},
+};
 use findings::Failure;
 use plan::Plan;
-use run_directory::plain_file::{self, JOURNAL_BYTES_MAX};
+use run_directory::plain_file::JOURNAL_BYTES_MAX;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::BTreeMap,
-    fs::{File, OpenOptions},
-    io::Write,
-    path::{Path, PathBuf},
-};
+use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
-const FORMAT: &str = "jepsen-tikv shrink journal";
-const VERSION: u32 = 2;
+pub const FORMAT: Format<Head, ShrinkStep> = Format {
+    name: "jepsen-tikv shrink journal",
+    version: 2,
+    bytes_max: JOURNAL_BYTES_MAX,
+    noun: "shrink journal",
+    advice: "move its directory away to start over",
+    types: PhantomData,
+};
 
 /// The header: the plan that is shrunk, and the options.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,13 +44,6 @@ pub struct Head {
     /// The failure of the plan's run.
     #[serde(deserialize_with = "crate::compat::failure_or_anomalies")]
     pub wanted: Failure,
-}
-
-/// The fields that every version of the format has.
-#[derive(Debug, Deserialize)]
-struct Kind {
-    format: String,
-    version: u32,
 }
 
 /// The purpose of trying a plan.
@@ -83,8 +80,7 @@ pub struct ShrinkStep {
 /// The steps so far, written to disk as they are made.
 #[derive(Debug)]
 pub struct ShrinkJournal {
-    path: PathBuf,
-    file: File,
+    file: Journal<ShrinkStep>,
     head: Head,
     steps: Steps,
     plan_text: PlanText,
@@ -96,7 +92,7 @@ impl Head {
     /// The header of a new shrinking.
     pub fn new(plan_hash: String, attempts_per_step: u32, wanted: Failure) -> Self {
         let tool_version = env!("CARGO_PKG_VERSION").into();
-        let (format, version) = (FORMAT.into(), VERSION);
+        let (format, version) = (FORMAT.name.into(), FORMAT.version);
         Self { format, version, tool_version, plan_hash, attempts_per_step, wanted }
     }
 
@@ -122,40 +118,34 @@ impl ShrinkJournal {
         attempts_per_step: u32,
         begin: impl FnOnce() -> Result<Failure, CampaignError>,
     ) -> Result<Self, CampaignError> {
-        let plan_text = match read(path)? {
-            Some((head, ..)) => PlanText::with_hash(plan, &head.plan_hash)?,
+        let found = FORMAT.read(path)?;
+        let plan_text = match &found {
+            Some(found) => PlanText::with_hash(plan, &found.header.plan_hash)?,
             None => PlanText::Current,
         };
-        let journal = Self::open(path, &plan_text.hash(plan)?, attempts_per_step, begin)?;
+        let journal = Self::open(path, found, &plan_text.hash(plan)?, attempts_per_step, begin)?;
         Ok(Self { plan_text, ..journal })
     }
 
     fn open(
         path: &Path,
+        found: Option<Contents<Head, ShrinkStep>>,
         plan_hash: &str,
         attempts_per_step: u32,
         begin: impl FnOnce() -> Result<Failure, CampaignError>,
     ) -> Result<Self, CampaignError> {
-        let cannot = |error: std::io::Error| CampaignError::File("write", path.into(), error);
-        let (head, steps) = if let Some((head, steps, whole)) = read(path)? {
-            head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
-                CampaignError::OtherCampaign(format!(
-                    "the journal {} {reason}: move its directory away to start over",
-                    path.display()
-                ))
-            })?;
-            let file =
-                plain_file::open_with(path, OpenOptions::new().write(true)).map_err(cannot)?;
-            file.set_len(whole).map_err(cannot)?;
-            (head, steps)
-        } else {
-            let head = Head::new(plan_hash.to_owned(), attempts_per_step, begin()?);
-            let line = serde_json::to_string(&head)? + "\n";
-            plain_file::write(path, line.as_bytes()).map_err(cannot)?;
-            (head, BTreeMap::new())
+        let (head, steps) = match found {
+            Some(Contents { header, records }) => (header, records),
+            None => (Head::new(plan_hash.to_owned(), attempts_per_step, begin()?), Vec::new()),
         };
-        let file = plain_file::open_with(path, OpenOptions::new().append(true)).map_err(cannot)?;
-        Ok(Self { path: path.to_owned(), file, head, steps, plan_text: PlanText::Current })
+        head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
+            let (path, advice) = (path.display(), FORMAT.advice);
+            CampaignError::OtherCampaign(format!("the journal {path} {reason}: {advice}"))
+        })?;
+        let file = Journal::at(path, &head)?;
+        file.begin().map_err(|error| CampaignError::File("write", path.into(), error))?;
+        let steps = steps.into_iter().map(|it| ((it.plan_hash.clone(), it.purpose), it)).collect();
+        Ok(Self { file, head, steps, plan_text: PlanText::Current })
     }
 
     /// Returns the hash by which this journal identifies a plan.
@@ -197,52 +187,11 @@ impl ShrinkJournal {
 
     /// Appends a step.
     pub fn note(&mut self, step: ShrinkStep) -> Result<(), CampaignError> {
-        let line = serde_json::to_string(&step)? + "\n";
-        self.file
-            .write_all(line.as_bytes())
-            .map_err(|error| CampaignError::File("write", self.path.clone(), error))?;
+        let cannot = |error| CampaignError::File("write", self.file.path().into(), error);
+        self.file.append(&step).map_err(cannot)?;
         self.steps.insert((step.plan_hash.clone(), step.purpose), step);
         Ok(())
     }
-}
-
-type Contents = (Head, Steps, u64);
-
-/// Reads a journal's contents and the number of bytes in whole lines; `None` if there is no file or
-/// no header.
-fn read(path: &Path) -> Result<Option<Contents>, CampaignError> {
-    let text = match plain_file::read_to_string(path, JOURNAL_BYTES_MAX) {
-        Ok(text) => text,
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => {
-            return Err(CampaignError::Unreadable(path.into(), error));
-        }
-    };
-    let whole = text.rfind('\n').map_or(0, |end| end + 1);
-    let mut lines = text[..whole].lines();
-    let Some(head) = lines.next() else { return Ok(None) };
-    let malformed = |reason: String| {
-        CampaignError::Malformed(format!(
-            "{}: {reason}; move its directory away to start over",
-            path.display()
-        ))
-    };
-    let no_journal = |error| malformed(format!("not a shrink journal: {error}"));
-    let kind: Kind = serde_json::from_str(head).map_err(no_journal)?;
-    if kind.format != FORMAT || kind.version != VERSION {
-        return Err(malformed(format!(
-            "this is {:?} version {}, but this program can only resume version {VERSION} of {FORMAT:?}",
-            kind.format, kind.version
-        )));
-    }
-    let head: Head = serde_json::from_str(head).map_err(no_journal)?;
-    let mut steps = BTreeMap::new();
-    for (number, line) in lines.enumerate() {
-        let step: ShrinkStep = serde_json::from_str(line)
-            .map_err(|error| malformed(format!("line {}: {error}", number + 2)))?;
-        steps.insert((step.plan_hash.clone(), step.purpose), step);
-    }
-    Ok(Some((head, steps, whole as u64)))
 }
 
 #[cfg(test)]
@@ -257,7 +206,7 @@ mod tests {
     }
 
     fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {
-        ShrinkJournal::open(path, "aa", 3, || {
+        ShrinkJournal::open(path, FORMAT.read(path)?, "aa", 3, || {
             Ok(Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")])
                 .expect("a failure"))
         })
@@ -290,11 +239,12 @@ mod tests {
         let directory = tempfile::tempdir().expect("a directory");
         let path = directory.path().join("journal.jsonl");
         open(&path).expect("begun");
-        let other =
-            ShrinkJournal::open(&path, "zz", 3, || panic!("it is there")).expect_err("refused");
+        let found = || FORMAT.read(&path).expect("readable");
+        let other = ShrinkJournal::open(&path, found(), "zz", 3, || panic!("it is there"))
+            .expect_err("refused");
         assert!(other.to_string().contains("another plan"), "{other}");
-        let other =
-            ShrinkJournal::open(&path, "aa", 4, || panic!("it is there")).expect_err("refused");
+        let other = ShrinkJournal::open(&path, found(), "aa", 4, || panic!("it is there"))
+            .expect_err("refused");
         assert!(other.to_string().contains("--attempts-per-step 3"), "{other}");
         for text in ["{}\n", "{\"format\":\"jepsen-tikv shrink journal\",\"version\":1}\n", "x\n"] {
             std::fs::write(&path, text).expect("written");

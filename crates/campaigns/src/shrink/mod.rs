@@ -8,7 +8,7 @@
 //! processes the smallest plan's rate is measured at the end. If the plan hardly fails, that result
 //! replaces its step, and the steps are repeated from the journal without it.
 
-mod journal;
+pub(crate) mod journal;
 mod plan_hash;
 mod trees;
 mod trial;

@@ -1,0 +1,73 @@
+//! The paths of a step's files in the directory of a nightly run.
+//!
+//! A label is a user's text, and the directory may come from another machine. So labels become
+//! [file names](run_directory::file_name), and links are not followed: nothing outside the
+//! directory is created, deleted or copied.
+
+use crate::CampaignError;
+use run_directory::file_name;
+use std::{
+    fs, io,
+    path::{Component, Path, PathBuf},
+};
+
+/// Returns the folder for the run of a step, and creates its parent.
+pub fn run(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
+    Ok(subfolder(night, "runs")?.join(file_name::of(label)))
+}
+
+/// Returns the path for the archive of a step, and creates its parent.
+pub fn archive(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
+    Ok(subfolder(night, "failing")?.join(format!("{}.zip", file_name::of(label))))
+}
+
+/// Resolves a relative path from a journal, unless it leaves the directory or passes a link.
+pub fn inside(night: &Path, path: &str) -> Option<PathBuf> {
+    Path::new(path).components().try_fold(night.to_owned(), |above, part| {
+        let Component::Normal(name) = part else { return None };
+        Some(above.join(name)).filter(|path| !path.is_symlink())
+    })
+}
+
+fn subfolder(night: &Path, name: &str) -> Result<PathBuf, CampaignError> {
+    let folder = night.join(name);
+    let created = if folder.is_symlink() {
+        Err(io::Error::other("it is a link, which is not followed here"))
+    } else {
+        fs::create_dir_all(&folder)
+    };
+    created.map_err(|error| CampaignError::File("create", folder.clone(), error))?;
+    Ok(folder)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_label_leads_out_of_its_folder() {
+        let night = tempfile::tempdir().expect("a directory");
+        for label in ["known.a/../../../../mine", "/mine", "..", "", &"x".repeat(260)] {
+            for (path, parent) in [(run as fn(_, _) -> _, "runs"), (archive, "failing")] {
+                let path = path(night.path(), label).expect("a path");
+                assert_eq!(path.parent(), Some(&*night.path().join(parent)));
+                fs::create_dir(path).expect("a new name");
+            }
+        }
+    }
+
+    #[test]
+    fn links_and_paths_of_other_machines_are_not_followed() {
+        let [night, mine] = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
+        let night = night.path();
+        assert_eq!(inside(night, "failing/a.zip"), Some(night.join("failing/a.zip")));
+        for path in ["/mine/a.zip", "../other/a.zip", "failing/../../a.zip"] {
+            assert_eq!(inside(night, path), None);
+        }
+        for name in ["runs", "failing"] {
+            std::os::unix::fs::symlink(mine.path(), night.join(name)).expect("linked");
+        }
+        assert_eq!(inside(night, "failing/a.zip"), None);
+        assert!(run(night, "a").is_err() && archive(night, "a").is_err());
+    }
+}

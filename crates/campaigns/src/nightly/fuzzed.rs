@@ -1,0 +1,21 @@
+//! What the fuzz target of journals does with one that `nightly` accepts.
+
+use super::{
+    annotations, journal::NightJournal, junit, markdown, matrix::Matrix, summary::Summary, table,
+};
+use crate::ExitCodes;
+
+/// Renders every output of a journal, then appends to it and reads it again.
+pub fn summarize_and_resume(bytes: &[u8]) {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(file.path(), bytes).expect("written");
+    let open = || NightJournal::open(file.path()).expect("accepted").expect("begun");
+    let mut journal = open();
+    let summary = Summary::of(&journal, &Matrix::default(), Vec::new(), &[], ExitCodes(|_| 0));
+    summary.to_json().expect("JSON");
+    junit::xml(&summary).expect("XML");
+    drop((markdown::text(&summary), table::lines(&summary), annotations::lines(&summary)));
+    journal.begun("next").expect("appended");
+    let again = open();
+    assert_eq!((again.rows, again.interrupted), (journal.rows, journal.interrupted));
+}
