@@ -34,6 +34,8 @@ pub struct Format<H, R> {
     pub name: &'static str,
     /// The header's `version`.
     pub version: u32,
+    /// The first version that can still be read.
+    pub oldest_version: u32,
     /// The size of the largest file.
     pub bytes_max: u64,
     /// What messages call such a file.
@@ -98,7 +100,8 @@ impl<H: DeserializeOwned, R: DeserializeOwned> Format<H, R> {
             return if is_ours { Ok(None) } else { Err(foreign()) };
         };
         let kind: Kind = serde_json::from_slice(first.1).map_err(|_| foreign())?;
-        if (&*kind.format, kind.version) != (self.name, self.version) {
+        if kind.format != self.name || !(self.oldest_version..=self.version).contains(&kind.version)
+        {
             return Err(foreign());
         }
         let header = parsed(first)?;
@@ -193,6 +196,7 @@ mod tests {
     const FORMAT: Format<Kind, Value> = Format {
         name: "test",
         version: 1,
+        oldest_version: 1,
         bytes_max: 32 << 20,
         noun: "test journal",
         advice: "remove it",

@@ -23,6 +23,7 @@ const FILE: &str = "fuzz-regressions.jsonl";
 pub const FORMAT: Format<Kind, Failed> = Format {
     name: "jepsen-tikv fuzz regressions",
     version: 2,
+    oldest_version: 2,
     bytes_max: SMALL_BYTES_MAX,
     noun: "regressions file",
     advice: "move it away to start over",

@@ -23,6 +23,7 @@ use std::{collections::BTreeSet, fs::File, marker::PhantomData, path::Path};
 pub const FORMAT: Format<NightHeader, Line> = Format {
     name: "jepsen-tikv night",
     version: 1,
+    oldest_version: 1,
     bytes_max: SMALL_BYTES_MAX,
     noun: "nightly journal",
     advice: "pass --fresh to start a new nightly run",

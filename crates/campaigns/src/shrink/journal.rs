@@ -1,9 +1,10 @@
 //! The journal of a shrinking: the tried plans and their results, so that an interrupted shrinking
 //! can continue.
 //!
-//! The file `journal.jsonl`, format version 2: a header line, an object with `format` ("jepsen-tikv
+//! The file `journal.jsonl`, format version 3: a header line, an object with `format` ("jepsen-tikv
 //! shrink journal"), `version`, `tool-version`, `plan-hash` (of the plan that is shrunk),
-//! `attempts-per-step` and `wanted` (the anomalies of which every kept step must show a part). Then
+//! `attempts-per-step` and `wanted` (the failure that every kept step must show; version 2 has
+//! classes of anomalies instead). Then
 //! a line for each step: `number`, `purpose`, `plan-hash`, `attempts` made, `failed` of them, the
 //! `seed` of one that failed, and the plan `in-words`. Purposes are `step` (is this smaller plan
 //! kept?) and `rate` (how often does a kept one fail?). A rate outranks the step of the same plan,
@@ -23,7 +24,8 @@ use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",
-    version: 2,
+    version: 3,
+    oldest_version: 2,
     bytes_max: JOURNAL_BYTES_MAX,
     noun: "shrink journal",
     advice: "move its directory away to start over",
