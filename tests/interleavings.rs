@@ -38,11 +38,25 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
     let checked: Value = serde_json::from_str(&checked).expect("JSON");
     assert_eq!(checked["interleavings"]["findings"][0], found);
 
-    let (code, said) = place.run("shrink runs/latest");
+    // The search has shrunk the episode already, so add a client that the failure does not need.
+    let plan_of = |finding: &Value| {
+        let path = place.latest().join(format!("episode-{}.json", finding["number"]));
+        let plan = serde_json::from_slice::<Value>(&fs::read(&path).expect("a plan"));
+        (path, plan.expect("JSON"))
+    };
+    let (path, mut plan) = plan_of(&found);
+    let clients = plan["interleave"]["episodes"][0]["clients"].as_array_mut().expect("clients");
+    let needed = clients.len();
+    clients.push(serde_json::json!({"kind": "optimistic"}));
+    fs::write(&path, plan.to_string()).expect("a writable plan");
+
+    let (code, said) = place.run(&format!("shrink runs/latest/episode-{}.json", found["number"]));
     assert_eq!(code, Some(1), "{said}");
-    let shrunk = interleavings(&place)["findings"][0]["sequence"].take();
-    let length = |sequence: &Value| sequence.as_array().expect("rows").len();
-    assert!(length(&shrunk) <= length(&found["sequence"]), "{said}");
+    let mut shrunk = interleavings(&place)["findings"][0].take();
+    assert_eq!(shrunk["symptom"], found["symptom"], "{said}");
+    let clients = plan_of(&shrunk).1["interleave"]["episodes"][0]["clients"].take();
+    assert!(clients.as_array().expect("clients").len() <= needed, "{said}");
+    let shrunk = shrunk["sequence"].take();
 
     let (code, said) = place.run("replay runs/latest");
     assert_eq!(code, Some(1), "{said}");
