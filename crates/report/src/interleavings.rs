@@ -57,11 +57,11 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
             counted(*episodes, "episode")
         );
         rows.push(EndingRow::prose(label, title));
-        if room > 0 && (is_new && index < SEQUENCES_MAX || it.findings.len() == 1) {
-            rows.extend(details(finding, room));
-        }
         if it.findings.len() == 1 {
             rows.extend(finding.known.iter().flat_map(|name| crate::known::advice(name)));
+        }
+        if room > 0 && (is_new && index < SEQUENCES_MAX || it.findings.len() == 1) {
+            rows.extend(details(finding, room));
         }
     }
     if let (Some(run), Some(first)) = (&around.run, it.findings.first()) {
