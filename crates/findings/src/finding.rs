@@ -97,6 +97,11 @@ impl Finding {
         Self { identity: format!("{}/{detail}", self.kind.id()), ..self }
     }
 
+    /// What tells it apart from other bugs of its kind, such as the signature of a crash.
+    pub fn detail(&self) -> Option<&str> {
+        self.identity.split_once('/').map(|(_, detail)| detail)
+    }
+
     /// Sets its subject.
     #[must_use]
     pub fn about(self, subject: Option<Subject>) -> Self {

@@ -15,4 +15,4 @@ mod verdict;
 pub use failure::Failure;
 pub use finding::{Coverage, Finding, Subject};
 pub use kind::{Kind, Severity};
-pub use verdict::{RunVerdict, Standing, known_names, ranked, standing, verdict};
+pub use verdict::{RunVerdict, Standing, bugs, known_names, ranked, standing, verdict};

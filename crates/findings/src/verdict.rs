@@ -62,6 +62,22 @@ pub fn ranked(findings: &[Finding]) -> Vec<&Finding> {
     ranked
 }
 
+/// Returns the findings that are bugs. A store that crashed in an episode is one bug, although its
+/// exit is a finding too.
+pub fn bugs(findings: &[Finding]) -> impl Iterator<Item = &Finding> {
+    let is_repeated = |exit: &Finding| {
+        findings.iter().filter(|it| it.kind == Kind::Episode).any(|it| match &exit.known {
+            Some(_) => it.known == exit.known,
+            None => it.detail() == exit.detail(),
+        })
+    };
+    let is_bug = move |it: &&Finding| match it.kind {
+        Kind::Crash => !is_repeated(it),
+        _ => it.severity != Severity::Undecided,
+    };
+    findings.iter().filter(is_bug)
+}
+
 /// Returns the names of the known bugs among the findings. Every count of known bugs is its length.
 pub fn known_names(findings: &[Finding]) -> BTreeSet<&str> {
     findings.iter().filter_map(|it| it.known.as_deref()).collect()
@@ -112,6 +128,20 @@ mod tests {
         ] {
             assert_eq!(standing(&[known(Kind::Crash), other.clone()]), expected, "{other:?}");
         }
+    }
+
+    #[test]
+    fn the_exit_of_a_store_that_crashed_in_an_episode_is_no_second_bug() {
+        let all = [
+            known(Kind::Episode).distinguished_by("bug"),
+            known(Kind::Crash).distinguished_by("a"),
+            new(Kind::Episode).distinguished_by("b"),
+            new(Kind::Crash).distinguished_by("b"),
+            new(Kind::Crash).distinguished_by("c"),
+            Finding { known: Some("another".into()), ..new(Kind::Crash) },
+            new(Kind::Vacuous),
+        ];
+        assert!(bugs(&all).eq([0, 2, 4, 5].map(|at| &all[at])));
     }
 
     #[test]

@@ -123,8 +123,9 @@ fn distinct(recorded: impl Iterator<Item = Vec<FindingReport>>) -> Vec<FindingRe
 
 /// The registry decides later whether its cause excuses it on this version.
 fn finding(report: &FindingReport) -> findings::Finding {
+    let crash = report.crash.as_deref().map(crate::crashes::signature::of_quote);
     let mut finding = findings::Finding::new(Kind::Episode, &report.symptom, &report.sentence)
-        .distinguished_by(report.known.as_ref().unwrap_or(&report.symptom))
+        .distinguished_by(report.known.as_ref().or(crash.as_ref()).unwrap_or(&report.symptom))
         .about(Some(Subject::Episode(report.number)))
         .at(Some(report.first_after_ms.saturating_mul(1_000_000)))
         .shown_by(report.crash.iter().cloned().collect());

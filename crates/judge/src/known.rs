@@ -1,6 +1,6 @@
 //! Matches the findings of a history with known bugs.
 
-use crate::{Assessment, Details, Judgement, check::Facts};
+use crate::{Assessment, Details, Judgement, check::Facts, crashes::signature};
 use findings::{
     Finding, Kind, Severity,
     known::{self, Circumstances, REGISTRY},
@@ -62,13 +62,14 @@ fn merges_gets(header: &Header, judgement: &Judgement) -> bool {
 }
 
 /// A store that crashes in an episode is found twice: by the episode, which knows the cause, and by
-/// its exit. This gives that cause to the exit with the same message.
+/// its exit. This gives that cause to the exit with the same signature.
 fn trace_crashes(findings: &mut [Finding]) {
     let is_of_episode = |it: &&Finding| it.kind == Kind::Episode && it.severity == Severity::Crash;
     let episodes: Vec<Finding> = findings.iter().filter(is_of_episode).cloned().collect();
     for exit in findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
-        let Some(message) = exit.evidence.first().filter(|it| !it.is_empty()) else { continue };
-        let quotes = |it: &&Finding| it.evidence.iter().any(|it| it.contains(message));
+        let quotes = |it: &&Finding| {
+            it.evidence.iter().any(|quote| Some(&*signature::of_quote(quote)) == exit.detail())
+        };
         exit.cause = episodes.iter().find(quotes).and_then(|it| it.cause.clone());
     }
 }

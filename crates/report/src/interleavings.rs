@@ -6,7 +6,7 @@ use crate::{
     frame::{EndingRow, MARK, wrapped},
 };
 use episodes::{FindingReport, Severity};
-use findings::{Kind, RunVerdict, Standing, known_names, standing};
+use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::{Details, interleavings::Interleavings};
 use plan::config::shell_word;
 
@@ -22,17 +22,12 @@ pub(crate) fn headline(it: &Interleavings, details: &Details) -> Option<String> 
         let is_valid = details.verdict() == RunVerdict::Valid;
         return is_valid.then(|| format!("no guarantee was violated in {episodes}"));
     }
-    // The exit of a store that crashed in an episode is no second finding.
-    let has_new_crash = of_episodes
-        .iter()
-        .any(|it| it.is_new_failure() && it.severity == findings::Severity::Crash);
-    let new = details.findings.iter().filter(|it| it.is_new_failure());
-    let new = new.filter(|it| it.kind != Kind::Crash || !has_new_crash).count() as u64;
+    let new = bugs(&details.findings).filter(|it| it.known.is_none()).count() as u64;
     let known = counted(known_names(&details.findings).len() as u64, "known bug");
     Some(match (&of_episodes[..], new, standing(&details.findings)) {
         ([only], _, Standing::Known) => format!("{}, a known bug", only.name),
         ([only], 1, _) if only.is_new_failure() => only.name.clone(),
-        (_, _, Standing::Known) => format!("{known} in {episodes}, and nothing new"),
+        (_, 0, Standing::Known) => format!("{known} in {episodes}, and nothing new"),
         (_, 0, _) => format!("{known} in {episodes}, but the search is incomplete"),
         _ => format!("{} and {known} in {episodes}", counted(new, "new finding")),
     })

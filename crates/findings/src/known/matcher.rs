@@ -74,9 +74,8 @@ impl Matcher<'_> {
         }
         if finding.severity == Severity::Crash || finding.kind == Kind::ReplicaDivergence {
             // The evidence of a crash is its message.
-            let signature = finding.identity.split_once('/').map(|(_, signature)| signature);
             let messages = finding.evidence.iter().map(String::as_str);
-            return messages.chain(signature).any(|text| is_in(self.crash, text));
+            return messages.chain(finding.detail()).any(|text| is_in(self.crash, text));
         }
         if finding.kind == Kind::Stall {
             return is_in(self.stall, &format!("{}: {}", finding.name, finding.sentence));

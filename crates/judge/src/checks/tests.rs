@@ -228,10 +228,16 @@ fn the_crash_of_an_episode_excuses_only_the_exit_with_its_message() {
         (episode.severity, episode.known.as_deref()),
         (Severity::Crash, Some("flushed-lock-panic"))
     );
-    let message = episode.evidence[0].split(" (").next().expect("a message");
-    for (message, expected) in [(message, Standing::Known), ("another panic", Standing::Failed)] {
-        let run = run.clone().with(&samples::exit(399, "crash", message));
-        assert_eq!(standing(run.assess().findings()), expected, "{message}");
+    let (message, _) = episode.evidence[0].rsplit_once(" (").expect("a location");
+    for (message, location, expected) in [
+        (message, "src/storage/mod.rs:7", Standing::Known),
+        (message, "src/server/raftkv.rs:7", Standing::Failed),
+        ("another panic", "src/storage/mod.rs:7", Standing::Failed),
+    ] {
+        let mut exit = samples::exit(399, "crash", message);
+        exit[1]["value"]["diagnosis"]["location"] = location.into();
+        exit[0]["value"] = exit[1]["value"].clone();
+        assert_eq!(standing(run.clone().with(&exit).assess().findings()), expected, "{message}");
     }
 }
 

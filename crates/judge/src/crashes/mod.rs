@@ -3,7 +3,7 @@
 //! In: the unexpected exits of a history with their diagnoses, and its faults. Out: the exits that
 //! are failures of the system under test, grouped by signature. Reads no log.
 
-mod signature;
+pub(crate) mod signature;
 
 use crate::{FaultJudged, ended_processes::EndedByItself};
 use histories::fault::{ExitDiagnosis, ExitKind};

@@ -22,6 +22,15 @@ pub(super) fn of(component: &str, diagnosis: &ExitDiagnosis) -> String {
     format!("{component}{file}: {}", words.map(masked).collect::<Vec<_>>().join(" "))
 }
 
+/// Returns the signature of a store's crash from its [`ExitDiagnosis::quote`].
+pub(crate) fn of_quote(quote: &str) -> String {
+    let parts = quote.strip_suffix(')').and_then(|it| it.rsplit_once(" ("));
+    let parts = parts.filter(|(_, location)| location.contains(':') && !location.contains(' '));
+    let message = Some(crate::ended_processes::quoted(parts.map_or(quote, |it| it.0)));
+    let location = parts.map(|(_, location)| location.to_owned());
+    of("tikv", &ExitDiagnosis { message, location, ..ExitDiagnosis::default() })
+}
+
 /// Replaces a path or an escaped key by `_`, and each token that has a digit by `N`.
 fn masked(word: &str) -> String {
     if word.contains(['/', '\\']) {
@@ -51,5 +60,8 @@ mod tests {
         assert_eq!(one, "tikv peer.rs: [region N] N lacks N in _");
         assert_eq!(one, signature("[region 48] 51 lacks FF02 in /b/c.sst {}", "peer.rs:977:3"));
         assert_ne!(one, signature("[region 6] 7 is stale", "peer.rs:10"));
+        assert_eq!(one, of_quote("[region 1] 2 lacks 3 in /a { b (c) } (src/peer.rs:4)"));
+        assert_eq!(of_quote("it failed (no location)"), "tikv: it failed (no location)");
+        assert_eq!(of_quote("it failed (badly)"), "tikv: it failed (badly)");
     }
 }

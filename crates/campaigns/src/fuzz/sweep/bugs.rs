@@ -90,22 +90,12 @@ impl Bugs {
     }
 }
 
-/// Returns the findings that are bugs. An episode comes before the exit of the store that it
-/// crashed, because its plan is smaller; that exit is no further bug.
-fn distinct(findings: &[Finding]) -> Vec<&Finding> {
-    let is_dead_beside_a_bug =
+/// Returns the bugs of a run, and a dead cluster if only that fails it.
+fn distinct(findings: &[Finding]) -> impl Iterator<Item = &Finding> {
+    let is_dead =
         standing(findings) == Standing::Failed && !findings.iter().any(Finding::is_new_failure);
-    let is_of_episode = |exit: &Finding| {
-        findings.iter().any(|it| {
-            (it.kind, it.severity, &it.known) == (Kind::Episode, Severity::Crash, &exit.known)
-        })
-    };
-    let is_bug = |it: &&Finding| match it.kind {
-        Kind::Unhealthy => is_dead_beside_a_bug,
-        Kind::Crash => !is_of_episode(it),
-        _ => it.severity != Severity::Undecided,
-    };
-    findings.iter().filter(is_bug).collect()
+    findings::bugs(findings)
+        .chain(findings.iter().filter(move |it| is_dead && it.kind == Kind::Unhealthy))
 }
 
 fn title(finding: &Finding) -> String {
