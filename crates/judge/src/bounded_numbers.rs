@@ -12,7 +12,7 @@ use std::io::{self, Read};
 /// The largest integer that is not a time.
 const COUNT_MAX: u64 = 9_999_999_999_999_999;
 /// The fields that map names from a history to counts, so a name in them cannot make a time.
-const COUNTS_BY_NAME: [&[u8]; 3] = [b"planned", b"counts", b"cells"];
+const COUNTS_BY_NAME: [&[u8]; 4] = [b"planned", b"counts", b"cells", b"covered"];
 /// The number of bytes that are kept of a string, enough for any field's name.
 const NAME_BYTES_MAX: usize = 64;
 

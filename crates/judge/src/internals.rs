@@ -8,6 +8,7 @@ use crate::{
     Judgement,
     check::{Facts, Outcome, missing},
     checks::{OfFacts, announced},
+    compat,
     ended_processes::quoted,
 };
 use findings::{Finding, Kind};
@@ -53,12 +54,14 @@ pub(crate) const CHECK: OfFacts = OfFacts {
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
     let Some(comparison) = &facts.judgement.replica_comparison else { return Outcome::default() };
-    let skipped = comparison.not_compared.first().filter(|_| !facts.is_unhealthy()).map(|it| {
-        missing(match it.store {
-            Some(store) => format!("a replica on store-{store} could not be read after healing"),
-            None => format!("the replicas were not all compared: {}", it.reason),
-        })
+    let skipped = comparison.not_compared.first().map(|it| match it.store {
+        Some(store) => format!("a replica on store-{store} could not be read after healing"),
+        None => format!("the replicas were not all compared: {}", it.reason),
     });
+    let nothing = (comparison.regions == 0).then(|| "no region's replicas were compared".into());
+    let is_excused =
+        facts.is_unhealthy() || compat::had_nothing_to_compare(facts.header, comparison);
+    let skipped = skipped.or(nothing).filter(|_| !is_excused).map(missing);
     Outcome::of(divergence(facts.judgement).into_iter().chain(skipped))
         .covering("replicas", comparison.replicas)
         .covering("keys", comparison.keys)

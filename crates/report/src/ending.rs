@@ -20,6 +20,7 @@ use judge::{
     Details, Judgement, RunVerdict, ended_processes::EndedByItself, experiment::Weight,
     not_whole::NotWhole,
 };
+use terminal::shell::shell_word;
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;
@@ -344,7 +345,7 @@ fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Opti
         if let Some(command) = &around.check_again {
             return Some(command.clone());
         }
-        let run = run.or(around.history.as_deref()).unwrap_or("RUN");
+        let run = shell_word(run.or(around.history.as_deref()).unwrap_or("RUN"));
         if is_near_linear(judgement) {
             return Some(format!("jepsen-tikv check {run}"));
         }

@@ -8,7 +8,7 @@ use crate::{
 use episodes::{FindingReport, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::{Details, interleavings::Interleavings};
-use plan::config::shell_word;
+use terminal::shell::shell_word;
 
 /// The most findings that are shown with their sequence, and the most rows of one.
 const SEQUENCES_MAX: usize = 3;

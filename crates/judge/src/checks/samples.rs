@@ -179,7 +179,8 @@ pub(super) fn all() -> Vec<Sample> {
         nemesis(at_s, "timestamps", json!({ "timestamps": [[at_s, at_s, physical, 0]] }))
     };
     let compared = |at_s, differing| {
-        let comparison = json!({ "replicas": 3, "keys": 1, "differing-keys": differing });
+        let comparison =
+            json!({ "regions": 1, "replicas": 3, "keys": 1, "differing-keys": differing });
         nemesis(at_s, "replica-comparison", json!({ "comparison": comparison }))
     };
     let report = |at_s, findings| {

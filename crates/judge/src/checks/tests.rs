@@ -244,11 +244,28 @@ fn the_crash_of_an_episode_excuses_only_the_exit_with_its_message() {
 #[test]
 fn replicas_that_were_not_all_compared_are_unknown() {
     for skipped in [json!({ "store": 4, "reason": "a\nVALID" }), json!({ "reason": "PD\nVALID" })] {
-        let comparison = json!({ "replicas": 3, "keys": 5, "not-compared": [skipped] });
+        let comparison =
+            json!({ "regions": 1, "replicas": 3, "keys": 5, "not-compared": [skipped] });
         let compared = nemesis(9, "replica-comparison", json!({ "comparison": comparison }));
         let assessed = Run::default().with(&traffic()).with(&compared).assess();
         assert_eq!(assessed.verdict(), RunVerdict::Unknown);
         assert!(!assessed.reasons.concat().contains('\n'));
+    }
+}
+
+#[test]
+fn a_comparison_of_no_region_is_unknown_unless_each_had_one_replica() {
+    let (of_store, of_region) = (json!([{ "store": 4, "reason": "" }]), json!([{ "reason": "" }]));
+    for (replicas, skipped, expected) in [
+        ("3 replicas", json!([]), RunVerdict::Unknown),
+        ("1 replica", of_store, RunVerdict::Unknown),
+        ("1 replica", of_region, RunVerdict::Valid),
+    ] {
+        let comparison = json!({ "comparison": { "not-compared": skipped } });
+        let mut run =
+            Run::default().with(&traffic()).with(&nemesis(9, "replica-comparison", comparison));
+        run.header.insert("target".into(), format!("3 stores, {replicas}, profile fast").into());
+        assert_eq!(run.assess().verdict(), expected, "{replicas}");
     }
 }
 

@@ -6,7 +6,7 @@
 pub mod anomalies;
 mod old_verdicts;
 
-pub(crate) use old_verdicts::findings_of;
+pub(crate) use old_verdicts::{findings_of, had_nothing_to_compare};
 
 use crate::{
     Assessment, Details, JudgeError, Judgement, Judging, RunVerdict, assess, assess_file,

@@ -18,6 +18,7 @@ use findings::{
     Finding, Kind,
     known::{REGISTRY, mark, named},
 };
+use histories::{Header, fault::ReplicaComparison};
 
 /// Returns findings that give the judgement's own validity.
 pub(crate) fn findings_of(judgement: &Judgement) -> Vec<Finding> {
@@ -96,6 +97,14 @@ fn trace_only_crash(findings: &mut [Finding]) {
     {
         exit.cause.clone_from(&episode.cause);
     }
+}
+
+/// Returns true for a run with one replica of each region. Earlier releases recorded a comparison
+/// of it, which skipped every region.
+pub(crate) fn had_nothing_to_compare(header: &Header, comparison: &ReplicaComparison) -> bool {
+    let target = header.fields.get("target").and_then(|it| it.as_str()).unwrap_or_default();
+    target.split(", ").any(|it| it == "1 replica")
+        && comparison.not_compared.iter().all(|it| it.store.is_none())
 }
 
 /// Splits `LABEL: name: sentence`, if it has one of these labels.
