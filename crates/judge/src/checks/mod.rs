@@ -8,6 +8,8 @@ pub(crate) mod operations;
 mod samples;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod tests_of_merges;
 
 use crate::{
     Details,

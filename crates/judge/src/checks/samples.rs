@@ -2,7 +2,7 @@
 
 use crate::{Assessment, Judging, assess_file};
 use serde_json::{Value, json};
-use std::path::Path;
+use std::{path::Path, sync::LazyLock};
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -39,6 +39,10 @@ impl Run {
     }
 
     pub fn assess(&self) -> Assessment {
+        self.assess_with(&Judging::default())
+    }
+
+    pub fn assess_with(&self, judging: &Judging) -> Assessment {
         let folder = tempfile::tempdir().expect("a directory");
         let mut header = json!({ "format": "jepsen-tikv history", "version": 2, "nemesis": [] });
         header.as_object_mut().expect("an object").extend(self.header.clone());
@@ -52,7 +56,7 @@ impl Run {
         std::fs::write(&history, lines.collect::<String>()).expect("written");
         let feed: String = self.feed.iter().flat_map(|line| [line, "\n"]).collect();
         std::fs::write(folder.path().join("change-feed.jsonl"), feed).expect("written");
-        assess_file(&history, &Judging::default()).expect("well formed")
+        assess_file(&history, judging).expect("well formed")
     }
 }
 
@@ -167,7 +171,12 @@ fn scenario() -> Sample {
 }
 
 /// Returns one sample for each check.
-pub(super) fn all() -> Vec<Sample> {
+pub(super) fn all() -> &'static [Sample] {
+    static ALL: LazyLock<Vec<Sample>> = LazyLock::new(made);
+    &ALL
+}
+
+fn made() -> Vec<Sample> {
     let sample = |check, header, evidence: &[&[Value]], violation| Sample {
         check,
         complete: Run::new(header, evidence),

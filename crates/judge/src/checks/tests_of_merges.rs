@@ -1,0 +1,63 @@
+//! Merges of shards and parts keep the findings, coverage and details of every check.
+
+use super::samples::{self, Run, nemesis, traffic};
+use crate::{Assessment, Judging, RunVerdict, parts::Merged, shards};
+use histories::Shard;
+use serde_json::json;
+
+fn failing() -> impl Iterator<Item = Run> {
+    let failing = samples::all().iter().filter(|it| !it.violation.is_empty());
+    failing.map(|it| it.complete.clone().with(&it.others).with(&it.violation))
+}
+
+fn of_parts(parts: &[&Assessment]) -> Assessment {
+    let mut merged = Merged::default();
+    for (number, part) in (1..).zip(parts) {
+        merged.add(number, (part, &part.details), 1_000.0, 1_000);
+    }
+    merged.assessment()
+}
+
+#[test]
+fn shards_together_have_all_that_the_whole_has() {
+    let folder = tempfile::tempdir().expect("a directory");
+    for run in failing() {
+        let file = |shard: Shard| {
+            let file = folder.path().join(shard.number.to_string());
+            let assessed = run.assess_with(&Judging { shard, ..Judging::default() });
+            std::fs::write(&file, json!(assessed).to_string()).expect("written");
+            file
+        };
+        let files: Vec<_> = "1/2".parse::<Shard>().expect("a shard").all().map(file).collect();
+        let merged = shards::merge(&files, &checker::Options::default()).expect("of one history");
+        assert_eq!(json!(merged), json!(run.assess()));
+    }
+}
+
+#[test]
+fn a_long_run_fails_as_its_part_did() {
+    let valid = samples::liveness().with(&traffic()).assess();
+    for run in failing() {
+        let part = run.assess();
+        let whole = of_parts(&[&valid, &part]);
+        assert_eq!((whole.verdict(), whole.failure()), (part.verdict(), part.failure()));
+        assert!(whole.reasons[0].starts_with("part 2: "), "{:?}", whole.reasons);
+        assert_eq!(json!(whole.details.raft_faults), json!(part.details.raft_faults));
+        let traffic =
+            whole.details.checks.iter().find(|it| it.check == "traffic").expect("traffic");
+        assert!(traffic.covered["successes"] >= 2);
+    }
+    let stalled = samples::liveness().with(&traffic()).with(&samples::stall()).assess();
+    let whole = of_parts(&[&valid, &stalled]);
+    let (liveness, shift) = (whole.details.liveness.as_ref().expect("liveness"), 1_000_000_000_000);
+    assert_eq!(liveness.violations[0].begin_ns, 100_000_000_000 + shift);
+    assert_eq!(whole.findings()[0].at_ns, stalled.findings()[0].at_ns.map(|it| it + shift));
+}
+
+#[test]
+fn many_undecided_parts_do_not_crowd_out_a_later_finding() {
+    let (vacuous, report) = (Run::default().assess(), json!({ "stuck": ["region 7"] }));
+    let stuck = Run::default().with(&traffic()).with(&nemesis(9, "recovery", report)).assess();
+    let whole = of_parts(&[vec![&vacuous; 300], vec![&stuck]].concat());
+    assert_eq!((whole.verdict(), whole.findings().len()), (RunVerdict::Stuck, 101));
+}
