@@ -2,10 +2,11 @@
 //!
 //! The folder of each release holds what its binary wrote (`record.py`). Never edit or record it
 //! again to make a test pass: only additions are allowed. `src/cli/released.rs` checks the commands
-//! and flags. docs/files.md states the guarantees.
+//! and flags, and `tests/released-api` the Rust API. docs/files.md states the guarantees.
 
 mod campaigns;
 mod clusters;
+mod episodes;
 mod fixture;
 mod json_fields;
 mod public_items;
@@ -14,6 +15,8 @@ mod runs;
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 3] = [FIRST, "52cc0916", "df8dd1ec"];
+const RELEASES: [&str; 4] = [FIRST, "52cc0916", "df8dd1ec", "f8bc7652"];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;
+/// The releases that have interleavings, Raft faults, the change feed, liveness checks and hosts.
+const WITH_EPISODES: &[&str] = RELEASES.split_at(3).1;

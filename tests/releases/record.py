@@ -17,6 +17,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -52,6 +53,16 @@ targets = ["embedded", "embedded --defect failed-cas-writes"]
 profiles = ["fast"]
 clients = ["direct"]
 """
+# Only real TiKV has a change feed, so this record of one write is written here. The release checks it.
+FEED = [
+    {"format": "jepsen-tikv change feed", "version": 1},
+    {"subscribed": {"id": 1, "region": 2, "start": "a", "end": "b", "checkpoint": 0}},
+    {"initialized": 1},
+    {"row": [1, {"kind": "committed", "key": "a", "start-ts": 10, "commit-ts": 11, "value": "v"}]},
+    {"settled": 100},
+    {"resolved": {"id": 1, "ts": 101}},
+    "end",
+]
 
 
 def start(folder, arguments, **options):
@@ -164,6 +175,46 @@ def plans(has):
     run("plans", "simulate --config jepsen-tikv.toml", "settings", codes=(0, 2))
 
 
+def later_plans(has):
+    if not has("test --raft-faults"):
+        return
+    binaries = "--target binaries --tikv-server /bin/false --pd-server /bin/false"
+    options = "--boundary-values --txn-options async-commit --failover-max 10s --idle-regions 2 --keep-operators"
+    run("plans", f"plan draw {binaries} --workload bank --change-feed {options} --seed 1", "options")
+    # Drawing a plan for hosts needs hosts, so these are edited, and then checked by the release.
+    plan = json.loads(run("plans", "plan draw --nemesis kill-one --time 60 --seed 1"))
+    plan["config"]["nemesis"]["faults"] = ["kill-host", "kill-zone", "kill-one"]
+    for name, entry in [("topology", "topology=/hosts.yaml"), ("tiup-cluster", "tiup-cluster=old")]:
+        hosts = {"pd": [f"{HOST}:1"], "ssh": [entry], "ssh-command": ["ssh"], "keep-keys": False}
+        plan["config"]["target"] = {"kind": "attach", **hosts}
+        (ROOT / f"plans/{name}.out").write_text(json.dumps(plan, indent=2))
+        run("plans", f"plan check {name}.out")
+
+
+def episodes(has):
+    if not has("test --raft-faults"):
+        return
+    run("interleavings", "test --interleave --defect secondary-commits-early --time 300 --fail-fast --seed 1", "run", codes=(1,))
+    run("raft", "test --raft-faults --regions 2 --time 30 --seed 1", "run", codes=(0, 2))
+
+
+def change_feed(has):
+    if not has("test --change-feed"):
+        return
+    history = [{"format": "jepsen-tikv history", "version": 2, "nemesis": [], "change-feed": True}]
+    write, read = ["w", "a", "v"], ["r", "a", "v"]
+    steps = [("invoke", write, {}), ("ok", write, {"start_ts": 10, "commit_ts": 11})]
+    steps += [("invoke", ["r", "a", None], {}), ("ok", read, {"start_ts": 90})]
+    for index, (kind, step, times) in enumerate(steps):
+        value = {"mode": "optimistic", "isolation": "snapshot", "steps": [step], **times}
+        history.append({"index": index, "time": index * 10**9, "process": 0, "type": kind, "f": "txn", "key": None, "value": value})
+    for name, feed, code in [("complete", FEED, 0), ("missed", [it for it in FEED if "row" not in it], 1)]:
+        (ROOT / "feed" / name).mkdir(parents=True)
+        for file, lines in [("history.jsonl", history), ("change-feed.jsonl", feed)]:
+            (ROOT / "feed" / name / file).write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in lines))
+        run("feed", f"check {name} --json", name, codes=(code,))
+
+
 def campaigns(has):
     run("fuzz", "fuzz --simulate --defect stale-read --time-max 10 --seed 1", "fuzz", codes=(1,))
     for run_directory in (ROOT / "fuzz/runs").glob("*/20*"):
@@ -178,7 +229,16 @@ def campaigns(has):
 def nightly(_):
     (ROOT / "nightly").mkdir()
     (ROOT / "nightly/nightly.toml").write_text(NIGHTLY)
-    run("nightly", "nightly --config nightly.toml --seed 7", "nightly", codes=(0, 1, 2))
+    command, journal = "nightly --config nightly.toml --seed 7", ROOT / "nightly/nights/latest/journal.jsonl"
+    # The self-test needs an idle machine, so the run resumes after the one that df8dd1ec recorded.
+    archive = pathlib.Path(__file__).resolve().parent / "df8dd1ec/files.tar.zst"
+    old = subprocess.check_output(["tar", "-xOf", archive, "--wildcards", "./nightly/nights/2*/journal.jsonl"], text=True)
+    first = start("nightly", command)
+    wait_for(lambda: journal.read_text().count("\n") >= 2)
+    first.send_signal(signal.SIGINT)
+    first.wait()
+    journal.write_text("".join(journal.read_text().splitlines(True)[:2] + old.splitlines(True)[2:3]))
+    run("nightly", command, "nightly", codes=(0, 1, 2))
 
 
 def cluster(has):
@@ -203,7 +263,7 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, campaigns, cluster, nightly]
+STEPS = [runs, real, plans, later_plans, episodes, change_feed, campaigns, cluster, nightly]
 
 
 def anonymise():

@@ -1,0 +1,76 @@
+//! The releases' files of interleavings, Raft faults, the change feed, liveness checks and hosts.
+
+use super::{WITH_EPISODES, fixture::Fixture, json_fields::assert_fields_kept_except};
+use plan::{
+    Plan,
+    config::{TargetConfig, TopologySource},
+};
+use serde_json::{Value, json};
+
+/// Checks a run again. It must get the recorded exit code, and the fields of the recorded verdict.
+#[track_caller]
+fn assert_same_verdict(fixture: &Fixture, run: &str, code: i32, old: &str) -> Value {
+    let new = fixture.run(&format!("check {run} --json"), code);
+    // Only a run adds the servers' log lines, not `check`.
+    assert_fields_kept_except(run, old, &new, &[".servers"]);
+    serde_json::from_str(&new).expect("JSON")
+}
+
+#[test]
+fn old_episodes_and_liveness_records_get_the_same_verdict_and_a_report() {
+    for release in WITH_EPISODES {
+        for (folder, part) in
+            [("interleavings", "interleavings"), ("raft", "raft-faults"), ("real", "liveness")]
+        {
+            let fixture = Fixture::of(release, folder);
+            let old = fixture.text("runs/latest/verdict.json");
+            let new =
+                assert_same_verdict(&fixture, "runs/latest", fixture.recorded_code("run"), &old);
+            assert!(new[part].is_object(), "{folder}: {new}");
+            fixture.run("report runs/latest", 0);
+        }
+    }
+}
+
+#[test]
+fn old_change_feeds_get_the_same_verdict() {
+    for release in WITH_EPISODES {
+        let fixture = Fixture::of(release, "feed");
+        for run in ["complete", "missed"] {
+            let old = fixture.text(format!("{run}.out"));
+            assert_same_verdict(&fixture, run, fixture.recorded_code(run), &old);
+        }
+    }
+}
+
+#[test]
+fn old_plans_keep_their_episodes_and_options() {
+    for release in WITH_EPISODES {
+        for (folder, file, part) in [
+            ("interleavings", "runs/latest/episode-1.json", "/interleave/episodes/0"),
+            ("raft", "runs/latest/raft-corpus.json", "/raft-faults/episodes/0"),
+            ("plans", "options.out", "/liveness/idle-regions"),
+        ] {
+            let fixture = Fixture::of(release, folder);
+            let old = fixture.json(file);
+            assert!(old.pointer(part).is_some(), "{file}");
+            assert_eq!(json!(Plan::read(&fixture.at(file)).expect(file)), old, "{file}");
+        }
+    }
+}
+
+#[test]
+fn old_plans_keep_their_topology() {
+    for release in WITH_EPISODES {
+        let fixture = Fixture::of(release, "plans");
+        for (file, topology) in [
+            ("topology.out", TopologySource::File("/hosts.yaml".into())),
+            ("tiup-cluster.out", TopologySource::TiupCluster("old".into())),
+        ] {
+            let plan = Plan::read(&fixture.at(file)).expect(file);
+            let TargetConfig::Attach(attach) = &plan.config.target else { panic!("{file}") };
+            assert_eq!(attach.topology(), Some(topology));
+            assert_eq!(json!(plan.schedule), fixture.json(file)["schedule"]);
+        }
+    }
+}
