@@ -74,12 +74,16 @@ fn what_the_program_reads_of_the_seeds_is_read_without_a_panic() {
     for text in read("plan") {
         jepsen_tikv::fuzz_entry_points::plan(&text);
     }
+    for text in read("nightly") {
+        jepsen_tikv::fuzz_entry_points::nightly(&String::from_utf8_lossy(&text));
+    }
+    for text in read("topology") {
+        assert!(targets::hosts::is_topology(&text));
+    }
     for text in read("settings") {
         let text = String::from_utf8_lossy(&text);
-        jepsen_tikv::fuzz_entry_points::nightly(&text);
         jepsen_tikv::fuzz_entry_points::profile(&text);
         jepsen_tikv::fuzz_entry_points::defaults(&text);
-        jepsen_tikv::fuzz_entry_points::topology(&text);
     }
     for text in read("pd_answers") {
         client::pd_http::fuzz_entry_points::answers(&text);

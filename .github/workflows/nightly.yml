@@ -168,7 +168,7 @@ jobs:
         env:
           # What a jepsen-tikv.toml sets lives as long as the process, on purpose.
           ASAN_OPTIONS: detect_leaks=0
-          TARGETS: change_feed export imports journal jsonl pd_answers pd_requests plan settings store_requests
+          TARGETS: change_feed export imports journal jsonl nightly pd_answers pd_requests plan settings store_requests topology
         run: |
           failed=
           for target in $TARGETS; do
