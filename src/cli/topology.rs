@@ -1,6 +1,6 @@
 //! The flags that name the topology of an attached cluster.
 
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use clap::Args;
 use plan::config::{AttachConfig, TopologySource};
 use std::path::PathBuf;
@@ -35,6 +35,8 @@ impl TopologyArgs {
             }
             (None, None) => return Ok(()),
         };
-        Ok(targets::hosts::use_topology(attach, &source)?)
+        targets::hosts::apply_topology(attach, &source).map_err(|error| {
+            Failure::new(if error.exceeds_limit() { Exit::Malformed } else { Exit::Usage }, error)
+        })
     }
 }

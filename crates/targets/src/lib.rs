@@ -10,6 +10,7 @@ mod binaries;
 mod client_programs;
 pub mod clocks;
 mod cluster_processes;
+mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;

@@ -24,15 +24,17 @@ pub use describe::{HostCheck, check};
 pub(crate) use server::Server;
 pub(crate) use servers::Hosts;
 
-use crate::UnderTestError;
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::use_topology;
 use plan::config::{AttachConfig, TopologySource};
 use topology::Topology;
+pub use topology::TopologyError;
 
 /// Makes a topology the source of a target's hosts, PD endpoints and, unless given, certificates.
-pub fn use_topology(
+pub fn apply_topology(
     attach: &mut AttachConfig,
     source: &TopologySource,
-) -> Result<(), UnderTestError> {
+) -> Result<(), TopologyError> {
     let topology = Topology::read(source)?;
     attach.set_topology(source);
     attach.pd = topology.pd_endpoints();

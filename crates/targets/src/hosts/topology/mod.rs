@@ -8,13 +8,51 @@ mod tests;
 mod yaml;
 
 use crate::UnderTestError;
+use histories::plain_file;
 use plan::config::{SecurityConfig, TopologySource};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::{Path, PathBuf},
+};
 use yaml::Node;
 
 /// The labels that can name a zone, in order of preference.
 pub const ZONE_LABELS: [&str; 3] = ["zone", "az", "dc"];
 const BYTES_MAX: u64 = 4 << 20;
+const SERVERS_MAX: usize = 5_000;
+/// Every server's paths begin with the shared values, so their length multiplies.
+const SHARED_BYTES_MAX: usize = 4_096;
+
+/// The reason why a topology cannot be used.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{why}")]
+pub struct TopologyError {
+    why: String,
+    exceeds_limit: bool,
+}
+
+impl TopologyError {
+    /// Returns true if the file exceeds a limit on its size, nesting or number of servers.
+    pub fn exceeds_limit(&self) -> bool {
+        self.exceeds_limit
+    }
+
+    fn limit(why: String) -> Self {
+        Self { why, exceeds_limit: true }
+    }
+}
+
+impl From<String> for TopologyError {
+    fn from(why: String) -> Self {
+        Self { why, exceeds_limit: false }
+    }
+}
+
+impl From<TopologyError> for UnderTestError {
+    fn from(error: TopologyError) -> Self {
+        Self::Unsuited(error.why)
+    }
+}
 
 /// A cluster's servers, and how to log in to their hosts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,7 +103,7 @@ impl Role {
 }
 
 impl Topology {
-    pub fn read(source: &TopologySource) -> Result<Self, UnderTestError> {
+    pub fn read(source: &TopologySource) -> Result<Self, TopologyError> {
         let path = match source {
             TopologySource::TiupCluster(name) => tiup_file(name)?,
             file => PathBuf::from(file.value()),
@@ -73,32 +111,44 @@ impl Topology {
         let read = || {
             // A link to the file is followed, and its keys are looked for next to the original.
             let path = std::fs::canonicalize(&path).map_err(|it| it.to_string())?;
-            let bytes = run_directory::plain_file::read(&path, BYTES_MAX);
+            if path.metadata().is_ok_and(|it| it.len() > BYTES_MAX) {
+                return Err(TopologyError::limit(plain_file::too_large(BYTES_MAX).to_string()));
+            }
+            let bytes = plain_file::read(&path, BYTES_MAX);
             Self::parse(&bytes.map_err(|it| it.to_string())?, path.parent().unwrap_or(&path))
         };
-        read().map_err(|why| {
-            UnderTestError::Unsuited(format!("cannot use the topology {}: {why}", path.display()))
+        read().map_err(|error| {
+            let why = format!("cannot use the topology {}: {error}", path.display());
+            TopologyError { why, ..error }
         })
     }
 
-    pub fn parse(bytes: &[u8], directory: &Path) -> Result<Self, String> {
+    pub fn parse(bytes: &[u8], directory: &Path) -> Result<Self, TopologyError> {
         let document = yaml::document(bytes)?;
         let file = Node::root(&document);
         let topology = Some(file.get("topology")).filter(Node::exists).unwrap_or(file.clone());
         let global = topology.get("global");
         let user = file.get("user").name()?.or(global.get("user").name()?);
-        let mut servers = Vec::new();
+        let shared = Shared::of(&global, user.as_deref())?;
+        let (mut servers, mut addresses) = (Vec::new(), BTreeSet::new());
         for role in [Role::Pd, Role::Tikv] {
             let (list, before) = (topology.get(&format!("{}_servers", role.name())), servers.len());
             for server in list.items()? {
-                let instance = instance(role, &server, &global, user.as_deref())?;
-                if servers.iter().any(|it: &Instance| it.address == instance.address) {
-                    return Err(server.error(&format!("repeats the address {}", instance.address)));
+                if servers.len() == SERVERS_MAX {
+                    let why = format!("it has more than {SERVERS_MAX} servers (the server limit)");
+                    return Err(TopologyError::limit(why));
+                }
+                let instance = instance(role, &server, &shared)?;
+                if !addresses.insert(instance.address.clone()) {
+                    let problem = format!("repeats the address {}", instance.address);
+                    return Err(server.error(&problem).into());
                 }
                 servers.push(instance);
             }
             if servers.len() == before {
-                return Err(list.error("is missing or empty: list each server as `- host: NAME`"));
+                return Err(list
+                    .error("is missing or empty: list each server as `- host: NAME`")
+                    .into());
             }
         }
         let key = match global.get("ssh_key").text()? {
@@ -109,7 +159,10 @@ impl Topology {
             None => Some(directory.join("ssh/id_rsa")).filter(|key| key.exists()),
         };
         if let Some(key) = key.as_ref().filter(|key| !key.is_file()) {
-            return Err(global.get("ssh_key").error(&format!("{} is not a file", key.display())));
+            return Err(global
+                .get("ssh_key")
+                .error(&format!("{} is not a file", key.display()))
+                .into());
         }
         Ok(Self {
             user,
@@ -127,14 +180,14 @@ impl Topology {
     }
 
     /// The client certificate that tiup generates for a cluster with TLS.
-    pub fn security(&self) -> Result<Option<SecurityConfig>, UnderTestError> {
+    pub fn security(&self) -> Result<Option<SecurityConfig>, String> {
         let [ca, cert, key] =
             ["ca.crt", "client.crt", "client.pem"].map(|it| self.directory.join("tls").join(it));
         if self.has_tls && !ca.exists() {
-            return Err(UnderTestError::Unsuited(format!(
+            return Err(format!(
                 "the topology enables TLS, but {} does not exist: pass --ca, --cert and --key",
                 ca.display()
-            )));
+            ));
         }
         Ok(self.has_tls.then_some(SecurityConfig { ca, cert, key }))
     }
@@ -153,7 +206,7 @@ impl Topology {
 }
 
 #[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
-fn tiup_file(name: &str) -> Result<PathBuf, UnderTestError> {
+fn tiup_file(name: &str) -> Result<PathBuf, String> {
     let home = std::env::var_os("TIUP_HOME").filter(|it| !it.is_empty()).map(PathBuf::from);
     let home = home.unwrap_or_else(|| std::env::home_dir().unwrap_or_default().join(".tiup"));
     let clusters = home.join("storage/cluster/clusters");
@@ -168,18 +221,39 @@ fn tiup_file(name: &str) -> Result<PathBuf, UnderTestError> {
         names => format!("it has {}", names.join(", ")),
     };
     let clusters = clusters.display();
-    Err(UnderTestError::Unsuited(format!("tiup has no cluster {name:?} in {clusters}: {advice}")))
+    Err(format!("tiup has no cluster {name:?} in {clusters}: {advice}"))
 }
 
-fn instance(
-    role: Role,
-    server: &Node<'_>,
-    global: &Node<'_>,
-    user: Option<&str>,
-) -> Result<Instance, String> {
+/// The values that all servers default to, looked up once.
+struct Shared<'a> {
+    user: &'a str,
+    ssh_port: Option<u16>,
+    directories: BTreeMap<&'static str, String>,
+}
+
+impl<'a> Shared<'a> {
+    fn of(global: &Node<'_>, user: Option<&'a str>) -> Result<Self, TopologyError> {
+        let (user, mut directories) = (user.unwrap_or("tidb"), BTreeMap::new());
+        for key in ["deploy_dir", "data_dir", "log_dir"] {
+            directories.extend(global.get(key).text()?.map(|directory| (key, directory)));
+        }
+        if directories.values().map(String::len).fold(user.len(), usize::max) > SHARED_BYTES_MAX {
+            return Err(TopologyError::limit(format!(
+                "the user or a global directory exceeds the limit of {SHARED_BYTES_MAX} bytes"
+            )));
+        }
+        Ok(Self { user, ssh_port: global.get("ssh_port").port()?, directories })
+    }
+
+    fn directory(&self, key: &str) -> Option<&str> {
+        self.directories.get(key).map(String::as_str)
+    }
+}
+
+fn instance(role: Role, server: &Node<'_>, shared: &Shared<'_>) -> Result<Instance, String> {
     let host = server.get("host").host()?;
     let host = host.ok_or_else(|| server.error("has no host: write `- host: NAME`"))?;
-    let ssh_port = server.get("ssh_port").port()?.or(global.get("ssh_port").port()?);
+    let ssh_port = server.get("ssh_port").port()?.or(shared.ssh_port);
     let endpoint = |port_key: &str, default: u16, advertised: &str| {
         let port = server.get(port_key).port()?.unwrap_or(default);
         let own =
@@ -201,14 +275,13 @@ fn instance(
     let own_name = format!("{}-{port}", role.name());
     let deploy_dir = match server.get("deploy_dir").text()? {
         Some(own) => PathBuf::from(own),
-        None => Path::new(global.get("deploy_dir").text()?.as_deref().unwrap_or("deploy"))
-            .join(&own_name),
+        None => Path::new(shared.directory("deploy_dir").unwrap_or("deploy")).join(&own_name),
     };
-    let deploy_dir = Path::new("/home").join(user.unwrap_or("tidb")).join(deploy_dir);
+    let deploy_dir = Path::new("/home").join(shared.user).join(deploy_dir);
     let directory = |key: &str, default: &str| {
-        Ok::<_, String>(match (server.get(key).text()?, global.get(key).text()?) {
-            (None, Some(shared)) if shared.starts_with('/') => Path::new(&shared).join(&own_name),
-            (own, shared) => deploy_dir.join(own.or(shared).as_deref().unwrap_or(default)),
+        Ok::<_, String>(match (server.get(key).text()?, shared.directory(key)) {
+            (None, Some(shared)) if shared.starts_with('/') => Path::new(shared).join(&own_name),
+            (own, shared) => deploy_dir.join(own.as_deref().or(shared).unwrap_or(default)),
         })
     };
     let label = |name: &&str| server.get("config").dotted(&format!("server.labels.{name}"));

@@ -25,7 +25,7 @@ topology:
 const SMALL: &str = "pd_servers:\n- host: a\ntikv_servers:\n- host: a\n";
 
 fn parse(text: impl AsRef<[u8]>) -> Result<Topology, String> {
-    Topology::parse(text.as_ref(), Path::new("/nonexistent"))
+    Topology::parse(text.as_ref(), Path::new("/nonexistent")).map_err(|it| it.to_string())
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn meta_yaml_is_read_with_the_defaults_of_tiup() {
     assert_eq!(second.login, ("mgmt-1".into(), Some(2222)));
     assert_eq!((first.zone.as_deref(), second.zone.as_deref()), (Some("z1"), Some("2")));
     assert_eq!(topology.by_host(), [vec![pd], vec![first, second]]);
-    assert!(topology.security().expect_err("no files").to_string().contains("pass --ca"));
+    assert!(topology.security().expect_err("no files").contains("pass --ca"));
 }
 
 #[test]
@@ -57,11 +57,27 @@ fn the_encoding_does_not_matter() {
 }
 
 #[test]
-fn a_document_that_would_exhaust_memory_is_rejected() {
-    let doubling = (1..60).map(|it| format!("a{it}: &a{it} [*a{0}, *a{0}]", it - 1));
-    let aliases = format!("a0: &a0 x\n{}", doubling.collect::<Vec<_>>().join("\n"));
-    for text in [aliases, "- ".repeat(100_000)] {
-        assert!(parse(text).expect_err("too large").contains("nested too deeply"));
+fn a_document_that_would_exhaust_memory_or_time_is_rejected_with_the_limit() {
+    let doubled = |times| {
+        let doubling = (1..=times).map(|it| format!("a{it}: &a{it} [*a{0}, *a{0}]\n", it - 1));
+        format!("{SMALL}a0: &a0 x\n{}", doubling.collect::<String>())
+    };
+    let servers = |stores| {
+        let more = (1..stores).map(|it| format!("- {{host: b, port: {}}}\n", 1_000 + it));
+        format!("{SMALL}{}", more.collect::<String>())
+    };
+    let anchors = (0..60).fold("*a13".to_owned(), |inner, it| format!("&b{it} [{inner}]"));
+    assert!(parse(doubled(13)).is_ok());
+    assert_eq!(parse(servers(4_999)).map(|it| it.servers.len()), Ok(5_000));
+    for (text, limit) in [
+        (doubled(60), "64 MiB"),
+        (format!("{}b: {anchors}", doubled(13)), "64 MiB"),
+        ("- ".repeat(100_000), "64 levels"),
+        (servers(5_000), "5000 servers"),
+        (format!("{SMALL}global: {{data_dir: {}}}", "d".repeat(4_097)), "4096 bytes"),
+    ] {
+        let error = Topology::parse(text.as_bytes(), Path::new("/")).expect_err(limit);
+        assert!(error.exceeds_limit() && error.to_string().contains(limit), "{error}");
     }
 }
 

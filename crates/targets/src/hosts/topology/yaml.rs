@@ -2,15 +2,16 @@
 //!
 //! Like tiup's parser, it follows merge keys (`<<`) and takes `yes` and `on` for true.
 
+use super::TopologyError;
 use std::{collections::BTreeMap, net::Ipv6Addr};
 use yaml_rust2::{Event, ScanError, Yaml, YamlLoader, parser::Parser};
 
 const DEPTH_MAX: usize = 64;
-/// The largest size of a document in bytes, once its aliases are expanded.
+/// The largest size of a document in bytes, with the copies of its anchors and aliases.
 const EXPANDED_MAX: usize = 64 << 20;
 
 /// Parses the only document of a file in UTF-8 or UTF-16.
-pub fn document(bytes: &[u8]) -> Result<Yaml, String> {
+pub fn document(bytes: &[u8]) -> Result<Yaml, TopologyError> {
     let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         String::from_utf16_lossy(
             &bytes.as_chunks().0.iter().map(|it| unit(*it)).collect::<Vec<_>>(),
@@ -24,41 +25,57 @@ pub fn document(bytes: &[u8]) -> Result<Yaml, String> {
     };
     let text = text.trim_start_matches('\u{feff}');
     let invalid = |error: ScanError| format!("it is not valid YAML: {error}");
-    if !is_bounded(text).map_err(invalid)? {
-        return Err("it is nested too deeply, or its aliases expand too far".into());
+    if let Some(limit) = exceeded_limit(text).map_err(invalid)? {
+        return Err(TopologyError::limit(limit));
     }
     let mut documents = YamlLoader::load_from_str(text).map_err(invalid)?;
     documents.retain(|it| !it.is_null() && !it.is_badvalue());
     match documents.pop() {
         Some(document @ Yaml::Hash(_)) if documents.is_empty() => Ok(document),
-        _ => Err("expected one YAML mapping with pd_servers and tikv_servers".into()),
+        _ => Err("expected one YAML mapping with pd_servers and tikv_servers".to_owned().into()),
     }
 }
 
-/// Returns true if loading is safe. The loader recurses, and copies the value of every alias.
-fn is_bounded(text: &str) -> Result<bool, ScanError> {
+/// Returns the limit that loading would exceed. The loader recurses, and copies the value of every
+/// anchor and of every alias.
+fn exceeded_limit(text: &str) -> Result<Option<String>, ScanError> {
     let mut parser = Parser::new_from_str(text);
-    let (mut size, mut open, mut anchors) = (0, Vec::new(), BTreeMap::new());
-    while size <= EXPANDED_MAX && open.len() <= DEPTH_MAX {
+    let (mut size, mut copied, mut open, mut anchors) = (0, 0, Vec::new(), BTreeMap::new());
+    while size + copied <= EXPANDED_MAX {
         let before = size;
         size += size_of::<Yaml>();
-        match parser.next_token()?.0 {
-            Event::StreamEnd => return Ok(true),
-            Event::Alias(anchor) => size += anchors.get(&anchor).unwrap_or(&0),
+        let ended = match parser.next_token()?.0 {
+            Event::StreamEnd => return Ok(None),
+            Event::Alias(anchor) => {
+                size += anchors.get(&anchor).unwrap_or(&0);
+                None
+            }
             Event::Scalar(text, _, anchor, _) => {
                 size += text.len();
-                anchors.insert(anchor, size - before);
+                Some((anchor, before))
+            }
+            Event::SequenceStart(..) | Event::MappingStart(..) if open.len() == DEPTH_MAX => {
+                return Ok(Some(format!(
+                    "it is nested deeper than the limit of {DEPTH_MAX} levels"
+                )));
             }
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
                 open.push((anchor, before));
+                None
             }
-            Event::SequenceEnd | Event::MappingEnd => {
-                anchors.extend(open.pop().map(|(anchor, begin)| (anchor, size - begin)));
-            }
-            _ => {}
+            Event::SequenceEnd | Event::MappingEnd => open.pop(),
+            _ => None,
+        };
+        // A value without an anchor has the number 0.
+        if let Some((anchor @ 1.., begin)) = ended {
+            anchors.insert(anchor, size - begin);
+            copied += size - begin;
         }
     }
-    Ok(false)
+    Ok(Some(format!(
+        "its anchors and aliases expand beyond the limit of {} MiB",
+        EXPANDED_MAX >> 20
+    )))
 }
 
 /// A value that may be absent.
