@@ -59,27 +59,26 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
-            commands::run_steps::recording_cost(&plan::Plan::draw(args.config()?)?, &args.runs_dir)
+            commands::run_steps::recording_cost(&args.plan(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
         cli::Command::Verify(args) => commands::verify::command(&args),
         cli::Command::Replay(args) => {
-            let plan = args.plan()?.on(|config| surveyed(config.clone()))?;
+            let mut plan = args.plan()?.on(|config| surveyed(config.clone()))?;
             if let Some(times) = args.times {
                 return ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir));
             }
-            let options =
-                cli::RunOptions { output: args.ending.output(), ..args.watching.run_options()? };
-            commands::test::replay(&plan, &args.run, &args.runs_dir, options)
+            plan.execution = args.watching.execution(args.ending);
+            commands::test::replay(&plan, &args.run, &args.runs_dir)
         }
         cli::Command::Scenario(args) => {
             let (scenario, runs_dir) = (args.scenario()?, args.runs_dir.clone());
-            let options =
-                cli::RunOptions { output: args.ending.output(), ..args.watching.run_options()? };
-            let plan = plan::Plan::of_scenario(surveyed(args.config()?)?, scenario)?;
-            commands::test::carry_out(&plan, &runs_dir, options)
+            let execution = args.watching.execution(args.ending);
+            let mut plan = plan::Plan::of_scenario(surveyed(args.config()?)?, scenario)?;
+            plan.execution = execution;
+            commands::test::carry_out(&plan, &runs_dir)
         }
         cli::Command::Load(args) => commands::ycsb::load(&args),
         cli::Command::Ycsb(args) => commands::ycsb::run(&args),
@@ -107,8 +106,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
                     &args.runs_dir(),
                 ));
             }
-            let options = args.test.run_options()?;
-            commands::test::carry_out(&plan, &args.runs_dir(), options)
+            commands::test::carry_out(&plan, &args.runs_dir())
         }
         cli::Command::Shrink(args) => match args.shrinking()? {
             shrinking if shrinking.plan.interleave.is_some() => {

@@ -231,3 +231,28 @@ fn real_processes_are_fuzzed_replayed_and_shrunk() {
     assert!(shrunk.contains("rerun the same command to resume"), "{shrunk}");
     assert!(Path::new(&format!("{run}-shrink/smallest-plan.json")).is_file());
 }
+
+#[test]
+fn input_beyond_a_limit_is_malformed_and_the_limit_is_named() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let axis = json!(vec!["a"; 500]);
+    let stores =
+        (1_000..7_000).map(|it| json!({"host": "127.0.0.1", "port": it})).collect::<Value>();
+    for (arguments, text, limit) in [
+        ("plan check input", format!("[{}0]", "0,".repeat(4_000_000)), "4000000 elements"),
+        (
+            "nightly --config input",
+            format!("workloads = {axis}\nnemeses = {axis}\nclients = {axis}"),
+            "5000 cells",
+        ),
+        (
+            "plan draw --target attach --topology input",
+            format!("pd_servers: [{{host: 127.0.0.1, client_port: 1}}]\ntikv_servers: {stores}"),
+            "5000 servers",
+        ),
+    ] {
+        std::fs::write(dir.path().join("input"), text).expect("written");
+        let said = refused(dir.path(), &arguments.split(' ').collect::<Vec<_>>(), 65);
+        assert!(said.split_whitespace().collect::<Vec<_>>().join(" ").contains(limit), "{said}");
+    }
+}

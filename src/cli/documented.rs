@@ -211,7 +211,7 @@ fn the_settings_of_the_workflows_are_usable() {
         // Named binaries have the same faults as a version, and need no tiup.
         let targets = vec!["binaries --tikv-server /bin/false --pd-server /bin/false".to_owned()];
         let on_binaries = NightSettings { targets, ..settings.clone() };
-        matrix::of(&on_binaries, 1, read_test_flags).expect("every value has a cell");
+        matrix::combine(&on_binaries, 1, &read_test_flags).expect("every value has a cell");
         let workflow = read(&root().join(".github/workflows/nightly.yml"));
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         assert!(workflow.contains(&name), "nobody uses {name}");

@@ -1,7 +1,7 @@
 //! The flags of the output at the end, which all commands that judge one run share.
 
 use clap::Args;
-use report::Output;
+use plan::Execution;
 
 /// The flags.
 #[derive(Debug, Clone, Copy, Args)]
@@ -22,12 +22,9 @@ pub struct EndingArgs {
 }
 
 impl EndingArgs {
-    /// Returns the choice as a value. With JSON every other line goes to stderr from now on.
-    pub fn output(self) -> Output {
+    /// Puts the choice into an execution.
+    pub fn apply(self, execution: &mut Execution) {
         let Self { details, json, per_key } = self;
-        if json {
-            terminal::results_to_stderr();
-        }
-        Output { details, json, per_key }
+        (execution.details, execution.json, execution.per_key) = (details, json, per_key);
     }
 }

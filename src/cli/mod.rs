@@ -25,6 +25,8 @@ mod named;
 #[cfg(test)]
 mod night_matrix;
 mod nightly;
+#[cfg(test)]
+mod options_kept;
 mod pd;
 pub(crate) mod plan;
 mod reading;
@@ -32,7 +34,6 @@ mod reading;
 mod released;
 mod replay;
 mod report;
-mod run_options;
 mod scenario;
 mod self_test;
 mod serve;
@@ -48,7 +49,7 @@ mod test;
 mod topology;
 mod transactions;
 mod verify;
-mod watching;
+pub mod watching;
 mod when;
 mod ycsb;
 
@@ -73,7 +74,6 @@ pub use pd::PdFlags;
 pub use plan::PlanArgs;
 pub use replay::ReplayArgs;
 pub use report::ReportArgs;
-pub use run_options::RunOptions;
 pub use scenario::ScenarioArgs;
 pub use self_test::SelfTestArgs;
 pub use serve::ServeArgs;
@@ -261,9 +261,9 @@ fn default_test() -> Result<TestArgs, Failure> {
 pub struct InternalRunArgs {
     /// A run directory that contains only its plan, or the directory for the runs' clusters.
     pub directory: PathBuf,
-    /// The second `tikv-server` of a plan that upgrades.
-    #[arg(long, value_name = "PATH")]
-    pub upgrade_to: Option<PathBuf>,
+    /// The part of the plan that its file leaves out.
+    #[arg(long, value_name = "JSON", value_parser = |text: &str| serde_json::from_str::<::plan::Unstored>(text))]
+    pub unstored: Option<::plan::Unstored>,
 }
 
 /// The argument of `internal-supervisor`: the rest comes through its standard input.

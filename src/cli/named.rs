@@ -120,6 +120,7 @@ impl NamedArgs {
             workload.client_command.clone_from(&self.client_command);
         }
         missing.extend(self.client(&mut plan.config.workload)?);
+        plan.check_change_feed()?;
         if missing.is_empty() {
             return Ok(());
         }
@@ -196,11 +197,12 @@ impl NamedArgs {
             if self.ssh.is_empty() && !attach.ssh.is_empty() {
                 missing.push(format!("--ssh {}", shell_word(&attach.ssh.join(","))));
             } else {
-                attach.ssh.clone_from(&self.ssh);
+                attach.set_destinations(&self.ssh)?;
             }
         }
         let ssh: Vec<String> = self.ssh_command.split_whitespace().map(str::to_owned).collect();
-        if self.ssh_command == "ssh" && attach.ssh_command != ssh && !attach.ssh.is_empty() {
+        let uses_ssh = attach.topology().is_some() || !attach.ssh.is_empty();
+        if self.ssh_command == "ssh" && attach.ssh_command != ssh && uses_ssh {
             missing.push(format!("--ssh-command {}", shell_word(&attach.ssh_command.join(" "))));
         } else {
             attach.ssh_command = ssh;

@@ -3,7 +3,7 @@
 use super::nightly::read_test_flags;
 use campaigns::nightly::{
     NightSettings,
-    matrix::{Matrix, Tried, named_words, of},
+    matrix::{Matrix, Tried, combine, replay_flags},
 };
 
 fn settings(lines: &str) -> NightSettings {
@@ -13,12 +13,12 @@ fn settings(lines: &str) -> NightSettings {
 #[test]
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
-    let matrix = of(&NightSettings::default(), 7, read_test_flags).expect("possible");
+    let matrix = combine(&NightSettings::default(), 7, &read_test_flags).expect("possible");
     assert_eq!(matrix.cells.len(), 2 * NightSettings::default().nemeses.len() * 2 * 2 * 2);
     assert!(matrix.impossible.is_empty(), "{:?}", matrix.impossible);
-    let again = of(&NightSettings::default(), 7, read_test_flags).expect("possible");
+    let again = combine(&NightSettings::default(), 7, &read_test_flags).expect("possible");
     assert_eq!(again.cells, matrix.cells);
-    let other = of(&NightSettings::default(), 8, read_test_flags).expect("possible");
+    let other = combine(&NightSettings::default(), 8, &read_test_flags).expect("possible");
     let labels = |matrix: &Matrix| -> Vec<String> {
         matrix.cells.iter().map(|cell| cell.label.clone()).collect()
     };
@@ -28,7 +28,7 @@ fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
 
 #[test]
 fn the_first_cells_already_use_every_value() {
-    let cells = of(&NightSettings::default(), 3, read_test_flags).expect("possible").cells;
+    let cells = combine(&NightSettings::default(), 3, &read_test_flags).expect("possible").cells;
     let most = NightSettings::default().nemeses.len();
     for (axis, (flag, values)) in NightSettings::default().axes().into_iter().enumerate() {
         for (at, value) in values.iter().enumerate() {
@@ -41,14 +41,15 @@ fn the_first_cells_already_use_every_value() {
 #[test]
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn cells_that_earlier_nights_ran_come_last_and_the_seed_decides_between_equals() {
-    let mut matrix = of(&NightSettings::default(), 3, read_test_flags).expect("possible");
+    let mut matrix = combine(&NightSettings::default(), 3, &read_test_flags).expect("possible");
     let drawn = matrix.cells.clone();
     matrix.least_tried_first(3, &Tried::new());
     assert_eq!(matrix.cells, drawn, "nothing was tried yet");
     // Five nights of 60 cells, and then one that has room for the rest.
     let mut tried = Tried::new();
     for seed in 0..6 {
-        let mut night = of(&NightSettings::default(), seed, read_test_flags).expect("possible");
+        let mut night =
+            combine(&NightSettings::default(), seed, &read_test_flags).expect("possible");
         night.least_tried_first(seed, &tried);
         for cell in &night.cells[..drawn.len().min(60)] {
             *tried.entry(cell.label.clone()).or_default() += 1;
@@ -61,7 +62,7 @@ fn cells_that_earlier_nights_ran_come_last_and_the_seed_decides_between_equals()
 #[test]
 fn a_value_whose_runs_still_gain_something_comes_again_sooner() {
     let settings = NightSettings::default();
-    let matrix = of(&settings, 3, read_test_flags).expect("possible");
+    let matrix = combine(&settings, 3, &read_test_flags).expect("possible");
     let nemeses = &settings.nemeses;
     let split = nemeses.iter().position(|name| name == "split").expect("a nemesis");
     let times_of_split = |gain: f64| {
@@ -84,7 +85,7 @@ fn a_value_may_bring_flags_of_its_own() {
         "workloads = [\"register --keys 3\"]\nnemeses = [\"none\"]\ntargets = [\"embedded --defect cas-race\"]\n\
          profiles = [\"tikv --time 90\"]\nclients = [\"direct\"]",
     );
-    let cells = of(&settings, 1, read_test_flags).expect("possible").cells;
+    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
     assert_eq!(cells.len(), 1);
     assert_eq!(cells[0].label, "register-keys-3.none.embedded-defect-cas-race.tikv-time-90.direct");
     assert_eq!(cells[0].time_ms, 90_000);
@@ -95,7 +96,7 @@ fn a_client_may_be_a_program() {
     let settings = settings(
         "nemeses = [\"none\"]\nclients = [\"direct\", \"--client-command 'python3 worker.py it'\"]",
     );
-    let cells = of(&settings, 1, read_test_flags).expect("possible").cells;
+    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
     let command = "python3 worker.py it".to_owned();
     let with_it = cells.iter().filter(|cell| cell.arguments.contains(&command)).count();
     assert_eq!(with_it * 2, cells.len());
@@ -105,14 +106,14 @@ fn a_client_may_be_a_program() {
 fn what_some_combinations_cannot_is_said_and_what_none_can_is_refused() {
     let mut some = NightSettings { profiles: vec!["fast".into()], ..NightSettings::default() };
     some.targets = vec!["embedded".into(), "embedded --stores 3 --replicas 3".into()];
-    let matrix = of(&some, 1, read_test_flags).expect("possible");
+    let matrix = combine(&some, 1, &read_test_flags).expect("possible");
     assert!(!matrix.impossible.is_empty(), "raising the replicas needs five stores");
     assert!(matrix.impossible.iter().all(|(label, _)| label.contains("stores-3")));
     for (lines, named) in [
         ("nemeses = [\"earthquake\"]", "earthquake"),
         ("workloads = [\"ycsb-a --no-such-flag\"]", "--no-such-flag"),
     ] {
-        let refused = of(&settings(lines), 1, read_test_flags).expect_err("refused");
+        let refused = combine(&settings(lines), 1, &read_test_flags).expect_err("refused");
         assert!(refused.to_string().contains(named), "{refused}");
     }
 }
@@ -121,8 +122,8 @@ fn what_some_combinations_cannot_is_said_and_what_none_can_is_refused() {
 fn a_plan_is_left_out_unless_the_settings_name_its_program_hosts_and_commands() {
     let night = |settings: &str, test: &str| {
         let words = shlex::split(test).expect("closed quotes");
-        let config = read_test_flags(&words).expect("a test");
-        named_words(&self::settings(settings), &config, read_test_flags)
+        let config = read_test_flags(&words).expect("a test").config;
+        replay_flags(&self::settings(settings), &config, &read_test_flags)
     };
     let attach = "attach --pd 127.0.0.1:1 --allow-faults";
     let killing = "--kill-command 'kill {store}' --start-command 'start {store}'";

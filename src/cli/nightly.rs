@@ -1,15 +1,15 @@
 //! The flags of `nightly`.
 
-use super::{Command, parse_from, parse_ms};
+use super::{Command, parse_from, parse_ms, watching};
 use crate::failure::{Exit, Failure, ending};
 use campaigns::{
     ExitCodes,
-    nightly::{self, Merging, NightSettings, Nightly, Span},
+    nightly::{self, MergeOptions, NightSettings, NightlyOptions, Span},
 };
 use clap::{Args, Subcommand};
 use histories::Shard;
-use plan::config::Config;
-use std::path::PathBuf;
+use plan::Plan;
+use std::path::{Path, PathBuf};
 
 /// The flags of `nightly`.
 #[derive(Debug, Args)]
@@ -76,31 +76,23 @@ impl NightlyArgs {
     /// Runs a night, or merges the shards of one.
     pub fn run(&self) -> Result<Exit, Failure> {
         let Some(NightlyCommand::Merge(merge)) = &self.command else {
-            return ending(nightly::command(&self.night()?));
+            return ending(nightly::run(&self.night()?, &read_test_flags));
         };
-        ending(nightly::merge(&Merging {
-            shards: merge.shards.clone(),
-            out: merge.out.clone(),
-            github_annotations: merge.github_annotations,
-            read_flags: read_test_flags,
-            exit_codes: EXIT_CODES,
-        }))
+        let mut options = MergeOptions::new(merge.shards.clone(), merge.out.clone(), EXIT_CODES);
+        options.github_annotations = merge.github_annotations;
+        ending(nightly::merge_shards(&options, &read_test_flags))
     }
 
     /// Returns the night with checked settings.
-    fn night(&self) -> Result<Nightly, Failure> {
-        Ok(Nightly {
-            settings: self.settings()?,
-            has_chosen: self.config.is_some() || self.budget.is_some(),
-            seed: self.seed,
-            out: self.out.clone(),
-            runs_dir: self.runs_dir.clone(),
-            fresh: self.fresh,
-            shard: self.shard.unwrap_or_default(),
-            github_annotations: self.github_annotations,
-            read_flags: read_test_flags,
-            exit_codes: EXIT_CODES,
-        })
+    fn night(&self) -> Result<NightlyOptions, Failure> {
+        let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
+        let mut options = NightlyOptions::new(self.settings()?, out, runs_dir, EXIT_CODES);
+        options.has_chosen = self.config.is_some() || self.budget.is_some();
+        options.seed = self.seed;
+        options.fresh = self.fresh;
+        options.shard = self.shard.unwrap_or_default();
+        options.github_annotations = self.github_annotations;
+        Ok(options)
     }
 
     /// Returns the checked settings of the night.
@@ -115,16 +107,26 @@ impl NightlyArgs {
 }
 
 /// Parses the words of a command line that begins with `test`, as a user would type them.
-pub fn read_test_flags(words: &[String]) -> Result<Config, String> {
+pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
     let program = std::iter::once("jepsen-tikv".to_owned());
     let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| it.sentence)?;
     let Command::Test(args) = parsed.command else {
         return Err("the matrix produced a command other than test".into());
     };
-    if args.rotate_keys.is_some() {
-        return Err(
-            "--rotate-keys is not supported in a nightly run: use it with jepsen-tikv test".into(),
-        );
+    let unsupported = [
+        ("--rotate-keys", args.rotate_keys.is_some()),
+        ("--runs-dir", args.runs_dir != Path::new("runs")),
+        ("--tui", args.watching.tui),
+        ("--config", parsed.config.is_some()),
+    ];
+    if let Some((flag, _)) = unsupported.into_iter().find(|(_, is_given)| *is_given) {
+        return Err(format!(
+            "{flag} is not supported in a nightly run: use it with jepsen-tikv test"
+        ));
     }
-    args.config().map_err(|it| it.sentence)
+    let plan = || {
+        watching::check(&args.execution())?;
+        args.plan(args.config()?)
+    };
+    plan().map_err(|failure| failure.sentence)
 }

@@ -50,6 +50,7 @@ impl SimulateArgs {
                 let mut plan = Plan::named(path)?;
                 // The faults stay as written in the plan: a seed decides the rest.
                 plan.config.seed = self.test.seed.unwrap_or(plan.config.seed);
+                plan.execution = self.test.execution();
                 plan
             }
         };

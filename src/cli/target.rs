@@ -185,7 +185,7 @@ impl TargetArgs {
         };
         let mut attach = AttachConfig {
             pd: self.pd.clone(),
-            ssh: self.ssh.clone(),
+            ssh: Vec::new(),
             ssh_command: self.ssh_command.split_whitespace().map(str::to_owned).collect(),
             kill_command: self.kill_command.clone(),
             start_command: self.start_command.clone(),
@@ -195,6 +195,7 @@ impl TargetArgs {
             security,
             found: None,
         };
+        attach.set_destinations(&self.ssh)?;
         self.hosts.apply(&mut attach)?;
         Ok(attach)
     }

@@ -1,13 +1,10 @@
-//! The flags of `test`, and their conversion to a checked [`Config`].
+//! The flags of `test`, and their conversion to a checked [`Plan`].
 
 use super::{
     EndingArgs, parse_ms, shape::ShapeArgs, suggested::Suggested, target::TargetArgs,
     transactions::TransactionArgs, watching::WatchingArgs,
 };
-use crate::{
-    cli::RunOptions,
-    failure::{Exit, Failure},
-};
+use crate::failure::{Exit, Failure};
 use clap::{Args, ValueEnum};
 use nemesis::Faults;
 use plan::config::{
@@ -15,8 +12,8 @@ use plan::config::{
     OperationName, OperationWeights, ReplicaRead, Transport, WorkloadConfig, WorkloadName,
     default_name, parse_weight,
 };
-use plan::{Interleave, Plan, raft::RaftFaults};
-use run::{HISTORY_SEGMENT_MIB, pace::Free};
+use plan::{Execution, Interleave, Plan, raft::RaftFaults};
+use run::HISTORY_SEGMENT_MIB;
 use std::path::PathBuf;
 
 /// The value of a flag that is `on` or `off`.
@@ -192,24 +189,15 @@ pub struct TestArgs {
 }
 
 impl TestArgs {
-    /// Returns the run's options beside its plan.
-    pub fn run_options(&self) -> Result<RunOptions, Failure> {
-        let history_segment_bytes = Some(self.history_segment)
-            .filter(|mib| *mib > 0)
-            .map(|mib| mib.saturating_mul(1 << 20));
-        Ok(RunOptions {
-            fail_fast: self.fail_fast,
-            history_segment_bytes,
-            counterexamples_max: Some(self.counterexamples_max),
-            free: self.free(),
-            output: self.ending.output(),
-            ..self.watching.run_options()?
-        })
-    }
-
-    /// Returns the settings that measurements of the target may change.
-    pub fn free(&self) -> Free {
-        Free { interval: self.nemesis_interval.is_none(), pause_max: self.pause_ms_max.is_none() }
+    /// Returns the options that a plan's file does not store.
+    pub fn execution(&self) -> Execution {
+        let mut execution = self.watching.execution(self.ending);
+        execution.fail_fast = self.fail_fast;
+        execution.free_interval = self.nemesis_interval.is_none();
+        execution.free_pause_max = self.pause_ms_max.is_none();
+        execution.history_segment_mib = Some(self.history_segment);
+        execution.counterexamples_max = Some(self.counterexamples_max);
+        execution
     }
 
     /// Returns the client that the flags select.
@@ -241,10 +229,9 @@ impl TestArgs {
         plan.raft_faults = self.raft_faults.then(RaftFaults::default);
         plan.change_feed = self.change_feed;
         plan.boundary_values = self.boundary_values;
+        plan.execution = self.execution();
         plan.check_change_feed()?;
-        plan.check_raft_faults()?;
-        plan.check_transactions()?;
-        plan.check_liveness()?;
+        plan.check_options()?;
         Ok(plan)
     }
 

@@ -1,8 +1,10 @@
 //! The flags for watching a run in progress, which all commands that run something share.
 
-use crate::{cli::RunOptions, failure::Failure, watch::live};
+use super::EndingArgs;
+use crate::{failure::Failure, watch::live};
 use clap::Args;
 use pages::serving;
+use plan::Execution;
 use std::{io::IsTerminal, net::SocketAddr};
 
 /// The flags.
@@ -22,22 +24,28 @@ pub struct WatchingArgs {
 }
 
 impl WatchingArgs {
-    /// Returns options with only the watchers set. Impossible ones are refused before anything
-    /// starts.
-    pub fn run_options(&self) -> Result<RunOptions, Failure> {
-        if let Some(addr) = self.live {
-            live::refuse_others(addr)?;
-            serving::refuse_blocked("the live page", addr.port())?;
-        }
-        if let Some(addr) = self.metrics {
-            serving::refuse_blocked("the metrics", addr.port())?;
-        }
-        if self.tui && !std::io::stderr().is_terminal() {
-            return Err(Failure::usage(
-                "--tui needs stderr to be a terminal: omit --tui, or use --live",
-            ));
-        }
-        let Self { live, metrics, tui } = *self;
-        Ok(RunOptions { live, metrics, tui, ..RunOptions::default() })
+    /// Returns an execution with these watchers and this output.
+    pub fn execution(&self, ending: EndingArgs) -> Execution {
+        let (Self { live, metrics, tui }, mut execution) = (self, Execution::default());
+        (execution.live, execution.metrics, execution.tui) = (*live, *metrics, *tui);
+        ending.apply(&mut execution);
+        execution
     }
+}
+
+/// Rejects watchers that are impossible, before anything starts.
+pub fn check(execution: &Execution) -> Result<(), Failure> {
+    if let Some(addr) = execution.live {
+        live::refuse_others(addr)?;
+        serving::refuse_blocked("the live page", addr.port())?;
+    }
+    if let Some(addr) = execution.metrics {
+        serving::refuse_blocked("the metrics", addr.port())?;
+    }
+    if execution.tui && !std::io::stderr().is_terminal() {
+        return Err(Failure::usage(
+            "--tui needs stderr to be a terminal: omit --tui, or use --live",
+        ));
+    }
+    Ok(())
 }

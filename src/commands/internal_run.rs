@@ -2,22 +2,20 @@
 //! directories already have.
 
 use crate::{
-    cli::{InternalRunArgs, RunOptions},
+    cli::{InternalRunArgs, watching},
     commands::test,
     failure::{Exit, Failure},
 };
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use run_directory::RunDirectory;
 
 /// Executes the plan in its directory. The command that started this one has already confirmed the
 /// faults with the user, and counts the run.
 pub fn command(args: &InternalRunArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::at(args.directory.clone());
-    let mut plan = Plan::read(&run.plan())?;
-    if let TargetConfig::Binaries(binaries) = &mut plan.config.target {
-        binaries.upgrade_to.clone_from(&args.upgrade_to);
-    }
-    test::carry_out_in(&plan, &run, RunOptions::default(), None)
+    let plan = Plan::read_whole(&run.plan(), args.unstored.clone().unwrap_or_default())?;
+    watching::check(&plan.execution)?;
+    test::carry_out_in(&plan, &run, None)
 }
 
 /// Executes the plans of the directories that standard input names, on a cluster that is kept.

@@ -1,10 +1,10 @@
 //! The details of the steps in [`super::test`]: the run directory, the runtime, listeners, signals.
 
 use crate::{
-    cli::RunOptions,
     failure::{Exit, Failure},
     watch::{audience::Watching, ended_page::EndedPage, tui::Tui},
 };
+use campaigns::attempts::RunOptions;
 use plan::{Plan, config::TargetConfig};
 use run::{
     Purpose, Run, RunSettings, audience::Nobody, interrupt::SignalListener, open_files, simulate,
@@ -34,18 +34,11 @@ pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Fa
 }
 
 /// Runs the plan and writes its history. Returns the target's troubles, and the live page.
-pub fn record(
-    plan: &Plan,
-    files: &RunDirectory,
-    options: &RunOptions,
-) -> Result<(Vec<String>, EndedPage), Failure> {
+pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPage), Failure> {
     terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
     let mut page = EndedPage::default();
-    let recorded = if is_simulated(plan) {
-        simulated(plan, files)
-    } else {
-        real(plan, files, options, &mut page)
-    };
+    let recorded =
+        if is_simulated(plan) { simulated(plan, files) } else { real(plan, files, &mut page) };
     let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
     Ok((troubles, page))
 }
@@ -83,15 +76,11 @@ fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> 
 
 /// Writes the history of a run on real processes, and leaves its live page, which waits for the
 /// verdict. Returns the target's own troubles, in sentences.
-fn real(
-    plan: &Plan,
-    files: &RunDirectory,
-    options: &RunOptions,
-    page: &mut EndedPage,
-) -> Result<Vec<String>, Failure> {
+fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<String>, Failure> {
     for warning in plan.warnings()?.into_iter().chain(open_files::too_few_for(&plan.config)) {
         terminal::note(format_args!("note: {warning}"));
     }
+    let options = plan.execution;
     let progress = if options.tui { Progress::on_screen() } else { Progress::new() };
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let tui = options.tui.then(|| Tui::start(&plan.config.name, &progress)).transpose()?;
@@ -101,7 +90,7 @@ fn real(
     let run = Run {
         plan,
         directory: files,
-        options: options.options(),
+        options: RunOptions::of(plan).settings,
         progress: &progress,
         audience: &watching,
     };

@@ -5,11 +5,11 @@
 
 use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
-    cli::{RunOptions, TestArgs},
+    cli::{TestArgs, watching},
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
-use campaigns::{coverage, parts, replay, shrink::Shrinking};
+use campaigns::{attempts::RunOptions, coverage, parts, replay, shrink::Shrinking};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::path::Path;
@@ -29,10 +29,11 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         let plan = args.plan(surveyed(config)?)?;
         consent::ask(&plan)?;
         reject_bad_settings(&plan.started())?;
-        return ending(parts::test(&plan, part_ms, &args.runs_dir, args.free()));
+        let free = RunOptions::of(&plan).settings.free;
+        return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
     }
     let plan = args.plan(surveyed(config)?)?;
-    carry_out(&plan, &args.runs_dir, args.run_options()?)
+    carry_out(&plan, &args.runs_dir)
 }
 
 /// Shrinks the episodes of a plan. That is one run, because every attempt has fresh keys.
@@ -43,29 +44,32 @@ pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
     };
     interleave.shrink = true;
     plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
-    carry_out(&plan, &shrinking.runs_dir, RunOptions::default())
+    carry_out(&plan, &shrinking.runs_dir)
 }
 
 /// Runs a plan once more, and notes if it fails otherwise than the run that it is `from`.
-pub fn replay(
-    plan: &Plan,
-    from: &Path,
-    runs_dir: &Path,
-    options: RunOptions,
-) -> Result<Exit, Failure> {
+pub fn replay(plan: &Plan, from: &Path, runs_dir: &Path) -> Result<Exit, Failure> {
     // The link `latest` is about to point to the new run.
     let original = replay::failure_of(from);
-    let files = create_directory(plan, runs_dir)?;
-    let exit = carry_out_in(plan, &files, options, Some(runs_dir));
+    let files = begin(plan, runs_dir)?;
+    let exit = carry_out_in(plan, &files, Some(runs_dir));
     original.inspect(|original| replay::note_other_failure(original, &files));
     exit
 }
 
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
 /// cluster that somebody else started.
-pub fn carry_out(plan: &Plan, runs_dir: &Path, options: RunOptions) -> Result<Exit, Failure> {
-    let files = create_directory(plan, runs_dir)?; // → plan.json
-    carry_out_in(plan, &files, options, Some(runs_dir))
+pub fn carry_out(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
+    let files = begin(plan, runs_dir)?; // → plan.json
+    carry_out_in(plan, &files, Some(runs_dir))
+}
+
+fn begin(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Failure> {
+    watching::check(&plan.execution)?;
+    if plan.execution.json {
+        terminal::results_to_stderr();
+    }
+    create_directory(plan, runs_dir)
 }
 
 /// Carries a plan out in a run directory that has it already, and judges it. The run is counted in
@@ -73,10 +77,10 @@ pub fn carry_out(plan: &Plan, runs_dir: &Path, options: RunOptions) -> Result<Ex
 pub fn carry_out_in(
     plan: &Plan,
     files: &RunDirectory,
-    options: RunOptions,
     counted_in: Option<&Path>,
 ) -> Result<Exit, Failure> {
-    let (troubles, mut page) = record(plan, files, &options)?; // → history.jsonl
+    let options = RunOptions::of(plan);
+    let (troubles, mut page) = record(plan, files)?; // → history.jsonl
     let quits = begin_judging(files, &page)?;
     let judged = judge::assess_run(files, &options.judging());
     if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {

@@ -105,6 +105,8 @@ impl Testbed {
                    "required": false, "draw": number})
         });
         plan["schedule"] = planned.collect();
+        // The kills then take the scopes in turn.
+        plan["kill-scopes"] = json!([]);
         fs::write(self.path("plan.json"), plan.to_string()).expect("written");
         self.start_tester("replay plan.json --tiup-cluster testbed")
     }

@@ -71,6 +71,10 @@ fn old_plans_keep_their_topology() {
             let TargetConfig::Attach(attach) = &plan.config.target else { panic!("{file}") };
             assert_eq!(attach.topology(), Some(topology));
             assert_eq!(json!(plan.schedule), fixture.json(file)["schedule"]);
+            // The release's kills took the scopes in turn.
+            let scopes: Vec<_> = plan.kill_scopes().into_values().take(4).collect();
+            assert_eq!(json!(scopes), json!(["host", "zone", "store", "host"]));
+            assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
         }
     }
 }

@@ -9,7 +9,6 @@ use crate::{
     corpus::Corpus,
 };
 use plan::Plan;
-use run::pace::Free;
 use run_directory::RunDirectory;
 use std::{
     panic::resume_unwind,
@@ -47,9 +46,8 @@ pub(crate) struct Task<L> {
 pub(crate) enum Work {
     /// A plan, in a folder that it shares with others.
     Plan(Box<Plan>),
-    /// A plan that has the folder to itself, as a command would. `Free` names the times that may
-    /// follow the target's pace.
-    PlanAsCommand(Box<Plan>, Free),
+    /// A plan that has the folder to itself, as a command would.
+    PlanAsCommand(Box<Plan>),
     /// A command of this program. The folder gets its `output.txt` and its link `latest`.
     Command(Vec<String>),
 }
@@ -58,7 +56,7 @@ pub(crate) enum Work {
 pub(crate) struct Executor<'a> {
     pub attempts: &'a Attempts,
     pub jobs: usize,
-    /// True if plans end at their first violation.
+    /// True if plans without episodes end at their first violation, even if they do not ask for it.
     pub fail_fast: bool,
     /// The folder that keeps the corpus.
     pub home: &'a Path,
@@ -97,19 +95,19 @@ impl Executor<'_> {
     ) -> Result<RunResult, CampaignError> {
         let Task { folder, time_max, .. } = task;
         let own_output = folder.join("output.txt");
-        let (plan, free, run, output) = match &task.work {
+        let (plan, run, output) = match &task.work {
             Work::Command(arguments) => return self.command(arguments, task, own_output),
             Work::Plan(plan) => {
                 let run = RunDirectory::create_apart(folder, &plan.config.name)?;
-                (plan, Free::default(), run.clone(), run.output())
+                (plan, run.clone(), run.output())
             }
-            Work::PlanAsCommand(plan, free) => {
-                (plan, *free, RunDirectory::create(folder, &plan.config.name)?, own_output)
+            Work::PlanAsCommand(plan) => {
+                (plan, RunDirectory::create(folder, &plan.config.name)?, own_output)
             }
         };
         let corpus = Corpus::of(self.home);
         let plan = corpus.added_to(plan);
-        let result = self.attempts.execute(&plan, Some((held, free)), run, output, *time_max)?;
+        let result = self.attempts.execute(&plan, Some(held), run, output, *time_max)?;
         corpus.take_from(&result.attempt.run);
         Ok(result)
     }

@@ -9,17 +9,27 @@ use crate::{
 pub(crate) const SETTING: &str = "cdc.min-ts-interval=100ms";
 
 impl Plan {
-    /// Rejects a change feed that does not fit the rest of the plan.
+    /// Rejects a change feed that does not fit the rest of the plan, or that lacks permission.
     pub fn check_change_feed(&self) -> Result<(), PlanError> {
+        match &self.config.target {
+            TargetConfig::Attach(attach) if self.change_feed && !attach.allow_faults => {
+                Err(PlanError::Config(
+                    "--change-feed can crash a store that has a bug: pass --allow-faults to confirm"
+                        .into(),
+                ))
+            }
+            _ => self.check_change_feed_fits(),
+        }
+    }
+
+    /// The same without the permission, which a file never has.
+    pub(crate) fn check_change_feed_fits(&self) -> Result<(), PlanError> {
         let Config { target, cluster, workload, .. } = &self.config;
         let is_v1 = cluster.api_version == ApiVersion::V1;
         let why = match target {
             _ if !self.change_feed => return Ok(()),
             TargetConfig::Embedded | TargetConfig::Simulated => {
                 "needs real TiKV: use --target binaries, playground or attach"
-            }
-            TargetConfig::Attach(attach) if !attach.allow_faults => {
-                "can crash a store that has a bug: pass --allow-faults to confirm"
             }
             _ if is_v1 && !workload.name.is_transactional() => {
                 "needs a transactional workload, or --api-version 2 for a raw one"

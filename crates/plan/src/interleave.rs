@@ -49,19 +49,25 @@ impl Plan {
     pub(crate) fn of_findings(self, run: &RunDirectory) -> Result<Self, PlanError> {
         let files = (1..).map(|number| run.episode(number)).take_while(|file| file.exists());
         let (mut episodes, mut of_raft) = (Vec::new(), Vec::new());
-        for file in files.filter(|_| self.interleave.is_some() || self.raft_faults.is_some()) {
+        for file in files.filter(|_| self.runs_episodes()) {
             let Self { interleave, raft_faults, .. } = Self::read(&file)?;
             episodes.extend(interleave.into_iter().flat_map(|it| it.episodes));
             of_raft.extend(raft_faults.into_iter().flat_map(|it| it.episodes));
+            if episodes.len().max(of_raft.len()) > EPISODES_MAX {
+                break;
+            }
         }
         if self.raft_faults.is_some() && of_raft.is_empty() {
-            of_raft = crate::raft::episodes_of_anomaly(run);
+            of_raft = crate::raft::episodes_of_anomaly(run)?;
         }
-        Ok(match (episodes.is_empty(), of_raft.is_empty()) {
-            (true, true) => self,
+        let plan = match (episodes.is_empty(), of_raft.is_empty()) {
+            (true, true) => return Ok(self),
             (false, _) => self.with_episodes(episodes),
             (_, false) => self.with_raft_episodes(of_raft),
-        })
+        };
+        let malformed = |why| format!("with the episodes of its findings: {why}");
+        plan.check().map_err(|why| PlanError::Malformed(run.path().into(), malformed(why)))?;
+        Ok(plan)
     }
 
     /// Rejects interleavings and options that do not fit the rest of the plan.
@@ -126,6 +132,11 @@ impl Plan {
         })
     }
 
+    pub(crate) fn txn_options_flag(&self) -> Option<String> {
+        let names: Vec<&str> = self.txn_options.iter().map(|option| option.name()).collect();
+        (!names.is_empty()).then(|| format!("--txn-options {}", names.join(",")))
+    }
+
     /// The command that repeats a plan that is no scenario.
     pub(crate) fn test_command(&self) -> String {
         let mut defaults = Config::default();
@@ -150,13 +161,7 @@ impl Plan {
             defaults.workload.idle_clients = 0;
             defaults.nemesis.faults.clear();
         }
-        if !self.txn_options.is_empty() {
-            let names: Vec<&str> = self.txn_options.iter().map(|option| option.name()).collect();
-            words.push(format!("--txn-options {}", names.join(",")));
-        }
-        words.extend(self.change_feed.then(|| "--change-feed".to_owned()));
-        words.extend(self.boundary_values.then(|| "--boundary-values".to_owned()));
-        words.extend(self.liveness_flags());
+        words.extend(self.option_flags());
         words.insert(0, self.config.command_line(&defaults));
         words.join(" ")
     }

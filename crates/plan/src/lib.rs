@@ -13,8 +13,11 @@
 mod change_feed;
 pub mod config;
 mod error;
+mod execution;
 mod interleave;
 pub mod key_range;
+mod kill_scopes;
+mod limits;
 mod liveness;
 pub mod numbered;
 pub mod raft;
@@ -24,14 +27,16 @@ pub mod times;
 
 pub use config::stress;
 pub use error::PlanError;
+pub use execution::{Execution, Unstored};
 pub use interleave::Interleave;
+pub use kill_scopes::KillScope;
 pub use liveness::LivenessConfig;
 pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
     config::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
-        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig, topology::fit,
+        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig, shell_word, topology::fit,
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
@@ -67,6 +72,10 @@ pub struct Plan {
     pub config: Config,
     /// The faults, ordered by start time.
     pub schedule: Vec<PlannedFault>,
+    /// On hosts, the servers that each `kill-one` of the schedule kills; one store if it is not
+    /// listed. Without a list, the kills take the scopes of `config.nemesis.faults` in turn.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    kill_scopes: Vec<kill_scopes::ScopedKill>,
     /// The scenario that replaces a schedule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scenario: Option<ScenarioConfig>,
@@ -91,6 +100,9 @@ pub struct Plan {
     /// The liveness checks.
     #[serde(default, skip_serializing_if = "liveness::is_default")]
     pub liveness: LivenessConfig,
+    /// The choices for this execution, which are never in a file.
+    #[serde(skip)]
+    pub execution: Execution,
 }
 
 /// A point at which a simulated run continues with another seed: delays, losses and disk latencies
@@ -139,13 +151,14 @@ impl Plan {
                 "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
             )));
         }
-        Ok(Self {
+        let mut plan = Self {
             format: FORMAT.into(),
             version: VERSION,
             schema: None,
             tool_version: env!("CARGO_PKG_VERSION").into(),
             config,
             schedule,
+            kill_scopes: Vec::new(),
             scenario: None,
             branch: None,
             interleave: None,
@@ -154,22 +167,34 @@ impl Plan {
             boundary_values: false,
             txn_options: BTreeSet::new(),
             liveness: LivenessConfig::default(),
-        })
+            execution: Execution::default(),
+        };
+        plan.deal_kill_scopes();
+        Ok(plan)
+    }
+
+    /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.
+    pub fn check_options(&self) -> Result<(), PlanError> {
+        self.check_change_feed_fits()?;
+        self.check_raft_faults()?;
+        self.check_transactions()?;
+        self.check_liveness()
+    }
+
+    /// The flags of `test` for the options outside `config`, one string each.
+    fn option_flags(&self) -> Vec<String> {
+        let switches =
+            [(self.change_feed, "--change-feed"), (self.boundary_values, "--boundary-values")];
+        let switches = switches.into_iter().filter(|(is_on, _)| *is_on);
+        let switches = switches.map(|(_, flag)| flag.to_owned());
+        self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
     }
 
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
-        let (interleave, txn_options) = (self.interleave.clone(), self.txn_options.clone());
-        let (raft_faults, liveness) = (self.raft_faults.clone(), self.liveness.clone());
-        Ok(Self {
-            interleave,
-            raft_faults,
-            change_feed: self.change_feed,
-            boundary_values: self.boundary_values,
-            txn_options,
-            liveness,
-            ..Self::draw(config)?
-        })
+        let Self { tool_version, config, schedule, kill_scopes, .. } = Self::draw(config)?;
+        let (scenario, branch) = (None, None);
+        Ok(Self { tool_version, config, schedule, kill_scopes, scenario, branch, ..self.clone() })
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -202,7 +227,9 @@ impl Plan {
     /// the file.
     pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
         let is_edited = || -> Result<bool, PlanError> {
-            Ok(Self::draw(self.config.clone())?.schedule != self.schedule
+            let drawn = Self::draw(self.config.clone())?;
+            Ok(drawn.schedule != self.schedule
+                || drawn.kill_scopes() != self.kill_scopes()
                 || stress::is_edited(&self.config)?)
         };
         let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
@@ -215,9 +242,11 @@ impl Plan {
 
     /// The file's path with the flags for settings that a file may not choose.
     pub fn named_again(&self, file: &Path) -> String {
-        let quoted = |word: String| if word.contains(' ') { format!("'{word}'") } else { word };
-        let words = self.config.named_words().into_iter().map(quoted);
-        std::iter::once(run_directory::shown_path(file)).chain(words).collect::<Vec<_>>().join(" ")
+        let file = run_directory::shown_path(file);
+        // It must not be taken for a flag.
+        let file = if file.starts_with('-') { format!("./{file}") } else { file };
+        let words = std::iter::once(file).chain(self.config.named_words());
+        words.map(|word| shell_word(&word)).collect::<Vec<_>>().join(" ")
     }
 
     /// The plan with its configuration updated by `survey`, which looks at the target.
@@ -227,6 +256,7 @@ impl Plan {
     ) -> Result<Self, E> {
         self.config = survey(&self.config)?;
         faults(&self.config)?;
+        self.narrow_kill_scopes();
         Ok(self)
     }
 
@@ -238,16 +268,18 @@ impl Plan {
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
         let kinds: BTreeSet<FaultKind> = self.schedule.iter().map(|fault| fault.kind).collect();
-        let is_named = |name: &&str| self.config.nemesis.faults.iter().any(|it| it == name);
-        let domains = Faults::DOMAINS.into_iter().filter(is_named).collect::<Vec<_>>();
+        let scopes: BTreeSet<KillScope> = self.kill_scopes().into_values().collect();
         let names = kinds
             .into_iter()
             .flat_map(|kind| match kind {
-                FaultKind::KillOne if !domains.is_empty() => domains.clone(),
+                FaultKind::KillOne if !scopes.is_empty() => {
+                    scopes.iter().map(|it| it.fault()).collect()
+                }
                 _ => vec![kind.name()],
             })
             .chain(self.loses_store().then_some(Faults::LOSE_STORE));
         self.config.nemesis.faults = names.map(Into::into).collect();
+        self.narrow_kill_scopes();
     }
 
     /// The plan's size in words, for people who compare plans.
@@ -637,6 +669,21 @@ mod tests {
         let plan = drawn(7);
         std::fs::write(file.path(), plan.to_json().expect("written")).expect("written");
         assert_eq!(Plan::read(file.path()).expect("read"), plan);
+    }
+
+    #[test]
+    fn a_printed_command_has_the_words_of_the_plan_whatever_they_contain() {
+        for text in ["/opt/x;echo${IFS}mk", "it's a b", "$(id)`id`", "a\nb", "*", "~", "a\\"] {
+            let mut plan = drawn(1);
+            let (tikv_server, pd_server) = (text.into(), "pd".into());
+            let binaries = config::BinariesConfig { tikv_server, pd_server, ..Default::default() };
+            plan.config.target = TargetConfig::Binaries(binaries);
+            let script = format!("printf '%s\\0' {}", plan.named_again(Path::new(text)));
+            let printed = std::process::Command::new("sh").args(["-c", &script]).output();
+            let words = [text, "--tikv-server", text, "--pd-server", "pd", ""].join("\0");
+            assert_eq!(String::from_utf8_lossy(&printed.expect("sh runs").stdout), words);
+        }
+        assert_eq!(drawn(1).named_again(Path::new("--version")), "./--version");
     }
 
     #[test]

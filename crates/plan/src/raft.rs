@@ -3,6 +3,7 @@
 use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, TargetConfig, WorkloadName},
+    limits::AtMost,
 };
 use run_directory::{
     RunDirectory,
@@ -10,14 +11,12 @@ use run_directory::{
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{
-    fs::File,
-    io::{BufReader, Read},
-};
+use std::io::{BufReader, Read};
 
 const EPISODES_MAX: usize = 1_000;
 const STEPS_MAX: usize = 100;
 const WAIT_MS_MAX: u32 = 60_000;
+const NAME_BYTES_MAX: usize = 200;
 /// A range needs keys to be split at.
 const KEYS_PER_RANGE_MIN: u64 = 4;
 
@@ -188,25 +187,34 @@ impl RaftStep {
         let is_name = |it: &str| it.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_');
         match self {
             Self::Wait(ms) | Self::Burst(ms) => *ms <= WAIT_MS_MAX,
-            Self::Delay(point, ms) => *ms <= WAIT_MS_MAX && !point.is_empty() && is_name(point),
+            Self::Delay(point, ms) => {
+                *ms <= WAIT_MS_MAX && (1..=NAME_BYTES_MAX).contains(&point.len()) && is_name(point)
+            }
             _ => true,
         }
     }
 }
 
-/// Returns the episodes that a run's verdict names for an anomaly; none if it cannot be read.
-pub(crate) fn episodes_of_anomaly(run: &RunDirectory) -> Vec<Vec<RaftStep>> {
+/// Returns the episodes that a run's verdict names for an anomaly; none if it is missing or no JSON.
+pub(crate) fn episodes_of_anomaly(run: &RunDirectory) -> Result<Vec<Vec<RaftStep>>, PlanError> {
     #[derive(Deserialize)]
     #[serde(rename_all = "kebab-case")]
     struct Verdict {
-        raft_episodes: Vec<Vec<RaftStep>>,
+        raft_episodes: Option<AtMost<AtMost<RaftStep, STEPS_MAX>, EPISODES_MAX>>,
     }
-    let read =
-        |file: File| serde_json::from_reader(BufReader::new(file.take(VERDICT_BYTES_MAX))).ok();
-    let verdict: Option<Verdict> = plain_file::open(&run.verdict()).ok().and_then(read);
-    let mut episodes = verdict.map(|it| it.raft_episodes).unwrap_or_default();
+    let Ok(file) = plain_file::open(&run.verdict()) else { return Ok(Vec::new()) };
+    let mut json =
+        serde_json::Deserializer::from_reader(BufReader::new(file.take(VERDICT_BYTES_MAX)));
+    let listed = match serde_path_to_error::deserialize::<_, Verdict>(&mut json) {
+        Ok(verdict) => verdict.raft_episodes,
+        Err(error) if error.inner().is_data() => {
+            return Err(PlanError::Malformed(run.path().into(), format!("verdict.json: {error}")));
+        }
+        Err(_) => None,
+    };
+    let mut episodes: Vec<_> = listed.into_iter().flat_map(|all| all.0).map(|it| it.0).collect();
     episodes.dedup();
-    episodes
+    Ok(episodes)
 }
 
 impl Plan {
@@ -252,8 +260,8 @@ impl Plan {
             }
             () => match episodes.iter().copied().flatten().find(|it| !it.is_well_formed()) {
                 Some(step) => &format!(
-                    "takes times up to 60000 ms, and failpoint names of letters, digits and _, \
-                     unlike the step {}",
+                    "takes times up to 60000 ms, and failpoint names of letters, digits and _ \
+                     (at most {NAME_BYTES_MAX}), unlike the step {:.300}",
                     serde_json::to_string(step).unwrap_or_default()
                 ),
                 None => return Ok(()),
@@ -266,6 +274,7 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
 
     #[test]
     fn a_run_directory_stands_for_the_episodes_that_its_verdict_names() {
@@ -284,5 +293,21 @@ mod tests {
             Plan::named(folder.path()).expect("a plan"),
             search.with_raft_episodes(episodes)
         );
+
+        for (episodes, limit) in [
+            (json!([vec!["split"; 101]]), "raft-episodes[0]: the list exceeds the limit of 100"),
+            (json!(vec![["split"]; 1_001]), "raft-episodes: the list exceeds the limit of 1000"),
+            (json!([[{"wait": 4_000_000_000_u32}]]), "times up to 60000 ms"),
+            (json!([[{"delay": ["a/../b", 1]}]]), "failpoint names of letters"),
+            (json!([[{"delay": ["a".repeat(201), 1]}]]), "(at most 200)"),
+        ] {
+            let verdict = json!({"raft-episodes": episodes}).to_string();
+            std::fs::write(run.verdict(), verdict).expect("written");
+            let error = Plan::named(folder.path()).expect_err(limit);
+            assert!(
+                matches!(&error, PlanError::Malformed(_, why) if why.contains(limit)),
+                "{error}"
+            );
+        }
     }
 }

@@ -7,14 +7,14 @@
 use super::{FORMAT, Plan, VERSION, faults, fits, possible};
 use crate::{
     PlanError,
-    config::{ClientName, bounds::WEEK_MS},
+    config::{ClientName, TargetConfig, bounds::WEEK_MS},
 };
 use histories::json_numbers::quoted_as_written;
 use nemesis::{Action, FAULTS_MAX};
 use run_directory::plain_file::{self, PLAN_BYTES_MAX};
-use serde::Deserialize;
+use serde::{Deserialize, de::IgnoredAny};
 use serde_json::Value;
-use std::{io, path::Path};
+use std::{collections::BTreeMap, io, path::Path};
 
 /// The flags and their fields in a plan, for sentences that name the flag.
 const FIELDS: [(&str, &str); 31] = [
@@ -82,6 +82,7 @@ fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Plan, PlanError> {
 /// Parses a plan. The error says what is wrong with the text.
 pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
     let text = histories::plain_file::without_mark(text).map_err(|error| error.to_string())?;
+    crate::limits::check_elements(text)?;
     let kind: Kind = serde_json::from_slice(text)
         .map_err(|error| quoted_as_written(&error.to_string(), text))?;
     if kind.format != FORMAT {
@@ -98,28 +99,34 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
         .map_err(|error| format!("{}: {}", error.path(), error.inner()))
         .map_err(|error| quoted_as_written(&error, text))?;
     reader.end().map_err(|error| error.to_string())?;
-    no_stray_field_of_target(text)?;
+    if matches!(plan.config.target, TargetConfig::Embedded | TargetConfig::Simulated) {
+        no_stray_field_of_target(text)?;
+    }
     plan.schema = None;
     if std::mem::take(&mut plan.config.workload.client_retries) {
         plan.config.workload.client = ClientName::TikvClientStock;
     }
+    plan.deal_kill_scopes();
     makes_sense(&plan)?;
     Ok(plan)
 }
 
 /// Refuses stray fields of a target without settings, which serde accepts.
 fn no_stray_field_of_target(text: &[u8]) -> Result<(), String> {
-    let value: Value = serde_json::from_slice(text).map_err(|it| it.to_string())?;
-    let Some(target) = value.pointer("/config/target").and_then(|it| it.as_object()) else {
-        return Ok(());
-    };
-    let bare =
-        matches!(target.get("kind").and_then(|it| it.as_str()), Some("embedded" | "simulated"));
-    match target.keys().find(|name| *name != "kind") {
-        Some(stray) if bare => {
-            Err(format!("config.target.{stray}: this kind of target has no such field"))
-        }
-        _ => Ok(()),
+    #[derive(Deserialize)]
+    struct File {
+        config: Config,
+    }
+    #[derive(Deserialize)]
+    #[expect(clippy::zero_sized_map_values, reason = "it reads an object's names")]
+    struct Config {
+        #[serde(default)]
+        target: BTreeMap<String, IgnoredAny>,
+    }
+    let file: File = serde_json::from_slice(text).map_err(|it| it.to_string())?;
+    match file.config.target.keys().find(|name| *name != "kind") {
+        Some(stray) => Err(format!("config.target.{stray}: this kind of target has no such field")),
+        None => Ok(()),
     }
 }
 
@@ -135,10 +142,8 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
         fits(&plan.config, scenario).map_err(|failure| format!("scenario: {failure}"))?;
     }
     plan.clocks_fit().map_err(|failure| format!("schedule: {failure}"))?;
-    plan.check_liveness().map_err(|failure| failure.to_string())?;
-    plan.check_raft_faults().map_err(|failure| failure.to_string())?;
-    plan.check_change_feed().map_err(|failure| failure.to_string())?;
-    plan.check_transactions().map_err(|failure| failure.to_string())?;
+    plan.check_options().map_err(|failure| failure.to_string())?;
+    plan.check_kill_scopes()?;
     numbers_are_bounded(plan)?;
     let mut begin_ms_before = 0;
     for (place, fault) in plan.schedule.iter().enumerate() {

@@ -467,6 +467,7 @@ impl Course<'_> {
                 () = interrupt.at_least(Urgency::Early) => {}
             }
         }
+        self.stage.cluster.set_kill_scopes(plan);
         let target: Arc<dyn Target> = self.stage.cluster.clone();
         let report = nemesis::run(&plan.schedule, target, observer, stop_signal.clone()).await;
         Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }

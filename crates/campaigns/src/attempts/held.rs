@@ -1,7 +1,7 @@
 //! Runs one after the other on one cluster, as long as it is whole: the hidden command
 //! `internal-runs`, and the process that executes it.
 //!
-//! In: run directories with their plans, an [`Order`] a line. Out: each run's history, verdict and
+//! In: run directories with their plans, one request a line. Out: each run's history, verdict and
 //! output in its directory, and a file with its exit code. Starting a cluster takes longer than
 //! many a run, so the next run takes the last one's if it needs the same and nothing happened that
 //! might outlast a run: only a valid run with every fault healed leaves its cluster to the next,
@@ -9,21 +9,23 @@
 //! The next one has keys of its own, and PD's number of replicas is set back. Everything else is a
 //! new cluster, and so is every tenth run, because regions that were split stay.
 
-use super::children::{ChildEnd, Children};
+use super::{
+    RunOptions,
+    children::{ChildEnd, Children},
+};
 use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
-use judge::{Judging, RunVerdict};
+use judge::RunVerdict;
 use nemesis::Action;
 use plan::{
-    Plan,
+    Plan, Unstored,
     config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
 };
-use report::{Output, conclude_with};
+use report::conclude_with;
 use run::{
-    HISTORY_SEGMENT_MIB, Purpose, Run, RunSettings,
+    Purpose, Run,
     audience::Nobody,
     interrupt::{Interrupt, Urgency},
-    pace::Free,
 };
 use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
@@ -41,6 +43,9 @@ use terminal::progress::Progress;
 use tokio::runtime::Runtime;
 use workload::Workload;
 
+#[expect(deprecated, reason = "released paths")]
+pub use crate::compat::Order;
+
 /// The number of runs on one cluster.
 const RUNS_MAX: u64 = 10;
 /// The time in which a cluster must be whole again; a new one is whole sooner than that.
@@ -49,31 +54,16 @@ const WHOLE_AGAIN_WITHIN: Duration = Duration::from_secs(5);
 /// A run to carry out.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Order {
+pub(crate) struct Request {
     /// The run directory, which has a plan.
     pub run: PathBuf,
     /// The file for the run's output.
     pub output: PathBuf,
-    /// True to end the run as soon as a broken promise is seen.
-    pub fail_fast: bool,
-    /// True if the time between faults may follow the target's pace.
-    pub free_interval: bool,
-    /// True if the longest pause may follow the target's pace.
-    pub free_pause_max: bool,
+    /// The rest of the plan.
+    pub unstored: Unstored,
 }
 
-impl Order {
-    /// The order for a run that is carried out as its plan says.
-    pub fn of(run: &RunDirectory, output: PathBuf) -> Self {
-        Self {
-            run: run.path().to_owned(),
-            output,
-            fail_fast: false,
-            free_interval: false,
-            free_pause_max: false,
-        }
-    }
-
+impl Request {
     /// The file that gets the exit code once the run is over.
     fn ended(&self) -> PathBuf {
         self.run.join("ended")
@@ -113,23 +103,24 @@ impl HeldCluster {
         plan
     }
 
-    /// Writes a plan, with keys of its own, to a run directory. Returns the order to run it.
+    /// Writes a plan, with keys of its own, to a run directory. Returns the request to run it.
     pub(crate) fn prepare(
         &mut self,
         plan: &Plan,
         run: &RunDirectory,
-    ) -> Result<Order, CampaignError> {
-        write_whole(&run.plan(), &self.with_own_keys(plan).to_json()?)?;
-        // Episodes go on after a finding, because each stands alone.
-        let fail_fast = self.fail_fast && plan.interleave.is_none() && plan.raft_faults.is_none();
-        Ok(Order { fail_fast, ..Order::of(run, run.output()) })
+        output: PathBuf,
+    ) -> Result<Request, CampaignError> {
+        let mut plan = self.with_own_keys(plan);
+        plan.execution.fail_fast |= self.fail_fast && !plan.runs_episodes();
+        write_whole(&run.plan(), &plan.to_json()?)?;
+        Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored() })
     }
 
     /// Carries out a run. `None` if this program was interrupted before or meanwhile.
-    pub fn run(
+    pub(crate) fn execute(
         &mut self,
         children: &Children,
-        order: &Order,
+        order: &Request,
         time_max: Duration,
     ) -> Result<Option<ChildEnd>, CampaignError> {
         if children.are_interrupted() {
@@ -202,7 +193,7 @@ pub fn serve(
     let mut held = None;
     for line in std::io::stdin().lock().lines() {
         let line = line.map_err(CampaignError::System)?;
-        let order: Order = serde_json::from_str(&line)?;
+        let order: Request = serde_json::from_str(&line)?;
         let output = File::create(&order.output).map_err(CampaignError::Io)?;
         rustix::stdio::dup2_stdout(&output).map_err(|errno| CampaignError::System(errno.into()))?;
         rustix::stdio::dup2_stderr(&output).map_err(|errno| CampaignError::System(errno.into()))?;
@@ -220,19 +211,16 @@ pub fn serve(
 
 /// Carries out one run, on the cluster that is there if it will do, and judges it.
 async fn one(
-    order: &Order,
+    order: &Request,
     files: &RunDirectory,
     held: &mut Option<Held>,
     clusters: &Path,
     interrupt: &Interrupt,
 ) -> Result<RunVerdict, CampaignError> {
-    let plan = Plan::read(&files.plan())?;
+    let plan = Plan::read_whole(&files.plan(), order.unstored.clone())?;
     let progress = Progress::new();
-    let options = RunSettings {
-        fail_fast: order.fail_fast,
-        history_segment_bytes: Some(HISTORY_SEGMENT_MIB << 20),
-        free: Free { interval: order.free_interval, pause_max: order.free_pause_max },
-    };
+    let chosen = RunOptions::of(&plan);
+    let options = chosen.settings;
     let run =
         Run { plan: &plan, directory: files, options, progress: &progress, audience: &Nobody };
     let cluster = match again(held.take(), &plan).await {
@@ -252,7 +240,7 @@ async fn one(
     // The judge reads the events of the servers there.
     keep_logs(&cluster.home, files);
     let history = files.clone();
-    let judge = move || judge::assess_run(&history, &Judging::default());
+    let judge = move || judge::assess_run(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
     let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
     // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
@@ -283,7 +271,7 @@ async fn one(
         end(Some(cluster), Some(files).filter(|_| !is_valid)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
-    Ok(conclude_with(files, judged, &troubles, &repeat, Output::default())?)
+    Ok(conclude_with(files, judged, &troubles, &repeat, chosen.output)?)
 }
 
 /// Returns the cluster if the plan can run on it, and ends it otherwise.

@@ -7,6 +7,9 @@
 
 pub mod children;
 pub mod held;
+mod options;
+
+pub use options::RunOptions;
 
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::PlanAttempt;
@@ -15,13 +18,12 @@ use crate::CampaignError;
 use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding};
-use held::{HeldCluster, Order};
+use held::HeldCluster;
 use judge::{Assessment, Judging};
 use plan::{Plan, config::TargetConfig};
 use run::{
     RunError,
     interrupt::{Interrupt, SignalListener, Urgency},
-    pace::Free,
     simulate,
 };
 use run_directory::{RunDirectory, write_whole};
@@ -105,7 +107,7 @@ impl Attempts {
         plan: &Plan,
         held: Option<&mut HeldCluster>,
     ) -> Result<Attempt, CampaignError> {
-        let (held, output) = (held.map(|it| (it, Free::default())), run.output());
+        let output = run.output();
         Ok(self.execute(plan, held, run, output, time_max(plan))?.attempt)
     }
 
@@ -113,7 +115,7 @@ impl Attempts {
     pub(crate) fn execute(
         &self,
         plan: &Plan,
-        held: Option<(&mut HeldCluster, Free)>,
+        held: Option<&mut HeldCluster>,
         run: RunDirectory,
         output: PathBuf,
         time_max: Duration,
@@ -125,21 +127,15 @@ impl Attempts {
         }
         // The attempt before this one may have been killed.
         heal::before_a_run()?;
-        // The process that holds a cluster reads plans, which do not name the second binary.
-        let held = held.filter(|_| target.is_ours() && target.upgrade_to().is_none());
-        let ended = if let Some((held, free)) = held {
-            let order = Order {
-                output: output.clone(),
-                free_interval: free.interval,
-                free_pause_max: free.pause_max,
-                ..held.prepare(plan, &run)?
-            };
-            held.run(&self.children, &order, time_max)?
+        // The process that holds a cluster serves no pages.
+        let held = held.filter(|_| target.is_ours() && !plan.execution.is_watched());
+        let ended = if let Some(held) = held {
+            let request = held.prepare(plan, &run, output.clone())?;
+            held.execute(&self.children, &request, time_max)?
         } else {
             write_whole(&run.plan(), &plan.to_json()?)?;
-            let mut arguments = vec!["internal-run".to_owned(), run.path().display().to_string()];
-            arguments
-                .extend(target.upgrade_to().map(|it| format!("--upgrade-to={}", it.display())));
+            let unstored = format!("--unstored={}", serde_json::to_string(&plan.unstored())?);
+            let arguments = ["internal-run".to_owned(), run.path().display().to_string(), unstored];
             self.children.run(&arguments, &output, time_max)?
         };
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })

@@ -1,10 +1,10 @@
 //! Every option of a plan is either searched or excluded with a reason, so that a new option cannot
 //! be left out of the search by accident. The options are read from the plan's JSON Schema.
 
-use super::{FuzzProfile, Space, generate};
+use super::{FuzzProfile, Space, generate, planned};
 use plan::{
     Plan,
-    config::{OperationName, ReplicaRead, TargetConfig, WorkloadName},
+    config::{BinariesConfig, OperationName, ReplicaRead, TargetConfig, WorkloadName},
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -35,6 +35,18 @@ const NOT_SEARCHED: [(&str, &str); 16] = [
     ("/workload/transactions/gc", "real binaries only"),
     ("/workload/transactions/mode", "the default draws a mode for each transaction"),
     ("/workload/transport", "simulations lack it, and drawing it would change existing seeds"),
+];
+
+/// The fields of a plan, outside `config`, that the probes of the sweep never vary.
+const NOT_SWEPT: [(&str, &str); 8] = [
+    ("/$schema", "describes the file"),
+    ("/branch", "only `when` branches a simulation"),
+    ("/format", "describes the file"),
+    ("/kill-scopes", "needs hosts, and the sweep starts its clusters here"),
+    ("/liveness/failover-max-ms", "only the user may replace the bound that the timers give"),
+    ("/scenario", "has a command of its own"),
+    ("/tool-version", "describes the file"),
+    ("/version", "describes the file"),
 ];
 
 /// Returns the configurations of random plans from a profile that allows everything.
@@ -88,4 +100,35 @@ fn every_option_is_searched_or_excluded_with_a_reason() {
     }
     let excluded = NOT_SEARCHED.iter().map(|(pointer, _)| (*pointer).to_owned()).collect();
     assert_eq!(constant, excluded, "draw the option in generate.rs, or list it with a reason");
+}
+
+#[test]
+fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
+    let schema: Value =
+        serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
+    let space = Space {
+        target: TargetConfig::Binaries(BinariesConfig::default()),
+        prefix: String::new(),
+        defects: Vec::new(),
+        read: None,
+        api_version: None,
+        profile: FuzzProfile::default(),
+    };
+    let probes = planned(1, &space, 0).expect("a sweep").into_iter();
+    let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.plan.ok()?))).collect();
+    let mut constant = BTreeSet::new();
+    for (name, field) in schema["properties"].as_object().expect("fields") {
+        // A group of options that every plan has is compared option by option.
+        let group = field["$ref"].as_str().and_then(|it| schema.pointer(&it[1..]));
+        let pointers = match group.and_then(|it| it["properties"].as_object()) {
+            _ if name == "config" => Vec::new(),
+            Some(options) => options.keys().map(|option| format!("/{name}/{option}")).collect(),
+            None => vec![format!("/{name}")],
+        };
+        let is_constant =
+            |at: &String| plans.iter().all(|it| it.pointer(at) == plans[0].pointer(at));
+        constant.extend(pointers.into_iter().filter(is_constant));
+    }
+    let excluded = NOT_SWEPT.iter().map(|(pointer, _)| (*pointer).to_owned()).collect();
+    assert_eq!(constant, excluded, "set the option in sweep/plans.rs, or list it with a reason");
 }

@@ -9,7 +9,7 @@
 //! of runs.
 
 use super::settings::NightSettings;
-use crate::CampaignError;
+use crate::{CampaignError, executor::Work};
 use histories::Shard;
 use plan::{
     Plan,
@@ -18,6 +18,14 @@ use plan::{
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
+use targets::survey::surveyed;
+
+pub use super::swept::ignored_by_sweep;
+#[expect(deprecated, reason = "released paths")]
+pub use crate::compat::{ReadFlags, named_words, of, of_known};
+
+/// The most faults in the schedules of all cells, which are in memory together.
+const FAULTS_MAX: usize = 5_000_000;
 
 /// One run of the matrix.
 #[derive(Debug, Clone, PartialEq)]
@@ -41,10 +49,24 @@ impl Cell {
     pub(super) fn is_probe(&self) -> bool {
         self.arguments.is_empty()
     }
+
+    /// Returns the work of a cell on a cluster that the tester starts. Like `test`, it fits the plan
+    /// to this machine and build. The matrix must not, because all shards need the same one.
+    pub(super) fn work(&self) -> Work {
+        let fitted = || match surveyed(self.plan.config.clone()).ok()? {
+            config if config == self.plan.config => Some(self.plan.clone()),
+            config => self.plan.redrawn(config).ok(),
+        };
+        match if self.is_probe() { Some(self.plan.clone()) } else { fitted() } {
+            Some(plan) => Work::PlanAsCommand(Box::new(plan)),
+            // `test` prints the reason, and exits with its code.
+            None => Work::Command(self.arguments.clone()),
+        }
+    }
 }
 
-/// Parses a command line that begins with `test` into the checked configuration of its run.
-pub type ReadFlags = fn(&[String]) -> Result<Config, String>;
+/// Parses a command line that begins with `test` into its checked plan.
+pub type ReadPlan<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
 
 /// All possible runs, in order, and the impossible ones.
 #[derive(Debug, Default)]
@@ -155,12 +177,17 @@ impl Choice {
 
 /// Combines the axes. A value that cannot be combined with anything is refused: it is a mistake,
 /// unless nobody chose it.
-pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, CampaignError> {
+pub fn combine(
+    settings: &NightSettings,
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Matrix, CampaignError> {
+    settings.check_size()?;
     if settings.sweep == Some(true) {
         return super::swept::of(settings, seed, read);
     }
     let axes = settings.axes();
-    let mut matrix = Matrix::default();
+    let (mut matrix, mut faults) = (Matrix::default(), 0);
     for place in places(&axes.map(|(_, values)| values.len())) {
         let values: Vec<(&str, &str)> = axes
             .iter()
@@ -169,13 +196,26 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
             .collect();
         let label = label(&values);
         match cell(&values, settings, (seed, read), &label, &place) {
-            Ok(cell) => matrix.cells.push(cell),
+            Ok(cell) => {
+                count_faults(&mut faults, &cell)?;
+                matrix.cells.push(cell);
+            }
             Err(failure) => matrix.impossible.push((label, failure.to_string())),
         }
     }
     refuse_lonely_values(settings, &matrix)?;
     matrix.cells = ordered(matrix.cells, seed, &Tried::new());
     Ok(matrix)
+}
+
+fn count_faults(faults: &mut usize, cell: &Cell) -> Result<(), CampaignError> {
+    *faults += cell.plan.schedule.len();
+    if *faults > FAULTS_MAX {
+        return Err(CampaignError::Malformed(format!(
+            "the runs of the settings exceed the limit of {FAULTS_MAX} faults: use a shorter time"
+        )));
+    }
+    Ok(())
 }
 
 /// Returns every combination; the last axis varies fastest.
@@ -199,7 +239,7 @@ pub(super) fn label(values: &[(&str, &str)]) -> String {
 fn cell(
     values: &[(&str, &str)],
     settings: &NightSettings,
-    (seed, read): (u64, ReadFlags),
+    (seed, read): (u64, ReadPlan<'_>),
     label: &str,
     place: &[usize],
 ) -> Result<Cell, CampaignError> {
@@ -209,21 +249,23 @@ fn cell(
         arguments.extend((!value.starts_with("--")).then(|| format!("--{flag}")));
         arguments.extend(words(value)?);
     }
-    // A known violation would end a run before another one shows.
-    if settings.known_issues.is_empty() {
-        arguments.push("--fail-fast".to_owned());
+    let after_values = arguments.len();
+    let mut cell = finished(arguments, settings, (seed, read), label, place)?;
+    if settings.fails_fast(&cell.plan) && !cell.plan.execution.fail_fast {
+        cell.plan.execution.fail_fast = true;
+        cell.arguments.insert(after_values, "--fail-fast".to_owned());
     }
-    finished(arguments, settings, (seed, read), label, place)
+    Ok(cell)
 }
 
 /// Returns the runs that show known issues. They take real TiKV, where the settings name it.
-pub fn of_known(
+pub fn known_cells(
     settings: &NightSettings,
     seed: u64,
-    read: ReadFlags,
+    read: ReadPlan<'_>,
 ) -> Result<Vec<Cell>, CampaignError> {
     let target = settings.real_target().or_else(|| settings.targets.first());
-    let mut cells = Vec::new();
+    let (mut cells, mut faults) = (Vec::new(), 0);
     for issue in settings.issues() {
         let Some(flags) = &issue.shown_by else { continue };
         let mut arguments = vec!["test".to_owned()];
@@ -232,14 +274,16 @@ pub fn of_known(
             arguments.extend(words(target)?);
         }
         arguments.extend(words(flags)?);
-        cells.push(finished(arguments, settings, (seed, read), &issue.label(), &[]).map_err(
+        let cell = finished(arguments, settings, (seed, read), &issue.label(), &[]).map_err(
             |failure| {
                 CampaignError::Settings(format!(
                     "the known issue {:?} cannot be run: {failure}",
                     issue.name
                 ))
             },
-        )?);
+        )?;
+        count_faults(&mut faults, &cell)?;
+        cells.push(cell);
     }
     Ok(cells)
 }
@@ -248,7 +292,7 @@ pub fn of_known(
 fn finished(
     mut arguments: Vec<String>,
     settings: &NightSettings,
-    (seed, read): (u64, ReadFlags),
+    (seed, read): (u64, ReadPlan<'_>),
     label: &str,
     place: &[usize],
 ) -> Result<Cell, CampaignError> {
@@ -259,7 +303,7 @@ fn finished(
     let own = u64::from(crc32fast::hash(label.as_bytes()));
     let seed = u64::from(ChaCha8Rng::seed_from_u64(seed ^ (own << 32)).random::<u32>());
     arguments.extend(["--seed".to_owned(), seed.to_string()]);
-    let plan = Plan::draw(read(&arguments).map_err(CampaignError::Settings)?)?;
+    let plan = read(&arguments).map_err(CampaignError::Settings)?;
     let time_ms = plan.config.time_ms;
     let (label, place) = (label.to_owned(), place.to_vec());
     Ok(Cell { label, arguments, seed, plan, time_ms, place })
@@ -274,16 +318,19 @@ pub(super) fn words(value: &str) -> Result<Vec<String>, CampaignError> {
 /// Returns the flags for what a plan may not choose: a target's programs and hosts, which come from
 /// the first of the night's targets of that kind, and the client's program. `None` if the night's
 /// settings do not have them.
-pub fn named_words(
+pub fn replay_flags(
     settings: &NightSettings,
     config: &Config,
-    read: ReadFlags,
+    read: ReadPlan<'_>,
 ) -> Option<Vec<String>> {
     let mut named = Vec::new();
     if !matches!(config.target, TargetConfig::Embedded | TargetConfig::Simulated) {
-        let of_settings = settings.targets.iter().filter_map(|text| {
-            let flags = ["test", "--target"].into_iter().map(str::to_owned);
-            Some(read(&flags.chain(words(text).ok()?).collect::<Vec<_>>()).ok()?.target)
+        let of_settings = settings.targets.iter().filter_map(|target| {
+            let plan = |more: &str| {
+                read(&words(&format!("test --nemesis none --target {target} {more}")).ok()?).ok()
+            };
+            // Some flags after a target fit only a workload with transactions.
+            Some(plan("").or_else(|| plan("--workload bank"))?.config.target)
         });
         let mut alike = of_settings.filter(|it| it.name() == config.target.name());
         let ours = alike.next()?;
@@ -291,7 +338,9 @@ pub fn named_words(
         {
             let has = |it: &AttachConfig| {
                 let commands = [it.kill_command.is_some(), it.start_command.is_some()];
-                [!it.ssh.is_empty(), it.security.is_some()].into_iter().chain(commands)
+                [!it.ssh.is_empty(), it.topology().is_some(), it.security.is_some()]
+                    .into_iter()
+                    .chain(commands)
             };
             if has(planned).zip(has(ours)).any(|(planned, ours)| planned && !ours) {
                 return None;
@@ -348,18 +397,62 @@ mod tests {
     use super::*;
 
     /// Knows no flags, and a target that refuses wrong clocks.
-    fn read(words: &[String]) -> Result<Config, String> {
+    fn read(words: &[String]) -> Result<Plan, String> {
         let is_refused = words.iter().any(|word| word == "clock-skew");
-        if is_refused { Err("no wrong clocks".into()) } else { Ok(Config::default()) }
+        let plan = Plan::draw(Config::default()).expect("a plan");
+        if is_refused { Err("no wrong clocks".into()) } else { Ok(plan) }
     }
 
     #[test]
     fn of_the_defaults_only_what_the_targets_can_suffer_is_run() {
         let mut settings = NightSettings::default();
-        let matrix = of(&settings, 1, read).expect("some can be run");
+        let matrix = combine(&settings, 1, &read).expect("some can be run");
         assert!(!matrix.cells.is_empty() && !matrix.impossible.is_empty());
         settings.nemeses = vec!["none".to_owned(), "clock-skew".to_owned()];
-        let refused = of(&settings, 1, read).expect_err("it was asked for");
+        let refused = combine(&settings, 1, &read).expect_err("it was asked for");
         assert!(refused.to_string().contains("\"clock-skew\""), "{refused}");
+    }
+
+    #[test]
+    fn settings_beyond_a_limit_are_rejected_before_any_cell_is_read() {
+        let values = |count| vec!["a".to_owned(); count];
+        let (workloads, nemeses, clients) = (values(500), values(500), values(400));
+        let issue = "[[known-issues]]\nname = 'a'\n";
+        for (settings, limit) in [
+            (NightSettings { workloads, nemeses, clients, ..Default::default() }, "5000 cells"),
+            (NightSettings { targets: values(33), sweep: Some(true), ..Default::default() }, "32"),
+            (NightSettings::parse(&issue.repeat(1_001)).expect("TOML"), "1000 known issues"),
+        ] {
+            let error = combine(&settings, 1, &|_| panic!("a cell was read")).expect_err(limit);
+            assert!(
+                matches!(&error, CampaignError::Malformed(it) if it.contains(limit)),
+                "{error}"
+            );
+        }
+    }
+
+    #[test]
+    fn the_faults_of_all_cells_are_limited() {
+        let cell = &combine(&NightSettings::default(), 1, &read).expect("a matrix").cells[0];
+        let mut faults = FAULTS_MAX - cell.plan.schedule.len();
+        assert!(count_faults(&mut faults, cell).is_ok());
+        assert!(matches!(count_faults(&mut faults, cell), Err(CampaignError::Malformed(_))));
+    }
+
+    #[test]
+    fn cells_and_probes_fail_fast_unless_an_issue_is_declared_or_they_run_episodes() {
+        for sweep in [false, true] {
+            for (issues, fails_fast) in [("", true), ("[[known-issues]]\nname = 'a'", false)] {
+                let text = format!("sweep = {sweep}\ntargets = ['embedded']\n{issues}");
+                let settings = NightSettings::parse(&text).expect("TOML");
+                for cell in combine(&settings, 1, &read).expect("a matrix").cells {
+                    let Work::PlanAsCommand(plan) = cell.work() else { panic!("{}", cell.label) };
+                    let expected = fails_fast && !plan.runs_episodes();
+                    assert_eq!(plan.execution.fail_fast, expected, "{}", cell.label);
+                    let is_printed = cell.arguments.contains(&"--fail-fast".to_owned());
+                    assert_eq!(is_printed, expected && !sweep, "{}", cell.label);
+                }
+            }
+        }
     }
 }

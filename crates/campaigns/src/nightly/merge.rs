@@ -11,7 +11,7 @@ use super::{
     failing_plans::FailingPlans,
     folders,
     journal::NightJournal,
-    matrix::{self, Matrix, ReadFlags},
+    matrix::{self, Matrix, ReadPlan},
     night::publish,
     nights::{JOURNAL, Nights},
     outcome::{NightRow, RunOutcome, StepReason},
@@ -35,17 +35,23 @@ use terminal::complain;
 
 /// The options of a merge.
 #[derive(Debug)]
-pub struct Merging {
+#[non_exhaustive]
+pub struct MergeOptions {
     /// The folders of the shards: a night's, or one of nights, whose latest is meant.
     pub shards: Vec<PathBuf>,
     /// The folder of nights that gets the whole one.
     pub out: PathBuf,
     /// True to report failures in GitHub's form, too.
     pub github_annotations: bool,
-    /// The parser of a cell's flags.
-    pub read_flags: ReadFlags,
     /// The program's exit codes.
     pub exit_codes: ExitCodes,
+}
+
+impl MergeOptions {
+    /// Returns the options of a merge without annotations.
+    pub fn new(shards: Vec<PathBuf>, out: PathBuf, exit_codes: ExitCodes) -> Self {
+        Self { shards, out, github_annotations: false, exit_codes }
+    }
 }
 
 /// The night of one machine.
@@ -56,7 +62,7 @@ struct ShardNight {
 }
 
 /// Merges the shards of a night, or those of `fuzz` or `simulate`.
-pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
+pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
     let (mut shards, mut of_seeds) = (Vec::new(), Vec::new());
     for path in &args.shards {
         let latest = path.join("latest");
@@ -89,7 +95,7 @@ pub fn merge(args: &Merging) -> Result<CommandEnd, CampaignError> {
     header.shard = Shard::default();
     let began = shards.iter().map(|shard| shard.journal.header.began.clone()).min();
     header.began = began.unwrap_or_default();
-    let mut matrix = matrix::of(&header.settings, header.seed, args.read_flags)?;
+    let mut matrix = matrix::combine(&header.settings, header.seed, read)?;
     let nights = Nights::open(&args.out)?;
     let (night, mut journal) = nights.begin(header)?;
     let failing = FailingPlans::of(nights.path());

@@ -28,9 +28,9 @@ mod summary;
 mod swept;
 mod table;
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::known_crashes;
-pub use merge::{Merging, merge};
+#[expect(deprecated, reason = "released paths")]
+pub use crate::compat::{Merging, Nightly, command, known_crashes, merge};
+pub use merge::{MergeOptions, merge_shards};
 pub use settings::{NightSettings, Span};
 
 use crate::{
@@ -39,7 +39,7 @@ use crate::{
 use failing_plans::FailingPlans;
 use histories::Shard;
 use journal::{NightHeader, NightJournal};
-use matrix::ReadFlags;
+use matrix::ReadPlan;
 use night::Night;
 use nights::Nights;
 use settings::Keep;
@@ -50,7 +50,8 @@ use terminal::progress::Progress;
 
 /// The options of a night.
 #[derive(Debug)]
-pub struct Nightly {
+#[non_exhaustive]
+pub struct NightlyOptions {
     /// The settings of the runs.
     pub settings: NightSettings,
     /// True if the user chose some of the settings.
@@ -67,24 +68,51 @@ pub struct Nightly {
     pub shard: Shard,
     /// True to report failures in GitHub's form, too.
     pub github_annotations: bool,
-    /// The parser of a cell's flags.
-    pub read_flags: ReadFlags,
     /// The program's exit codes.
     pub exit_codes: ExitCodes,
 }
 
+impl NightlyOptions {
+    /// Returns the options of a whole nightly run with a random seed.
+    pub fn new(
+        settings: NightSettings,
+        out: PathBuf,
+        runs_dir: PathBuf,
+        exit_codes: ExitCodes,
+    ) -> Self {
+        let (has_chosen, seed, fresh, shard, github_annotations) = Default::default();
+        Self {
+            settings,
+            has_chosen,
+            seed,
+            out,
+            runs_dir,
+            fresh,
+            shard,
+            github_annotations,
+            exit_codes,
+        }
+    }
+}
+
 /// Runs a night, or continues the last one.
-pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
+pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
     let settings = args.settings.clone();
     let attempts = &Attempts::new()?;
     heal::before_a_run()?;
     let seed = args.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
     // Settings that cannot be run are refused before any file is created.
-    matrix::of(&settings, seed, args.read_flags)?;
+    matrix::combine(&settings, seed, read)?;
+    for (target, flags) in matrix::ignored_by_sweep(&settings) {
+        terminal::note(format_args!(
+            "warning: the sweep ignores {} in the target {target:?}; a matrix (sweep = false) does not",
+            flags.join(", ")
+        ));
+    }
     let nights = Nights::open(&args.out)?;
     let (path, journal) = begin(args, &nights, seed, settings)?;
     let header = &journal.header;
-    let mut matrix = matrix::of(&header.settings, header.seed, args.read_flags)?;
+    let mut matrix = matrix::combine(&header.settings, header.seed, read)?;
     matrix.keep(header.shard);
     matrix.least_tried_first(header.seed, &nights.tried_before(&path));
     let steps = Steps {
@@ -97,9 +125,10 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
         runs_dir: args.runs_dir.clone(),
     };
     let progress = Progress::new();
-    let mut night = Night::new(steps, journal, matrix, args.read_flags, &progress)?;
+    let mut night = Night::new(steps, journal, matrix, read, &progress)?;
+    // Each plan says whether it fails fast.
     let ended =
-        Executor { attempts, jobs: 1, fail_fast: true, home: nights.path() }.run(&mut night);
+        Executor { attempts, jobs: 1, fail_fast: false, home: nights.path() }.run(&mut night);
     progress.finish();
     ended?;
     night.conclude(&nights, args.github_annotations)
@@ -107,7 +136,7 @@ pub fn command(args: &Nightly) -> Result<CommandEnd, CampaignError> {
 
 /// Returns the last night if it was interrupted, otherwise a new one.
 fn begin(
-    args: &Nightly,
+    args: &NightlyOptions,
     nights: &Nights,
     seed: u64,
     mut settings: NightSettings,

@@ -7,7 +7,7 @@ use super::{
     annotations,
     journal::NightJournal,
     junit, markdown,
-    matrix::{self, Choice, Matrix, ReadFlags},
+    matrix::{self, Choice, Matrix, ReadPlan},
     nights::Nights,
     outcome::{NightRow, RunOutcome, StepReason},
     shown,
@@ -112,7 +112,7 @@ impl<'a> Night<'a> {
         steps: Steps<'a>,
         journal: NightJournal,
         matrix: Matrix,
-        read_flags: ReadFlags,
+        read_flags: ReadPlan<'_>,
         progress: &'a Progress,
     ) -> Result<Self, CampaignError> {
         let (settings, seed) = (&journal.header.settings, journal.header.seed);
@@ -126,7 +126,7 @@ impl<'a> Night<'a> {
         let self_test =
             |number| Step::SelfTest { number, seed: seed.wrapping_add(number - 1), quick };
         let first = (1..=SELF_TEST_TRIES).map(self_test).collect();
-        let known = matrix::of_known(settings, seed, read_flags)?;
+        let known = matrix::known_cells(settings, seed, read_flags)?;
         let (choice, cluster, not_run) = Default::default();
         let step_began = Instant::now();
         let mut night =
@@ -138,7 +138,7 @@ impl<'a> Night<'a> {
         Ok(night)
     }
 
-    fn add_earlier_failures(&mut self, read_flags: ReadFlags) {
+    fn add_earlier_failures(&mut self, read_flags: ReadPlan<'_>) {
         for failing in self.steps.failing.all() {
             let label = again_label(&failing);
             if !self.journal.header.shard.has_name(failing.name.as_bytes()) {
@@ -154,7 +154,7 @@ impl<'a> Night<'a> {
             let settings = &self.journal.header.settings;
             let why = match Plan::read(&failing.path) {
                 Err(failure) => failure.to_string(),
-                Ok(plan) => match matrix::named_words(settings, &plan.config, read_flags) {
+                Ok(plan) => match matrix::replay_flags(settings, &plan.config, read_flags) {
                     Some(named) => {
                         self.first.push_back(Step::Earlier(failing, Box::new(plan), named));
                         continue;

@@ -8,7 +8,7 @@
 use super::known::{KnownIssue, track_record};
 use crate::CampaignError;
 use judge::coverage::Sometimes;
-use plan::times::parse_ms;
+use plan::{Plan, times::parse_ms};
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_settings;
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,11 @@ use std::path::Path;
 /// The shortest budget that has room for the whole self-test; a shorter night runs only its quick
 /// half.
 const WHOLE_SELF_TEST_FROM_MS: u64 = 2 * 3_600_000;
+
+/// Every cell, and every probe of every target, has its plan before the first one runs.
+const CELLS_MAX: usize = 5_000;
+const SWEPT_TARGETS_MAX: usize = 32;
+const KNOWN_ISSUES_MAX: usize = 1_000;
 
 /// The settings that only a matrix has.
 const MATRIX_KEYS: [&str; 5] = ["time", "workloads", "nemeses", "profiles", "clients"];
@@ -190,6 +195,7 @@ impl NightSettings {
 
     /// Refuses settings that leave nothing to do.
     pub fn check(&self) -> Result<(), CampaignError> {
+        self.check_size()?;
         if self.budget.ms == 0 || self.time.ms == 0 {
             return Err(CampaignError::Settings(
                 "budget and time must be greater than zero".into(),
@@ -208,6 +214,29 @@ impl NightSettings {
             ))),
             None => Ok(()),
         }
+    }
+
+    /// Rejects settings that describe too many runs.
+    pub(super) fn check_size(&self) -> Result<(), CampaignError> {
+        let cells =
+            self.axes().iter().map(|(_, values)| values.len()).fold(1, usize::saturating_mul);
+        let runs = match self.sweep {
+            Some(true) => (self.targets.len(), SWEPT_TARGETS_MAX, "targets of a sweep"),
+            _ => (cells, CELLS_MAX, "cells in the matrix"),
+        };
+        let counts = [runs, (self.known_issues.len(), KNOWN_ISSUES_MAX, "known issues")];
+        match counts.into_iter().find(|(count, max, _)| count > max) {
+            Some((count, max, what)) => Err(CampaignError::Malformed(format!(
+                "the settings exceed the limit of {max} {what}: they have {count}"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns true if a cell or probe ends at its first violation. A declared issue would then end
+    /// it before another violation shows.
+    pub(super) fn fails_fast(&self, plan: &Plan) -> bool {
+        self.known_issues.is_empty() && !plan.runs_episodes()
     }
 
     /// Returns the known issues: those of the settings and, for a night on real TiKV, those that

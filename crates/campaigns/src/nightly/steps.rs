@@ -24,7 +24,6 @@ use crate::{
 };
 use judge::{Assessment, Judgement, RunVerdict, coverage::Sometimes};
 use plan::Plan;
-use run::pace::Free;
 use run_directory::{RunDirectory, run_archive};
 use std::{
     path::{Path, PathBuf},
@@ -130,17 +129,7 @@ impl Steps<'_> {
         }
         // Files of an interrupted try must not be taken for this one's.
         let _ = std::fs::remove_dir_all(&folder);
-        let as_plan = |cell: &Cell| {
-            // Only times that the flags leave open may follow the target's pace.
-            let is_free =
-                |flag| !cell.is_probe() && !cell.arguments.iter().any(|it| it.starts_with(flag));
-            let free = Free {
-                interval: is_free("--nemesis-interval"),
-                pause_max: is_free("--pause-ms-max"),
-            };
-            Work::PlanAsCommand(Box::new(cell.plan.clone()), free)
-        };
-        let work = step.held().map_or_else(|| Work::Command(step.arguments()), as_plan);
+        let work = step.held().map_or_else(|| Work::Command(step.arguments()), Cell::work);
         let of_plan = |plan: &Plan| Duration::from_millis(plan.config.time_ms) + RUN_BEYOND_MAX;
         Ok(Task { work, folder, time_max: step.plan().map_or(SELF_TEST_MAX, of_plan), label: step })
     }

@@ -1,26 +1,71 @@
 //! The cells of a night that sweeps: the probes of `fuzz`, on each target of the settings.
 
 use super::{
-    matrix::{Cell, Matrix, ReadFlags, label, words},
+    matrix::{Cell, Matrix, ReadPlan, label, words},
     settings::NightSettings,
 };
 use crate::{
     CampaignError,
     fuzz::{FuzzProfile, Space, planned},
 };
+use plan::Plan;
 
 /// The random rounds after the first pass. They last about five hours on one target.
 const RANDOM_ROUNDS: u64 = 120;
 
+/// The flags after a target that its probes take. Each probe chooses the other options itself.
+const TAKEN: [&str; 22] = [
+    "--api-version",
+    "--counterexamples-max",
+    "--defect",
+    "--details",
+    "--fail-fast",
+    "--failpoint",
+    "--history-segment",
+    "--json",
+    "--live",
+    "--metrics",
+    "--pd-config",
+    "--pd-server",
+    "--per-key",
+    "--prefix",
+    "--read",
+    "--region-split-size",
+    "--set",
+    "--stress",
+    "--tikv-config",
+    "--tikv-server",
+    "--upgrade-to",
+    "--version",
+];
+
+/// Returns each target of a sweep that has flags which no probe takes, with these flags.
+pub fn ignored_by_sweep(settings: &NightSettings) -> Vec<(&str, Vec<String>)> {
+    let ignored = |target: &str| {
+        let words = words(target).unwrap_or_default();
+        let names = words.iter().filter_map(|word| word.split('=').next());
+        names.filter(|it| it.starts_with("--") && !TAKEN.contains(it)).map(str::to_owned).collect()
+    };
+    let targets = settings.targets.iter().filter(|_| settings.sweep == Some(true));
+    let all = targets.map(|it| -> (&str, Vec<String>) { (it, ignored(it)) });
+    all.filter(|(_, flags)| !flags.is_empty()).collect()
+}
+
 /// Returns the cells in the order of their rounds, so that a round's probes share a cluster.
-pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix, CampaignError> {
+pub fn of(
+    settings: &NightSettings,
+    seed: u64,
+    read: ReadPlan<'_>,
+) -> Result<Matrix, CampaignError> {
     let (mut matrix, mut cells) = (Matrix::in_fixed_order(), Vec::new());
     for (number, target) in (0..).zip(&settings.targets) {
         let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
         flags.extend(words(target)?);
-        let config = read(&flags).map_err(|reason| {
+        let Plan { config, mut execution, .. } = read(&flags).map_err(|reason| {
             CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
         })?;
+        // A probe has chosen its times.
+        (execution.free_interval, execution.free_pause_max) = (false, false);
         let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
         let space = Space {
             api_version: api_version.then_some(config.cluster.api_version),
@@ -34,7 +79,9 @@ pub fn of(settings: &NightSettings, seed: u64, read: ReadFlags) -> Result<Matrix
         for probe in planned(seed.wrapping_add(number), &space, RANDOM_ROUNDS)? {
             let label = label(&[("probe", &probe.name), ("target", &name)]);
             match probe.plan {
-                Ok(plan) => {
+                Ok(mut plan) => {
+                    plan.execution = execution;
+                    plan.execution.fail_fast |= settings.fails_fast(&plan);
                     let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
                     let (arguments, place) = (Vec::new(), Vec::new());
                     cells
@@ -61,11 +108,15 @@ mod tests {
     use crate::nightly::matrix::Tried;
     use plan::config::{Config, WorkloadName};
 
+    fn read(_: &[String]) -> Result<Plan, String> {
+        Plan::draw(Config::default()).map_err(|error| error.to_string())
+    }
+
     #[test]
     fn labels_are_distinct_and_leave_out_the_flags_of_a_target() {
         let targets = vec!["embedded --read lease".into(), "embedded".into()];
         let settings = NightSettings { targets, ..Default::default() };
-        let matrix = of(&settings, 1, |_| Ok(Config::default())).expect("a sweep");
+        let matrix = of(&settings, 1, &read).expect("a sweep");
         let labels: std::collections::BTreeSet<&str> =
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
@@ -75,7 +126,7 @@ mod tests {
     #[test]
     fn every_night_begins_with_every_workload_on_the_embedded_cluster() {
         let settings = NightSettings { targets: vec!["embedded".into()], ..Default::default() };
-        let mut matrix = of(&settings, 1, |_| Ok(Config::default())).expect("a sweep");
+        let mut matrix = of(&settings, 1, &read).expect("a sweep");
         let first = matrix.cells[0].label.clone();
         matrix.least_tried_first(1, &Tried::from([(first.clone(), 5)]));
         assert_eq!(matrix.cells[0].label, first);

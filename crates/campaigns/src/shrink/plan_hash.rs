@@ -1,10 +1,14 @@
 //! The hashes by which a shrink journal identifies plans.
 //!
-//! A hash covers the text of `plan.json`, which differs between releases by one field. A journal
+//! A hash covers the text of `plan.json`, which differs between releases by a few fields. A journal
 //! is continued with the hashes that it was begun with, so that its steps are found again.
 
 use crate::CampaignError;
-use plan::{Plan, config::ClientName};
+use plan::{
+    Plan,
+    config::{ClientName, TargetConfig},
+};
+use serde_json::{Value, json};
 
 /// The text that a journal's hashes cover.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -13,19 +17,28 @@ pub enum PlanText {
     Current,
     /// The plan as the first release wrote it, with `client-retries` after `client`.
     WithClientRetries,
+    /// The plan as f8bc7652 wrote it, with the topology in `ssh`, and no `kill-scopes`.
+    WithTopologyInSsh,
 }
 
 impl PlanText {
     /// Returns the text of `plan` that has this hash, or the current one if none has.
     pub fn with_hash(plan: &Plan, hash: &str) -> Result<Self, CampaignError> {
-        let is_old = Self::WithClientRetries.hash(plan)? == hash;
-        Ok(if is_old { Self::WithClientRetries } else { Self::Current })
+        for text in [Self::Current, Self::WithClientRetries, Self::WithTopologyInSsh] {
+            if text.hash(plan)? == hash {
+                return Ok(text);
+            }
+        }
+        Ok(Self::Current)
     }
 
     /// Returns the hash of a plan.
     pub fn hash(self, plan: &Plan) -> Result<String, CampaignError> {
         if self == Self::Current {
             return Ok(plan::hash(&plan.to_json()?));
+        }
+        if self == Self::WithTopologyInSsh {
+            return Ok(plan::hash(with_topology_in_ssh(plan)?.as_bytes()));
         }
         let (client, retries) = match plan.config.workload.client {
             ClientName::TikvClientStock => (ClientName::TikvClient, true),
@@ -35,5 +48,40 @@ impl PlanText {
         let old = format!("{}\n      \"client-retries\": {retries},", field(client)?);
         let text = String::from_utf8_lossy(&plan.to_json()?).into_owned();
         Ok(plan::hash(text.replacen(&field(plan.config.workload.client)?, &old, 1).as_bytes()))
+    }
+}
+
+fn with_topology_in_ssh(plan: &Plan) -> Result<String, CampaignError> {
+    let mut file = serde_json::to_value(plan)?;
+    file.as_object_mut().map(|it| it.shift_remove("kill-scopes"));
+    if let (TargetConfig::Attach(attach), Value::Object(target)) =
+        (&plan.config.target, &mut file["config"]["target"])
+        && let Some(source) = attach.topology()
+    {
+        let ssh = json!([format!("{}={}", source.flag(), source.value())]);
+        target.shift_remove("topology");
+        // It followed `kind` and `pd`.
+        target.shift_insert(2, "ssh".into(), ssh);
+    }
+    Ok(serde_json::to_string_pretty(&file)? + "\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::config::Config;
+
+    #[test]
+    fn a_journal_of_a_plan_with_the_topology_in_ssh_is_recognised() {
+        let mut config = Config::default();
+        config.nemesis.faults = vec!["kill-one".into()];
+        let mut old = json!(Plan::draw(config).expect("a plan"));
+        old["config"]["nemesis"]["faults"] = json!(["kill-zone"]);
+        old["config"]["target"] = json!({"kind": "attach", "pd": ["127.0.0.1:1"],
+            "ssh": ["topology=hosts.yaml"], "ssh-command": ["ssh"], "keep-keys": false});
+        let old = format!("{old:#}\n");
+        let plan = Plan::parse(old.as_bytes()).expect("a plan");
+        let text = PlanText::with_hash(&plan, &plan::hash(old.as_bytes()));
+        assert_eq!(text.ok(), Some(PlanText::WithTopologyInSsh));
     }
 }

@@ -93,9 +93,10 @@ pub struct PlaygroundConfig {
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
     pub pd: Vec<String>,
-    /// The ssh destinations for sending signals: `user@host`. Or one entry that names a topology:
-    /// `tiup-cluster=NAME` or `topology=FILE`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    /// The ssh destinations for sending signals: `user@host`. They count only if there is no
+    /// [`Self::topology`].
+    #[serde(flatten, with = "super::topology::hosts")]
+    #[schemars(with = "super::topology::hosts::Stored", description = "")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
     pub ssh_command: Vec<String>,

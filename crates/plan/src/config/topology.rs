@@ -1,15 +1,19 @@
 //! The topology of an attached cluster, and the faults that its hosts can have.
 //!
-//! A topology is an entry of [`AttachConfig::ssh`], because it stands for ssh destinations and is
-//! trusted as little: it takes effect only if the command line names it.
+//! Files have the field `topology`. [`AttachConfig`] is released and cannot get such a field, so in
+//! memory this module alone keeps a topology in place of the ssh destinations. It is trusted as
+//! little as they are: it takes effect only if the command line names it.
 
 use super::{AttachConfig, TargetConfig};
 use crate::PlanError;
 use nemesis::{Capability, FaultKind, Faults, FaultsError, Possible};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The file that lists a cluster's hosts.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum TopologySource {
     /// The `meta.yaml` of the cluster that `tiup cluster` knows by this name.
@@ -34,22 +38,77 @@ impl TopologySource {
             Self::File(path) => path.display().to_string(),
         }
     }
+
+    fn of_destinations(ssh: &[String]) -> Option<Self> {
+        let [entry] = ssh else { return None };
+        match entry.split_once('=')? {
+            ("tiup-cluster", name) => Some(Self::TiupCluster(name.into())),
+            ("topology", path) => Some(Self::File(path.into())),
+            _ => None,
+        }
+    }
+
+    fn to_destinations(&self) -> Vec<String> {
+        vec![format!("{}={}", self.flag(), self.value())]
+    }
 }
 
 impl AttachConfig {
     /// Returns the topology, if the hosts come from one.
     pub fn topology(&self) -> Option<TopologySource> {
-        let [entry] = self.ssh.as_slice() else { return None };
-        match entry.split_once('=')? {
-            ("tiup-cluster", name) => Some(TopologySource::TiupCluster(name.into())),
-            ("topology", path) => Some(TopologySource::File(path.into())),
-            _ => None,
-        }
+        TopologySource::of_destinations(&self.ssh)
     }
 
     /// Takes the hosts from a topology.
     pub fn set_topology(&mut self, source: &TopologySource) {
-        self.ssh = vec![format!("{}={}", source.flag(), source.value())];
+        self.ssh = source.to_destinations();
+    }
+
+    /// Takes the hosts from ssh destinations. Rejects one that would be read as a topology.
+    pub fn set_destinations(&mut self, ssh: &[String]) -> Result<(), PlanError> {
+        if let Some(source) = TopologySource::of_destinations(ssh) {
+            return Err(PlanError::Config(format!(
+                "--ssh {:?} is not a valid host: use the form user@host, or --{}",
+                ssh[0],
+                source.flag()
+            )));
+        }
+        self.ssh = ssh.to_vec();
+        Ok(())
+    }
+}
+
+/// The hosts of an attached cluster in a file.
+pub(super) mod hosts {
+    use super::TopologySource;
+    use schemars::JsonSchema;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
+
+    #[derive(Serialize, Deserialize, JsonSchema)]
+    pub struct Stored {
+        /// The ssh destinations for sending signals: `user@host`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        ssh: Vec<String>,
+        /// The topology that names the hosts, instead of `ssh`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        topology: Option<TopologySource>,
+    }
+
+    pub fn serialize<S: Serializer>(ssh: &[String], serializer: S) -> Result<S::Ok, S::Error> {
+        let topology = TopologySource::of_destinations(ssh);
+        let ssh = if topology.is_some() { Vec::new() } else { ssh.to_vec() };
+        Stored { ssh, topology }.serialize(serializer)
+    }
+
+    /// Also reads `"ssh": ["topology=FILE"]`, which f8bc7652 wrote.
+    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+        match Stored::deserialize(from)? {
+            Stored { ssh, topology: None } => Ok(ssh),
+            Stored { ssh, topology: Some(source) } if ssh.is_empty() => {
+                Ok(source.to_destinations())
+            }
+            Stored { .. } => Err(D::Error::custom("ssh and topology exclude each other")),
+        }
     }
 }
 
@@ -105,11 +164,38 @@ pub(crate) fn fit<S: AsRef<str>>(
 mod tests {
     use super::*;
     use crate::{Plan, can_suffer, config::Config};
+    use serde_json::json;
 
     fn target() -> TargetConfig {
         let mut attach = AttachConfig::local("10.0.0.1:2379");
         attach.set_topology(&TopologySource::File("/my hosts=1.yaml".into()));
         TargetConfig::Attach(attach)
+    }
+
+    #[test]
+    fn a_file_has_the_topology_in_a_field_of_its_own() {
+        let file = json!(target());
+        assert_eq!(
+            (&file["topology"], file.get("ssh")),
+            (&json!({"file": "/my hosts=1.yaml"}), None)
+        );
+        assert_eq!(TargetConfig::deserialize(&file).ok(), Some(target()));
+        for (field, error) in [("ssh", "exclude each other"), ("topologies", "unknown field")] {
+            let mut edited = file.clone();
+            edited[field] = json!(["me@host"]);
+            let found = TargetConfig::deserialize(edited).expect_err(field).to_string();
+            assert!(found.contains(error), "{found}");
+        }
+    }
+
+    #[test]
+    fn an_ssh_destination_cannot_name_a_topology() {
+        let mut attach = AttachConfig::local("127.0.0.1:1");
+        for entry in ["topology=hosts.yaml", "tiup-cluster=a"] {
+            assert!(attach.set_destinations(&[entry.into()]).is_err());
+        }
+        attach.set_destinations(&["me@host".into()]).expect("a host");
+        assert_eq!(json!(attach)["ssh"], json!(["me@host"]));
     }
 
     #[test]

@@ -2,16 +2,13 @@
 //! servers, and undoes everything at the end.
 
 use super::{
-    Hosts,
-    domains::Scope,
-    in_parallel,
+    Hosts, in_parallel,
     server::{Server, state_named},
 };
 use crate::{
     UnderTestError,
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
     host_shell::RecordedHost,
-    locks::lock,
     state::OwnRecord,
 };
 use nemesis::{ProcessIdentity, StoreId};
@@ -38,13 +35,8 @@ pub struct HostCluster {
 }
 
 impl HostCluster {
-    /// Records the hosts and begins to watch them. `faults` are the names of the run's faults.
-    pub fn begin(
-        hosts: Arc<Hosts>,
-        faults: &[String],
-        record: Arc<OwnRecord>,
-    ) -> Result<Self, UnderTestError> {
-        *lock(&hosts.scopes) = Scope::of(faults, hosts.has_zones());
+    /// Records the hosts and begins to watch them.
+    pub fn begin(hosts: Arc<Hosts>, record: Arc<OwnRecord>) -> Result<Self, UnderTestError> {
         record.note_hosts(hosts.by_host().iter().map(|servers| recorded(servers)).collect())?;
         let logs = record.directory().join("logs");
         hosts.servers.iter().for_each(|server| server.keep_logs_in(&logs));

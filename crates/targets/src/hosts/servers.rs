@@ -1,7 +1,8 @@
 //! The servers of a cluster on hosts, and the faults that are active on them.
 
-use super::{domains::Scope, in_parallel, rules::covers, server::Server};
+use super::{in_parallel, rules::covers, server::Server};
 use nemesis::{Disturbance, NetworkPlace, StoreId};
+use plan::KillScope;
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
@@ -16,8 +17,8 @@ pub struct Hosts {
     pub(super) active: Mutex<BTreeMap<usize, Option<Disturbance>>>,
     /// The PD members of the host or zone that each fault takes down.
     pub(super) domains: Mutex<BTreeMap<usize, Vec<NetworkPlace>>>,
-    /// The scopes of `kill-one`, the next one first.
-    pub(super) scopes: Mutex<Vec<Scope>>,
+    /// The scope of each fault that kills one store.
+    pub(super) scopes: Mutex<BTreeMap<usize, KillScope>>,
 }
 
 impl Hosts {

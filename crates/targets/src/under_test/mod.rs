@@ -177,9 +177,9 @@ impl UnderTest {
         let security = super::security(&config.target)?;
         if attach.topology().is_some() {
             let hosts = Arc::new(Hosts::find(attach, security.as_ref()).await?);
-            let (endpoints, faults) = (hosts.pd_endpoints(), config.nemesis.faults.clone());
+            let endpoints = hosts.pd_endpoints();
             let watched = Arc::clone(&hosts);
-            let begin = move |record| HostCluster::begin(watched, &faults, record);
+            let begin = move |record| HostCluster::begin(watched, record);
             let found =
                 Self::join((attach, config), run, range, (endpoints, security), begin).await?;
             return Ok(Self { hosts: Some(hosts), ..found });

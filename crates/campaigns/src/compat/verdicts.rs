@@ -1,6 +1,4 @@
-//! Released items that the tester no longer uses, and readers of released files.
-
-#![expect(deprecated, reason = "the adapters use each other")]
+//! Adapters for what took or gave a judgement without its findings.
 
 use crate::{
     CampaignError,

@@ -1,0 +1,9 @@
+//! Released items that the tester no longer uses, and readers of released files.
+
+#![expect(deprecated, reason = "the adapters use each other")]
+
+mod plans;
+mod verdicts;
+
+pub use plans::*;
+pub use verdicts::*;

@@ -1,0 +1,96 @@
+//! The part of a run's description that `plan.json` does not store, and its way to a subprocess.
+//!
+//! A file may be somebody else's, so it grants no permission and opens no port. A subprocess gets
+//! the file and, from its parent, the [`Unstored`] rest. Together they are the parent's [`Plan`].
+
+use crate::{Plan, PlanError, config::TargetConfig};
+use serde::{Deserialize, Serialize};
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+};
+
+/// How one execution of a plan is paced, watched and reported. A replay chooses its own.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
+pub struct Execution {
+    /// True to end the run at its first violation.
+    pub fail_fast: bool,
+    /// True if the time between faults may follow the target's timers.
+    pub free_interval: bool,
+    /// True if the longest pause may follow the target's timers.
+    pub free_pause_max: bool,
+    /// The size of the history's compressed segments; 0 = one plain file, `None` = the default.
+    pub history_segment_mib: Option<u64>,
+    /// The number of invalid keys that get a counterexample; `None` = the default.
+    pub counterexamples_max: Option<u32>,
+    /// True to print the results of all checks.
+    pub details: bool,
+    /// True to print the verdict as JSON.
+    pub json: bool,
+    /// True to list every key in the verdict.
+    pub per_key: bool,
+    /// The address of the live page.
+    pub live: Option<SocketAddr>,
+    /// The address of the tester's metrics.
+    pub metrics: Option<SocketAddr>,
+    /// True to show a dashboard in the terminal.
+    pub tui: bool,
+}
+
+impl Execution {
+    /// Returns true if the run has a live page, metrics or a dashboard.
+    pub fn is_watched(&self) -> bool {
+        self.live.is_some() || self.metrics.is_some() || self.tui
+    }
+}
+
+/// Everything in a plan that its file leaves out.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unstored {
+    execution: Execution,
+    upgrade_to: Option<PathBuf>,
+    allow_faults: bool,
+    allow_mixed_apis: bool,
+}
+
+impl From<Execution> for Unstored {
+    fn from(execution: Execution) -> Self {
+        Self { execution, ..Self::default() }
+    }
+}
+
+impl Plan {
+    /// Returns what [`Self::to_json`] leaves out.
+    pub fn unstored(&self) -> Unstored {
+        let target = &self.config.target;
+        let attach = if let TargetConfig::Attach(attach) = target { Some(attach) } else { None };
+        Unstored {
+            execution: self.execution,
+            upgrade_to: target.upgrade_to().map(Path::to_owned),
+            allow_faults: attach.is_some_and(|it| it.allow_faults),
+            allow_mixed_apis: attach.is_some_and(|it| it.allow_mixed_apis),
+        }
+    }
+
+    /// Reads a plan that the parent process has written, and completes it.
+    pub fn read_whole(path: &Path, unstored: Unstored) -> Result<Self, PlanError> {
+        let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis } = unstored;
+        let mut plan = Self { execution, ..Self::read(path)? };
+        match &mut plan.config.target {
+            TargetConfig::Binaries(binaries) => binaries.upgrade_to = upgrade_to,
+            TargetConfig::Attach(attach) => {
+                (attach.allow_faults, attach.allow_mixed_apis) = (allow_faults, allow_mixed_apis);
+            }
+            TargetConfig::Embedded | TargetConfig::Simulated | TargetConfig::Playground(_) => {}
+        }
+        Ok(plan)
+    }
+
+    /// Returns true if the run consists of episodes. Each stands alone, so a campaign lets the run
+    /// continue after a finding.
+    pub fn runs_episodes(&self) -> bool {
+        self.interleave.is_some() || self.raft_faults.is_some()
+    }
+}

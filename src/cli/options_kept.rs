@@ -1,0 +1,278 @@
+//! No option of `test` is lost on the way to a run: through a plan's file, the printed command, a
+//! subprocess, a cell of the nightly matrix, or the probes of a sweep.
+//!
+//! The flags come from clap, so a new one fails here until [`SAMPLES`] has a row for it.
+
+use super::{Cli, Command, nightly::read_test_flags, parse_from};
+use Kept::{InExecution, InFile, Like, OnlyByTest};
+use campaigns::nightly::{NightSettings, Span, matrix};
+use clap::CommandFactory;
+use plan::{Execution, Plan};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::Path,
+};
+use tempfile::TempDir;
+
+/// Where an option is kept.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kept {
+    /// In `plan.json`.
+    InFile,
+    /// In the plan, but never in its file.
+    InExecution,
+    /// It is not about one plan, and a nightly run rejects it.
+    OnlyByTest,
+    /// It needs tiup, and sets the same fields as this flag.
+    Like(&'static str),
+}
+
+const REAL: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+const ATTACH: &str = "--target attach --pd 127.0.0.1:1";
+const COMMANDS: &str = "--target attach --pd 127.0.0.1:1 --kill-command kill{store} \
+                        --start-command start{store}";
+const TLS: &str = "--target attach --pd 127.0.0.1:1 --ca a --cert b --key c";
+const BANK: &str = "--workload bank";
+
+/// A flag with a value other than its default, the flags that it needs, and where it is kept. If
+/// those have the flag too, its value there is the one to differ from.
+const SAMPLES: &[(&str, &str, Kept)] = &[
+    ("--1pc", BANK, InFile),
+    ("--allow-faults", ATTACH, InExecution),
+    ("--allow-mixed-apis", ATTACH, InExecution),
+    ("--api-version 2", "", InFile),
+    ("--async-commit", BANK, InFile),
+    ("--atomic on", "", InFile),
+    ("--boundary-values", "", InFile),
+    ("--ca other", TLS, InFile),
+    ("--cert other", TLS, InFile),
+    ("--change-feed", "--target attach --pd 127.0.0.1:1 --allow-faults --workload bank", InFile),
+    ("--client direct", "", InFile),
+    ("--client-command 'worker a;b'", "", InFile),
+    ("--client-retries on", "", InFile),
+    ("--concurrency 5", "", InFile),
+    ("--counterexamples-max 1", "", InExecution),
+    ("--defect stale-read", "", InFile),
+    ("--details", "", InExecution),
+    ("--disk-faults off", "", InFile),
+    ("--distribution zipfian", "", InFile),
+    ("--enable-ttl", "", InFile),
+    ("--fail-fast", "", InExecution),
+    ("--failover-max 10s", "", InFile),
+    ("--failpoint 'on_handle_apply=5%sleep(100)'", REAL, InFile),
+    (
+        "--gc",
+        "--target binaries --tikv-server /bin/false --pd-server /bin/false --workload bank",
+        InFile,
+    ),
+    ("--history-segment 1", "", InExecution),
+    ("--idle-clients 1", "", InFile),
+    ("--idle-regions 2", "", InFile),
+    ("--interleave", "", InFile),
+    ("--json", "", InExecution),
+    ("--keep-keys", ATTACH, InFile),
+    ("--keep-operators", "", InFile),
+    ("--key other", TLS, InFile),
+    ("--keys 7", "", InFile),
+    ("--kill-command other{store}", COMMANDS, InFile),
+    ("--lie stale-read", "", InFile),
+    ("--live 127.0.0.1:0", "", InExecution),
+    ("--liveness off", "", InFile),
+    ("--max-txn-length 9", BANK, InFile),
+    ("--metrics 127.0.0.1:0", "", InExecution),
+    ("--name other", "", InFile),
+    ("--nemesis kill-one", "", InFile),
+    ("--nemesis-interval 4", "", InFile),
+    ("--network proxy", "", InFile),
+    ("--op-timeout 700ms", "", InFile),
+    ("--operations get=3,put=2,cas=1", "--workload register", InFile),
+    ("--pause-ms-max 9000", "", InFile),
+    ("--pause-ms-min 5", "", InFile),
+    ("--pd 3", "", InFile),
+    ("--pd-config DIR/pd.toml", REAL, InFile),
+    ("--pd-port 4000", "", InFile),
+    ("--pd-server /bin/true", REAL, InFile),
+    ("--per-key", "", InExecution),
+    ("--prefix 'p;q/'", "", InFile),
+    ("--profile tikv", "", InFile),
+    ("--raft-faults", "", InFile),
+    ("--rate 50", "", InFile),
+    ("--read lease", "", InFile),
+    ("--read-staleness 1500ms", BANK, InFile),
+    ("--region-max-keys 90", "", InFile),
+    ("--region-split-size 1MB", REAL, InFile),
+    ("--regions 3", "", InFile),
+    ("--replica-read follower", "", InFile),
+    ("--replicas 5", "", InFile),
+    ("--rotate-keys 10", "", OnlyByTest),
+    ("--runs-dir other", "", OnlyByTest),
+    ("--seed 2", "", InFile),
+    ("--set raftstore.apply-pool-size=1", REAL, InFile),
+    ("--ssh me@host", ATTACH, InFile),
+    ("--ssh-command 'ssh -p 2'", ATTACH, InFile),
+    ("--start-command other{store}", COMMANDS, InFile),
+    ("--store-port 5000", "", InFile),
+    ("--stores 7", "", InFile),
+    ("--stress", REAL, InFile),
+    (REAL, "", InFile),
+    ("--tikv-config DIR/tikv.toml", REAL, InFile),
+    ("--tikv-server /bin/true", REAL, InFile),
+    ("--time 30", "", InFile),
+    ("--tiup-cluster", "", Like("--topology")),
+    ("--topology DIR/a.yaml", "--target attach --topology DIR/b.yaml", InFile),
+    ("--transport batch", "", InFile),
+    ("--tui", "", OnlyByTest),
+    ("--txn-features stalls", BANK, InFile),
+    ("--txn-mode optimistic", BANK, InFile),
+    ("--txn-options async-commit", BANK, InFile),
+    ("--upgrade-to /bin/true", REAL, InFile),
+    ("--value-bytes 32", "", InFile),
+    ("--version", "", Like("--tikv-server")),
+    ("--workload register", "", InFile),
+];
+
+/// The words of a row of [`SAMPLES`], with its flag and without.
+struct Sample {
+    flag: &'static str,
+    with: Vec<String>,
+    without: Vec<String>,
+    kept: Kept,
+}
+
+fn flag_of(sample: &str) -> &str {
+    sample.split(' ').next().expect("a flag")
+}
+
+/// Returns the samples that can be parsed here, and the directory of the files that they name.
+fn samples() -> (Vec<Sample>, TempDir) {
+    let dir = tempfile::tempdir().expect("a directory");
+    let topology = "pd_servers: [host: 127.0.0.1]\ntikv_servers: [host: 127.0.0.1]";
+    for (name, text) in [
+        ("a.yaml", topology),
+        ("b.yaml", topology),
+        ("pd.toml", "lease = 5"),
+        ("tikv.toml", "raftstore.apply-pool-size = 1"),
+    ] {
+        fs::write(dir.path().join(name), text).expect("written");
+    }
+    let words = |text: &str| {
+        let words = shlex::split(text).expect("closed quotes").into_iter();
+        words.map(|it| it.replace("DIR", &dir.path().to_string_lossy())).collect::<Vec<_>>()
+    };
+    let sample = |&(sample, needed, kept): &(&'static str, &str, Kept)| {
+        let (flag, without) = (flag_of(sample), words(needed));
+        let mut with = without.clone();
+        let replaced = with.iter().position(|it| it == flag).map_or(0..0, |at| at..at + 2);
+        with.splice(replaced, words(sample));
+        Sample { flag, with, without, kept }
+    };
+    (SAMPLES.iter().filter(|it| !matches!(it.2, Like(_))).map(sample).collect(), dir)
+}
+
+/// Returns the plan that `test` makes of these flags. The seed applies unless they have one.
+fn plan_of_test(flags: &[String], seed: u64) -> Plan {
+    let words = ["jepsen-tikv", "test"].into_iter().chain(flags.iter().map(String::as_str));
+    let parsed = parse_from(words).unwrap_or_else(|failure| panic!("{flags:?}: {failure}"));
+    let Command::Test(mut args) = parsed.command else { panic!("{flags:?}") };
+    args.seed.get_or_insert(seed);
+    let plan = args.config().and_then(|config| args.plan(config));
+    plan.unwrap_or_else(|failure| panic!("{flags:?}: {failure}"))
+}
+
+fn joined(words: &[String]) -> String {
+    shlex::try_join(words.iter().map(String::as_str)).expect("no NUL")
+}
+
+/// Settings with a declared issue, so that they add no `--fail-fast`.
+fn settings() -> NightSettings {
+    let settings = NightSettings::parse("[[known-issues]]\nname = 'a'").expect("TOML");
+    NightSettings { time: Span { ms: 60_000 }, ..settings }
+}
+
+#[test]
+fn every_flag_of_test_has_a_sample() {
+    let cli = Cli::command();
+    let arguments = cli.find_subcommand("test").expect("a command").get_arguments();
+    let flags: BTreeSet<String> =
+        arguments.map(|it| format!("--{}", it.get_long().expect("a flag"))).collect();
+    let sampled: BTreeSet<String> = SAMPLES.iter().map(|it| flag_of(it.0).to_owned()).collect();
+    assert_eq!(flags.symmetric_difference(&sampled).collect::<Vec<_>>(), [""; 0]);
+    for (.., kept) in SAMPLES {
+        assert!(!matches!(kept, Like(other) if !sampled.contains(*other)), "{kept:?}");
+    }
+}
+
+#[test]
+fn every_option_reaches_the_plan_its_file_the_printed_command_and_a_subprocess() {
+    let (samples, dir) = samples();
+    let file = dir.path().join("plan.json");
+    let stored = |plan: &Plan, file: &Path| {
+        fs::write(file, plan.to_json().expect("JSON")).expect("written");
+        Plan::read(file).unwrap_or_else(|error| panic!("{error}"))
+    };
+    for Sample { flag, with, without, kept } in samples.iter().filter(|it| it.kept != OnlyByTest) {
+        let (plan, other) = (plan_of_test(with, 1), plan_of_test(without, 1));
+        assert_ne!(plan, other, "{flag} is not in the plan");
+        assert_eq!(stored(&other, &file) != stored(&plan, &file), *kept == InFile, "{flag}");
+
+        let unstored = serde_json::to_string(&plan.unstored()).expect("JSON");
+        let received = Plan::read_whole(&file, serde_json::from_str(&unstored).expect("JSON"));
+        assert_eq!(received.expect(flag), plan, "{flag} does not reach a subprocess");
+        assert_eq!(plan.redrawn(plan.config.clone()).expect(flag), plan, "{flag} is not redrawn");
+
+        let printed = shlex::split(&plan.command_line().expect(flag)).expect("closed quotes");
+        let [repeated, plan] = [plan_of_test(&printed[2..], 0), plan].map(|mut it| {
+            // A repetition may have another directory, and be watched differently.
+            (it.config.name, it.execution) = (String::new(), Execution::default());
+            it
+        });
+        assert_eq!(repeated, plan, "{flag} is not in the printed command");
+    }
+}
+
+#[test]
+fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
+    let (samples, _dir) = samples();
+    for Sample { flag, with, kept, .. } in samples {
+        // Every axis needs a value, and this one is no option of a run.
+        let [nemeses, targets, profiles, clients] = [(); 4].map(|()| vec!["--verbose".to_owned()]);
+        let workloads = vec![joined(&with)];
+        let settings =
+            NightSettings { workloads, nemeses, targets, profiles, clients, ..settings() };
+        let matrix = matrix::combine(&settings, 1, &read_test_flags);
+        // A cell's seed follows from that of the nightly run.
+        if kept == OnlyByTest || flag == "--seed" {
+            assert!(matrix.expect_err(flag).to_string().contains(&format!("{flag} ")), "{flag}");
+            continue;
+        }
+        let [cell] = &matrix.expect(flag).cells[..] else { panic!("{flag}") };
+        assert_eq!(cell.plan, plan_of_test(&with, cell.seed), "{flag}");
+        assert_eq!(cell.plan, plan_of_test(&cell.arguments[1..], 0), "{flag}");
+    }
+}
+
+#[test]
+#[ignore = "long: plans a sweep for each option"]
+fn an_option_of_a_target_reaches_the_probes_or_is_reported() {
+    let sweep = |flags: &[String]| {
+        let named = flags.strip_prefix(&["--target".to_owned()]).map(joined);
+        let target = named.unwrap_or_else(|| format!("embedded {}", joined(flags)));
+        NightSettings { targets: vec![target], sweep: Some(true), ..settings() }
+    };
+    let probes = |settings: &NightSettings| {
+        let cells = matrix::combine(settings, 1, &read_test_flags).expect("a sweep").cells;
+        cells.into_iter().map(|it| it.plan).collect::<Vec<_>>()
+    };
+    let ((samples, _dir), mut known) = (samples(), BTreeMap::new());
+    for Sample { flag, with, without, .. } in samples {
+        // The target's kind comes first.
+        let at = with.iter().position(|it| it == "--target").unwrap_or(0);
+        let settings = sweep(&[&with[at..], &with[..at]].concat());
+        let ignored = matrix::ignored_by_sweep(&settings);
+        if !ignored.iter().any(|(_, flags)| flags.iter().any(|it| it == flag)) {
+            let of_others = known.entry(without).or_insert_with_key(|it| probes(&sweep(it)));
+            assert!(probes(&settings) != *of_others, "{flag} is lost");
+        }
+    }
+}
