@@ -18,7 +18,7 @@ use crate::lanes::{self, Drawn};
 use crate::padding::{unpadded, with_tag_apart};
 use crate::verdict::{AnomalyKind, Counterexample};
 
-/// The most elements of a list that are shown.
+/// The most elements of a list, or reads of an anomaly, that are shown.
 const SHOWN_MAX: usize = 8;
 /// The widest drawing, in characters, that shows steps beside each other: a terminal has more.
 const WIDTH_MAX: usize = 88;
@@ -236,6 +236,24 @@ pub(super) fn sentence(
     names.single(&anomaly)
 }
 
+/// A sentence on two reads of one transaction, each of which saw another writer of both keys.
+pub(super) fn fractured(
+    (part, recorded): (&Part, &Recorded),
+    found: &Found,
+    reads: [u32; 2],
+) -> String {
+    let order = order(recorded.all.iter().map(|txn| (txn.invoke, txn.event)));
+    let (names, versions) = (Names { part, recorded, found, order }, &found.versions);
+    let [one, other] = reads.map(|number| {
+        let read = &versions.accesses.reads[number as usize];
+        let writer = versions.writer(versions.seen[number as usize]).unwrap_or(read.txn);
+        format!("{}, which {} wrote", names.observed(read), names.txn(writer))
+    });
+    format!(
+        "{one}, and {other}; both wrote both keys, so whichever committed last was seen only in part"
+    )
+}
+
 struct Names<'a> {
     part: &'a Part,
     recorded: &'a Recorded,
@@ -447,7 +465,16 @@ impl Names<'_> {
             AnomalyKind::LostUpdate => {
                 format!("{}, and {name} and {other} both overwrote that version of {key}", read())
             }
-            _ => "no order of the blind writes is consistent with all reads".to_owned(),
+            _ => self.without_order(),
         }
+    }
+
+    /// Lists the reads that no order explains together.
+    fn without_order(&self) -> String {
+        let reads = &self.found.versions.accesses.reads;
+        let mut shown: Vec<_> = reads.iter().take(SHOWN_MAX).map(|it| self.observed(it)).collect();
+        shown.extend((reads.len() > SHOWN_MAX).then(|| "…".to_owned()));
+        let colon = if shown.is_empty() { "" } else { ": " };
+        format!("no order of the writes is consistent with all reads{colon}{}", shown.join(", "))
     }
 }

@@ -5,6 +5,7 @@
 
 mod culprit;
 mod cycle;
+mod fractured;
 
 use std::cell::Cell;
 
@@ -95,6 +96,9 @@ fn described(
     let recorded = part.recorded();
     let (found, anomalies) = look(&recorded, &once());
     let smallest = anomalies.iter().min_by_key(|found| found.kind)?;
+    let is_unnamed = smallest.kind == AnomalyKind::NoOrder && smallest.circle.is_empty();
+    let fractured = is_unnamed.then(|| fractured::find(&found.versions)).flatten();
+    let smallest = fractured.as_ref().map_or(smallest, |(skew, _)| skew);
     let mut marked = description::observer(smallest);
     let is_about_reads = matches!(smallest.clock, None | Some(Clock::Changed));
     if is_about_reads && !found.anomalies.is_empty() {
@@ -114,7 +118,10 @@ fn described(
     }
     let last_reader = || part.0.iter().rposition(Taken::reads).map(|at| at as u32);
     let marked = marked.or_else(last_reader).or(smallest.txns.first().copied());
-    let sentence = description::sentence((part, &recorded), &found, smallest, marked);
+    let sentence = match &fractured {
+        Some((_, reads)) => description::fractured((part, &recorded), &found, *reads),
+        None => description::sentence((part, &recorded), &found, smallest, marked),
+    };
     let counterexample = description::counterexample(part, (sentence, marked), !is_minimal);
     let cycle = cycle::of(&recorded, &found.versions, smallest);
     let kind = if found.anomalies.is_empty() { smallest.kind } else { specific(part, smallest) };
