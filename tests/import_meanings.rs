@@ -9,7 +9,7 @@ const MALFORMED: i32 = 65;
 
 /// Checks a text. The output has no line breaks.
 #[track_caller]
-fn check(text: &str, flags: &str, code: i32) -> String {
+pub fn check(text: &str, flags: &str, code: i32) -> String {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(file.path(), text).expect("written");
     let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
@@ -22,7 +22,7 @@ fn check(text: &str, flags: &str, code: i32) -> String {
 }
 
 #[track_caller]
-fn assert_reports(text: &str, flags: &str, code: i32, words: &str) {
+pub fn assert_reports(text: &str, flags: &str, code: i32, words: &str) {
     let said = check(text, flags, code);
     assert!(said.contains(words), "{said}");
 }
@@ -33,7 +33,7 @@ fn corpus(name: &str) -> String {
 }
 
 /// EDN from events such as `0 ok write 1 @20`, separated by semicolons.
-fn edn(events: &str) -> String {
+pub fn edn(events: &str) -> String {
     events.split(';').fold(String::new(), |mut text, event| {
         let (event, time) = event.trim().split_once(" @").unwrap_or((event.trim(), "nil"));
         let [process, kind, f, value] = event.splitn(4, ' ').collect::<Vec<_>>()[..] else {
@@ -46,7 +46,7 @@ fn edn(events: &str) -> String {
 }
 
 /// Transactions that do not overlap, such as `0 [:w :x 1]`, separated by semicolons.
-fn serial(transactions: &str) -> String {
+pub fn serial(transactions: &str) -> String {
     let pair = |txn: &str| {
         let (process, steps) = txn.trim().split_once(' ').expect("a process");
         edn(&format!("{process} invoke txn [{steps}]; {process} ok txn [{steps}]"))

@@ -28,6 +28,7 @@ mod hardening;
 mod home;
 mod hostile;
 mod hosts;
+mod import_explanations;
 mod import_meanings;
 mod import_reports;
 mod imports;

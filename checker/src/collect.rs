@@ -28,6 +28,7 @@ use hashbrown::HashMap;
 use histories::{
     Answer, AnswerRef, ClientId, Event, EventRef, Key, MalformedReason, OpenOperation, Operation,
     OperationRef, OutcomeRef, Process, Shard, Value, WhatRef,
+    import::{INITIAL_CLIENT, ImpossibleResponse},
 };
 use rayon::prelude::*;
 use rustc_hash::FxBuildHasher;
@@ -129,6 +130,20 @@ impl Collector {
     #[must_use]
     pub fn ignoring_sessions(self, ignores_sessions: bool) -> Self {
         Self { ignores_sessions, ..self }
+    }
+
+    /// This history, with [responses that its format rules out](histories::Source::impossible_responses).
+    #[must_use]
+    pub fn with_impossible(mut self, responses: &[ImpossibleResponse]) -> Self {
+        let imported = responses.iter().map(|it| Contradiction {
+            event: it.event,
+            client: it.client,
+            finish_ns: it.finish_ns,
+            sentence: it.sentence.clone(),
+        });
+        self.history.contradictions.splice(0..0, imported);
+        self.history.imported_contradictions += responses.len();
+        self
     }
 
     /// An empty history whose beginning is judged and forgotten on the way, whenever `held_min`
@@ -296,14 +311,18 @@ impl Collector {
         if number == next {
             self.open.push(Open::default());
             self.history.clients.push(client);
-            let own = Some(client).filter(|client| i64::try_from(*client).is_ok());
+            let own = Some(client).filter(|it| i64::try_from(*it).is_ok() && *it != INITIAL_CLIENT);
             self.history.last_client = self.history.last_client.max(own);
         }
         number
     }
 
     fn ok(&mut self, at: At, operation: OperationRef<'_>, answer: AnswerRef<'_>) {
-        self.history.operations.ok += 1;
+        if matches!(answer, AnswerRef::Other(Answer::CasFailed)) {
+            self.history.operations.fail += 1;
+        } else if self.history.clients[at.client as usize] != INITIAL_CLIENT {
+            self.history.operations.ok += 1;
+        }
         if let OperationRef::Other(Operation::Transaction(request)) = operation
             && let AnswerRef::Other(Answer::Committed(committed)) = answer
         {

@@ -6,8 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use histories::{Answer, ClientId, Operation, import::number_in_file};
+use histories::{
+    Answer, ClientId, Operation,
+    import::{INITIAL_CLIENT, number_in_file},
+};
 
+use crate::call::Call;
 use crate::faults::Faults;
 use crate::intern::Interner;
 use crate::key_history::KeyHistory;
@@ -22,6 +26,8 @@ pub struct History {
     pub(crate) keys: Vec<KeyHistory>,
     pub(crate) scans: Vec<Scan>,
     pub(crate) contradictions: Vec<Contradiction>,
+    /// The number of contradictions, the first ones, that an import found. Events do not prove them.
+    pub(crate) imported_contradictions: usize,
     pub(crate) operations: OperationCounts,
     pub(crate) clients: Vec<ClientId>,
     /// The largest client id that is also the client's number in its file.
@@ -57,6 +63,11 @@ impl History {
     /// A client's number in its file, by that in this history.
     pub fn client(&self, number: u32) -> i64 {
         number_in_file(self.clients[number as usize])
+    }
+
+    /// Returns true if a call stands for a key's initial value, given by the user or by the file.
+    pub(crate) fn is_initial(&self, call: &Call) -> bool {
+        call.finish == 0 || self.clients.get(call.client as usize) == Some(&INITIAL_CLIENT)
     }
 
     /// A duration followed by a space, or nothing if the history has no times.

@@ -60,7 +60,7 @@ pub enum ProofLine {
 
 /// Returns the proofs of all keys, and of the transactions if there are any.
 pub fn prove(history: &History, verdict: &Verdict, options: &Options) -> Vec<ProofLine> {
-    if let Some(first) = verdict.contradictions.first() {
+    if let Some(first) = verdict.contradictions.get(history.imported_contradictions) {
         return vec![ProofLine::Contradiction { contradiction: first.event }];
     }
     let transactions = verdict.transactions.as_ref().map(|verdict| ProofLine::Transactions {

@@ -24,7 +24,7 @@ fn expected() -> BTreeMap<String, String> {
 fn judged(path: &Path, engine: Engine) -> Result<Validity, ReadError> {
     let source = source::stream(path, ReadOptions::default())?;
     let real_time = !source.lacks_real_time();
-    let mut collector = Collector::new();
+    let mut collector = Collector::new().with_impossible(source.impossible_responses());
     source.visit(|event| {
         let line = event.index;
         collector.observe(event).map_err(|reason| ReadError::Malformed { line, reason })

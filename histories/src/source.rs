@@ -15,8 +15,8 @@ use crate::error::ReadError;
 use crate::event::{Event, Header};
 use crate::folder::{self, Holds};
 use crate::import::{
-    self, Assumed, Conventions, FilePosition, FilePositions, Imported, Importer, edn_history,
-    read_etcd, read_etcd_files, text_log, tipocket,
+    self, Assumed, Conventions, FilePosition, FilePositions, Imported, Importer,
+    ImpossibleResponse, edn_history, read_etcd_files, text_log, tipocket,
 };
 use crate::jsonl::{self, Position, Reader, ValueReader};
 use crate::limits::{ETCD_BYTES_MAX, Limit, MemoryGuard};
@@ -80,7 +80,7 @@ enum Events {
     Streamed(Reader<Box<dyn BufRead + Send>>),
     Values(ValueReader),
     Imported(Box<Importer<'static>>),
-    Read(Vec<Result<Event, ReadError>>),
+    Read(Vec<Result<Event, ReadError>>, Vec<ImpossibleResponse>),
 }
 
 impl Source {
@@ -95,7 +95,7 @@ impl Source {
             Events::Streamed(reader) => reader.visit(listener),
             Events::Values(reader) => reader.visit(listener),
             Events::Imported(importer) => importer.visit(None, listener).map(drop),
-            Events::Read(events) => {
+            Events::Read(events, _) => {
                 events.into_iter().try_for_each(|event| listener(event?.borrowed()))
             }
         }
@@ -144,6 +144,15 @@ impl Source {
         matches!(&self.events, Events::Imported(importer) if !importer.has_times())
     }
 
+    /// Returns the responses that the format itself rules out. The history is invalid if there are
+    /// any, whatever its events are.
+    pub fn impossible_responses(&self) -> &[ImpossibleResponse] {
+        match &self.events {
+            Events::Read(_, impossible) => impossible,
+            _ => &[],
+        }
+    }
+
     /// Returns the value that the user's text for the initial state stands for; `None` for absence.
     pub fn initial(&mut self, text: &str) -> Option<Value> {
         match &mut self.events {
@@ -156,19 +165,23 @@ impl Source {
     fn read_imports(self) -> Self {
         match self.events {
             Events::Imported(importer) => {
-                Self::imported(self.format, self.position, importer.collect())
+                Self::imported(self.format, self.position, (importer.collect(), Vec::new()))
             }
             _ => self,
         }
     }
 
-    fn imported(format: Format, position: Position, imported: Imported) -> Self {
+    fn imported(
+        format: Format,
+        position: Position,
+        (imported, impossible): (Imported, Vec<ImpossibleResponse>),
+    ) -> Self {
         let Imported { events, places, left_out } = imported;
         let mut header = Header::default();
         if !left_out.is_empty() {
             header.fields.insert("left-out".into(), left_out.join(" and ").into());
         }
-        Self { header, format, position, places, events: Events::Read(events) }
+        Self { header, format, position, places, events: Events::Read(events, impossible) }
     }
 }
 
@@ -241,7 +254,8 @@ fn open_etcd(path: &Path, bytes: impl Read, position: Position) -> Result<Source
             ),
         });
     }
-    Ok(Source::imported(Format::Etcd, position, read_etcd(&text(bytes, ETCD_BYTES_MAX)?)))
+    let text = text(bytes, ETCD_BYTES_MAX)?;
+    Ok(Source::imported(Format::Etcd, position, read_etcd_files(&[(None, &text)])))
 }
 
 fn open_jsonl(

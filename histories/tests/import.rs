@@ -203,7 +203,7 @@ fn etcd_s_keys_under_leases_are_left_out_and_said() {
     ]
     .concat();
     let history = read_etcd(&text);
-    assert_eq!(history.left_out, ["1 keys under leases"]);
+    assert_eq!(history.left_out, ["1 key under a lease"]);
     let events: Vec<Event> = history.events.into_iter().collect::<Result<_, _>>().expect("read");
     assert_eq!(outcomes(&events), [Outcome::Ok(Answer::Scanned(vec![(b"b".into(), b"1".into())]))]);
     let torn = read_etcd(&text[..text.len() - 9]);

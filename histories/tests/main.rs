@@ -3,6 +3,7 @@
 
 mod beginnings;
 mod elle;
+mod etcd_revisions;
 mod format;
 mod import;
 mod mutated;

@@ -22,9 +22,10 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
     let no_input = |error: &dyn std::fmt::Display, path: &std::path::Path| {
         Failure::new(Exit::NoInput, format!("cannot read {}: {error}", path.display()))
     };
-    let mut calls = Calls::default();
+    let (mut calls, mut has_unproved_responses) = (Calls::default(), false);
     source::stream(&history, args.reading.options())
         .and_then(|source| {
+            has_unproved_responses = !source.impossible_responses().is_empty();
             source.assuming(args.reading.conventions()).visit(|event| {
                 calls.push(event);
                 Ok::<(), ReadError>(())
@@ -58,8 +59,10 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
             });
             // A history of transactions has no other keys.
             let keys = Some(keys).filter(|_| about.is_none() || valid + invalid + unproved > 0);
-            let said: Vec<&str> = keys.as_deref().into_iter().chain(about).collect();
-            let is_whole = unproved == 0 && transactions != Some(Kind::Unproved);
+            let more = (has_unproved_responses && invalid == 0)
+                .then_some("the impossible responses have no proof");
+            let said: Vec<&str> = keys.as_deref().into_iter().chain(about).chain(more).collect();
+            let is_whole = unproved == 0 && transactions != Some(Kind::Unproved) && more.is_none();
             terminal::result(format_args!("yes: {}", said.join("; ")));
             if !is_whole {
                 terminal::note("the proof is correct but incomplete, so the exit code is 2");

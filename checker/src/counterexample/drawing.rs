@@ -32,6 +32,7 @@ pub(super) fn label(call: &Call, names: &Names<'_>) -> String {
         (expected, UNLIKE) => format!("cas → not {}", value(expected)),
         (seen, NOTHING) => format!("get → {}", value(seen)),
         (ANYTHING, ABSENT) => "delete".to_owned(),
+        (ANYTHING, written) if names.history.is_initial(call) => value(written),
         (ANYTHING, written) => format!("put {}", value(written)),
         (expired, ABSENT) => format!("{} expires", value(expired)),
         (expected, written) => format!("cas {} → {}", value(expected), value(written)),

@@ -143,7 +143,7 @@ impl<'a> Names<'a> {
 
     /// Names the caller: a client, or "initially" for the value that the history began with.
     fn caller(&self, call: &Call) -> String {
-        if call.finish == 0 {
+        if self.history.is_initial(call) {
             "initially".to_owned()
         } else {
             format!("client {}", self.history.client(call.client))

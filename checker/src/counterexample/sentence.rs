@@ -180,6 +180,9 @@ fn core_value(calls: &[Call], first: usize, last: usize, names: &Names<'_>) -> S
 
 /// A call with its client and times. The times are in milliseconds, unless both would look alike.
 pub(super) fn long(call: &Call, names: &Names<'_>) -> String {
+    if names.history.is_initial(call) {
+        return format!("the initial write of {}", label(call, names));
+    }
     if names.history.lacks_times {
         let outcome = if call.is_unknown() { ", outcome unknown" } else { "" };
         return format!("{} ({}{outcome})", label(call, names), names.caller(call));

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use histories::jsonl::Text;
+use histories::{import::INITIAL_CLIENT, jsonl::Text};
 
 use super::changes::{Changes, is_only_writer, there_by};
 use super::older_state::fate;
@@ -267,7 +267,11 @@ impl<'a> Search<'a> {
         Participant {
             role,
             operation: u64::from(call.event),
-            client: self.history.client(call.client),
+            client: if self.history.is_initial(call) {
+                INITIAL_CLIENT.cast_signed()
+            } else {
+                self.history.client(call.client)
+            },
             call: kind(call),
             invoke_ns: call.invoke.saturating_sub(1),
             finish_ns: (!call.is_unknown()).then(|| call.finish.saturating_sub(1)),

@@ -1,6 +1,6 @@
 //! A finding as `verdict.json` holds it. [`crate::findings`] defines when each name is given.
 
-use histories::jsonl::Text;
+use histories::{import::INITIAL_CLIENT, jsonl::Text};
 use serde::{Deserialize, Serialize};
 
 /// The name of an anomaly.
@@ -107,7 +107,7 @@ pub struct Participant {
     pub role: FindingRole,
     /// The event that invoked it, by index.
     pub operation: u64,
-    /// The client, by its number in the file.
+    /// The client, by its number in the file; [`INITIAL_CLIENT`] for the initial value.
     pub client: i64,
     /// The effect of the operation on the key.
     pub call: CallKind,
@@ -122,6 +122,13 @@ pub struct Participant {
     /// The content of the key after the operation, if it wrote.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub wrote: Option<Content>,
+}
+
+impl Participant {
+    /// Returns true if it stands for the key's initial value, which no client wrote.
+    pub fn is_initial(&self) -> bool {
+        self.client == INITIAL_CLIENT.cast_signed()
+    }
 }
 
 /// The part of an operation in a finding.

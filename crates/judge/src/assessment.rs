@@ -59,6 +59,9 @@ pub struct Details {
     /// What was inferred about an imported file, each with the flag that overrides it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<String>,
+    /// What the check of an imported file left out, for the headline.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unchecked: Vec<String>,
     /// The operations of another tool's nemesis, in the order of time. Not part of the file.
     #[serde(skip)]
     pub nemesis: Vec<crate::foreign_faults::NemesisOperation>,

@@ -1,10 +1,10 @@
 //! What is assumed about a history beyond [`Judging`](crate::Judging): the user's [`Assumptions`],
 //! and the consequences of an import's own inferences for its verdict.
 
-use crate::{Judgement, counterexamples};
+use crate::{Assessment, Judgement, counterexamples};
 use checker::{Counterexample, Validity};
 use histories::{
-    Answer, Outcome, Process, What,
+    Answer, Header, Outcome, Process, What,
     import::{Assumed, Conventions, number_in_file},
 };
 use std::collections::BTreeSet;
@@ -49,8 +49,26 @@ fn has_tie(found: &Counterexample) -> bool {
     })
 }
 
+/// The parts of an imported file that were skipped, in words.
+pub(crate) fn left_out(header: &Header) -> Option<&str> {
+    header.fields.get("left-out")?.as_str()
+}
+
+/// Adds what an import assumed and left out, and withdraws the claim of an order that it lacks.
+pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Assessment) {
+    let unchecked = &mut assessment.details.unchecked;
+    unchecked.extend(left_out(header).map(str::to_owned));
+    if assumed.lacks_order && !assessment.judgement.vacuous {
+        unchecked.push("the order of operations".to_owned());
+        if let Some(transactions) = &mut assessment.judgement.checked.transactions {
+            transactions.real_time = false;
+        }
+    }
+    assessment.details.assumed = notes(assumed, assessment);
+}
+
 /// The sentences that belong beside a verdict.
-pub(crate) fn notes(assumed: Assumed, judgement: &Judgement) -> Vec<String> {
+fn notes(assumed: Assumed, judgement: &Judgement) -> Vec<String> {
     let mut notes = assumed.notes;
     if judgement.checked.validity != Validity::Invalid {
         return notes;

@@ -204,7 +204,7 @@ pub fn assess_assuming(
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
     let assessment = readers.conclude(&header, &traffic, judgement);
-    explained((path, judging, assumptions), assessment, assumed).map(|it| readers.explain(it))
+    explained((path, judging, assumptions), assessment, (&header, assumed)).map(|it| readers.explain(it))
 }
 
 /// The checks of a history, and what explains their findings.
@@ -256,7 +256,7 @@ impl Readers {
 fn explained(
     (path, judging, assumptions): (&Path, &Judging, Assumptions),
     mut assessment: Assessment,
-    assumed: Assumed,
+    (header, assumed): (&Header, Assumed),
 ) -> Result<Assessment, JudgeError> {
     let judgement = &mut assessment.judgement;
     judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
@@ -267,7 +267,7 @@ fn explained(
         let again = || can_reread(path).then(|| opened(path, judging, assumptions).ok())?;
         failed_transactions::add_errors(&mut transactions.anomalies, again);
     }
-    assessment.details.assumed = assumptions::notes(assumed, &assessment);
+    assumptions::disclose(header, assumed, &mut assessment);
     Ok(assessment)
 }
 
@@ -276,7 +276,7 @@ fn with_target(mut header: Header, path: &Path) -> Header {
     if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
         header.fields.insert("target".into(), file_name(path).into());
     }
-    if let Some(left_out) = header.fields.get("left-out").and_then(|it| it.as_str()) {
+    if let Some(left_out) = assumptions::left_out(&header) {
         let target = format!("{}, imported without {left_out}", file_name(path));
         header.fields.insert("target".into(), target.into());
     }
@@ -359,6 +359,7 @@ fn fitted(judging: &Judging, source: &Source) -> Judging {
 /// A collector that knows how to take the events of a source.
 fn prepared(collector: Collector, source: &Source, assumptions: Assumptions) -> Collector {
     collector
+        .with_impossible(source.impossible_responses())
         .lacking_times(source.lacks_times())
         .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
         .ignoring_sessions(assumptions.ignores_sessions)

@@ -172,7 +172,7 @@ pub fn headline(judgement: &Judgement, details: &Details) -> String {
     }
     let contradictions = judgement.checked.contradictions.len() as u64;
     if contradictions > 0 {
-        let verb = if contradictions == 1 { "contradicts itself" } else { "contradict themselves" };
+        let verb = if contradictions == 1 { "is impossible" } else { "are impossible" };
         parts.push(format!("{} {verb}", counted(contradictions, "response")));
     }
     parts.extend(judgement.checked.transactions.as_ref().and_then(transactions::headline));
@@ -395,6 +395,10 @@ fn what(finding: &Finding, clock: Clock) -> String {
     };
     let newer = finding.participant(FindingRole::NewerWrite);
     match (finding.kind, newer) {
+        (_, Some(initial)) if initial.is_initial() => {
+            let wrote = initial.wrote.as_ref().map(value).unwrap_or_default();
+            format!("{saw}, but the key started with {wrote} and no client had deleted it")
+        }
         (FindingKind::StaleRead | FindingKind::LostUpdate, Some(newer)) => {
             format!("{saw}; {}{}", replaced(newer), acknowledged(newer))
         }
@@ -419,6 +423,9 @@ fn what(finding: &Finding, clock: Clock) -> String {
         (FindingKind::Phantom, None) => {
             let alike = finding.participant(FindingRole::OlderWrite).map(|it| {
                 let wrote = it.wrote.as_ref().map(value).unwrap_or_default();
+                if it.is_initial() {
+                    return format!("; the initial value {wrote} is of another type");
+                }
                 format!("; client {} wrote {wrote}, which is of another type", it.client)
             });
             format!("{saw}, but no client wrote that value{}", alike.unwrap_or_default())
@@ -616,7 +623,7 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
 pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
     let Span { invoked_ns, answered_ns } = span;
     let Some(fault) = fault_near(judgement, span) else {
-        if let Some(around) = foreign_faults::around(&details.nemesis, answered_ns) {
+        if let Some(around) = foreign_faults::around(&details.nemesis, span) {
             return around;
         }
         if details.raft_faults.is_some() {

@@ -38,7 +38,7 @@ pub fn draw(finding: &Finding, room: usize) -> Vec<String> {
                 || finding.kind == checker::FindingKind::NonMonotonicRead)
     };
     let mut participants: Vec<&Participant> = finding.participants.iter().filter(drawn).collect();
-    participants.sort_by_key(|it| (it.invoke_ns, it.operation));
+    participants.sort_by_key(|it| (!it.is_initial(), it.invoke_ns, it.operation));
     let mut lines = Vec::new();
     for most in CUTS {
         let bars: Vec<Bar> = participants.iter().map(|it| bar(it, most)).collect();
@@ -60,17 +60,24 @@ fn bar(it: &Participant, most: usize) -> Bar {
         CallKind::ScanKeys => {
             format!("scan → {}", if found == "nothing" { "absent" } else { "there" })
         }
+        CallKind::Put if it.is_initial() => wrote,
         CallKind::Put => format!("put {wrote}"),
         CallKind::Delete => "delete".to_owned(),
         CallKind::Cas if it.wrote.is_some() => format!("cas {found} → {wrote}"),
         CallKind::Cas => format!("cas → not {found}"),
         CallKind::Expiry => format!("{found} expires"),
     };
+    // The initial value precedes even an operation at time zero.
+    let shifted = |ns: u64| if it.is_initial() { 0 } else { ns.saturating_add(1) };
     Bar {
-        lane: format!("client {}", it.client),
+        lane: if it.is_initial() {
+            "initially".to_owned()
+        } else {
+            format!("client {}", it.client)
+        },
         label,
-        invoke_ns: it.invoke_ns,
-        finish_ns: it.finish_ns,
+        invoke_ns: shifted(it.invoke_ns),
+        finish_ns: it.finish_ns.map(shifted),
         marked: it.role == FindingRole::Observer,
     }
 }

@@ -149,9 +149,8 @@ fn rows(
         }
         Validity::Unknown => {
             rows.extend(reasons(judgement, details, "why?").into_iter().chain(stalls));
-            rows.extend(
-                remedy(judgement, details, around).map(|text| EndingRow::prose("do", text)),
-            );
+            let remedy = remedy(judgement, details, around).filter(|_| !is_all_skipped(judgement, details));
+            rows.extend(remedy.map(|text| EndingRow::prose("do", text)));
         }
         Validity::Valid => {}
     }
@@ -243,13 +242,21 @@ fn verdict(judgement: &Judgement, details: &Details) -> EndingRow {
     let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, details));
     let of_liveness = || details.liveness.as_ref().and_then(progress::headline);
     let (tone, reason) = match details.verdict() {
-        RunVerdict::Valid => (Tone::Good, valid(judgement)),
+        RunVerdict::Valid if details.unchecked.is_empty() => (Tone::Good, valid(judgement)),
+        RunVerdict::Valid => {
+            (Tone::Good, format!("{}; not checked: {}", valid(judgement), listed(&details.unchecked)))
+        }
         RunVerdict::Unknown => {
             (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judgement, details)))
         }
         RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, cause::headline(judgement, details)),
     };
     EndingRow::verdict(word(details), tone, of_episodes.unwrap_or(reason))
+}
+
+/// Returns true if an import skipped all that succeeded, which no log explains.
+fn is_all_skipped(judgement: &Judgement, details: &Details) -> bool {
+    judgement.vacuous && !details.unchecked.is_empty()
 }
 
 fn mode(mode: &ModeEffect) -> String {

@@ -171,8 +171,8 @@ impl Clock {
                 return Ok(self.after_all(own_ns));
             }
             _ if own_ns < last.own_ns => format!(
-                "the :time {} is before that of the client's previous event: sort the lines by \
-                 time, or {USE_LINES}",
+                "the :time {} is before that of the client's previous event: if the lines are \
+                 in real-time order and the clock was set back, {USE_LINES}",
                 raw.time()
             ),
             (_, Some(own_ns), _) => {

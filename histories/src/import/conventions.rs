@@ -55,6 +55,8 @@ pub struct Assumed {
     /// Like `doubt`, for invalid verdicts that need an operation to begin a nanosecond after one of
     /// another client ended: the file may have given both the same time.
     pub doubt_of_ties: Option<String>,
+    /// True if the file does not tell that any operation began after another one ended.
+    pub lacks_order: bool,
     /// The names of clients that have one, by the numbers that they were given.
     pub client_names: BTreeMap<i64, String>,
 }

@@ -137,6 +137,8 @@ impl Converter {
             delivery: Delivery::default(),
         };
         converter.registers.values.is_literal = conventions.literal_values;
+        converter.registers.values.empty_is_nil =
+            survey.empty_is_absence && conventions.nil_reads.is_none();
         converter.transactions.values.is_literal = conventions.literal_values;
         converter.delivery.wraps_operations = converter.lacks_real_time()
             && !matches!(survey.operations, Operations::Transactions(_));
@@ -181,6 +183,9 @@ impl Converter {
         raw: &RawEvent,
         listener: &mut impl FnMut(EventRef<'_>, &RawEvent) -> Result<(), E>,
     ) -> Result<(), Stop<E>> {
+        if let Some(line_order) = &mut self.line_order {
+            line_order.observe_fault(raw);
+        }
         let value = Some(raw.value()).filter(|it| !it.is_nil()).map(|it| it.to_string());
         let fault = &FaultEvent::read(raw.f.to_string(), value.into());
         let what = match raw.kind {

@@ -38,6 +38,7 @@ pub(crate) fn importer(
         may_lack_invocations: true,
         has_times: true,
         is_json,
+        is_fixed: false,
     };
     let maps = Maps {
         forms: Forms::new(window, dialect),

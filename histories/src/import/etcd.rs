@@ -6,8 +6,7 @@
 //!
 //! - A `range` of one key is a get, a `range` of several a scan. A `txn` becomes its operations:
 //!   those of the branch that was taken, or those of both with unknown outcome if there was no
-//!   answer. The further promises of a transaction (its atomicity, its conditions) are not kept:
-//!   fewer demands accuse nobody.
+//!   answer. Events have no conditions or revisions, so `etcd_revisions` checks those.
 //! - A range of keys only, or with only a count, shows which keys are present, but not their
 //!   values. etcd's files do not keep that flag inside a transaction: there an empty value counts
 //!   as no value, unless an empty value was written.
@@ -23,7 +22,7 @@ use super::etcd_record::{
     KeyOptions, OperationKind, RangeOptions, RangeResult, Record, TxnRequest, ValueOrHash,
 };
 use super::timed::{Done, TimedOperation};
-use super::{FilePosition, Imported};
+use super::{FilePosition, Imported, ImpossibleResponse, etcd_revisions};
 use crate::error::{MalformedReason, ReadError};
 use crate::json_values::{JsonValue, JsonValues};
 use crate::limits::{ETCD_OPERATIONS_MAX, Limit};
@@ -40,11 +39,13 @@ const HASHED_BYTES_MIN: usize = 20;
 
 /// Reads operations, one JSON object after another.
 pub fn read_etcd(text: &str) -> Imported {
-    read_etcd_files(&[(None, text)])
+    read_etcd_files(&[(None, text)]).0
 }
 
 /// Reads the operations of several files as one history; each has a name if there is more than one.
-pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
+pub(crate) fn read_etcd_files(
+    files: &[(Option<String>, &str)],
+) -> (Imported, Vec<ImpossibleResponse>) {
     let mut records = Vec::new();
     let mut first_error = None;
     for (file, text) in files {
@@ -71,10 +72,38 @@ pub(crate) fn read_etcd_files(files: &[(Option<String>, &str)]) -> Imported {
     for (record, place) in &records {
         import.take(record, place);
     }
+    let origin = import.operations.iter().map(|it| it.call).min().unwrap_or(0);
     let mut imported = super::timed::events(import.operations);
+    let (impossible, conditions) = check_revisions(&records, &imported, origin);
     imported.events.extend(first_error.map(Err));
-    imported.left_out = import.left_out.describe();
-    imported
+    imported.left_out = LeftOut { conditions, ..import.left_out }.describe();
+    (imported, impossible)
+}
+
+/// Returns the responses that the revisions rule out, and the number of undecided conditions. The
+/// times of the events count from `origin`.
+fn check_revisions(
+    records: &[(Record, FilePosition)],
+    imported: &Imported,
+    origin: i64,
+) -> (Vec<ImpossibleResponse>, u64) {
+    let place = |index: usize| {
+        let FilePosition { file, line, .. } = &records[index].1;
+        file.as_ref().map_or_else(|| format!("line {line}"), |file| format!("{file} line {line}"))
+    };
+    let all: Vec<&Record> = records.iter().map(|(record, _)| record).collect();
+    let checked = etcd_revisions::check(&all, &place);
+    let time_ns = |time: i64| time.max(origin).abs_diff(origin);
+    let response = |(index, sentence): (usize, String)| {
+        let (record, place) = &records[index];
+        let events = &imported.events;
+        let next = events
+            .partition_point(|it| it.as_ref().is_ok_and(|it| it.time_ns < time_ns(record.call)));
+        let own = imported.places[next..].iter().position(|it| it == place).unwrap_or(0);
+        let (event, finish_ns) = ((next + own) as u64, time_ns(record.finish));
+        ImpossibleResponse { event, client: record.client_id, finish_ns, sentence }
+    };
+    (checked.violations.into_iter().map(response).collect(), checked.undecided)
 }
 
 /// Refuses a record that could not be judged.
@@ -111,21 +140,20 @@ struct LeftOut {
     keys: BTreeSet<String>,
     old_reads: u64,
     counts: u64,
+    /// The transactions whose conditions are undecided.
+    conditions: u64,
 }
 
 impl LeftOut {
     fn describe(&self) -> Vec<String> {
-        let mut notes = Vec::new();
-        if !self.keys.is_empty() {
-            notes.push(format!("{} keys under leases", self.keys.len()));
-        }
-        if self.old_reads > 0 {
-            notes.push(format!("{} reads of old revisions", self.old_reads));
-        }
-        if self.counts > 0 {
-            notes.push(format!("{} counts of keys", self.counts));
-        }
-        notes
+        let parts = [
+            (self.keys.len() as u64, "key under a lease", "keys under leases"),
+            (self.old_reads, "read of an old revision", "reads of old revisions"),
+            (self.counts, "count of keys", "counts of keys"),
+            (self.conditions, "transaction's condition", "transactions' conditions"),
+        ];
+        let parts = parts.into_iter().filter(|(number, ..)| *number > 0);
+        parts.map(|(n, one, many)| format!("{n} {}", if n == 1 { one } else { many })).collect()
     }
 }
 
@@ -165,8 +193,7 @@ impl<'a> Import<'a> {
         self.place = place;
         if let Some(range) = &record.input.range {
             let answer = record.answer().and_then(|output| output.range.as_ref());
-            let is_old = range.revision != 0
-                || range.serializable
+            let is_old = range.is_old()
                 || record.output.as_ref().is_some_and(|it| it.revision < REVISION_MIN);
             if is_old {
                 self.left_out.old_reads += 1;

@@ -66,7 +66,14 @@ pub(super) struct RangeRequest {
     pub(super) revision: i64,
     /// A member answers from its own state, which may be old.
     #[serde(default)]
-    pub(super) serializable: bool,
+    serializable: bool,
+}
+
+impl RangeRequest {
+    /// Returns true if it need not see the newest state.
+    pub(super) fn is_old(&self) -> bool {
+        self.revision != 0 || self.serializable
+    }
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -81,10 +88,28 @@ pub(super) struct RangeOptions {
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct TxnRequest {
+    #[serde(default)]
+    conditions: Option<Vec<Condition>>,
     #[serde(default, deserialize_with = "named")]
     operations_on_success: Named<Vec<EtcdOperation>>,
     #[serde(default, deserialize_with = "named")]
     operations_on_failure: Named<Vec<EtcdOperation>>,
+}
+
+/// A comparison of a key's `ModRevision`, or of its version if that is positive.
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Condition {
+    pub(super) key: String,
+    expected_revision: Option<i64>,
+    expected_version: i64,
+}
+
+impl Condition {
+    /// The expected `ModRevision`, which is 0 for an absent key; `None` for other comparisons.
+    pub(super) fn revision(&self) -> Option<i64> {
+        self.expected_revision.filter(|_| self.expected_version == 0)
+    }
 }
 
 /// A field that may be absent, null, or present.
@@ -181,6 +206,8 @@ struct TxnResponse {
 pub(super) struct OperationResult {
     #[serde(flatten)]
     pub(super) range: RangeResult,
+    #[serde(default, rename = "Deleted")]
+    pub(super) deleted: i64,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -207,6 +234,8 @@ pub(super) struct KeyValue {
     pub(super) key: String,
     #[serde(default)]
     pub(super) value: ValueOrHash,
+    #[serde(default)]
+    pub(super) mod_revision: i64,
 }
 
 /// Operations of a transaction, and their results if there was an answer.
@@ -218,6 +247,29 @@ impl Record {
         self.output.as_ref().filter(|it| {
             it.error.is_empty() && it.client_error.is_empty() && !it.is_partial && !it.persisted
         })
+    }
+
+    /// The conditions of a transaction.
+    pub(super) fn conditions(&self) -> &[Condition] {
+        self.input.txn.as_ref().and_then(|it| it.conditions.as_deref()).unwrap_or_default()
+    }
+
+    /// Whether an answered transaction took its failure branch; `None` for other operations.
+    pub(super) fn has_failed(&self) -> Option<bool> {
+        Some(self.answer()?.txn.as_ref()?.failure)
+    }
+
+    /// The operations of an answered transaction, with their results.
+    pub(super) fn results(&self) -> impl Iterator<Item = (&EtcdOperation, &OperationResult)> {
+        let branches = self.branches().into_iter();
+        branches.flat_map(|(branch, results)| branch.iter().zip(results.unwrap_or_default()))
+    }
+
+    /// The keys that its ranges returned.
+    pub(super) fn returned(&self) -> impl Iterator<Item = &KeyValue> {
+        let own = self.answer().and_then(|it| it.range.as_ref());
+        let ranges = own.into_iter().chain(self.results().map(|(_, result)| &result.range));
+        ranges.flat_map(|it| it.kvs.as_deref().unwrap_or_default())
     }
 
     /// The taken branch of a transaction with its results, or both branches without results if that

@@ -3,6 +3,7 @@
 use std::io::Read;
 
 use super::convert::{Converter, Stop};
+use super::initial_state::InitialState;
 use super::raw::{EventType, RawEvent, Reading};
 use super::survey::{Operations, Survey};
 use super::{Assumed, Conventions, FilePosition, FilePositions, Imported, elle};
@@ -34,6 +35,8 @@ pub(crate) struct Importer<'a> {
     error: Option<ReadError>,
     reading: Reading,
     converter: Converter,
+    /// `None` if the user or the format gives the initial state.
+    initial_state: Option<InitialState>,
     /// If true, an error may be a symptom of damage that a later checksum reveals.
     pub(crate) is_compressed: bool,
 }
@@ -66,7 +69,8 @@ impl<'a> Importer<'a> {
             Survey::default()
         });
         let converter = Converter::new(reading, survey, Conventions::default());
-        Self { syntax, surveyed, error, reading, converter, is_compressed: false }
+        let initial_state = (!reading.is_fixed).then(InitialState::default);
+        Self { syntax, surveyed, error, reading, converter, initial_state, is_compressed: false }
     }
 
     /// Reads the file by these conventions.
@@ -94,6 +98,8 @@ impl<'a> Importer<'a> {
         };
         let (value, mut bytes) = (tape.get(id), Vec::new());
         self.converter.registers.is_confirmed |= value.is_collection();
+        self.converter.registers.values.empty_is_nil &= value.is_nil();
+        self.initial_state = None;
         let spelling = match self.converter.survey.operations {
             Operations::Transactions(_) => &mut self.converter.transactions.values,
             _ => &mut self.converter.registers.values,
@@ -108,7 +114,10 @@ impl<'a> Importer<'a> {
         mut listener: impl FnMut(EventRef<'_>) -> Result<(), E>,
     ) -> Result<Assumed, E> {
         self.each(|event, raw| {
-            if let (Some(positions), WhatRef::Invoke(_)) = (&mut positions, event.what) {
+            // Line 0 stands for an event that the format implies.
+            if let (Some(positions), WhatRef::Invoke(_), 1..) =
+                (&mut positions, event.what, raw.line)
+            {
                 let [index, time] = [raw.index, raw.time].map(|id| raw.tape.get(id).atom());
                 positions.push(event.index, raw.line, index, time);
             }
@@ -133,7 +142,15 @@ impl<'a> Importer<'a> {
         self,
         mut listener: impl FnMut(EventRef<'_>, &RawEvent) -> Result<(), E>,
     ) -> Result<Assumed, E> {
-        let Self { mut syntax, surveyed, mut error, mut converter, is_compressed, .. } = self;
+        let Self {
+            mut syntax,
+            surveyed,
+            mut error,
+            mut converter,
+            mut initial_state,
+            is_compressed,
+            ..
+        } = self;
         let (mut surveyed, mut raw) = (surveyed.into_iter(), RawEvent::default());
         let error = loop {
             if let Some(next) = surveyed.next() {
@@ -141,10 +158,16 @@ impl<'a> Importer<'a> {
             } else {
                 match error.take().map_or_else(|| syntax.read(&mut raw), Err) {
                     Ok(true) => {}
-                    Ok(false) => return Ok(converter.assumed()),
+                    Ok(false) => return Ok(converter.assumed(initial_state.as_ref())),
                     Err(error) => break error,
                 }
             }
+            let mut listener = |event: EventRef<'_>, raw: &RawEvent| {
+                if let Some(initial_state) = &mut initial_state {
+                    initial_state.observe(event);
+                }
+                listener(event, raw)
+            };
             match converter.convert(&raw, &mut listener) {
                 Ok(()) => {}
                 Err(Stop::Listener(error)) => return Err(error),

@@ -17,6 +17,7 @@
 //!   without an error saw another value than it expected.
 //!   A CAS that failed with an error was not applied,
 //!   and saw nothing.
+//! - Porcupine's key-value logs read `""` from a key that was never written, so there it is absence.
 //! - A named process is a client if it has these operations; its other events are faults. An
 //!   `:info` of a process that has nothing open, or about another operation than the open one, is
 //!   a remark and is skipped.
@@ -28,8 +29,10 @@ pub(crate) mod edn_history;
 mod elle;
 mod etcd;
 mod etcd_record;
+mod etcd_revisions;
 mod importer;
 mod independent;
+mod initial_state;
 mod line_order;
 mod positions;
 mod raw;
@@ -61,6 +64,24 @@ use crate::operation::Value;
 
 /// The key of a history that has only one register.
 pub const REGISTER: &str = "register";
+
+/// The client that stands for the initial state: its puts are no requests of the history. The number
+/// is the largest that every JSON reader keeps exact.
+pub const INITIAL_CLIENT: ClientId = (1 << 53) - 1;
+
+/// A response that its own format rules out, for a reason that events cannot express.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ImpossibleResponse {
+    /// The index of the event that invoked it, or of the next event if the operation was skipped.
+    pub event: u64,
+    /// The client, by its number in the file.
+    pub client: i64,
+    /// The time of the response, on the clock of the events.
+    pub finish_ns: u64,
+    /// A sentence that says why it is impossible.
+    pub sentence: String,
+}
 
 /// The result of reading a file.
 #[derive(Debug, Default)]

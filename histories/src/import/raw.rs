@@ -21,6 +21,8 @@ pub(super) struct Reading {
     pub(super) has_times: bool,
     /// The syntax is JSON, whose `null` has no conventional meaning.
     pub(super) is_json: bool,
+    /// The format defines the order and the initial state, so no flag for them is suggested.
+    pub(super) is_fixed: bool,
 }
 
 impl Reading {
@@ -31,6 +33,7 @@ impl Reading {
         may_lack_invocations: false,
         has_times: false,
         is_json: false,
+        is_fixed: false,
     };
 }
 
@@ -45,7 +48,7 @@ pub(super) enum EventType {
 }
 
 /// An event's `:process`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum RawProcess {
     Number(i128),
     /// The nemesis, or a client with a name.

@@ -129,8 +129,8 @@ impl Registers {
             return Err(workloads::of_read(value));
         }
         self.is_confirmed = true;
-        self.values.write(value, &mut self.value);
-        Ok(AnswerRef::Got(Some(&self.value)))
+        let is_present = self.values.write(value, &mut self.value);
+        Ok(AnswerRef::Got(is_present.then_some(&self.value)))
     }
 
     fn repeats_cas(&mut self, open: OperationRef<'_>, [from, to]: [Edn<'_>; 2]) -> bool {

@@ -21,6 +21,8 @@ pub(crate) struct Spelling {
     /// The type that owns the bare spelling of numbers.
     owner: Option<Kind>,
     pub(super) is_literal: bool,
+    /// True if `""` stands for absence.
+    pub(super) empty_is_nil: bool,
 }
 
 impl Spelling {
@@ -31,6 +33,7 @@ impl Spelling {
         let (kind, atom) = (value.kind(), value.atom());
         match kind {
             Kind::Nil => return false,
+            Kind::Text if self.empty_is_nil && atom.is_empty() => return false,
             _ if self.is_literal => value.write(out),
             Kind::Number => {
                 if !self.owns_numbers(kind) {

@@ -4,10 +4,12 @@ use super::clock::Times;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
 use super::sessions::Listing;
 use super::{elle, independent, workloads};
+use crate::edn::Kind;
 use crate::error::ReadError;
 
 /// How the events of a file are to be read.
 #[derive(Debug, Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Survey {
     pub(super) operations: Operations,
     /// True if there are only completions, each of which stands for a whole operation.
@@ -17,8 +19,10 @@ pub(super) struct Survey {
     pub(super) times: Times,
     /// The layout of a file that has neither invocations nor times.
     pub(super) listing: Option<Listing>,
-    /// The layout of any file.
-    pub(super) layout: Listing,
+    /// True if the file may consist of one log for each client.
+    pub(super) may_be_separate_logs: bool,
+    /// True if `""` stands for a key that was never written, as in Porcupine's key-value logs.
+    pub(super) empty_is_absence: bool,
     /// A number above those of all clients.
     pub(super) free_number: u64,
     /// True if there is one register that is read with `read`, as in Knossos' histories.
@@ -80,6 +84,7 @@ impl Survey {
         let lacks_processes = clients().all(|raw| raw.process == RawProcess::Missing);
         let times = Times::of(clients().filter(|raw| raw.is_known()));
         let is_untimed = lacks_invocations && !lacks_processes && !times.are_complete;
+        let events: Vec<&RawEvent> = clients().collect();
         let layout = Listing::of(&requests);
         let numbers = clients().filter_map(|raw| match raw.process {
             RawProcess::Number(number) => u32::try_from(number).ok(),
@@ -91,9 +96,40 @@ impl Survey {
             lacks_processes,
             times,
             listing: is_untimed.then_some(layout),
-            layout,
+            may_be_separate_logs: layout == Listing::BySession
+                && !reading.is_fixed
+                && !shows_order(&events),
+            empty_is_absence: !reading.nil_is_absence && has_keys && is_from_porcupine(&events),
             free_number: numbers.max().map_or(0, |last| u64::from(last) + 1),
             may_be_from_knossos: !has_keys && requests.iter().any(|raw| raw.f == "read"),
         })
     }
+}
+
+/// Returns true if clients that are listed one after another also ran one after another: every event
+/// has a time or an index, or each process took over from one that crashed, as in Jepsen's workers.
+fn shows_order(events: &[&RawEvent]) -> bool {
+    let has_position = |raw: &&RawEvent| {
+        raw.logged_ns.is_some() || !raw.time().is_nil() || !raw.tape.get(raw.index).is_nil()
+    };
+    let is_one_worker = |pair: &[&RawEvent]| match (pair[0].process, pair[1].process) {
+        (RawProcess::Number(one), RawProcess::Number(next)) => {
+            one == next || one < next && pair[0].kind == EventType::Info
+        }
+        _ => false,
+    };
+    events.iter().all(has_position) || events.windows(2).all(is_one_worker)
+}
+
+/// Returns true for gets and puts of strings in which `""` is read but not written, and nothing else
+/// stands for absence.
+fn is_from_porcupine(events: &[&RawEvent]) -> bool {
+    let is_empty = |raw: &RawEvent| raw.value().atom().is_empty();
+    let is_result = |raw: &RawEvent| raw.f == "get" && raw.kind == EventType::Ok;
+    let fits = |raw: &RawEvent| match (&*raw.f, raw.kind) {
+        ("get", EventType::Ok) => raw.value().kind() == Kind::Text,
+        ("put", EventType::Invoke) => raw.value().kind() == Kind::Text && !is_empty(raw),
+        (f, _) => matches!(f, "get" | "put"),
+    };
+    events.iter().all(|raw| fits(raw)) && events.iter().any(|raw| is_result(raw) && is_empty(raw))
 }

@@ -15,9 +15,9 @@
 //! state the time at which they were read, and are left out. Other actions are faults. As with
 //! other imports, time is the order of the lines.
 
-use super::Imported;
 use super::importer::{Importer, Syntax};
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
+use super::{INITIAL_CLIENT, Imported};
 use crate::edn::Kind;
 use crate::error::ReadError;
 use crate::json_values::{JsonValue, JsonValues};
@@ -25,9 +25,6 @@ use crate::window::Window;
 use rustc_hash::FxBuildHasher;
 use serde::Deserialize;
 use std::collections::{HashMap, VecDeque};
-
-/// The client that puts the first values.
-const SETTER: i128 = (1 << 63) - 1;
 
 #[derive(Debug, Deserialize)]
 struct Line {
@@ -44,7 +41,7 @@ pub fn read_tipocket(text: &str) -> Imported {
 }
 
 pub(crate) fn importer(window: Window<'_>) -> Importer<'_> {
-    let reading = Reading::LOG;
+    let reading = Reading { is_fixed: true, ..Reading::LOG };
     Importer::new(Box::new((JsonValues::new(window), Tipocket::default())), reading, Some(false))
 }
 
@@ -102,6 +99,8 @@ struct Tipocket {
     model: Option<Model>,
     /// The data of a dump before the first call.
     first: Option<serde_json::Value>,
+    /// The line of that dump; 0 without one.
+    first_line: u64,
     /// The open request of each process.
     open: HashMap<i64, Request, FxBuildHasher>,
 }
@@ -125,7 +124,7 @@ impl Tipocket {
                 match self.model {
                     None => {
                         self.model = Some(request.model);
-                        self.set_first(number, request.model).map_err(malformed)?;
+                        self.set_first(request.model).map_err(malformed)?;
                     }
                     Some(model) if model != request.model => {
                         return Err(malformed(format!(
@@ -147,7 +146,9 @@ impl Tipocket {
                     .ok_or_else(|| malformed(format!("not a register response: {}", line.data)))?;
                 self.raws.push_back(event(kind, &request));
             }
-            "dump" if self.model.is_none() => self.first = Some(line.data),
+            "dump" if self.model.is_none() => {
+                (self.first, self.first_line) = (Some(line.data), number);
+            }
             "dump" => {}
             fault => self.raws.push_back(RawEvent {
                 line: number,
@@ -159,8 +160,8 @@ impl Tipocket {
     }
 
     /// Adds writes of the registers' first values.
-    fn set_first(&mut self, line: u64, model: Model) -> Result<(), String> {
-        let first = self.first.take();
+    fn set_first(&mut self, model: Model) -> Result<(), String> {
+        let (first, line) = (self.first.take(), self.first_line);
         let shape = |first: &serde_json::Value| format!("not an initial register state: {first}");
         let values: Vec<(Option<String>, String)> = match (first, model) {
             (None | Some(serde_json::Value::Null), Model::Register) => vec![(None, "0".into())],
@@ -180,7 +181,7 @@ impl Tipocket {
         for (key, value) in values {
             let write = Request { model, f: "write", key, value: vec![value] };
             let kinds = [EventType::Invoke, EventType::Ok];
-            self.raws.extend(kinds.map(|kind| write.event(line, SETTER, kind)));
+            self.raws.extend(kinds.map(|kind| write.event(line, INITIAL_CLIENT.into(), kind)));
         }
         Ok(())
     }

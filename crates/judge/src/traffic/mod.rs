@@ -8,7 +8,10 @@ mod successes;
 
 pub use served::Served;
 
-use histories::{AnswerRef, EventRef, FaultStep, OperationRef, OutcomeRef, Process, WhatRef};
+use histories::{
+    Answer, AnswerRef, EventRef, FaultStep, OperationRef, OutcomeRef, Process, WhatRef,
+    import::INITIAL_CLIENT,
+};
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 use served::ServiceGaps;
@@ -102,6 +105,7 @@ impl Traffic {
             return None;
         };
         match event.what {
+            _ if client == INITIAL_CLIENT => None,
             WhatRef::Invoke(operation) => {
                 let kind = self.kind(operation.name());
                 self.by_kind[kind].1.info += 1;
@@ -114,16 +118,17 @@ impl Traffic {
                 self.service.answered(event.time_ns, matches!(outcome, OutcomeRef::Ok(_)));
                 let counts = &mut self.by_kind[kind].1;
                 match outcome {
+                    // The file has such a CAS as failed, although it observed a value.
+                    OutcomeRef::Fail | OutcomeRef::Ok(AnswerRef::Other(Answer::CasFailed)) => {
+                        counts.info -= 1;
+                        counts.fail += 1;
+                    }
                     OutcomeRef::Ok(answer) => {
                         counts.info -= 1;
                         counts.ok += 1;
                         let is_read = matches!(operation, OperationRef::Get { .. });
                         self.silent += u64::from(is_read && answer == AnswerRef::Done);
                         self.successes.push(invoked_ns, event.time_ns);
-                    }
-                    OutcomeRef::Fail => {
-                        counts.info -= 1;
-                        counts.fail += 1;
                     }
                     OutcomeRef::Info => {}
                 }

@@ -3,16 +3,31 @@
 use super::Converter;
 use crate::error::excerpt;
 use crate::import::conventions::Assumed;
+use crate::import::initial_state::InitialState;
+use crate::import::line_order::LineOrder;
 use crate::import::sessions::Listing;
 use crate::import::survey::Operations;
 use crate::import::{independent, number_in_file};
 
 impl Converter {
     /// The inferences that were made for the events so far.
-    pub(in crate::import) fn assumed(&self) -> Assumed {
+    pub(in crate::import) fn assumed(&self, initial_state: Option<&InitialState>) -> Assumed {
         let names = self.named.iter().map(|(name, id)| (number_in_file(*id), excerpt(name)));
         let mut assumed = Assumed { client_names: names.collect(), ..Assumed::default() };
         self.clock.report(&mut assumed);
+        assumed.notes.extend(self.line_order.as_ref().and_then(LineOrder::note));
+        self.report_missing_invocations(&mut assumed);
+        let is_in_order = !self.lacks_real_time()
+            && !self.clock.contradicts_lines()
+            && !self.survey.lacks_invocations;
+        assumed.notes_if_invalid.extend(initial_state.and_then(|it| it.note(is_in_order)));
+        if self.registers.values.empty_is_nil {
+            assumed.notes.push(
+                "\"\" was taken to mean that a key was not written yet, as in Porcupine's key-value \
+                 logs; --nil-reads absent takes it as a value"
+                    .to_owned(),
+            );
+        }
         if self.conventions.order.is_none() && self.has_sessions && self.clients.len() > 1 {
             self.report_order(&mut assumed);
         }
@@ -29,6 +44,22 @@ impl Converter {
             });
         }
         assumed
+    }
+
+    /// Adds how little of real time a file without invocations tells.
+    fn report_missing_invocations(&self, assumed: &mut Assumed) {
+        if !self.survey.lacks_invocations || self.clients.len() < 2 {
+            return;
+        }
+        assumed.lacks_order = !self.has_sessions;
+        let consequence = match (assumed.lacks_order, self.lacks_real_time()) {
+            (true, _) => " and no client with two operations, so all were taken as concurrent",
+            (false, false) => {
+                ", so each operation may have begun at any time after its client's previous one"
+            }
+            (false, true) => return,
+        };
+        assumed.notes.push(format!("the file has no invocations{consequence}"));
     }
 
     /// Adds how the operations of different clients were ordered without invocations.
@@ -62,7 +93,7 @@ impl Converter {
                         .to_owned(),
                 );
             }
-            None if survey.layout == Listing::BySession && !self.clock.has_times() => {
+            None if survey.may_be_separate_logs && !self.clock.has_times() => {
                 assumed.notes_if_invalid.push(
                     "the file has no times and lists one client after another; if these are \
                      separate logs, pass --order sessions"
