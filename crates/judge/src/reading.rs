@@ -204,7 +204,8 @@ pub fn assess_assuming(
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
     let assessment = readers.conclude(&header, &traffic, judgement);
-    explained((path, judging, assumptions), assessment, (&header, assumed)).map(|it| readers.explain(it))
+    explained((path, judging, assumptions), assessment, (&header, assumed))
+        .map(|it| readers.explain(it))
 }
 
 /// The checks of a history, and what explains their findings.

@@ -149,7 +149,8 @@ fn rows(
         }
         Validity::Unknown => {
             rows.extend(reasons(judgement, details, "why?").into_iter().chain(stalls));
-            let remedy = remedy(judgement, details, around).filter(|_| !is_all_skipped(judgement, details));
+            let remedy =
+                remedy(judgement, details, around).filter(|_| !is_all_skipped(judgement, details));
             rows.extend(remedy.map(|text| EndingRow::prose("do", text)));
         }
         Validity::Valid => {}
@@ -243,9 +244,10 @@ fn verdict(judgement: &Judgement, details: &Details) -> EndingRow {
     let of_liveness = || details.liveness.as_ref().and_then(progress::headline);
     let (tone, reason) = match details.verdict() {
         RunVerdict::Valid if details.unchecked.is_empty() => (Tone::Good, valid(judgement)),
-        RunVerdict::Valid => {
-            (Tone::Good, format!("{}; not checked: {}", valid(judgement), listed(&details.unchecked)))
-        }
+        RunVerdict::Valid => (
+            Tone::Good,
+            format!("{}; not checked: {}", valid(judgement), listed(&details.unchecked)),
+        ),
         RunVerdict::Unknown => {
             (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judgement, details)))
         }
