@@ -31,8 +31,8 @@
 mod call;
 mod check;
 mod collect;
+mod compat;
 mod counterexample;
-mod deprecated;
 mod engine;
 mod faults;
 mod findings;
@@ -54,7 +54,7 @@ mod verdict;
 pub use check::{ReadAgain, check};
 pub use collect::Collector;
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use deprecated::Operations;
+pub use compat::Operations;
 pub use history::History;
 pub use options::{Budget, Engine, Model, Options};
 pub use padding::{split_tag, with_tag_apart};

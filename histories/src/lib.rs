@@ -15,8 +15,8 @@
 mod beginning;
 pub mod borrowed;
 pub mod cluster_sample;
+mod compat;
 mod compressed;
-mod deprecated;
 mod edn;
 pub mod error;
 pub mod event;
@@ -43,7 +43,7 @@ mod window;
 
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use deprecated::Record;
+pub use compat::Record;
 pub use error::{MalformedReason, ReadError};
 pub use event::{Attempt, ClientId, Event, Header, Outcome, Process, What};
 pub use fault::{FaultEvent, FaultStep, StepKind};

@@ -15,7 +15,7 @@ use rustc_hash::FxBuildHasher;
 
 use crate::borrowed::OperationRef;
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::deprecated::Order;
+pub use crate::compat::Order;
 use crate::error::MalformedReason;
 use crate::event::{ClientId, Event, Process, What};
 use crate::open_operation::OpenOperation;

@@ -14,7 +14,7 @@
 
 mod action;
 mod capability;
-mod deprecated;
+mod compat;
 mod disturb;
 mod disturbance;
 mod draw;
@@ -39,7 +39,7 @@ mod target;
 pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
 pub use capability::{Capability, DisksToHurt, Possible};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use deprecated::{Place, Role};
+pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
 pub use families::{FaultKind, Operation};

@@ -15,7 +15,7 @@
 
 mod attempts;
 mod cause;
-mod deprecated;
+mod compat;
 pub mod direct;
 pub mod fate;
 mod keyspace;
@@ -32,7 +32,7 @@ mod transactions;
 pub use attempts::RpcAttempt;
 pub use cause::{Cause, RegionErrorKind};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use deprecated::{Attempt, Outcome, Request, Response, use_ring};
+pub use compat::{Attempt, Outcome, Request, Response, use_ring};
 pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, ReadFrom};
 pub use histories::{Answer, Operation};
 pub use keyspace::spoken_api;

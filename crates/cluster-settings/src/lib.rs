@@ -2,7 +2,7 @@
 //! validate them without depending on the embedded cluster.
 
 pub mod api_version;
+mod compat;
 pub mod defects;
-mod deprecated;
 pub mod profile;
 pub mod read_mode;

@@ -6,7 +6,7 @@
 //! thread or randomness inside; the drivers provide those. This crate knows nothing of clients,
 //! histories or faults.
 
-mod deprecated;
+mod compat;
 pub mod pd;
 pub mod process;
 #[allow(

@@ -31,7 +31,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::deprecated::Record;
+pub use crate::compat::Record;
 use crate::event::{Attempt, Event, Header, Process, What};
 use crate::torn_end;
 use segmented::Segmented;

@@ -8,7 +8,7 @@ mod answers;
 pub mod fuzz_entry_points;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::deprecated::{Member, Peer, Region, Store};
+pub use crate::compat::{Member, Peer, Region, Store};
 pub use answers::{
     Epoch, MemberHealth, PdMember, PdPeer, PdRegion, PdStore, PeerRole, PlacementRule, ServerBuild,
     to_hex,

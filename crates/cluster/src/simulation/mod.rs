@@ -32,7 +32,7 @@ mod world;
 mod tests;
 
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
-pub use crate::deprecated::{ConnectionError, Node, PD_ADDRESS, ProcessState, Weather};
+pub use crate::compat::{ConnectionError, Node, PD_ADDRESS, ProcessState, Weather};
 pub use network::{MessageCounts, NetworkCondition, NetworkNode};
 pub use store::SimulatedProcessState;
 pub use wire::{SimulatedConnectionError, Wire, pd_address, store_address};
