@@ -118,6 +118,8 @@ def completions(path, flag):
 def command_lines(path):
     """Yields `COMMAND`, `COMMAND --switch` and `COMMAND --flag= VALUE ...`, then the subcommands."""
     text = run("help", " ".join([*path, "--help"]))
+    if not path and "help --all" in text:
+        text = run("help", "help --all")
     prefix = " ".join(["jepsen-tikv", *path])
     yield prefix
     flags = re.finditer(r"^ {2,6}(?:(-\w), )?(--[\w.-]*\w)(?:\.\.\.)?( \[?<|\[=)?", text, re.MULTILINE)

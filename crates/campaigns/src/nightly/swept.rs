@@ -8,7 +8,7 @@ use crate::{
     CampaignError,
     fuzz::{FuzzProfile, Space, planned},
 };
-use plan::Plan;
+use plan::{Plan, config::TargetConfig, stress::Stress};
 
 /// The random rounds after the first pass. They last about five hours on one target.
 const RANDOM_ROUNDS: u64 = 120;
@@ -61,10 +61,13 @@ pub fn of(
     for (number, target) in (0..).zip(&settings.targets) {
         let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
         flags.extend(words(target)?);
-        let Plan { config, mut execution, .. } = read(&flags).map_err(|reason| {
+        let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {
             CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
         })?;
-        // A probe has chosen its times.
+        // Each round draws its own stress, and each probe has chosen its times.
+        if let TargetConfig::Binaries(binaries) = &mut config.target {
+            binaries.stress = binaries.stress.as_ref().map(|_| Stress::default());
+        }
         (execution.free_interval, execution.free_pause_max) = (false, false);
         let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
         let space = Space {
