@@ -1,7 +1,10 @@
 //! Version 2 of TiKV's API, on the built binary: every kind of client and target speaks it, and a
 //! cluster of the other version is refused in a sentence.
 
-use crate::{excerpt, place::Place};
+use crate::{
+    excerpt,
+    place::{Place, tested::is_tested},
+};
 use insta::assert_snapshot;
 
 const SMALL: &str =
@@ -53,25 +56,26 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
     assert_eq!(code, Some(0), "{said}");
     let line = said.lines().find(|line| line.starts_with("PD client endpoints:"));
     let pd = line.and_then(|line| line.split(['[', ']']).nth(1)).expect("an address");
-    let test = format!("test --target attach --pd {pd} --nemesis none --keys 50 --time 2");
+    let test = format!("test --target attach --pd {pd} --nemesis none --keys 50 --rate 200");
     let (refused, why) = place.run(&test);
-    let (kept, run) = place.run(&format!("{test} --api-version 2 --keep-keys"));
+    let (kept, run) = place.run_until(&format!("{test} --api-version 2 --keep-keys"), is_tested);
     let (_, counted) = place.run("count --tag v2 --api-version 2 --prefix jepsen-tikv/");
     let (uncounted, why_not) = place.run("count --tag v2");
     let (taken, there) = place.run(&format!("{test} --api-version 2"));
-    let (again, deleted) = place.run(&format!("{test} --api-version 2 --prefix other/"));
+    let (again, deleted) =
+        place.run_until(&format!("{test} --api-version 2 --prefix other/"), is_tested);
     let (_, left) = place.run("count --tag v2 --api-version 2 --prefix other/");
     place.run("cluster down --tag v2");
     for (name, code, why) in [("test", refused, why), ("count", uncounted, why_not)] {
         assert_eq!(code, Some(USAGE), "{why}");
         assert_snapshot!(format!("{name}_with_another_version"), excerpt::error(&why));
     }
-    crate::place::assert_valid_unless_vacuous(kept, &run);
+    assert_eq!(kept, Some(0), "{run}");
     // All keys, and the one that is put after the faults.
     assert_eq!(counted.trim(), "51");
     assert_eq!(taken, Some(USAGE), "{there}");
     assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&there)));
-    crate::place::assert_valid_unless_vacuous(again, &deleted);
+    assert_eq!(again, Some(0), "{deleted}");
     assert_eq!(left.trim(), "0");
 }
 

@@ -6,7 +6,10 @@ mod transactions;
 
 use crate::{
     excerpt,
-    place::{BINARY, Place},
+    place::{
+        BINARY, Place,
+        tested::{LONG_TIME, has_lasted, is_tested, transactions_ok},
+    },
 };
 use insta::assert_snapshot;
 use judge::RunVerdict;
@@ -27,6 +30,15 @@ fn with_program(place: &Place, arguments: &str, program: &str) -> (Option<i32>, 
     let output = command.args(["--client-command", program]).output().expect("it runs");
     let said = [output.stdout, output.stderr].concat();
     (output.status.code(), String::from_utf8_lossy(&said).into_owned())
+}
+
+/// Runs a test with a client program for at least these seconds and 100 transactions.
+fn transact(place: &Place, test: &str, program: &str, seconds: u64) -> (Option<i32>, String) {
+    let mut command = place.command(&format!("{test} {LONG_TIME}"));
+    let tester = place.spawn(command.args(["--client-command", program]));
+    place.interrupt_when(tester, |it| {
+        is_tested(it) && has_lasted(it, seconds) && transactions_ok(it) >= 100
+    })
 }
 
 #[test]

@@ -3,7 +3,10 @@
 
 use crate::{
     excerpt, needs,
-    place::{Place, STAND_IN, assert_confirmed},
+    place::{
+        Place, STAND_IN, assert_confirmed,
+        tested::{has_lasted, is_tested},
+    },
     transcript::Transcript,
 };
 use insta::assert_snapshot;
@@ -13,8 +16,8 @@ use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
-use serde_json::Value;
-use std::{fs, os::unix::fs::symlink, time::Duration};
+use serde_json::{Value, json};
+use std::{fs, os::unix::fs::symlink, process::Child, time::Duration};
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
 const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1000 --pause-ms-max 2000 \
@@ -197,6 +200,26 @@ fn real_programs_have_such_disks_too() {
     assert_nothing_left(&place, "after the run");
 }
 
+/// Starts a run with two short pauses, and then a fault of this kind that lasts until the run is
+/// interrupted. That fault may stop every store or have no effect, so the pauses are what keeps the
+/// run from being vacuous.
+fn start_after_pauses(place: &Place, kind: &str) -> Child {
+    let (code, drawn) =
+        place.run(&format!("plan draw --nemesis {kind} --concurrency 4 --op-timeout 5 {LONG}"));
+    assert_eq!(code, Some(0), "{drawn}");
+    let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
+    let pause = |begin_ms: u64| {
+        json!({"begin-ms": begin_ms, "kind": "pause-one", "overlaps": false, "required": false,
+               "what": {"action": "pause", "whom": "one", "length_ms": 300}, "draw": begin_ms})
+    };
+    let mut fault = plan["schedule"][0].take();
+    fault["begin-ms"] = json!(4_000);
+    plan["schedule"] = json!([pause(1_000), pause(2_000), fault]);
+    plan["config"]["nemesis"]["faults"] = json!(["pause-one", kind]);
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    place.start("replay plan.json")
+}
+
 #[test]
 #[ignore = "needs FUSE"]
 fn ctrl_c_heals_disks() {
@@ -210,13 +233,11 @@ fn ctrl_c_heals_disks() {
         ("disk-error", "injected disk errors on ", "start"),
     ] {
         let place = with_mounts();
-        let mut tester = place.start(&format!("test --nemesis {kind} {LONG}"));
+        let tester = start_after_pauses(&place, kind);
         place.await_that(kind, || place.said().contains(begun));
         place.await_history_time(Duration::from_secs(2));
-        let pid = Pid::from_raw(tester.id().cast_signed());
-        kill(pid, Signal::SIGINT).expect("it runs");
-        let status = tester.wait().expect("it ends");
-        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
+        let (code, said) = place.interrupt_when(tester, is_tested);
+        assert_eq!(code, Some(0), "{kind}: {said}");
         let history = fs::read_to_string(place.latest().join("history.jsonl")).expect("read");
         let step = format!("\"f\":\"{healed}\"");
         assert!(history.contains(&step), "{kind}: no {healed}: {}", place.said());
@@ -289,13 +310,16 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
 #[ignore = "needs FUSE"]
 fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     let place = with_mounts();
-    let arguments = "test --stores 3 --keys 200 --time 15 --nemesis-interval 1 --pause-ms-max 1500 \
+    let arguments = "test --stores 3 --keys 200 --nemesis-interval 1 --pause-ms-max 1500 \
                  --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
-    let (code, said) = place.run(&format!("{arguments} --nemesis kill-all --seed 1"));
-    crate::place::assert_valid_unless_vacuous(code, &said);
+    let (code, said) = place.run_until(&format!("{arguments} --nemesis kill-all --seed 1"), |it| {
+        is_tested(it) && has_lasted(it, 15)
+    });
+    assert_eq!(code, Some(0), "{said}");
     let caught = (1..=4).find_map(|seed| {
-        let (code, said) = place.run(&format!("{arguments} --nemesis power-failure --seed {seed}"));
+        let (code, said) =
+            place.run(&format!("{arguments} --nemesis power-failure --time 15 --seed {seed}"));
         assert!(matches!(code, Some(0..=2)), "{said}");
         (code == Some(1)).then_some(said)
     });

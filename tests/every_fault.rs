@@ -4,7 +4,10 @@
 
 use crate::{
     needs,
-    place::{BINARY, Place, STAND_IN},
+    place::{
+        BINARY, Place, STAND_IN,
+        tested::{LONG_TIME, has_confirmed, has_lasted, is_tested, is_tested_once_healed},
+    },
 };
 use nemesis::{Capability, FaultKind};
 use nix::{
@@ -23,6 +26,9 @@ use std::{
 };
 use tempfile::TempDir;
 
+/// The time in which clients work before the first fault, milliseconds. All faults together may
+/// stop the cluster, so the operations that a verdict needs must fit into it many times.
+const LEAD_MS: u64 = 5_000;
 /// The time in which the faults of a run begin, one after the other, milliseconds.
 const BEGINNINGS_MS: u64 = 5_000;
 /// A length that no test waits for.
@@ -107,7 +113,7 @@ impl Trial {
     fn inject(&self, target: &str, kinds: &[String], flags: &str, length_ms: u64) -> Child {
         let programs = self.programs(target);
         let (code, drawn) = self.run(&format!(
-            "plan draw --target {target}{programs} --nemesis {} --nemesis-interval 0 --time 600 \
+            "plan draw --target {target}{programs} --nemesis {} --nemesis-interval 0 {LONG_TIME} \
              --pause-ms-max 900 --keys 20 --rate 200 --seed 3 {flags}",
             kinds.join(",")
         ));
@@ -117,7 +123,7 @@ impl Trial {
         let fault = |(place, kind): (usize, &String)| {
             let of_kind = drawn.iter().find(|fault| fault["kind"] == *kind);
             let mut fault = of_kind.unwrap_or_else(|| panic!("no {kind}")).clone();
-            fault["begin-ms"] = json!(1_000 + place as u64 * BEGINNINGS_MS / kinds.len() as u64);
+            fault["begin-ms"] = json!(LEAD_MS + place as u64 * BEGINNINGS_MS / kinds.len() as u64);
             fault["overlaps"] = json!(true);
             fault["what"]["length_ms"] = json!(length_ms);
             if kind == "slow-network" {
@@ -127,8 +133,6 @@ impl Trial {
             fault
         };
         plan["schedule"] = kinds.iter().enumerate().map(fault).collect();
-        let begun_ms = 2_000 + BEGINNINGS_MS;
-        plan["config"]["time-ms"] = json!(begun_ms + length_ms + 4_000);
         fs::write(self.path().join("plan.json"), plan.to_string()).expect("written");
         self.start(&format!("replay plan.json{programs}"))
     }
@@ -232,7 +236,7 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
             "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 100 \
              --time 20 --seed 1"
         ));
-        crate::place::assert_valid_unless_vacuous(code, &format!("{name}: {said}"));
+        assert_eq!(code, Some(0), "{name}: {said}");
         let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
         let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
         let faults = verdict["faults"].as_array().expect("faults");
@@ -264,9 +268,12 @@ fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
 #[ignore = "long: a full run on real processes"]
 fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
     let place = Trial::new();
-    let flags = "--workload bank --client direct --time 12 --rate 100 --seed 4";
-    let (code, said) = place.run(&format!("test --nemesis abandon-transaction {flags}"));
-    crate::place::assert_valid_unless_vacuous(code, &said);
+    let flags = "--workload bank --client direct --rate 100 --seed 4";
+    let (code, said) = place
+        .run_until(&format!("test --nemesis abandon-transaction {flags}"), |it| {
+            is_tested(it) && has_lasted(it, 12)
+        });
+    assert_eq!(code, Some(0), "{said}");
     place.assert_confirmed(&["abandon-transaction".to_owned()]);
 }
 
@@ -279,9 +286,8 @@ fn ctrl_c_heals_all_that_is_in_force() {
         let mut tester = place.inject("embedded", &kinds, flags, LONG_MS);
         place.await_begun(&mut tester, kinds.len());
         place.note_groups();
-        kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
-        let status = tester.wait().expect("it ends");
-        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
+        let (code, said) = place.interrupt_when(tester, is_tested_once_healed);
+        assert_eq!(code, Some(0), "{said}");
         place.assert_confirmed(&kinds);
         assert_eq!(place.left(), Vec::<String>::new(), "{}", place.said());
     }
@@ -308,9 +314,15 @@ fn real_programs_suffer_every_fault_and_recover() {
     let place = Trial::new();
     for (kinds, flags) in TOGETHER {
         let kinds = required(kinds);
-        let mut tester = place.inject("binaries", &kinds, flags, 6_000);
-        let status = tester.wait().expect("it ends");
-        crate::place::assert_valid_unless_vacuous(status.code(), &place.said());
+        let tester = place.inject("binaries", &kinds, flags, 6_000);
+        let (code, said) = place.interrupt_when(tester, |it| {
+            // By then every fault is healed, and the clients have worked for four more seconds.
+            let last_ns = it.faults.iter().map(|fault| fault.seen.begin_ns).max();
+            is_tested(it)
+                && kinds.iter().all(|kind| has_confirmed(it, kind, ""))
+                && last_ns.is_some_and(|ns| has_lasted(it, Duration::from_nanos(ns).as_secs() + 10))
+        });
+        assert_eq!(code, Some(0), "{said}");
         place.assert_confirmed(&kinds);
         assert_eq!(place.left(), Vec::<String>::new(), "{}", place.said());
     }

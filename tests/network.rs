@@ -3,7 +3,10 @@
 //! caught. `every_fault.rs` ends the tester in other ways.
 
 use crate::{
-    place::{Place, assert_confirmed, run_confirming},
+    place::{
+        Place, assert_confirmed,
+        tested::{has_confirmed, is_tested},
+    },
     transcript::Transcript,
 };
 use judge::RunVerdict;
@@ -13,6 +16,17 @@ use std::fs;
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
 const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 \
                      --nemesis-interval 1 --seed 1";
+
+/// Runs a test until each of these faults has had its effect, and asserts that it is valid.
+/// Returns its output.
+fn valid_under(place: &Place, test: &str, effects: &[(&str, &str)]) -> String {
+    let (code, said) = place.run_until(test, |it| {
+        is_tested(it) && effects.iter().all(|(kind, effect)| has_confirmed(it, kind, effect))
+    });
+    assert_eq!(code, Some(0), "{said}");
+    assert_confirmed(place, effects, &said);
+    said
+}
 
 #[test]
 #[ignore = "long: runs real clusters"]
@@ -25,7 +39,7 @@ fn a_correct_cluster_is_valid_under_every_partition() {
         .split(',')
         .map(|kind| (kind, if kind == "partition-pd" { " to PD" } else { "held back " }))
         .collect();
-    let said = run_confirming(&place, &test, 50, &expected);
+    let said = valid_under(&place, &test, &expected);
     assert!(said.contains("cut PD off from stores 1–4"), "{said}");
     assert!(said.contains("healed the network: "), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
@@ -44,7 +58,7 @@ fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
         ("pause-pd", "PD was paused"),
         ("kill-pd", "PD was down"),
     ];
-    let said = run_confirming(&place, &test, 40, &effects);
+    let said = valid_under(&place, &test, &effects);
     assert!(said.contains("restarted PD"), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
@@ -63,7 +77,7 @@ fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let place = Place::new();
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
     let test = format!("test --pd 3 --nemesis {kinds} --stores 3 {SMALL}");
-    run_confirming(&place, &test, 60, &OF_PD_LEADER);
+    valid_under(&place, &test, &OF_PD_LEADER);
     let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
     let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
     assert!(verdict["timestamps"]["given"].as_u64() > Some(50), "{}", verdict["timestamps"]);
@@ -146,9 +160,11 @@ fn a_network_that_cannot_be_hurt_is_told_before_anything_starts() {
 fn the_plan_says_how_processes_reach_each_other() {
     let place = Place::new();
     let plan = |arguments: &str| {
-        let (code, said) =
-            place.run(&format!("{arguments} --keys 5 --stores 3 --time 3 --rate 50"));
-        crate::place::assert_valid_unless_vacuous(code, &said);
+        let (code, said) = place.run_until(
+            &format!("{arguments} --keys 5 --stores 3 --rate 50 --concurrency 4"),
+            is_tested,
+        );
+        assert_eq!(code, Some(0), "{said}");
         let plan = fs::read(place.latest().join("plan.json")).expect("a plan");
         let plan: Value = serde_json::from_slice(&plan).expect("JSON");
         (plan["config"]["cluster"]["network"].clone(), said)

@@ -1,15 +1,19 @@
 //! `test --raft-faults` on the embedded cluster, and the flags that it and `--change-feed` reject.
 
-use crate::place::{Place, until_tested};
+use crate::place::{Place, history_lines, tested::is_tested};
 use serde_json::Value;
 
 #[test]
 #[ignore = "long: two runs"]
 fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
     let place = Place::new();
-    let (code, said) = until_tested(20, |seconds| {
-        place.run(&format!("test --raft-faults --regions 6 --time {seconds} --seed 1"))
-    });
+    let begun = || {
+        let history = history_lines(&place.latest());
+        history.iter().filter(|it| it["f"] == "raft-episode" && it["type"] == "invoke").count()
+    };
+    // A region has one episode at a time, so all but six of them are complete.
+    let test = "test --raft-faults --regions 6 --rate 300 --seed 1";
+    let (code, said) = place.run_until(test, |it| is_tested(it) && begun() >= 24);
     assert_eq!(code, Some(0), "{said}");
     let (code, checked) = place.run("check runs/latest --json");
     assert_eq!(code, Some(0), "{checked}");

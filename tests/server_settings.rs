@@ -1,22 +1,26 @@
 //! `--set`, `--tikv-config` and `--pd-config`, on stand-ins for TiKV and PD.
 
-use crate::{excerpt, place::Place};
+use crate::{
+    excerpt,
+    place::{Place, tested::is_tested},
+};
 use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::fs;
 
-const SHORT_RUN: &str = "--stores 3 --keys 10 --rate 50 --time 2 --nemesis none";
+const SMALL: &str = "--stores 3 --keys 10 --rate 50 --concurrency 4 --nemesis none";
 
 #[test]
 fn settings_reach_their_stores_and_the_plan() {
     let place = Place::new();
     let file = "\u{feff}[raftstore]\r\ncapacity = '2GB'\r\n[storage]\r\ndata-dir = '/data'\r\n";
     fs::write(place.0.path().join("production.toml"), file).expect("written");
-    let (code, said) = place.run(&format!(
-        "test {} {SHORT_RUN} --set 2:raftstore.capacity=3GB --tikv-config production.toml",
+    let test = format!(
+        "test {} {SMALL} --set 2:raftstore.capacity=3GB --tikv-config production.toml",
         place.programs()
-    ));
-    crate::place::assert_valid_unless_vacuous(code, &said);
+    );
+    let (code, said) = place.run_until(&test, is_tested);
+    assert_eq!(code, Some(0), "{said}");
     let read = |name: &str| fs::read_to_string(place.latest().join(name)).expect(name);
     for (file, capacity) in [("config/tikv.toml", "2GB"), ("config/tikv-2.toml", "3GB")] {
         let written: toml::Table = read(file).parse().expect("TOML");
@@ -45,7 +49,7 @@ fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
         ("--tikv-config broken.toml", 65, "line 2"),
         ("--pd-config absent.toml", 66, "absent.toml"),
     ] {
-        let (code, said) = place.run(&format!("test {programs} {SHORT_RUN} {flags}"));
+        let (code, said) = place.run(&format!("test {programs} {SMALL} --time 2 {flags}"));
         assert!(code == Some(exit) && said.contains(cause), "{flags}: {code:?} {said}");
         assert!(!place.0.path().join("runs").exists(), "{flags}");
     }
@@ -56,7 +60,7 @@ fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
 #[test]
 fn a_plan_cannot_set_a_path() {
     let place = Place::new();
-    let (_, drawn) = place.run(&format!("plan draw {} {SHORT_RUN}", place.programs()));
+    let (_, drawn) = place.run(&format!("plan draw {} {SMALL} --time 2", place.programs()));
     let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
     plan["config"]["target"]["settings"] = json!(["rocksdb.wal-dir=elsewhere"]);
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");

@@ -1,7 +1,10 @@
 //! Every kind of target, on the built binary: embedded, stand-ins for real binaries, and a cluster
 //! that somebody else started, here and behind ssh. `tiup.rs` has the targets that need tiup.
 
-use crate::{excerpt, place::STAND_IN};
+use crate::{
+    excerpt,
+    place::{Place, STAND_IN, tested::is_tested},
+};
 use insta::assert_snapshot;
 use std::{
     fs,
@@ -123,29 +126,27 @@ fn what_the_real_ones_would_refuse_is_refused() {
 #[ignore = "long: runs real clusters"]
 fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     let cluster = Cluster::up();
-    let runs = tempfile::tempdir().expect("a directory");
-    let test = |more: &[&str]| {
-        let attach = ["test", "--target", "attach", "--pd", &cluster.pd, "--keys", "50"];
-        run(runs.path(), &[&attach, more].concat())
+    let place = Place::new();
+    let test = format!("test --target attach --pd {} --keys 50 --rate 200", cluster.pd);
+    let rejection = |more: &str| {
+        let (code, said) = place.run(&format!("{test} {more}"));
+        assert_eq!(code, Some(64), "{said}");
+        excerpt::error(&said)
     };
-    let refused = test(&["--nemesis", "pause-one"]);
-    assert_eq!(code(&refused), 64, "{}", said(&refused));
-    assert_snapshot!("faults_not_allowed", excerpt::error(&said(&refused)));
-    let refused = test(&["--nemesis", "kill-one", "--allow-faults"]);
-    assert_eq!(code(&refused), 64, "{}", said(&refused));
-    assert_snapshot!("kill_without_commands", excerpt::error(&said(&refused)));
+    let valid = |more: &str| {
+        let (code, said) = place.run_until(&format!("{test} {more}"), is_tested);
+        assert_eq!(code, Some(0), "{said}");
+        said
+    };
+    assert_snapshot!("faults_not_allowed", rejection("--nemesis pause-one"));
+    assert_snapshot!("kill_without_commands", rejection("--nemesis kill-one --allow-faults"));
 
-    let kept = test(&["--nemesis", "none", "--time", "2", "--keep-keys"]);
-    assert_snapshot!("keys_announced", excerpt::message(&said(&kept), "will write"));
-    crate::place::assert_valid_unless_vacuous(Some(code(&kept)), &said(&kept));
-    let taken = test(&["--nemesis", "none"]);
-    assert_eq!(code(&taken), 64, "{}", said(&taken));
-    assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&said(&taken))));
+    let kept = valid("--nemesis none --keep-keys");
+    assert_snapshot!("keys_announced", excerpt::message(&kept, "will write"));
+    assert_snapshot!("prefix_taken", excerpt::without_numbers(&rejection("--nemesis none")));
 
-    let other = ["--prefix", "other/", "--allow-faults", "--nemesis", "pause-one", "--time", "8"];
-    let hurt = test(&other);
-    crate::place::assert_valid_unless_vacuous(Some(code(&hurt)), &said(&hurt));
-    assert_snapshot!("keys_deleted", excerpt::message(&said(&hurt), "under \"other/\""));
+    let hurt = valid("--prefix other/ --allow-faults --nemesis pause-one");
+    assert_snapshot!("keys_deleted", excerpt::message(&hurt, "under \"other/\""));
     // The cluster was started by somebody else, and the run does not stop it.
     for (phase, is_said) in [
         ("attaching to the cluster", true),
@@ -153,13 +154,12 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
         ("starting the cluster", false),
         ("terminating the cluster", false),
     ] {
-        assert_eq!(said(&hurt).contains(phase), is_said, "{phase}: {}", said(&hurt));
+        assert_eq!(hurt.contains(phase), is_said, "{phase}: {hurt}");
     }
     // The cluster's own timers set the lengths of faults.
-    assert!(said(&hurt).contains("elections after 1–2 s"), "{}", said(&hurt));
+    assert!(hurt.contains("elections after 1–2 s"), "{hurt}");
     // The keys are deleted, so the same prefix is free again.
-    let again = test(&["--prefix", "other/", "--nemesis", "none", "--time", "1"]);
-    crate::place::assert_valid_unless_vacuous(Some(code(&again)), &said(&again));
+    valid("--prefix other/ --nemesis none");
 }
 
 /// An sshd of the test's own on a free port, with keys of its own.

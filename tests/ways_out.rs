@@ -1,7 +1,13 @@
 //! In whatever way the tester ends while a store is stopped, no process of its cluster stays
 //! running or stopped.
 
-use crate::{excerpt, place::history_lines};
+use crate::{
+    excerpt,
+    place::{
+        history_lines,
+        tested::{await_assessment, is_tested_once_healed},
+    },
+};
 use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
@@ -22,7 +28,7 @@ const PATIENCE: Duration = Duration::from_mins(1);
 fn run_with_a_store_paused(dir: &Path) -> Child {
     let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
         .args(["test", "--time", "120", "--nemesis", "pause-one", "--seed", "1"])
-        .args(["--stores", "3", "--keys", "100", "--pause-ms-min", "20000"])
+        .args(["--stores", "3", "--keys", "100", "--rate", "200", "--pause-ms-min", "20000"])
         .args(["--pause-ms-max", "30000", "--nemesis-interval", "1", "--json"])
         .current_dir(dir)
         .stdout(Stdio::piped())
@@ -96,11 +102,12 @@ fn validity(stdout: &str) -> Value {
 fn one_interrupt_heals_and_judges_what_there_is() {
     let dir = tempfile::tempdir().expect("a directory");
     let mut tester = run_with_a_store_paused(dir.path());
+    await_assessment(&dir.path().join("runs/latest"), &mut tester, is_tested_once_healed)
+        .expect("the clients work");
     send(&tester, Signal::SIGINT);
     let (code, said) = end(&mut tester);
-    // A run this short may be vacuous, depending on the machine, but it is never called invalid.
-    crate::place::assert_valid_unless_vacuous(code, &said);
-    assert_eq!(validity(&said), if code == Some(0) { "valid" } else { "unknown" });
+    assert_eq!(code, Some(0), "{said}");
+    assert_eq!(validity(&said), "valid");
     assert!(dir.path().join("runs/latest/verdict.json").is_file());
     assert_eq!(states(dir.path()), Vec::<String>::new());
 }
@@ -224,9 +231,5 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
         .current_dir(dir.path())
         .output()
         .expect("the binary runs");
-    // A run without faults may be vacuous, but it is whole and accuses nobody.
-    crate::place::assert_valid_unless_vacuous(
-        judged.status.code(),
-        &String::from_utf8_lossy(&judged.stdout),
-    );
+    assert_eq!(judged.status.code(), Some(0), "{}", String::from_utf8_lossy(&judged.stdout));
 }

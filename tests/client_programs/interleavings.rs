@@ -1,20 +1,15 @@
 //! Interleavings whose clients are processes of client-go behind gate proxies.
 
-use super::with_program;
-use crate::{
-    embedded_cluster::go_worker,
-    place::{Place, until_tested},
-};
+use super::{transact, with_program};
+use crate::{embedded_cluster::go_worker, place::Place};
 
 #[test]
 #[ignore = "needs Go and its module proxy"]
 fn a_search_with_client_go_finds_nothing_on_a_correct_cluster() {
     for flags in ["--stores 3", "--api-version 2"] {
         let place = Place::new();
-        let (code, said) = until_tested(8, |seconds| {
-            let test = format!("test --interleave --time {seconds} --seed 1 {flags}");
-            with_program(&place, &test, go_worker())
-        });
+        let test = format!("test --interleave --seed 1 {flags}");
+        let (code, said) = transact(&place, &test, go_worker(), 8);
         assert_eq!(code, Some(0), "{said}");
         assert!(place.judgement().operations["txn"].ok > 0, "{said}");
         assert_eq!(place.servers(), Vec::<String>::new());

@@ -1,9 +1,9 @@
 //! Transactional workloads through version 2 of the client protocol.
 
-use super::{UNAVAILABLE, with_program};
+use super::{UNAVAILABLE, transact, with_program};
 use crate::{
     embedded_cluster::go_worker,
-    place::{BINARY, Place, until_tested},
+    place::{BINARY, Place},
 };
 
 const TEST: &str = "test --stores 3 --rate 200 --concurrency 4 --seed 1";
@@ -21,10 +21,8 @@ fn client_go_executes_every_transactional_workload() {
         (3, "set --nemesis none"),
     ] {
         let place = Place::new();
-        let (code, said) = until_tested(seconds, |seconds| {
-            let test = format!("{TEST} --workload {flags} --time {seconds}");
-            with_program(&place, &test, go_worker())
-        });
+        let test = format!("{TEST} --workload {flags}");
+        let (code, said) = transact(&place, &test, go_worker(), seconds);
         assert_eq!(code, Some(0), "{flags}: {said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }

@@ -69,7 +69,7 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     let set = |offset: &str| std::fs::write(&stamp, format!("{offset}\n")).expect("written");
     set("+0");
     let arguments = words(
-        "test --workload register --nemesis pause-one,kill-one --nemesis-interval 1 --time 15 --keys 50 --stores 3 --seed 3",
+        "test --workload register --nemesis pause-one,kill-one --nemesis-interval 1 --time 600 --rate 200 --keys 50 --stores 3 --seed 3",
     );
     let mut command = Command::new(PROGRAM);
     command.args(arguments).env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &stamp);
@@ -80,14 +80,13 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
         await_history_time(&dir.path().join("runs/latest"), Duration::from_millis(1_500));
         set(offset);
     }
+    tester.await_tested();
+    tester.interrupt();
     let ended = tester.end();
     let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
     assert!(jump_max_ms(&run) > HOUR_MS / 2, "the clock was never set: {}", ended.said);
-    // A run this short may test too little, depending on the machine, but it is never called
-    // invalid.
-    let code = ended.code.expect("it ended by itself");
-    crate::place::assert_valid_unless_vacuous(Some(code), &ended.said);
-    judged(&run, code);
+    assert_eq!(ended.code, Some(0), "{}", ended.said);
+    judged(&run, 0);
     let history = std::fs::read_to_string(run.join("history.jsonl")).expect("a history");
     let last = history.lines().next_back().expect("an event");
     let last: serde_json::Value = serde_json::from_str(last).expect("JSON");

@@ -2,6 +2,7 @@
 //!
 //! In: arguments. Out: exit code, output, and the processes of its cluster. Every wait is bounded.
 
+use crate::place::tested::{await_assessment, is_tested};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -52,6 +53,12 @@ impl<'a> Tester<'a> {
     /// Waits until the output contains these words.
     pub fn await_output(&mut self, expected: &str) {
         self.wait(|tester| tester.said().contains(expected), expected);
+    }
+
+    /// Waits until the history so far is not vacuous.
+    pub fn await_tested(&mut self) {
+        let tested = await_assessment(&self.dir.join("runs/latest"), &mut self.child, is_tested);
+        assert_eq!(tested, Ok(()), "{}", self.said());
     }
 
     /// Kills the processes of the run's cluster whose command line has this word. Returns their

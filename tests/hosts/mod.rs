@@ -2,7 +2,7 @@
 
 mod testbed;
 
-use crate::place::{Place, assert_confirmed, history_lines};
+use crate::place::{Place, assert_confirmed, history_lines, tested::is_tested};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -45,8 +45,8 @@ fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str
     for (fault, (_, _, healing, _)) in faults.iter().enumerate() {
         await_steps(testbed, &mut tester, &[(fault, healing)]);
     }
-    let (code, said) = (interrupt(tester), testbed.place.said());
-    crate::place::assert_valid_unless_vacuous(code, &said);
+    let (code, said) = testbed.place.interrupt_when(tester, is_tested);
+    assert_eq!(code, Some(0), "{said}");
     let effects: Vec<_> = faults.iter().map(|it| (it.0, it.3)).collect();
     assert_confirmed(&testbed.place, &effects, &said);
     assert!(said.contains("  198.18.50.4: tikv-20160, tikv-20161"), "{said}");

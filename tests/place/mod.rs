@@ -1,5 +1,7 @@
 //! A folder in which tests run the built binary, and the processes that it starts there.
 
+pub mod tested;
+
 use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::Value;
@@ -56,8 +58,12 @@ impl Place {
 
     /// Starts a command, whose output is that of [`Self::said`].
     pub fn start(&self, arguments: &str) -> Child {
+        self.spawn(&mut self.command(arguments))
+    }
+
+    /// Like [`Self::start`], for a command from [`Self::command`].
+    pub fn spawn(&self, command: &mut Command) -> Child {
         let said = File::create(self.0.path().join("said.txt")).expect("a file");
-        let mut command = self.command(arguments);
         command.stdout(said.try_clone().expect("a second handle")).stderr(said);
         command.spawn().expect("it starts")
     }
@@ -188,42 +194,4 @@ pub fn assert_confirmed(place: &Place, kinds: &[(&str, &str)], said: &str) {
         let reported = confirmed.iter().any(|fault| fault["effects"].to_string().contains(effect));
         assert!(reported, "{kind}: {confirmed:#?}");
     }
-}
-
-/// Runs a valid test that confirms these faults, and returns its output. A busy machine may not get
-/// to each fault in `seconds`, and then the test is repeated with more time.
-pub fn run_confirming(place: &Place, test: &str, seconds: u32, kinds: &[(&str, &str)]) -> String {
-    let run = |seconds: u32| {
-        let (code, said) = place.run(&format!("{test} --time {seconds}"));
-        assert_eq!(code, Some(0), "{said}");
-        said
-    };
-    let mut said = run(seconds);
-    if kinds.iter().any(|(kind, _)| place.confirmed(kind).is_empty()) {
-        said = run(seconds * 3);
-    }
-    assert_confirmed(place, kinds, &said);
-    said
-}
-
-/// Calls `run` with these seconds, and with more while a busy machine has tested too little in them.
-pub fn until_tested(
-    seconds: u32,
-    run: impl Fn(u32) -> (Option<i32>, String),
-) -> (Option<i32>, String) {
-    let mut ended = run(seconds);
-    for times in [4, 12] {
-        if ended.0 == Some(2) && ended.1.contains("tested too little") {
-            ended = run(seconds * times);
-        }
-    }
-    ended
-}
-
-/// Asserts the result of a short run on a correct cluster. It is valid, unless the machine was too
-/// busy for enough operations or faults; any other reason for an unknown verdict fails the test.
-#[track_caller]
-pub fn assert_valid_unless_vacuous(code: Option<i32>, said: &str) {
-    let is_vacuous = said.contains("tested too little") || said.contains("vacuous: ");
-    assert!(code == Some(0) || code == Some(2) && is_vacuous, "exit code {code:?}: {said}");
 }

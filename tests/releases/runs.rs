@@ -147,9 +147,9 @@ fn old_runs_replay_on_real_processes_with_the_same_metrics() {
                     metrics.extend(http_get(&address, "/metrics"));
                     run.0.try_wait().expect("a child").is_some()
                 });
-                // A busy machine may serve too few operations for a verdict.
+                // The plan has 300 operations and two pauses of one store; a verdict needs 40.
                 let code = run.0.wait().expect("it exited").code();
-                crate::place::assert_valid_unless_vacuous(code, &fixture.place.said());
+                assert_eq!(code, Some(0), "{}", fixture.place.said());
                 assert_metrics_kept(release, &fixture.text("metrics.out"), &metrics);
             },
         );

@@ -1,0 +1,107 @@
+//! Ends a run when it has tested enough, however long a busy machine needs for that.
+//!
+//! A test starts a run with [`LONG_TIME`] and states a condition on the assessment of the growing
+//! history. The run is interrupted once the condition holds, so it has one possible exit code.
+
+use super::{PATIENCE, Place};
+use findings::Kind;
+use judge::{Assessment, Judging};
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
+};
+use run_directory::RunDirectory;
+use std::{
+    path::Path,
+    process::Child,
+    time::{Duration, Instant},
+};
+
+/// The flag of a run that outlasts every wait.
+pub const LONG_TIME: &str = "--time 600";
+/// The shortest time between two assessments.
+const POLL_MIN: Duration = Duration::from_secs(1);
+
+impl Place {
+    /// Like [`Self::run`], but without `--time`: the run lasts until `holds`.
+    pub fn run_until(
+        &self,
+        arguments: &str,
+        holds: impl Fn(&Assessment) -> bool,
+    ) -> (Option<i32>, String) {
+        self.interrupt_when(self.start(&format!("{arguments} {LONG_TIME}")), holds)
+    }
+
+    /// Sends SIGINT to a started run once `holds`. Returns its exit code and output. If the
+    /// condition never holds there is no code, so that the caller can clean up before it fails.
+    pub fn interrupt_when(
+        &self,
+        mut tester: Child,
+        holds: impl Fn(&Assessment) -> bool,
+    ) -> (Option<i32>, String) {
+        if let Err(why) = await_assessment(&self.latest(), &mut tester, holds) {
+            return (None, format!("{why}\n{}", self.said()));
+        }
+        kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
+        (tester.wait().expect("it exits").code(), self.said())
+    }
+}
+
+/// Waits until the history that a tester is writing satisfies `holds`. After an error the tester
+/// has exited.
+pub fn await_assessment(
+    run: &Path,
+    tester: &mut Child,
+    holds: impl Fn(&Assessment) -> bool,
+) -> Result<(), String> {
+    let (run, until) = (RunDirectory::at(run.to_owned()), Instant::now() + PATIENCE);
+    let mut last = String::from("no history");
+    while Instant::now() < until {
+        if let Some(status) = tester.try_wait().expect("it can be waited for") {
+            return Err(format!("the run ended before the condition held: {status}"));
+        }
+        let began = Instant::now();
+        // A verdict means that `runs/latest` is still the previous run.
+        if !run.verdict().exists() {
+            // The history may not exist yet, or end within a line.
+            match judge::assess_file(&run.history(), &Judging::default()) {
+                Ok(assessment) if holds(&assessment) => return Ok(()),
+                Ok(assessment) => last = format!("{:?}", assessment.reasons),
+                Err(error) => last = error.to_string(),
+            }
+        }
+        // Checking a large history must leave the cluster most of the CPU.
+        std::thread::sleep(POLL_MIN.max(began.elapsed() * 4));
+    }
+    tester.kill().and_then(|()| tester.wait()).expect("it can be killed");
+    Err(format!("the condition never held; the last assessment: {last}"))
+}
+
+/// Returns true if no check finds the history vacuous.
+pub fn is_tested(assessment: &Assessment) -> bool {
+    assessment.details.findings.iter().all(|it| it.kind != Kind::Vacuous)
+}
+
+/// Like [`is_tested`], for faults that are still active: their duration and most of their effects
+/// are recorded only when they are healed.
+pub fn is_tested_once_healed(assessment: &Assessment) -> bool {
+    let mut findings = assessment.details.findings.iter();
+    findings.all(|it| it.kind != Kind::Vacuous || it.check == "faults")
+        && assessment.faults.iter().any(|it| it.first_success_after_ns.is_some())
+}
+
+/// Returns true if the history spans this many seconds.
+pub fn has_lasted(assessment: &Assessment, seconds: u64) -> bool {
+    assessment.ended_ns.is_some_and(|ns| Duration::from_nanos(ns).as_secs() >= seconds)
+}
+
+/// Returns true if a fault of this kind is confirmed, with these words in its effects.
+pub fn has_confirmed(assessment: &Assessment, kind: &str, effect: &str) -> bool {
+    let mut faults = assessment.faults.iter().map(|it| &it.seen);
+    faults.any(|it| it.name == kind && it.confirmed && it.effects.join("\n").contains(effect))
+}
+
+/// Returns the number of successful transactions.
+pub fn transactions_ok(assessment: &Assessment) -> u64 {
+    assessment.operations.get("txn").map_or(0, |counts| counts.ok)
+}
