@@ -26,9 +26,11 @@ use std::{
 };
 use tempfile::TempDir;
 
-/// The time in which clients work before the first fault, milliseconds. All faults together may
-/// stop the cluster, so the operations that a verdict needs must fit into it many times.
-const LEAD_MS: u64 = 5_000;
+/// The time before the first fault, milliseconds.
+const LEAD_MS: u64 = 1_000;
+/// The same if faults stop the cluster until the run ends. A verdict needs 160 operations, and
+/// 3,000 are due in this time.
+const LONG_LEAD_MS: u64 = 15_000;
 /// The time in which the faults of a run begin, one after the other, milliseconds.
 const BEGINNINGS_MS: u64 = 5_000;
 /// A length that no test waits for.
@@ -109,8 +111,15 @@ impl Trial {
         }
     }
 
-    /// Starts a run of these faults, each of this length.
-    fn inject(&self, target: &str, kinds: &[String], flags: &str, length_ms: u64) -> Child {
+    /// Starts a run of these faults, each of this length. The first begins after `lead_ms`.
+    fn inject(
+        &self,
+        target: &str,
+        kinds: &[String],
+        flags: &str,
+        lead_ms: u64,
+        length_ms: u64,
+    ) -> Child {
         let programs = self.programs(target);
         let (code, drawn) = self.run(&format!(
             "plan draw --target {target}{programs} --nemesis {} --nemesis-interval 0 {LONG_TIME} \
@@ -123,7 +132,7 @@ impl Trial {
         let fault = |(place, kind): (usize, &String)| {
             let of_kind = drawn.iter().find(|fault| fault["kind"] == *kind);
             let mut fault = of_kind.unwrap_or_else(|| panic!("no {kind}")).clone();
-            fault["begin-ms"] = json!(LEAD_MS + place as u64 * BEGINNINGS_MS / kinds.len() as u64);
+            fault["begin-ms"] = json!(lead_ms + place as u64 * BEGINNINGS_MS / kinds.len() as u64);
             fault["overlaps"] = json!(true);
             fault["what"]["length_ms"] = json!(length_ms);
             if kind == "slow-network" {
@@ -283,7 +292,7 @@ fn ctrl_c_heals_all_that_is_in_force() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
         let kinds = required(kinds);
-        let mut tester = place.inject("embedded", &kinds, flags, LONG_MS);
+        let mut tester = place.inject("embedded", &kinds, flags, LONG_LEAD_MS, LONG_MS);
         place.await_begun(&mut tester, kinds.len());
         place.note_groups();
         let (code, said) = place.interrupt_when(tester, is_tested_once_healed);
@@ -299,7 +308,7 @@ fn heal_finds_nothing_or_removes_it_after_kill_9_of_the_tester() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
         let kinds = required(kinds);
-        let mut tester = place.inject("binaries", &kinds, flags, LONG_MS);
+        let mut tester = place.inject("binaries", &kinds, flags, LEAD_MS, LONG_MS);
         place.await_begun(&mut tester, kinds.len());
         place.note_groups();
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGKILL).expect("it runs");
@@ -314,7 +323,7 @@ fn real_programs_suffer_every_fault_and_recover() {
     let place = Trial::new();
     for (kinds, flags) in TOGETHER {
         let kinds = required(kinds);
-        let tester = place.inject("binaries", &kinds, flags, 6_000);
+        let tester = place.inject("binaries", &kinds, flags, LEAD_MS, 6_000);
         let (code, said) = place.interrupt_when(tester, |it| {
             // By then every fault is healed, and the clients have worked for four more seconds.
             let last_ns = it.faults.iter().map(|fault| fault.seen.begin_ns).max();
