@@ -133,13 +133,14 @@ const QUICK_COMMITS: TrialPlan = plan(
     "--workload txn-register --client tikv-client --async-commit --1pc --nemesis none --stores 3 --concurrency 8 --time 8",
     20,
 );
-/// A transaction must begin before another one reads at the old leader, and be locked by the new
-/// one before anybody reads there. The direct client asks PD for a timestamp in between,
-/// tikv-client does not. Each transaction of a counter reads what it replaces, so one that is lost
-/// is named, however few of them a busy machine carries out.
-const QUICK_COMMITS_IN_TRANSFERS: TrialPlan = plan(
-    "--workload counter --client tikv-client --txn-mode optimistic --async-commit --1pc --nemesis transfer-leader --nemesis-interval 200ms --stores 3 --rate 150 --concurrency 16 --time 30",
-    40,
+/// A prewrite must carry a timestamp from before a read at the old leader, and reach the new leader
+/// before any later read does. A stall holds it while the other client reads all accounts. Two
+/// clients without a rate limit are both stalled much of the time, so nothing reads after a
+/// transfer; every further client makes that rarer. Many accounts keep the prewrite from
+/// conflicting. One-phase commits leave no locks, which would make the new leader ask PD.
+const STALLS_IN_TRANSFERS: TrialPlan = plan(
+    "--workload bank --client direct --txn-mode optimistic --1pc --txn-features stalls --nemesis transfer-leader --nemesis-interval 0 --stores 3 --keys 40 --concurrency 2 --idle-clients 0 --time 40",
+    45,
 );
 /// Optimistic transactions find their conflicts at the commit alone.
 const COUNTER: TrialPlan = plan(
@@ -159,10 +160,13 @@ const ABANDONED_IN_SPLITS: TrialPlan = plan(
     30,
 );
 
-/// A new replica must be made while locks are left, and then lead. The fourth store takes it.
+/// A committed transaction must leave locks, which needs two regions: all keys in the primary's
+/// region commit in one request. Long transactions span both, and among many keys at a low rate
+/// their locks stay for most of the run. With two replicas, a move replaces the only follower, so
+/// the region's next transfer makes the new replica lead.
 const ABANDONED_IN_MOVES: TrialPlan = plan(
-    "--workload txn-register --client direct --nemesis abandon-transaction,move-replica,transfer-leader --nemesis-interval 1 --stores 4 --keys 1000 --rate 100 --concurrency 8 --time 30",
-    40,
+    "--workload txn-register --client direct --txn-mode optimistic --max-txn-length 8 --nemesis abandon-transaction,move-replica,transfer-leader --nemesis-interval 100ms --pause-ms-min 1000 --pause-ms-max 1000 --stores 3 --replicas 2 --regions 2 --keys 5000 --rate 20 --concurrency 8 --time 40",
+    50,
 );
 
 /// A replica must lack what was committed a second ago, and still be asked: it is cut off from the
@@ -205,7 +209,7 @@ pub fn of(defect: Defect) -> DefectTrial {
         Defect::RollbackCommits => (ABANDONED, false),
         Defect::LockLostInSplit => (ABANDONED_IN_SPLITS, false),
         Defect::LockLostInSnapshot => (ABANDONED_IN_MOVES, false),
-        Defect::ReadsForgotten => (QUICK_COMMITS_IN_TRANSFERS, false),
+        Defect::ReadsForgotten => (STALLS_IN_TRANSFERS, false),
         Defect::SafeTsIgnored => (STALE_READS, false),
     };
     DefectTrial { defect, plan, quick }
