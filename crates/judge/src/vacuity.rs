@@ -52,8 +52,8 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
         if traffic.ok_of(&["put", "cas", "batch-put", TRANSACTION]) == 0 {
             reasons.push("nothing was written".into());
         }
-    } else if let (0, Some(skipped)) = (traffic.total().ok, crate::assumptions::left_out(header)) {
-        reasons.push(format!("vacuous: no successful operation is left after skipping {skipped}"));
+    } else if let (0, Some(skipped)) = (ok, crate::assumptions::left_out(header)) {
+        reasons.push(format!("no successful operation is left after skipping {skipped}"));
     } else if traffic.total() == OutcomeCounts::default() {
         reasons.push("the history has no operations".into());
     } else if ok == 0 {
