@@ -32,12 +32,18 @@ fn with_program(place: &Place, arguments: &str, program: &str) -> (Option<i32>, 
     (output.status.code(), String::from_utf8_lossy(&said).into_owned())
 }
 
-/// Runs a test with a client program for at least these seconds and 100 transactions.
-fn transact(place: &Place, test: &str, program: &str, seconds: u64) -> (Option<i32>, String) {
+/// Runs a test with a client program for at least these seconds and successful transactions.
+fn transact(
+    place: &Place,
+    test: &str,
+    program: &str,
+    seconds: u64,
+    ok_min: u64,
+) -> (Option<i32>, String) {
     let mut command = place.command(&format!("{test} {LONG_TIME}"));
     let tester = place.spawn(command.args(["--client-command", program]));
     place.interrupt_when(tester, |it| {
-        is_tested(it) && has_lasted(it, seconds) && transactions_ok(it) >= 100
+        is_tested(it) && has_lasted(it, seconds) && transactions_ok(it) >= ok_min
     })
 }
 

@@ -22,7 +22,7 @@ fn client_go_executes_every_transactional_workload() {
     ] {
         let place = Place::new();
         let test = format!("{TEST} --workload {flags}");
-        let (code, said) = transact(&place, &test, go_worker(), seconds);
+        let (code, said) = transact(&place, &test, go_worker(), seconds, 100);
         assert_eq!(code, Some(0), "{flags}: {said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }
