@@ -2,8 +2,7 @@
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, missing, vacuous},
-    checks::announced,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
     observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
 };
 use change_feed::{Checked, Violation};

@@ -26,6 +26,36 @@ pub(crate) trait Check: Send {
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome;
 }
 
+/// A check that reads no events of its own.
+pub(crate) struct OfFacts {
+    pub name: &'static str,
+    pub obliged: fn(&Header) -> Option<&'static str>,
+    pub outcome: fn(&Facts<'_>) -> Outcome,
+}
+
+impl Check for OfFacts {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        (self.obliged)(header)
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+        (self.outcome)(facts)
+    }
+}
+
+/// Returns `evidence` if the header has this field.
+pub(crate) fn announced(
+    header: &Header,
+    field: &str,
+    evidence: &'static str,
+) -> Option<&'static str> {
+    header.fields.contains_key(field).then_some(evidence)
+}
+
 /// Adds to the explanation of findings, and decides nothing.
 pub(crate) trait Explanation: Send {
     /// Takes the next event. The error says why it is malformed.

@@ -8,8 +8,7 @@ pub use crate::compat::{episode_failures as failures, only_known};
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, missing, vacuous},
-    checks::announced,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
 };
 use episodes::{Finding, FindingReport, Severity, Totals};
 use findings::{Kind, Subject};

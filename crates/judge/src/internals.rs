@@ -6,8 +6,7 @@
 
 use crate::{
     Judgement,
-    check::{Facts, Outcome, missing},
-    checks::{OfFacts, announced},
+    check::{Facts, OfFacts, Outcome, announced, missing},
     compat,
     ended_processes::quoted,
 };

@@ -37,6 +37,8 @@ pub mod key_count;
 pub mod known;
 pub mod leaders_under_faults;
 pub mod logs;
+#[cfg(test)]
+mod merge_tests;
 mod modes;
 pub mod mvcc;
 pub mod not_whole;

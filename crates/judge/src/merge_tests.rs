@@ -1,7 +1,11 @@
 //! Merges of shards and parts keep the findings, coverage and details of every check.
 
-use super::samples::{self, Run, nemesis, traffic};
-use crate::{Assessment, Judging, RunVerdict, parts::Merged, shards};
+use crate::{
+    Assessment, Judging, RunVerdict,
+    checks::samples::{self, Run, nemesis, traffic},
+    parts::Merged,
+    shards,
+};
 use histories::Shard;
 use serde_json::json;
 

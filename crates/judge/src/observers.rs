@@ -8,8 +8,7 @@ pub use crate::compat::{FEED_NOT_CHECKED, violations};
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, missing, vacuous},
-    checks::announced,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
     progress::stall,
 };
 use findings::{Finding, Kind};

@@ -7,8 +7,7 @@ pub use crate::compat::stalls as failures;
 
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, missing, vacuous},
-    checks::announced,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
 };
 use findings::{Finding, Kind, Subject};
 use histories::{EventRef, Header};

@@ -3,8 +3,7 @@
 //! Each demands only what the history's header announces.
 
 use crate::{
-    check::{Facts, Outcome, missing, vacuous},
-    checks::{OfFacts, announced},
+    check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
     traffic::OutcomeCounts,
 };
 use histories::Header;

@@ -1,9 +1,8 @@
 //! The end of a run. A history that was cut off can be invalid, but never valid.
 
-use super::announced;
 use crate::{
     Details,
-    check::{Check, Facts, Outcome, missing},
+    check::{Check, Facts, Outcome, announced, missing},
 };
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 

@@ -1,9 +1,8 @@
 //! Processes that exited, a cluster that stayed unhealthy, and the stalls that an exit explains.
 
-use super::OfFacts;
 use crate::{
     Judgement,
-    check::{Facts, Outcome},
+    check::{Facts, OfFacts, Outcome},
     crashes::ServerCrash,
     ended_processes::EndedByItself,
     interleavings::HEADER_FIELD,

@@ -1,9 +1,8 @@
 //! The findings of scenarios, recovery, client calls, timestamps and workload invariants.
 
-use super::{OfFacts, announced};
 use crate::{
     Judgement,
-    check::{Outcome, missing, vacuous},
+    check::{OfFacts, Outcome, announced, missing, vacuous},
     experiment::{ExperimentResult, Weight},
     transactions::TransactionsSeen,
 };

@@ -2,8 +2,7 @@
 //!
 //! Thousands of keys may fail alike. One finding stands for all of one name on one kind of key.
 
-use super::OfFacts;
-use crate::check::Outcome;
+use crate::check::{OfFacts, Outcome};
 use checker::{AnomalyKind, FindingKind, KeyCount, Validity, Verdict};
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;

@@ -8,14 +8,14 @@ const SECOND: u64 = 1_000_000_000;
 
 /// A header's fields, events without their index, and the lines of a change feed.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Run {
+pub(crate) struct Run {
     pub header: serde_json::Map<String, Value>,
     pub events: Vec<Value>,
     pub feed: Vec<String>,
 }
 
 /// The evidence of one check.
-pub(super) struct Sample {
+pub(crate) struct Sample {
     pub check: &'static str,
     /// A run that is valid, and in which every event and line is evidence that the check needs.
     pub complete: Run,
@@ -67,7 +67,7 @@ fn pair(at_s: u64, process: &Value, f: &str, key: &Value, values: [Value; 2]) ->
 }
 
 /// Both events of a step or an observation of the nemesis.
-pub(super) fn nemesis(at_s: u64, f: &str, value: Value) -> Vec<Value> {
+pub(crate) fn nemesis(at_s: u64, f: &str, value: Value) -> Vec<Value> {
     pair(at_s, &"nemesis".into(), f, &Value::Null, [value.clone(), value])
 }
 
@@ -82,11 +82,11 @@ fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
 }
 
 /// A successful operation, so that a run is not vacuous.
-pub(super) fn traffic() -> Vec<Value> {
+pub(crate) fn traffic() -> Vec<Value> {
     put(1, "a")
 }
 
-pub(super) fn exit(at_s: u64, kind: &str, message: &str) -> Vec<Value> {
+pub(crate) fn exit(at_s: u64, kind: &str, message: &str) -> Vec<Value> {
     let diagnosis = json!({ "kind": kind, "message": message });
     nemesis(
         at_s,
@@ -102,7 +102,7 @@ fn pause(from_s: u64, to_s: u64) -> Vec<Value> {
 }
 
 /// A leader is paused from 100 s to 160 s, and no other store takes over.
-pub(super) fn stall() -> Vec<Value> {
+pub(crate) fn stall() -> Vec<Value> {
     let outage = json!({
         "region": 7, "begin-ns": 100 * SECOND, "end-ns": 161 * SECOND, "leader-before": 1,
         "leader-after": 1, "leaders": [1], "voters": [[1, 2, 3]], "pd": "leader store-1",
@@ -111,7 +111,7 @@ pub(super) fn stall() -> Vec<Value> {
     [pause(100, 160), nemesis(161, "liveness", json!({ "outage": outage }))].concat()
 }
 
-pub(super) fn liveness() -> Run {
+pub(crate) fn liveness() -> Run {
     let timing = json!({
         "election-min-ms": 1000, "election-max-ms": 2000, "lease-ms": 900, "wake-ms": 0,
         "region-heartbeat-ms": 2000, "store-heartbeat-ms": 1000, "advance-ts-ms": 200,
@@ -135,12 +135,12 @@ fn recorded(file: &str) -> String {
 }
 
 /// The finding of a known bug on real TiKV, as a history has it.
-pub(super) fn episode(bug: &str) -> Vec<Value> {
+pub(crate) fn episode(bug: &str) -> Vec<Value> {
     let finding = recorded(&format!("episodes/recorded/{bug}.json"));
     nemesis(400, "episode-failed", serde_json::from_str(&finding).expect("JSON"))
 }
 
-pub(super) fn episodes(totals: Value) -> Run {
+pub(crate) fn episodes(totals: Value) -> Run {
     Run::new(json!({ "interleave": true }), &[&nemesis(410, "episodes-run", totals)])
 }
 
@@ -171,7 +171,7 @@ fn scenario() -> Sample {
 }
 
 /// Returns one sample for each check.
-pub(super) fn all() -> &'static [Sample] {
+pub(crate) fn all() -> &'static [Sample] {
     static ALL: LazyLock<Vec<Sample>> = LazyLock::new(made);
     &ALL
 }

@@ -305,3 +305,41 @@ fn merged_gets_are_known_only_in_a_run_that_was_made_for_them() {
     run.events.truncate(4);
     assert_eq!(known(&run), None);
 }
+
+#[test]
+fn failures_have_short_names_and_each_one_reason() {
+    let of = |check: &str| {
+        let sample = samples::all().iter().find(|it| it.check == check).expect("a sample");
+        let assessed = complete(sample).with(&sample.violation).assess();
+        assert_eq!(assessed.reasons.len(), 1, "{:?}", assessed.reasons);
+        (
+            assessed.details.severity(),
+            assessed.details.failures_in_short(),
+            assessed.experiment.len(),
+        )
+    };
+    for (check, severity, short, repeated_for_old_readers) in [
+        ("operations", Severity::WrongData, "stale read on another key", 0),
+        ("liveness", Severity::Stall, "stuck (failover)", 0),
+        ("replicas", Severity::WrongData, "replica divergence", 0),
+        ("interleavings", Severity::WrongData, "foreign-rollback", 1),
+        ("raft-faults", Severity::WrongData, "two leaders", 1),
+    ] {
+        assert_eq!(of(check), (Some(severity), short.to_owned(), repeated_for_old_readers));
+    }
+}
+
+#[test]
+fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
+    for (bug, severity, verdict) in [
+        ("overlapped-rollback", Severity::Stall, RunVerdict::Stuck),
+        ("flushed-lock-panic", Severity::Crash, RunVerdict::Stuck),
+        ("reflushed-value", Severity::Leak, RunVerdict::Valid),
+    ] {
+        let run = samples::episodes(json!({ "episodes": 1 })).with(&traffic());
+        let assessed = run.with(&samples::episode(bug)).assess();
+        assert_eq!((assessed.details.severity(), assessed.verdict()), (Some(severity), verdict));
+        assert_eq!(assessed.reasons.is_empty(), verdict == RunVerdict::Valid, "{bug}");
+        assert_eq!(assessed.experiment, [], "{bug}");
+    }
+}
