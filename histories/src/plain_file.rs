@@ -109,7 +109,8 @@ pub fn read_to_string(path: &Path, bytes_max: u64) -> io::Result<String> {
 
 /// The error of a file that is larger than its bound.
 pub fn too_large(bytes_max: u64) -> io::Error {
-    refused(&format!("it exceeds the limit of {bytes_max} bytes for this kind of file"))
+    let why = format!("it exceeds the limit of {bytes_max} bytes for this kind of file");
+    io::Error::new(io::ErrorKind::FileTooLarge, why)
 }
 
 fn not_plain() -> io::Error {

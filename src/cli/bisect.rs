@@ -14,6 +14,7 @@ use plan::{
     Plan,
     config::{BinariesConfig, PlaygroundConfig, TargetConfig},
 };
+use run_directory::plain_file::{SMALL_BYTES_MAX, read_settings};
 use std::path::{Path, PathBuf};
 
 /// The flags of `bisect`.
@@ -57,8 +58,9 @@ impl BisectArgs {
 
     fn versions(&self) -> Result<Vec<Version>, Failure> {
         let file = self.versions.display();
-        let text = std::fs::read_to_string(&self.versions)
-            .map_err(|error| Failure::new(Exit::NoInput, format!("cannot read {file}: {error}")))?;
+        let text = read_settings(&self.versions, SMALL_BYTES_MAX).map_err(|error| {
+            Failure::new(Exit::of_unread(&error), format!("cannot read {file}: {error}"))
+        })?;
         let lines = text.lines().map(str::trim);
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
         let versions = lines.map(version).collect::<Result<Vec<Version>, Failure>>()?;

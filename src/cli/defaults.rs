@@ -71,7 +71,10 @@ pub fn with_file(
     parse: impl Fn(clap::Command) -> Result<Cli, Failure>,
 ) -> Result<Cli, Failure> {
     let text = read_settings(path, SMALL_BYTES_MAX).map_err(|error| {
-        Failure::new(Exit::NoInput, format!("cannot read --config {}: {error}", path.display()))
+        Failure::new(
+            Exit::of_unread(&error),
+            format!("cannot read --config {}: {error}", path.display()),
+        )
     })?;
     let rejected = |reason: String| Failure::usage(format!("{}: {reason}", path.display()));
     let settings = settings(&command(), &text).map_err(rejected)?;

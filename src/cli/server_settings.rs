@@ -67,8 +67,9 @@ impl ServerSettingsArgs {
 
 fn of_file(servers: Servers, path: &Path) -> Result<Vec<ServerSetting>, Failure> {
     let name = path.display();
-    let bytes = read_named(path, SMALL_BYTES_MAX)
-        .map_err(|error| Failure::new(Exit::NoInput, format!("cannot read {name}: {error}")))?;
+    let bytes = read_named(path, SMALL_BYTES_MAX).map_err(|error| {
+        Failure::new(Exit::of_unread(&error), format!("cannot read {name}: {error}"))
+    })?;
     let malformed = |why: String| Failure::new(Exit::Malformed, format!("{name}{why}"));
     if matches!(*bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
         return Err(malformed(" is UTF-16: save it as UTF-8".into()));

@@ -36,6 +36,15 @@ pub enum Exit {
 }
 
 impl Exit {
+    /// The exit for an input file that was not read. One that exceeds its limit is malformed.
+    pub fn of_unread(error: &std::io::Error) -> Self {
+        if error.kind() == std::io::ErrorKind::FileTooLarge {
+            Self::Malformed
+        } else {
+            Self::NoInput
+        }
+    }
+
     /// Every ending, in the order of the table.
     pub const ALL: [Self; 10] = [
         Self::Valid,

@@ -52,7 +52,7 @@ impl From<PlanError> for Failure {
         let exit = match error {
             E::Config(_) | E::NoProcesses(..) | E::Faults(_) | E::Scenario(_) => Exit::Usage,
             E::Malformed(..) => Exit::Malformed,
-            E::Unreadable(..) => Exit::NoInput,
+            E::Unreadable(_, ref source) => Exit::of_unread(source),
             E::Json(_) => Exit::Software,
         };
         Self::new(exit, error)
@@ -153,7 +153,10 @@ impl From<CampaignError> for Failure {
             E::NotReproduced(_) => Exit::Unknown,
             E::Settings(_) | E::Unsuited(_) | E::OtherCampaign(_) => Exit::Usage,
             E::Malformed(_) => Exit::Malformed,
-            E::NoShards | E::Unreadable(..) | E::UnreadableSettings(..) => Exit::NoInput,
+            E::NoShards => Exit::NoInput,
+            E::Unreadable(_, ref source) | E::UnreadableSettings(_, _, ref source) => {
+                Exit::of_unread(source)
+            }
             E::Unexpected(_) | E::System(_) | E::Task(_) | E::Json(_) => Exit::Software,
             E::NotCarriedOut(_)
             | E::InUse(_)

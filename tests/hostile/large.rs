@@ -114,3 +114,22 @@ fn one_fault_of_many_effects_and_errors() {
         }),
     );
 }
+
+#[test]
+fn a_named_file_over_its_limit_is_malformed_and_the_limit_is_named() {
+    let folder = tempfile::tempdir().expect("a directory");
+    // It has no blocks on the disk.
+    File::create(folder.path().join("huge")).expect("made").set_len(1 << 30).expect("grown");
+    for command in [
+        "plan check huge",
+        "replay huge",
+        "nightly --config huge",
+        "test --config huge",
+        "fuzz --simulate --fuzz-profile huge",
+    ] {
+        let output = run(folder.path(), &command.split(' ').collect::<Vec<_>>());
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(65), "{command}: {said}");
+        assert!(said.contains("exceeds the limit of"), "{command}: {said}");
+    }
+}

@@ -115,7 +115,7 @@ fn contents(file: &str) -> Result<String, Failure> {
                 "cannot read the property file {file}: {error}; only workloada to workloadf and \
                  workloads/workloada to workloads/workloadf are built in"
             );
-            Failure::new(Exit::NoInput, sentence)
+            Failure::new(Exit::of_unread(&error), sentence)
         })
     })
 }
