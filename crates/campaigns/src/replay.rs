@@ -130,9 +130,11 @@ pub fn seeds(
     Ok(record.verdict())
 }
 
-/// Returns the failure of the run in a directory; `None` if it has no verdict or did not fail.
+/// Returns the failure of the run in a directory; `None` if it is no run or did not fail.
 pub fn failure_of(run: &Path) -> Option<Failure> {
-    Assessment::read(&RunDirectory::at(run.to_owned()))?.failure()
+    let run = RunDirectory::at(run.to_owned());
+    let again = || judge::assess_run(&run, &judge::Judging::default()).ok();
+    Assessment::read(&run).or_else(again)?.failure()
 }
 
 /// Prints a note if a replay failed, but not as its original did.

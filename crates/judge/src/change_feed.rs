@@ -4,6 +4,7 @@ use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
+    promises::{END_CHECK, END_FIELD},
 };
 use change_feed::{Checked, Violation};
 use findings::{Finding, Kind};
@@ -59,8 +60,7 @@ impl Check for FeedCheck {
             return Outcome::default();
         }
         let (mut report, gap) = match self.checked() {
-            // A history that was cut off lacks its last writes, and then also its final reads.
-            Ok(checked) => reported(checked, details.is_vacuous()),
+            Ok(checked) => reported(checked, may_be_cut(facts.header, details)),
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");
                 let gap = Finding::new(Kind::MissingEvidence, UNREADABLE_FEED, sentence);
@@ -73,6 +73,16 @@ impl Check for FeedCheck {
         outcome.findings.extend(gap);
         details.change_feed = Some(report);
         outcome
+    }
+}
+
+/// Returns true if the history may lack its last writes. One that does not record its end shows
+/// that by its missing final reads.
+fn may_be_cut(header: &Header, details: &Details) -> bool {
+    if header.fields.contains_key(END_FIELD) {
+        details.findings.iter().any(|it| it.check == END_CHECK)
+    } else {
+        details.is_vacuous()
     }
 }
 

@@ -32,6 +32,7 @@ pub(crate) fn mark_registered(Facts { header, judgement, .. }: &Facts<'_>, detai
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
     run.merges_gets = merges_gets(header, judgement);
     trace_crashes(&mut details.findings);
+    trace_replayed(details);
     known::mark(&mut details.findings, REGISTRY, &run);
     let Some(reports) = details.interleavings.as_mut().map(|it| &mut it.findings) else { return };
     let of_episodes = details.findings.iter().filter(|it| it.kind == Kind::Episode);
@@ -59,6 +60,20 @@ fn merges_gets(header: &Header, judgement: &Judgement) -> bool {
         && judgement.faults.is_empty()
         && judgement.modes.iter().any(|it| it.name == "--transport batch")
         && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
+}
+
+/// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
+/// their wrong data again. If one cause explains that of every episode, it explains these too.
+fn trace_replayed(Details { findings, interleavings, .. }: &mut Details) {
+    let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
+    let mut wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
+    if let (Some(only), None) = (wrong.next(), wrong.next())
+        && only.episodes == run.totals.episodes
+    {
+        for finding in findings.iter_mut().filter(|it| it.kind == Kind::Isolation) {
+            finding.cause.clone_from(&only.known);
+        }
+    }
 }
 
 /// A store that crashes in an episode is found twice: by the episode, which knows the cause, and by

@@ -92,7 +92,7 @@ impl ObserverReport {
         let has_exit = !facts.judgement.ended_by_themselves.is_empty();
         self.findings.retain(|it| {
             it.kind != ObserverFindingKind::Stall
-                || !it.at_ns.map_or(has_exit, |at_ns| facts.exit_explains(at_ns))
+                || !it.at_ns.map_or(has_exit, |at_ns| facts.exit_explains(at_ns, &[]))
         });
         let findings = self.findings.iter().filter_map(|it| {
             let (name, sentence) = (&it.name, it.sentence.clone());

@@ -37,7 +37,9 @@ impl Check for LivenessCheck {
         let Some(mut liveness) = self.0.finish() else { return Outcome::default() };
         // The history does not say when a process was paused from outside.
         let has_hung = facts.judgement.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
-        liveness.violations.retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it)));
+        liveness
+            .violations
+            .retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it), &it.voters));
         let mut findings: Vec<Finding> = liveness.violations.iter().map(finding).collect();
         findings.extend(liveness.no_failover.iter().filter(|_| liveness.is_vacuous).map(vacuous));
         findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(missing));

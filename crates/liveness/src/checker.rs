@@ -11,7 +11,7 @@ use crate::{
     timing::{Bound, Check, seconds},
 };
 use histories::{EventRef, Process, WhatRef};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const NS_PER_MS: u64 = 1_000_000;
 /// A store may be slow for this long after its fault, and an observation may lag by this much.
@@ -122,10 +122,12 @@ impl Checker {
         let active = self.impairments.during((window.0, window.0));
         // A leader that hangs must be replaced, whatever the check that applied without it.
         let bound_ms = bound.ms.max(setup.timing.bound(Check::Service, false).ms);
+        let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
         let stall = Stall { window, bound_ms, outage: Some(outage) };
         Violation {
             check,
             region: Some(outage.region),
+            voters: voters.into_iter().collect(),
             begin_ns: window.0,
             length_ms,
             sentence: format!(
@@ -157,6 +159,7 @@ impl Checker {
         Some(Violation {
             check: wait.check,
             region: None,
+            voters: Vec::new(),
             begin_ns,
             length_ms: wait.stalled_ms,
             sentence: format!("after {} without progress, {missing}", seconds(wait.stalled_ms)),

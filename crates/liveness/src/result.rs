@@ -64,6 +64,9 @@ pub struct Violation {
     /// The region, if it is about one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region: Option<u64>,
+    /// The stores that were voters of that region at some time of its outage.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub voters: Vec<u64>,
     /// When the time without progress began.
     pub begin_ns: u64,
     /// Its length.

@@ -108,14 +108,25 @@ fn rows(
     if let Some(episodes) = &details.interleavings
         && interleavings::headline(episodes, details).is_some()
     {
+        // New failures come first, whichever check found them.
+        let (is_new, mut others) = (Finding::is_new_failure, Vec::new());
+        let has_new_episode = details.of_kind(Kind::Episode).any(is_new);
+        let has_anomaly =
+            details.findings.iter().any(|it| it.check == judge::OPERATIONS && is_new(it));
+        // The replay of one episode has its anomaly in the history too.
+        if has_anomaly && (!has_new_episode || episodes.findings.len() != 1) {
+            others.extend(cause::rows(judgement, details, room.drawing));
+        }
+        if details.of_kind(Kind::Crash).any(is_new) {
+            others.extend(crashes::rows(judgement, details));
+        }
+        if !has_new_episode {
+            rows.append(&mut others);
+        }
         // A page draws the sequences below.
-        rows.extend(interleavings::findings(episodes, around, room.columns));
-        if judgement.checked.validity == Validity::Invalid && episodes.findings.len() != 1 {
-            rows.extend(cause::rows(judgement, details, room.drawing));
-        }
-        if details.of_kind(Kind::Crash).any(Finding::is_new_failure) {
-            rows.extend(crashes::rows(judgement, details));
-        }
+        rows.extend(
+            interleavings::findings(episodes, around, room.columns).into_iter().chain(others),
+        );
         rows.extend(reasons(judgement, details, "also"));
         rows.extend(context(judgement).chain(interleavings::totals(episodes)));
         rows.extend(files(around));
@@ -348,7 +359,8 @@ fn is_near_linear(judgement: &Judgement) -> bool {
 /// Returns the next step for a user with an unknown verdict.
 fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Option<String> {
     let run = around.run.as_deref();
-    let logs = run.map_or_else(|| "the logs".to_owned(), |run| format!("{run}/logs"));
+    let logs = run
+        .map_or_else(|| "the logs".to_owned(), |run| format!("{}/logs", run.trim_end_matches('/')));
     let transactions = judgement.checked.transactions.as_ref();
     if judgement.keys_judged().unknown > 0 || transactions.is_some_and(|it| it.limit.is_some()) {
         if let Some(command) = &around.check_again {

@@ -26,7 +26,7 @@ pub(crate) fn headline(it: &Interleavings, details: &Details) -> Option<String> 
     let known = counted(known_names(&details.findings).len() as u64, "known bug");
     Some(match (&of_episodes[..], new, standing(&details.findings)) {
         ([only], _, Standing::Known) => format!("{}, a known bug", only.name),
-        ([only], 1, _) if only.is_new_failure() => only.name.clone(),
+        ([only], _, _) if only.is_new_failure() => only.name.clone(),
         (_, 0, Standing::Known) => format!("{known} in {episodes}, and nothing new"),
         (_, 0, _) => format!("{known} in {episodes}, but the search is incomplete"),
         _ => format!("{} and {known} in {episodes}", counted(new, "new finding")),
@@ -60,7 +60,8 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
         }
     }
     if let (Some(run), Some(first)) = (&around.run, it.findings.first()) {
-        let plan = shell_word(&format!("{run}/episode-{}.json", first.number));
+        let plan =
+            shell_word(&format!("{}/episode-{}.json", run.trim_end_matches('/'), first.number));
         rows.push(EndingRow::command("replay", format!("jepsen-tikv replay {plan}")));
     }
     rows

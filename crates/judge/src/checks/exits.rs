@@ -59,14 +59,16 @@ impl Facts<'_> {
     }
 
     /// Returns true if a process was gone when a bound was exceeded at `at_ns`. That exit is a
-    /// finding of its own, and the stall proves nothing more. A later exit explains nothing.
-    pub(crate) fn exit_explains(&self, at_ns: u64) -> bool {
+    /// finding of its own, and the stall proves nothing more. A later exit explains nothing, nor
+    /// does that of a store other than the stalled region's `voters`, if these are known.
+    pub(crate) fn exit_explains(&self, at_ns: u64, voters: &[u64]) -> bool {
         let gone_for_ns = if self.restarts_stores() { RESTART_TAKES_NS } else { u64::MAX };
         let was_gone = |exit: &EndedByItself| {
             let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
             let (from_ns, to_ns) =
                 (exit.at_ns.saturating_sub(lag_ns), exit.at_ns.saturating_add(gone_for_ns));
             (from_ns..=to_ns).contains(&at_ns)
+                && exit.store.is_none_or(|store| voters.is_empty() || voters.contains(&store))
         };
         self.judgement.ended_by_themselves.iter().any(was_gone)
     }

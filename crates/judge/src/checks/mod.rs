@@ -34,7 +34,8 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(InterleavingFinder::of(header)),
         Box::new(observers::RaftFinder::of(header)),
         Box::new(progress::LivenessCheck::default()),
-        Box::new(FeedCheck::of(header, history)),
         Box::new(end::EndCheck::default()),
+        // It needs to know whether the history is whole.
+        Box::new(FeedCheck::of(header, history)),
     ]
 }

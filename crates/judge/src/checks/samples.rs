@@ -154,7 +154,7 @@ fn change_feed() -> Sample {
     Sample { check: "change-feed", complete, others, violation: Vec::new() }
 }
 
-fn transaction(at_s: u64, step: &str, value: &str) -> Vec<Value> {
+pub(crate) fn transaction(at_s: u64, step: &str, value: &str) -> Vec<Value> {
     let of = |value: Value| json!({ "mode": "optimistic", "isolation": "snapshot", "steps": [[step, "a", value]] });
     let invoked = if step == "r" { Value::Null } else { value.into() };
     pair(at_s, &0.into(), "txn", &Value::Null, [of(invoked), of(value.into())])

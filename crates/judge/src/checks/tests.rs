@@ -75,6 +75,7 @@ fn a_violation_is_a_failure_of_its_check_for_old_and_new_readers_alike() {
         assessed.write(&run.verdict(), crate::KeysListed::Remarkable).expect("written");
         assert_eq!(Assessment::read(&run).expect("read").findings(), assessed.findings());
         let (verdict, failure) = (assessed.verdict(), assessed.failure());
+        assert!(failure.is_some(), "{}", sample.check);
         let released = Assessment::from(assessed.judgement);
         assert_eq!(
             (released.verdict(), released.failure()),
@@ -156,6 +157,11 @@ fn an_exit_explains_only_the_stalls_that_follow_it() {
         let violations = run.assess().details.liveness.expect("checked").violations;
         assert_eq!(violations.len(), expected.len() - 1, "{kind} at {at_s} s");
     }
+    let mut elsewhere = samples::exit(50, "crash", "a message");
+    for event in &mut elsewhere {
+        event["value"]["store"] = 5.into();
+    }
+    assert_eq!(kinds(&stalled.clone().with(&elsewhere)), [Kind::Crash, Kind::Stall]);
     let paused = nemesis(310, "not-whole", json!({ "missing": "a store", "stopped": ["store-2"] }));
     assert_eq!(kinds(&stalled.with(&paused)), [Kind::Unhealthy]);
 }
@@ -342,4 +348,31 @@ fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
         assert_eq!(assessed.reasons.is_empty(), verdict == RunVerdict::Valid, "{bug}");
         assert_eq!(assessed.experiment, [], "{bug}");
     }
+}
+
+#[test]
+fn only_a_replay_has_the_wrong_data_of_its_episode_in_the_history() {
+    for (totals, expected) in [
+        (json!({ "episodes": 1 }), Standing::Known),
+        (json!({ "episodes": 2 }), Standing::Failed),
+        (json!({ "episodes": 1, "situations": 1 }), Standing::Failed),
+    ] {
+        let run = samples::episodes(totals.clone()).with(&samples::transaction(1, "r", "ghost"));
+        let assessed = run.with(&samples::episode("flushed-lock-over-write")).assess();
+        assert_eq!(standing(assessed.findings()), expected, "{totals}");
+    }
+}
+
+#[test]
+fn a_phantom_change_counts_if_the_history_has_its_end_whatever_else_is_missing() {
+    let sample = samples::all().iter().find(|it| it.check == "change-feed").expect("a sample");
+    let mut run = complete(sample);
+    run.events.truncate(60);
+    let has_phantom = |run: &Run| kinds(run).contains(&Kind::Violation);
+    run.header.extend([("records-end".into(), true.into()), ("modes".into(), 1.into())]);
+    assert!(!has_phantom(&run));
+    run.header.remove("modes");
+    assert!(!has_phantom(&run));
+    run.header.insert("modes".into(), 1.into());
+    assert!(has_phantom(&run.with(&nemesis(999, "run-ended", json!({})))));
 }
