@@ -1,4 +1,4 @@
-//! The evidence for a transaction anomaly, from a real store's MVCC records.
+//! Findings of transactions on a real store: the evidence from its MVCC records, and a false one.
 //!
 //! A correct TiKV has no anomaly, so the test falsifies one read in the recorded history.
 
@@ -43,4 +43,43 @@ fn mvcc_records_of_a_finding() {
     assert_eq!((&row["start-ts"], &row["commit-ts"]), (&writer["start-ts"], &writer["commit-ts"]));
     assert_eq!(row["value"].as_str(), value.as_str().map(|it| it.trim_end_matches('.')));
     assert_eq!(row["newest-at-start"], json!([2]), "{evidence}");
+}
+
+/// A writer meets two expired locks of one async commit. Resolving each key twice in one request
+/// makes a store panic, and client-go does not do that.
+#[test]
+#[ignore = "needs real binaries in TIKV_SERVER and PD_SERVER: see docs/real-tikv.md"]
+fn an_async_commit_is_recovered_once() {
+    let place = Place::new();
+    let (tikv, pd) = (binary("TIKV_SERVER"), binary("PD_SERVER"));
+    let programs = format!("--tikv-server {tikv} --pd-server {pd}");
+    let drawn =
+        place.command(&format!("plan draw --interleave --target binaries {programs}")).output();
+    let mut plan: Value = serde_json::from_slice(&drawn.expect("it runs").stdout).expect("a plan");
+    let client = |keys: &[&str]| {
+        let writes: Vec<_> = keys.iter().map(|key| json!({ "op": "write", "key": key })).collect();
+        json!({ "kind": "optimistic", "options": ["async-commit", "client-go"], "statements": writes })
+    };
+    let timestamp = |client| json!({ "step": "timestamp", "client": client });
+    let prewrite =
+        |client| json!({ "step": "send", "client": client, "request": "Prewrite", "key": "a" });
+    let ask = |request, key| json!({ "step": "send", "client": 2, "request": request, "key": key });
+    let recovery = [
+        timestamp(2),
+        ask("CheckTxnStatus", "a"),
+        ask("CheckSecondaryLocks", "b"),
+        ask("CheckSecondaryLocks", "c"),
+    ];
+    let mut steps =
+        vec![timestamp(1), timestamp(1), prewrite(1), json!({ "step": "wait", "ms": 30_000 })];
+    steps.extend([timestamp(2), timestamp(2), prewrite(2)]);
+    steps.extend([recovery.clone(), recovery].concat());
+    steps.push(ask("ResolveLock", "c"));
+    let clients = [client(&["a", "b", "c"]), client(&["a", "c"])];
+    plan["interleave"]["episodes"] =
+        json!([{ "regions": [0, 1, 0], "clients": clients, "steps": steps }]);
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    let (code, said) = place.run(&format!("replay plan.json {programs}"));
+    assert_eq!(code, Some(0), "{said}");
+    assert_eq!(said.matches("CheckSecondaryLocks b").count(), 1, "{said}");
 }

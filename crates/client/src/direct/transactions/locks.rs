@@ -16,7 +16,10 @@ use proto::{
     },
 };
 use script::{Options, TransactionOption};
-use std::{collections::BTreeMap, sync::Mutex};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Mutex,
+};
 
 /// The number of decided transactions that a client remembers, as in client-go.
 const DECIDED_MAX: usize = 2048;
@@ -120,11 +123,18 @@ impl Session {
         let mut resolution = Resolution::default();
         // The keys to resolve, by start and commit timestamp and by whether all of a region's are.
         let mut ended: BTreeMap<(u64, u64, bool), Vec<Key>> = BTreeMap::new();
+        let mut recovered = BTreeSet::new();
         for lock in locks {
             let start_ts = lock.lock_version;
             let mut status = self.status(lock, caller_ts, false).await?;
             if let Status::Expired(primary) = &status {
+                // One recovery ends all locks of a transaction. A second would name its keys twice
+                // in one request, which client-go never does, and which makes TiKV panic.
+                if recovered.contains(&start_ts) {
+                    continue;
+                }
                 if let Some((commit_ts, keys)) = self.recover_async_commit(primary).await? {
+                    recovered.insert(start_ts);
                     ended.entry((start_ts, commit_ts, false)).or_default().extend(keys);
                     // client-go takes a recovered rollback as final only once the primary shows it.
                     status = match commit_ts {
