@@ -3,7 +3,8 @@
 //! A check cannot change the verdict. It returns findings and what it covered; [`conclude`] adds a
 //! finding for every check that was obliged to have evidence and covered nothing.
 
-use crate::{Details, Judgement, traffic::Traffic};
+use crate::{Details, Judgement, ended_early::Why, traffic::Traffic};
+use checker::Validity;
 use findings::{Coverage, Finding, Kind};
 use histories::{EventRef, Header};
 use std::collections::BTreeMap;
@@ -113,6 +114,7 @@ pub(crate) fn conclude(checks: Vec<Box<dyn Check>>, facts: &Facts<'_>, details: 
         {
             findings.push(missing(format!("the history lacks {evidence}")));
         }
+        findings.retain(|it| it.kind != Kind::Vacuous || !facts.stopped_at_violation());
         for finding in &mut findings {
             name.clone_into(&mut finding.check);
         }
@@ -128,5 +130,12 @@ impl Facts<'_> {
     /// is the cause of any evidence that is missing after healing.
     pub fn is_unhealthy(&self) -> bool {
         self.judgement.not_whole.is_some()
+    }
+
+    /// Returns true if `--fail-fast` ended the run. It has then tested enough to fail.
+    fn stopped_at_violation(&self) -> bool {
+        let Judgement { ended_early, checked, .. } = self.judgement;
+        checked.validity == Validity::Invalid
+            && ended_early.is_some_and(|it| it.why == Why::BrokenPromise)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{Assessment, Details, Judgement, check::Facts, crashes::signature};
 use findings::{
-    Finding, Kind, Severity,
+    Finding, Kind,
     known::{self, Circumstances, REGISTRY},
 };
 use histories::Header;
@@ -79,7 +79,8 @@ fn trace_replayed(Details { findings, interleavings, .. }: &mut Details) {
 /// A store that crashes in an episode is found twice: by the episode, which knows the cause, and by
 /// its exit. This gives that cause to the exit with the same signature.
 fn trace_crashes(findings: &mut [Finding]) {
-    let is_of_episode = |it: &&Finding| it.kind == Kind::Episode && it.severity == Severity::Crash;
+    // Only the episodes that crashed have evidence here.
+    let is_of_episode = |it: &&Finding| it.kind == Kind::Episode;
     let episodes: Vec<Finding> = findings.iter().filter(is_of_episode).cloned().collect();
     for exit in findings.iter_mut().filter(|it| it.kind == Kind::Crash) {
         let quotes = |it: &&Finding| {

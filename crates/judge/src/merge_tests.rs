@@ -47,6 +47,7 @@ fn a_long_run_fails_as_its_part_did() {
         assert_eq!((whole.verdict(), whole.failure()), (part.verdict(), part.failure()));
         assert!(whole.reasons[0].starts_with("part 2: "), "{:?}", whole.reasons);
         assert_eq!(json!(whole.details.raft_faults), json!(part.details.raft_faults));
+        assert_eq!(whole.replica_comparison, part.replica_comparison);
         let traffic =
             whole.details.checks.iter().find(|it| it.check == "traffic").expect("traffic");
         assert!(traffic.covered["successes"] >= 2);

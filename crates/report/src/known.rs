@@ -19,6 +19,11 @@ pub(crate) fn advice(name: &str) -> Vec<EndingRow> {
     texts.map(|text| EndingRow::prose("", text)).collect()
 }
 
+/// Returns a command beside its label, wrapped so that it can be pasted.
+pub fn command_lines(label: &'static str, command: &str, form: Form) -> Vec<String> {
+    lines(&[EndingRow::command(label, command)], form)
+}
+
 /// Returns the lines of one bug in the summary of many runs: its title, what the registry has about
 /// the bug with this name, and the command that repeats it.
 pub fn bug_lines(

@@ -33,7 +33,7 @@ pub use ending::{
 };
 pub use error::ReportError;
 pub use frame::{Form, wrapped};
-pub use known::bug_lines;
+pub use known::{bug_lines, command_lines};
 pub use larger_budget::larger_budget;
 
 use checker::Validity;

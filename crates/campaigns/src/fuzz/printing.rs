@@ -116,7 +116,10 @@ pub fn failure(
             RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
         report::print_with(judgement, &judgement.details, &around, Output::default());
     }
-    terminal::result(format_args!("shrink   jepsen-tikv shrink {}", plan.named_again(run.path())));
+    let shrink = format!("jepsen-tikv shrink {}", plan.named_again(run.path()));
+    report::command_lines("shrink", &shrink, Form::of_stdout())
+        .iter()
+        .for_each(|it| terminal::prepared(it));
     if let Label::Random { run } | Label::Guided { run } = label {
         let seconds = after.as_secs_f64();
         terminal::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));

@@ -1,5 +1,7 @@
 //! The list of all checks, and those that need no more than the facts of a [`crate::Judgement`].
 
+#[cfg(test)]
+mod cases;
 pub(crate) mod end;
 pub(crate) mod exits;
 pub(crate) mod guarantees;
