@@ -351,3 +351,43 @@ fn a_run_that_stopped_at_its_violation_has_not_tested_too_little() {
         assert_eq!(kinds(&run), expected, "{why:?}");
     }
 }
+
+#[test]
+fn ten_successes_for_each_client_are_enough() {
+    for (successes, expected) in [(9, &[Kind::Vacuous][..]), (10, &[])] {
+        let mut run = Run::default();
+        run.header.insert("concurrency".into(), 1.into());
+        for at_s in 0..successes {
+            run = run.with(&samples::transaction(at_s, "w", &at_s.to_string()));
+        }
+        assert_eq!(kinds(&run), expected, "{successes}");
+    }
+}
+
+#[test]
+fn the_report_of_each_observer_is_kept_under_its_name() {
+    let details = feed_resolving(101, 1).assess().details;
+    assert_eq!(details.observers().map(|it| it.0).collect::<Vec<_>>(), ["change-feed"]);
+}
+
+#[test]
+fn a_violated_invariant_is_a_finding_of_its_own() {
+    let lost = [samples::transaction(1, "w", "1"), samples::transaction(2, "r", "no number")];
+    let mut run = Run::default().with(&lost.concat());
+    run.header.extend([("transactions".into(), json!({})), ("workload".into(), "counter".into())]);
+    assert_eq!(kinds(&run), [Kind::Isolation, Kind::Invariant]);
+}
+
+#[test]
+fn operations_of_every_outcome_are_covered() {
+    let mut run = Run::default();
+    for (at_s, outcome) in (0..).zip(["ok", "ok", "fail", "fail", "fail", "info", "info"]) {
+        let mut write = samples::transaction(at_s, "w", &at_s.to_string());
+        write[1]["type"] = outcome.into();
+        for event in &mut write {
+            event["process"] = at_s.into();
+        }
+        run = run.with(&write);
+    }
+    assert_eq!(run.assess().details.checks[0].covered["operations"], 7);
+}

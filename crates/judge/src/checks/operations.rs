@@ -131,3 +131,81 @@ pub(crate) fn key_kind(finding: &Finding) -> Option<&'static str> {
         "another key"
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn named(kind: &str, key: &str, invoke_ns: u64) -> checker::Finding {
+        let finding = json!({
+            "kind": kind, "key": key, "invoke_ns": invoke_ns, "sentence": "", "operations": [], "faults": []
+        });
+        serde_json::from_value(finding).expect("a finding")
+    }
+
+    fn key(name: &str, validity: &str) -> checker::KeyVerdict {
+        let key = json!({
+            "key": name, "validity": validity, "decided_by": "search", "explored": 0, "calls": 0, "reason": "why"
+        });
+        serde_json::from_value(key).expect("a key")
+    }
+
+    #[test]
+    fn the_earliest_finding_stands_for_its_name_on_each_kind_of_key() {
+        let checked = Verdict {
+            validity: Validity::Invalid,
+            findings: vec![
+                named("stale-read", "register:1", 7),
+                named("stale-read", "register:2", 5),
+                named("stale-read", "register:3", 5),
+                named("stale-read", "register:4", 6),
+                named("lost-write", "register:5", 1),
+                named("stale-read", "usertable:user1", 9),
+            ],
+            keys: vec![key("register:1", "invalid"), key("a", "invalid"), key("b", "valid")],
+            ..Verdict::default()
+        };
+        let found = findings(&checked);
+        let found: Vec<_> = found.iter().map(|it| (&*it.name, json!(it.subject))).collect();
+        let expected = [
+            ("stale read", "register:2"),
+            ("lost write", "register:5"),
+            ("stale read", "usertable:user1"),
+            ("no order", "a"),
+        ];
+        assert_eq!(found, expected.map(|(name, key)| (name, json!({ "key": key }))));
+    }
+
+    #[test]
+    fn every_verdict_that_is_not_valid_has_a_finding() {
+        let scan = json!({
+            "event": 0, "invoke_ns": 0, "finish_ns": 0, "count": 0, "certainly_present": 0,
+            "possibly_present": 0, "missing": ["a"], "unexpected": ["b"]
+        });
+        let scans = vec![serde_json::from_value(scan).expect("a scan")];
+        let of = |validity| Verdict { validity, ..Verdict::default() };
+        let undecided = vec![key("a", "valid"), key("b", "unknown")];
+        for (checked, expected) in [
+            (of(Validity::Valid), &[][..]),
+            (of(Validity::Unknown), &[Kind::Inconclusive]),
+            (of(Validity::Invalid), &[Kind::NoOrder]),
+            (
+                Verdict { keys: undecided, ..of(Validity::Invalid) },
+                &[Kind::NoOrder, Kind::Inconclusive],
+            ),
+            (
+                Verdict { key_counts: scans, ..of(Validity::Invalid) },
+                &[Kind::MissingKey, Kind::UnexpectedKey],
+            ),
+        ] {
+            assert_eq!(findings(&checked).iter().map(|it| it.kind).collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn a_missed_commit_is_one_bug_whatever_its_name() {
+        assert_eq!(family(AnomalyKind::ReadSkew), family(AnomalyKind::StaleRead));
+        assert_eq!(family(AnomalyKind::LostUpdate), "lost-update");
+    }
+}

@@ -62,7 +62,9 @@ fn a_check_without_its_evidence_makes_the_run_unknown_and_is_named() {
         let gaps = assessed.details.of_kind(findings::Kind::MissingEvidence);
         assert!(gaps.filter(|it| it.check == sample.check).count() <= 1, "{}", sample.check);
         let coverage = assessed.details.checks.iter().find(|it| it.check == sample.check);
-        assert!(coverage.is_some_and(|it| it.covered.is_empty()), "{coverage:?}");
+        // An unplayed scenario is recorded as a result that says so.
+        let may_count = sample.check == "scenario";
+        assert!(coverage.is_some_and(|it| it.covered.is_empty() || may_count), "{coverage:?}");
     }
 }
 
