@@ -117,9 +117,9 @@ pub fn failure(
         report::print_with(judgement, &judgement.details, &around, Output::default());
     }
     let shrink = format!("jepsen-tikv shrink {}", plan.named_again(run.path()));
-    report::command_lines("shrink", &shrink, Form::of_stdout())
-        .iter()
-        .for_each(|it| terminal::prepared(it));
+    for line in report::command_lines("shrink", &shrink, Form::of_stdout()) {
+        terminal::prepared(&line);
+    }
     if let Label::Random { run } | Label::Guided { run } = label {
         let seconds = after.as_secs_f64();
         terminal::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));
