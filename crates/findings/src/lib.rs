@@ -1,6 +1,6 @@
 //! What checks find, and what follows from it.
 //!
-//! In: [`Finding`]s. Out: the [`verdict`] of a run, its [`standing`] once [`known`] bugs are
+//! In: [`Finding`]s. Out: the [`verdict()`] of a run, its [`standing`] once [`known`] bugs are
 //! excused, and the [`Failure`] that `replay`, `shrink` and `bisect` follow. All functions are pure.
 //! This crate knows no history, check or file.
 
