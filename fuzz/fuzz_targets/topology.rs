@@ -3,4 +3,6 @@
 
 use libfuzzer_sys::fuzz_target;
 
-fuzz_target!(|bytes: &[u8]| _ = targets::hosts::is_topology(bytes));
+fuzz_target!(|bytes: &[u8]| {
+    _ = targets::hosts::is_topology(bytes);
+});
