@@ -83,7 +83,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
     KnownBug {
         name: "overlapped-rollback",
         cause: cause_of("overlapped-rollback"),
-        symptoms: &[SafeTsStops],
+        symptoms: &[SafeTsStops, TrackedLock],
         scopes: causes::starts_at_a_commit,
     },
     KnownBug {
