@@ -81,5 +81,6 @@ fn an_async_commit_is_recovered_once() {
     fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
     let (code, said) = place.run(&format!("replay plan.json {programs}"));
     assert_eq!(code, Some(0), "{said}");
-    assert_eq!(said.matches("CheckSecondaryLocks b").count(), 1, "{said}");
+    // A second recovery would ask for the secondary locks again.
+    assert!(said.contains("1 episode with 14 requests"), "{said}");
 }
