@@ -18,7 +18,7 @@ mod testbed;
 
 use episodes::{Abilities, Goal, Observer, Totals};
 use plan::{Plan, config::ClientName};
-use script::{Release, TransactionOption};
+use script::{Feature, Support, TransactionOption};
 use std::{sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
 use tokio::runtime::Handle;
@@ -70,15 +70,18 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     abilities.has_change_feed = plan.change_feed;
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
-    let builds = target.builds().into_iter().filter(|build| build.component == "tikv");
-    let version = builds.map(|build| Release::parse(&build.version)).min().flatten();
+    let stores = support(target);
     let is_possible = |option: &TransactionOption| match option {
         TransactionOption::FollowerReads if !abilities.has_followers => false,
-        _ if abilities.is_tikv => version >= Some(option.since()),
+        _ if abilities.is_tikv => stores.has(*option),
         _ => option.is_embedded(),
     };
     abilities.options = TransactionOption::ALL.iter().copied().filter(is_possible).collect();
     abilities
+}
+
+fn support(target: &UnderTest) -> Support {
+    Support::of(target.builds().iter().map(|it| (it.component, &*it.version)))
 }
 
 /// Rejects an episode that would silently be another one on this cluster.
@@ -86,7 +89,8 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
     let lacks = match episode.options().difference(&abilities.options).next() {
         Some(TransactionOption::FollowerReads) => "a second store".to_owned(),
         Some(option) => {
-            format!("the option {}, of TiKV {} or later", option.name(), option.since())
+            let versions = Feature::from(*option).first_versions().join(" and ");
+            format!("the option {}, which TiKV added in {versions}", option.name())
         }
         None if episode.moves_leaders() && !abilities.has_followers => "a second store".into(),
         None if episode.holds_requests() && !abilities.has_failpoints => "failpoints".into(),

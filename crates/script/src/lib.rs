@@ -3,9 +3,11 @@
 //! Pure data, shared by those that generate transactions and the clients that execute them.
 
 mod options;
+mod support;
 
 use histories::{Key, Mode, Step};
 pub use options::{Options, Release, TransactionOption};
+pub use support::{Feature, Support};
 
 /// A transaction and the way in which it is executed.
 #[derive(Debug, Clone, Default)]

@@ -136,8 +136,7 @@ impl DirectTransactions {
     /// Draws the options of a workload's transaction from those that the stores are known to have.
     fn draw_options(&self, steps: &[Step]) -> Options {
         let mut options = self.features.options();
-        let version = *self.client.oldest_version();
-        options.retain(|option| version >= Some(option.since()));
+        options.retain(|option| self.client.support().has(*option));
         options.extend(self.options.async_commit.then_some(TransactionOption::AsyncCommit));
         options.extend(self.options.one_phase.then_some(TransactionOption::OnePc));
         // A scan would miss the flushed writes.
