@@ -54,7 +54,6 @@ fn flags_that_an_observer_cannot_honour_are_rejected() {
         ("--raft-faults --nemesis split".to_owned(), "omit --nemesis"),
         ("--raft-faults --workload bank".to_owned(), "its own clients"),
         ("--raft-faults --keys 5".to_owned(), "at least 4 keys"),
-        (format!("--raft-faults --set server.grpc-compression-type=gzip {programs}"), "compressed"),
         ("--change-feed --workload bank".to_owned(), "needs real TiKV"),
         (format!("--change-feed {programs}"), "a transactional workload"),
         (format!("--change-feed --workload bank --gc {programs}"), "omit --gc"),

@@ -110,6 +110,11 @@ impl Cause {
     }
 
     fn of_grpc(code: Code, error: &(dyn StdError + 'static)) -> Self {
+        // tonic gives this code to a response that it cannot decompress, although the store executed
+        // the request. tikv-client has no deflate.
+        if code == Code::Unimplemented && error.to_string().contains("is compressed with") {
+            return Self::Grpc(Code::Internal);
+        }
         if is_connection_refused(error) { Self::ConnectionRefused } else { Self::Grpc(code) }
     }
 
@@ -189,6 +194,14 @@ pub(crate) fn region_error_line(kind: RegionErrorKind, message: &str) -> String 
 mod tests {
     use super::*;
     use proto::errorpb;
+
+    #[test]
+    fn a_response_that_cannot_be_decompressed_is_not_an_unknown_call() {
+        let cause = |text: &str| Cause::of_status(&tonic::Status::unimplemented(text));
+        let compressed = "Content is compressed with `deflate` which isn't supported";
+        assert_eq!(cause(compressed), Cause::Grpc(Code::Internal));
+        assert_eq!(cause(""), Cause::Grpc(Code::Unimplemented));
+    }
 
     #[test]
     fn a_region_error_of_ours_and_of_the_crate_have_the_same_kind() {

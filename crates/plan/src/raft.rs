@@ -4,6 +4,7 @@ use crate::{
     Plan, PlanError,
     config::{Config, NetworkMode, TargetConfig, WorkloadName},
     limits::AtMost,
+    stress::{Need, is_set_by_user},
 };
 use run_directory::{
     RunDirectory,
@@ -21,17 +22,20 @@ const NAME_BYTES_MAX: usize = 200;
 const KEYS_PER_RANGE_MIN: u64 = 4;
 
 /// Fewer resolved timestamps and statistics leave the CPU to Raft.
-pub(crate) const SETTINGS: [&str; 2] =
+const SETTINGS: [&str; 2] =
     ["resolved-ts.advance-ts-interval=1s", "raftstore.pd-store-heartbeat-tick-interval=4s"];
 /// The setting with which a removed replica soon asks PD whether it is still a member.
 pub const PROMPT_STALE_CHECK: &str = "raftstore.max-leader-missing-duration=4s";
 /// Settings with which a short lag needs a snapshot. `--stress` draws its own.
-pub(crate) const SETTINGS_WITHOUT_STRESS: [&str; 8] = [
+const SETTINGS_WITHOUT_STRESS: [&str; 5] = [
     "raftstore.raft-log-gc-count-limit=12",
     "raftstore.merge-max-log-gap=11",
     "raftstore.raft-log-gc-threshold=4",
     "raftstore.raft-log-gc-tick-interval=200ms",
     "raftstore.merge-check-tick-interval=100ms",
+];
+/// TiKV demands that these ascend from two election timeouts, so they fit only the fast timing.
+const STALE_CHECK: [&str; 3] = [
     "raftstore.peer-stale-state-check-interval=2s",
     "raftstore.abnormal-leader-missing-duration=3s",
     PROMPT_STALE_CHECK,
@@ -224,6 +228,21 @@ impl Plan {
         Self { raft_faults: Some(RaftFaults { episodes, ..RaftFaults::default() }), ..self.clone() }
     }
 
+    /// Returns the settings of TiKV that the plan's Raft faults need.
+    pub(crate) fn raft_settings(&self) -> Vec<&'static str> {
+        let config = &self.config;
+        let fits_stale_check = Need::FastTiming.is_met(config)
+            && !is_set_by_user(config, "raftstore.peer-stale-state-check-interval");
+        match &self.raft_faults {
+            None => Vec::new(),
+            Some(_) if config.target.stress().is_some() => SETTINGS.to_vec(),
+            Some(_) if fits_stale_check => {
+                [&SETTINGS[..], &SETTINGS_WITHOUT_STRESS, &STALE_CHECK].concat()
+            }
+            Some(_) => [&SETTINGS[..], &SETTINGS_WITHOUT_STRESS].concat(),
+        }
+    }
+
     /// Rejects Raft faults that do not fit the rest of the plan.
     pub fn check_raft_faults(&self) -> Result<(), PlanError> {
         use WorkloadName::{Bank, Counter, Set};
@@ -231,8 +250,6 @@ impl Plan {
         let episodes: Vec<_> = faults.episodes.iter().chain(&faults.corpus).collect();
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
         let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
-        let is_compression =
-            |it: String| it.contains("grpc-compression-type") && !it.contains("none");
         let why = match () {
             () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => {
                 "needs a proxy between the stores: use --target binaries or embedded"
@@ -242,9 +259,6 @@ impl Plan {
             }
             () if has_faults || self.scenario.is_some() || self.interleave.is_some() => {
                 "chooses its own faults: omit --nemesis and --interleave"
-            }
-            () if target.settings().iter().map(ToString::to_string).any(is_compression) => {
-                "cannot decode compressed messages: omit server.grpc-compression-type"
             }
             () if cluster.replicas < 3 => "needs at least 3 replicas",
             () if matches!(workload.name, Bank | Counter | Set) => {
@@ -274,7 +288,32 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::BinariesConfig;
+    use cluster_settings::profile::Profile;
     use serde_json::json;
+
+    #[test]
+    fn stale_peers_are_checked_promptly_only_where_tikv_accepts_it() {
+        for (profile, setting, is_prompt) in [
+            (Profile::Fast, "server.grpc-compression-type=gzip", true),
+            (Profile::Tikv, "server.grpc-compression-type=deflate", false),
+            (Profile::Fast, "2:raftstore.raft-election-timeout-ticks=30", false),
+            (Profile::Fast, "raftstore.peer-stale-state-check-interval=5m", false),
+        ] {
+            let mut config = Config::default();
+            config.nemesis.faults.clear();
+            let mut plan = Plan::draw(config).expect("a plan").with_raft_episodes(Vec::new());
+            let settings = vec![setting.parse().expect("a setting")];
+            plan.config.target =
+                TargetConfig::Binaries(BinariesConfig { settings, ..BinariesConfig::default() });
+            plan.config.cluster.profile = profile;
+            plan.check_raft_faults().expect(setting);
+            let started = plan.started().target;
+            let has = |it: &str| started.settings().contains(&it.parse().expect("a setting"));
+            assert_eq!(STALE_CHECK.map(has), [is_prompt; 3], "{setting}");
+            assert!(SETTINGS_WITHOUT_STRESS.into_iter().all(has));
+        }
+    }
 
     #[test]
     fn a_run_directory_stands_for_the_episodes_that_its_verdict_names() {

@@ -2,16 +2,23 @@
 //! on as they are.
 //!
 //! It works on the frames of HTTP bodies, so a message reaches its store with its original bytes.
-//! Compressed messages are not decoded, and so not filtered.
+//! Compressed messages are forwarded uncompressed.
 
 use crate::{
     message::Message,
     traffic::{Delivery, Traffic},
 };
-use bytes::{Buf, BufMut, Bytes, BytesMut};
-use client::direct::{Connection, Connector, Tcp};
-use futures::{Stream, StreamExt, channel::mpsc, stream};
-use http_body_util::{BodyExt, StreamBody};
+use bytes::Bytes;
+use client::direct::{
+    Connection, Connector, Tcp,
+    frames::{self, HEADER_BYTES},
+};
+use futures::{
+    Stream, StreamExt,
+    channel::mpsc,
+    stream::{self, BoxStream},
+};
+use http_body_util::StreamBody;
 use prost::Message as _;
 use std::{
     collections::HashMap,
@@ -33,8 +40,6 @@ use tonic::{
 use tower::{ServiceExt, service_fn};
 
 const CONNECT_WITHIN: Duration = Duration::from_secs(2);
-/// A gRPC frame begins with a flag for compression and its length.
-const HEADER_BYTES: usize = 5;
 
 /// `tikvpb.BatchRaftMessage`, with its messages still encoded.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -96,10 +101,12 @@ impl Forwarder {
         self: Arc<Self>,
         request: http::Request<Body>,
     ) -> Result<http::Response<Body>, Infallible> {
-        let (head, body) = request.into_parts();
+        let (mut head, body) = request.into_parts();
         let body = match head.uri.path() {
-            "/tikvpb.Tikv/BatchRaft" => Some(Arc::clone(&self).batches(body)),
-            "/tikvpb.Tikv/Snapshot" => self.snapshot(body).await,
+            "/tikvpb.Tikv/BatchRaft" => {
+                Some(Arc::clone(&self).batches(messages(&mut head.headers, body)))
+            }
+            "/tikvpb.Tikv/Snapshot" => self.snapshot(messages(&mut head.headers, body)).await,
             _ => Some(body),
         };
         let Some(body) = body else { return Ok(Status::unavailable("dropped").into_http()) };
@@ -107,10 +114,10 @@ impl Forwarder {
         Ok(response.unwrap_or_else(|error| Status::unavailable(error.to_string()).into_http()))
     }
 
-    fn batches(self: Arc<Self>, body: Body) -> Body {
+    fn batches(self: Arc<Self>, batches: BoxStream<'static, Bytes>) -> Body {
         let stream = self.streams.fetch_add(1, Ordering::Relaxed);
         let (late, kept) = mpsc::unbounded();
-        let passing = frames(body).map(move |frame| Some(self.filtered(frame, stream, &late)));
+        let passing = batches.map(move |frame| Some(self.filtered(frame, stream, &late)));
         let all = stream::select(passing.chain(stream::iter([None])), kept.map(Some));
         body_of(
             all.take_while(|it| std::future::ready(it.is_some())).filter_map(std::future::ready),
@@ -154,8 +161,7 @@ impl Forwarder {
     }
 
     /// Returns the body once the snapshot may pass, or `None` if it is dropped.
-    async fn snapshot(&self, body: Body) -> Option<Body> {
-        let mut chunks = Box::pin(frames(body));
+    async fn snapshot(&self, mut chunks: BoxStream<'static, Bytes>) -> Option<Body> {
         let first = chunks.next().await?;
         let message = decoded::<FirstChunk>(&first).and_then(|it| Message::decode(it.message, 0));
         let (release, released) = oneshot::channel();
@@ -168,20 +174,9 @@ impl Forwarder {
 }
 
 /// Splits a body into gRPC frames. An error ends it.
-fn frames(body: Body) -> impl Stream<Item = Bytes> + Send {
-    stream::unfold(
-        (body.into_data_stream(), BytesMut::new()),
-        |(mut body, mut buffer)| async move {
-            loop {
-                let length =
-                    buffer.get(1..HEADER_BYTES).map(|mut it| HEADER_BYTES + it.get_u32() as usize);
-                if let Some(length) = length.filter(|length| *length <= buffer.len()) {
-                    return Some((buffer.split_to(length).freeze(), (body, buffer)));
-                }
-                buffer.put(body.next().await?.ok()?);
-            }
-        },
-    )
+fn messages(headers: &mut http::HeaderMap, body: Body) -> BoxStream<'static, Bytes> {
+    let all = frames::messages(headers, body);
+    all.filter_map(|it| std::future::ready(it.ok().and_then(|it| it.into_data().ok()))).boxed()
 }
 
 fn body_of(frames: impl Stream<Item = Bytes> + Send + 'static) -> Body {
@@ -190,10 +185,48 @@ fn body_of(frames: impl Stream<Item = Bytes> + Send + 'static) -> Body {
 }
 
 fn decoded<T: prost::Message + Default>(frame: &Bytes) -> Option<T> {
-    (frame[0] == 0).then(|| T::decode(frame.slice(HEADER_BYTES..)).ok()).flatten()
+    T::decode(frame.slice(HEADER_BYTES..)).ok()
 }
 
 fn framed(batch: &Batch) -> Bytes {
-    let payload = batch.encode_to_vec();
-    [&[0][..], &(payload.len() as u32).to_be_bytes(), &payload].concat().into()
+    frames::framed(&batch.encode_to_vec())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use http_body_util::BodyExt;
+    use proto::{metapb::Peer, raft_serverpb::RaftMessage};
+    use tonic::{client::Grpc, codec::CompressionEncoding};
+
+    #[tokio::test]
+    async fn compressed_messages_are_decoded_and_reach_the_store() {
+        let peer = |id| Some(Peer { id, store_id: id, ..Peer::default() });
+        let message = RaftMessage {
+            region_id: 1,
+            from_peer: peer(1),
+            to_peer: peer(2),
+            ..Default::default()
+        };
+        let batch = Batch { messages: vec![message.encode_to_vec().into()], last_observed_time: 7 };
+        let echo = service_fn(|request: http::Request<Body>| async {
+            assert!(!request.headers().contains_key("grpc-encoding"));
+            let body = request.collect().await.expect("a body").to_bytes();
+            let trailers = Status::ok("").into_http::<()>().headers().clone();
+            let body =
+                body_of(stream::iter([body])).with_trailers(std::future::ready(Some(Ok(trailers))));
+            Ok(http::Response::new(Body::new(body)))
+        });
+        let (traffic, (streams, late)) = (Arc::new(Traffic::new(1)), Default::default());
+        traffic.assign(1, 0);
+        let forwarder =
+            Arc::new(Forwarder { traffic, store: Connection::new(echo), streams, late });
+        let proxy = service_fn(|request| Arc::clone(&forwarder).forward(request));
+        let mut sender = Grpc::new(proxy).send_compressed(CompressionEncoding::Gzip);
+        let path = http::uri::PathAndQuery::from_static("/tikvpb.Tikv/BatchRaft");
+        let codec = tonic_prost::ProstCodec::<Batch, Batch>::default();
+        let response = sender.unary(tonic::Request::new(batch.clone()), path, codec).await;
+        assert_eq!(response.expect("a response").into_inner(), batch);
+        assert_eq!(forwarder.traffic.counts()["messages"], 1);
+    }
 }

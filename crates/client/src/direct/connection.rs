@@ -4,6 +4,7 @@
 //! real one; a simulation brings its own, and the client does not notice. [`Dialed`] lets somebody
 //! stand between the client and a process.
 
+use super::frames;
 use crate::Security;
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
@@ -107,6 +108,8 @@ fn endpoint(
 }
 
 fn carried_by(channel: Channel) -> Connection {
+    let channel =
+        channel.map_request(frames::accepting_compression).map_response(frames::decompressed);
     BoxCloneSyncService::new(channel.map_err(|error| ConnectionError(error.into())))
 }
 

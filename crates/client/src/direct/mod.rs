@@ -11,6 +11,7 @@ mod batch_commands;
 mod change_feed;
 mod connection;
 mod former;
+pub mod frames;
 mod inspect;
 pub mod mvcc;
 mod pd;
@@ -43,7 +44,7 @@ use proto::tikvpb::tikv_client::TikvClient as StoreClient;
 use proto::{errorpb, keys, metapb};
 use regions::{RegionCache, Route};
 pub use replicas::{ReplicaPages, ReplicaScan};
-use script::Release;
+use script::Support;
 use std::collections::BTreeMap;
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -122,8 +123,8 @@ pub struct DirectClient {
     regions: Mutex<RegionCache>,
     former: Mutex<FormerRoutes>,
     stores: Mutex<BTreeMap<u64, Connection>>,
-    /// The version of the oldest store that was contacted.
-    oldest_version: Mutex<Option<Release>>,
+    /// The versions of the stores that were contacted.
+    support: Mutex<Support>,
     /// The number of reads so far that any of several replicas may answer.
     replica_reads: AtomicUsize,
     replica_read_counts: Mutex<ReplicaReads>,
@@ -149,7 +150,7 @@ impl DirectClient {
             regions: Mutex::default(),
             former: Mutex::default(),
             stores: Mutex::default(),
-            oldest_version: Mutex::default(),
+            support: Mutex::default(),
             replica_reads: AtomicUsize::new(0),
             replica_read_counts: Mutex::default(),
             decodes_bounds: options.api_version == ApiVersion::V2,
@@ -271,10 +272,7 @@ impl DirectClient {
             return Ok(store.clone());
         }
         let metapb::Store { address, version, .. } = self.pd.store(id).await?;
-        if let Some(version) = Release::parse(&version) {
-            let mut oldest = self.oldest_version();
-            *oldest = Some(oldest.map_or(version, |it| it.min(version)));
-        }
+        self.support().add(&version);
         let connector = &self.options.connector;
         let connection = connector.connect(&address, self.options.connect_timeout);
         let store = connection.map_err(pd::no_route)?;
@@ -415,8 +413,8 @@ impl DirectClient {
         self.regions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn oldest_version(&self) -> MutexGuard<'_, Option<Release>> {
-        self.oldest_version.lock().unwrap_or_else(PoisonError::into_inner)
+    fn support(&self) -> MutexGuard<'_, Support> {
+        self.support.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn stores(&self) -> MutexGuard<'_, BTreeMap<u64, Connection>> {

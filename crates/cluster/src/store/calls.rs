@@ -10,7 +10,7 @@ use http::uri::PathAndQuery;
 use tonic::{
     Request, Response, Status,
     client::Grpc,
-    codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder},
+    codec::{Codec, CompressionEncoding, DecodeBuf, Decoder, EncodeBuf, Encoder},
     transport::Channel,
 };
 
@@ -24,7 +24,9 @@ pub fn forward(
 ) -> BoxFuture<'static, Result<StoreResponse, Status>> {
     let kind = request.kind();
     async move {
-        let mut grpc = Grpc::new(store).max_decoding_message_size(MESSAGE_BYTES_MAX);
+        let mut grpc = Grpc::new(store)
+            .accept_compressed(CompressionEncoding::Gzip)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX);
         grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
         let path = PathAndQuery::from_static(kind.path());
         grpc.unary(Request::new(request), path, Asking(kind)).await.map(Response::into_inner)

@@ -143,7 +143,9 @@ impl Routes {
             });
             std::future::ready(Ok(Response::new(responses)))
         });
-        Ok(Grpc::new(Encoded).streaming(respond, request).await)
+        let mut grpc =
+            Grpc::new(Encoded).accept_compressed(tonic::codec::CompressionEncoding::Gzip);
+        Ok(grpc.streaming(respond, request).await)
     }
 
     async fn respond(&self, call: Call) -> Result<Bytes, Status> {

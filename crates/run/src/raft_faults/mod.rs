@@ -230,7 +230,7 @@ impl Shared<'_> {
             self.traffic.counts().into_iter().map(|(name, n)| (name.to_owned(), n)).collect();
         report.findings = std::mem::take(&mut locked(&self.suspects).findings);
         report.vacuous = if !report.counts.contains_key("messages") {
-            Some("the proxy decoded no Raft message; is server.grpc-compression-type set?".into())
+            Some("the proxy decoded no Raft message".into())
         } else if !report.counts.contains_key("episodes") {
             Some("no episode of Raft faults was completed".into())
         } else {

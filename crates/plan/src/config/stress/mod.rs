@@ -177,7 +177,7 @@ impl Group {
     }
 }
 
-fn is_set_by_user(config: &Config, key: &str) -> bool {
+pub(crate) fn is_set_by_user(config: &Config, key: &str) -> bool {
     // A setting may be a whole section, as an inline table.
     let covers = |given: &str| {
         key.strip_prefix(given).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -186,7 +186,7 @@ fn is_set_by_user(config: &Config, key: &str) -> bool {
 }
 
 impl Need {
-    fn is_met(self, config: &Config) -> bool {
+    pub(crate) fn is_met(self, config: &Config) -> bool {
         let workload = &config.workload;
         match self {
             Self::FastTiming => {

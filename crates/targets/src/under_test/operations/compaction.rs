@@ -4,13 +4,14 @@ use crate::{
     locks::lock,
     under_test::{UnderTest, faults::failed},
 };
+use client::{DirectOptions, direct::Connection};
 use nemesis::{RegionId, StoreId, Target, TargetError};
 use proto::debugpb::{
     BottommostLevelCompaction, CompactRequest, Db, GetRegionPropertiesRequest,
     debug_client::DebugClient,
 };
 use std::{collections::BTreeSet, time::Duration};
-use tonic::transport::{Channel, Endpoint};
+use tonic::{Response, Status};
 
 const COLUMN_FAMILIES: [&str; 4] = ["default", "write", "lock", "raft"];
 const CONNECTS_WITHIN: Duration = Duration::from_secs(5);
@@ -23,9 +24,9 @@ impl UnderTest {
     pub(super) async fn compact(&self, store: StoreId) -> Result<Option<String>, TargetError> {
         let address = lock(&self.places).get(&store).map(|place| place.address.clone());
         let address = address.ok_or(TargetError::NoSuchStore(store))?;
-        let endpoint = Endpoint::from_shared(format!("http://{address}")).map_err(failed)?;
-        let endpoint = endpoint.connect_timeout(CONNECTS_WITHIN).timeout(COMPACTS_WITHIN);
-        let mut debug = DebugClient::new(endpoint.connect().await.map_err(failed)?);
+        let connector = DirectOptions::default().with_security(self.security()).connector;
+        let mut debug =
+            DebugClient::new(connector.connect(&address, CONNECTS_WITHIN).map_err(failed)?);
         let regions = self.regions().await?.into_iter().filter(|it| it.voters.contains(&store));
         let regions: Vec<RegionId> = regions.map(|it| it.id).take(REGIONS_MAX).collect();
         let before = sst_files(&mut debug, &regions).await?;
@@ -36,7 +37,7 @@ impl UnderTest {
                 threads: 1,
                 bottommost_level_compaction: BottommostLevelCompaction::Force.into(),
             };
-            debug.compact(request).await.map_err(|status| failed(status.message()))?;
+            in_time(debug.compact(request)).await?;
         }
         let after = sst_files(&mut debug, &regions).await?;
         let (removed, new) = (before.difference(&after).count(), after.difference(&before).count());
@@ -48,16 +49,23 @@ impl UnderTest {
 
 /// Returns the names of the files with data of these regions.
 async fn sst_files(
-    debug: &mut DebugClient<Channel>,
+    debug: &mut DebugClient<Connection>,
     regions: &[RegionId],
 ) -> Result<BTreeSet<String>, TargetError> {
     let mut files = BTreeSet::new();
     for &region_id in regions {
-        let response = debug.get_region_properties(GetRegionPropertiesRequest { region_id }).await;
-        let properties = response.map_err(|status| failed(status.message()))?.into_inner().props;
+        let response = debug.get_region_properties(GetRegionPropertiesRequest { region_id });
+        let properties = in_time(response).await?.props;
         for list in properties.iter().filter(|it| it.name.ends_with("cf.sst_files")) {
             files.extend(list.value.split(", ").filter(|it| !it.is_empty()).map(str::to_owned));
         }
     }
     Ok(files)
+}
+
+async fn in_time<T>(
+    call: impl Future<Output = Result<Response<T>, Status>>,
+) -> Result<T, TargetError> {
+    let response = tokio::time::timeout(COMPACTS_WITHIN, call).await.map_err(failed)?;
+    response.map(Response::into_inner).map_err(|status| failed(status.message()))
 }
