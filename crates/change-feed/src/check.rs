@@ -11,6 +11,7 @@ use crate::{
     writes::{Content, Fate, Writes},
 };
 use histories::{Key, Value, jsonl::Text};
+use script::{Feature, Support};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The liveness checks delete such keys, which no history has.
@@ -32,6 +33,10 @@ pub struct Checker {
     /// Of the subscriptions that have ended.
     coverage: Coverage,
     pub(crate) settled: Option<u64>,
+    /// The timestamp of [`Record::Attached`].
+    attached: Option<u64>,
+    has_ranges: bool,
+    has_own_resolved_ts: bool,
     checked: Checked,
 }
 
@@ -45,7 +50,7 @@ struct Version {
 #[derive(Debug)]
 struct WrongOldValue {
     ts: u64,
-    /// The timestamp of the delivered version before it, or 0.
+    /// The timestamp of the delivered version before it, or of the run's beginning.
     previous_ts: u64,
     sentence: String,
 }
@@ -65,7 +70,20 @@ impl Checker {
             wrong_old_values,
             coverage,
             settled: None,
+            attached: None,
+            has_ranges: true,
+            has_own_resolved_ts: true,
             checked,
+        }
+    }
+
+    /// Demands only what these stores guarantee.
+    #[must_use]
+    pub fn on(self, stores: &Support) -> Self {
+        Self {
+            has_ranges: !stores.lacks(Feature::FeedRanges),
+            has_own_resolved_ts: !stores.lacks(Feature::FeedOwnResolvedTs),
+            ..self
         }
     }
 
@@ -105,7 +123,7 @@ impl Checker {
                     let sentence = format!(
                         "subscription {id} says that the write of {name} at {ts} replaced {old}, but it replaced {previous}"
                     );
-                    let previous_ts = last.as_ref().map_or(0, |it| it.0);
+                    let previous_ts = last.as_ref().map_or(self.attached.unwrap_or(0), |it| it.0);
                     let wrong = WrongOldValue { ts, previous_ts, sentence };
                     self.wrong_old_values.entry(key.clone()).or_insert(wrong);
                 }
@@ -127,6 +145,10 @@ impl Checker {
                 self.settled = Some(ts);
                 return self.open.values_mut().for_each(|it| it.repeats = 0);
             }
+            Record::Attached(ts) => {
+                self.attached = Some(ts);
+                return;
+            }
             Record::End => return,
             Record::Ended { id, .. } => {
                 return self.open.remove(&id).into_iter().for_each(|it| self.coverage.add(it));
@@ -140,6 +162,7 @@ impl Checker {
         };
         match record {
             Record::Row(_, row) if row.key.0.ends_with(PROBE) => {}
+            Record::Row(_, row) if !self.has_ranges && !subscription.range.contains(&row.key.0) => {}
             Record::Row(_, row) => match subscription.assemble(row) {
                 Ok(version) => version.into_iter().for_each(|it| self.deliver(&mut subscription, it)),
                 Err(Row { key, start_ts, .. }) => self.checked.violated(
@@ -243,7 +266,7 @@ impl Checker {
         self.checked.count("resolved timestamps");
         let before = std::mem::replace(&mut subscription.last_sent, ts);
         subscription.repeats = if ts == before { subscription.repeats + 1 } else { 0 };
-        if ts < before {
+        if ts < before && self.has_own_resolved_ts {
             self.checked.violated(
                 "resolved-ts went back",
                 None,

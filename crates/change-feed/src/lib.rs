@@ -19,7 +19,8 @@ mod writes;
 pub use check::Checker;
 pub use record::{HEADER, Record, Row, RowKind, read};
 pub use result::{Checked, Violation};
-pub use stream::check;
+pub use script::Support;
+pub use stream::{check, check_on};
 pub use writes::Writes;
 
 /// A resolved timestamp that is repeated this often, with no lock to hold it, has stopped.

@@ -29,6 +29,9 @@ pub enum Record {
     Settled(u64),
     /// The record is complete.
     End,
+    /// The cluster may have other users. The run's keys had no values at this timestamp, and
+    /// versions up to it are those of earlier runs.
+    Attached(u64),
 }
 
 /// A change of one key.

@@ -2,7 +2,7 @@
 //! no subscription can ask for any more.
 
 use crate::{
-    Checked, Checker, Record, Writes,
+    Checked, Checker, Record, Support, Writes,
     record::{read, read_if},
 };
 use histories::Event;
@@ -17,7 +17,16 @@ pub fn check<R: BufRead>(
     history: impl Iterator<Item = Event>,
     open: impl Fn() -> io::Result<R>,
 ) -> Result<Checked, String> {
-    let checker = check_in_windows(history, open, WINDOW)?;
+    check_on(&Support::default(), history, open)
+}
+
+/// Like [`check`], but demands only what these stores guarantee.
+pub fn check_on<R: BufRead>(
+    stores: &Support,
+    history: impl Iterator<Item = Event>,
+    open: impl Fn() -> io::Result<R>,
+) -> Result<Checked, String> {
+    let checker = check_in_windows(stores, history, open, WINDOW)?;
     let has_settled = checker.settled.is_some();
     let mut result = checker.finish();
     if !has_settled {
@@ -27,13 +36,15 @@ pub fn check<R: BufRead>(
 }
 
 pub(crate) fn check_in_windows<R: BufRead>(
+    stores: &Support,
     history: impl Iterator<Item = Event>,
     open: impl Fn() -> io::Result<R>,
     window: usize,
 ) -> Result<Checker, String> {
     let open = || open().map_err(|error| error.to_string());
     let mut checkpoints = lowest_checkpoints(open()?)?;
-    let (mut checker, mut history) = (Checker::new(Writes::default()), history.peekable());
+    let (mut checker, mut history) =
+        (Checker::new(Writes::default()).on(stores), history.peekable());
     let mut read_past = |writes: &mut Writes, ts: u64| {
         while writes.complete_until() <= ts && history.peek().is_some() {
             history.by_ref().take(window).for_each(|event| writes.observe(event));

@@ -1,5 +1,6 @@
 //! Each check, on a feed that was recorded on real TiKV and then altered to violate it.
 
+mod deployments;
 mod evidence;
 mod indexes;
 
@@ -60,8 +61,12 @@ fn forgetting_versions_changes_no_verdict() {
         alter(row);
         let file = file(&records);
         let [(few, windowed), (all, whole)] = [2, usize::MAX / 2].map(|window| {
-            let checker =
-                stream::check_in_windows(history.iter().cloned(), || Ok(file.as_bytes()), window);
+            let checker = stream::check_in_windows(
+                &Support::default(),
+                history.iter().cloned(),
+                || Ok(file.as_bytes()),
+                window,
+            );
             let mut checker = checker.expect("well-formed");
             (checker.writes().versions.len(), checker.finish())
         });

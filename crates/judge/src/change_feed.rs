@@ -5,8 +5,9 @@ use crate::{
     check::{Check, Facts, Outcome, announced, missing, vacuous},
     observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
     promises::{END_CHECK, END_FIELD},
+    versions::TestedVersion,
 };
-use change_feed::{Checked, Violation};
+use change_feed::{Checked, Support, Violation};
 use findings::{Finding, Kind};
 use histories::Header;
 use run_directory::{RunDirectory, plain_file};
@@ -32,7 +33,7 @@ impl FeedCheck {
         Self { is_expected, file: run.change_feed(), history: history.to_owned() }
     }
 
-    fn checked(self) -> Result<Checked, String> {
+    fn checked(self, header: &Header) -> Result<Checked, String> {
         if !self.history.is_file() {
             return Err(
                 "its history cannot be read twice: pass the run directory, not a pipe".into()
@@ -40,7 +41,9 @@ impl FeedCheck {
         }
         // The history is read again, beside the feed. Its first reading has reported any bad line.
         let events = histories::jsonl::open(&self.history).map_err(|error| error.to_string())?;
-        change_feed::check(events.map_while(Result::ok), || {
+        let versions = TestedVersion::all_of(header);
+        let stores = Support::of(versions.iter().map(|it| (&*it.component, &*it.version)));
+        change_feed::check_on(&stores, events.map_while(Result::ok), || {
             plain_file::open(&self.file).map(BufReader::new)
         })
     }
@@ -59,7 +62,7 @@ impl Check for FeedCheck {
         if !self.is_expected {
             return Outcome::default();
         }
-        let (mut report, gap) = match self.checked() {
+        let (mut report, gap) = match self.checked(facts.header) {
             Ok(checked) => reported(checked, may_be_cut(facts.header, details)),
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");
@@ -114,18 +117,36 @@ mod tests {
     use checker::Validity;
     use std::path::Path;
 
+    fn recorded() -> [String; 2] {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../change-feed/recorded");
+        ["history.jsonl", "change-feed.jsonl"]
+            .map(|name| std::fs::read_to_string(folder.join(name)).expect("a recording"))
+    }
+
+    fn validity(history: &str, feed: &str) -> Validity {
+        let run = tempfile::tempdir().expect("a directory");
+        std::fs::write(run.path().join("history.jsonl"), history).expect("written");
+        std::fs::write(run.path().join("change-feed.jsonl"), feed).expect("written");
+        let history = run.path().join("history.jsonl");
+        assess_file(&history, &Judging::default()).expect("judged").validity
+    }
+
+    #[test]
+    fn the_versions_in_the_header_select_the_guarantees() {
+        let [history, feed] = recorded();
+        let falls = [
+            r#"{"initialized":1}"#,
+            r#"{"resolved":{"id":1,"ts":2}}"#,
+            r#"{"resolved":{"id":1,"ts":1}}"#,
+        ];
+        let feed = feed.replace(falls[0], &falls.join("\n"));
+        assert_eq!(validity(&history, &feed), Validity::Invalid);
+        assert_eq!(validity(&history.replace("9.0.0-beta.2", "8.1.2"), &feed), Validity::Valid);
+    }
+
     #[test]
     fn a_phantom_change_is_not_blamed_on_the_feed_if_the_history_is_cut_off() {
-        let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("../change-feed/recorded");
-        let text = |name| std::fs::read_to_string(recorded.join(name)).expect("a recording");
-        let (history, feed) = (text("history.jsonl"), text("change-feed.jsonl"));
-        let validity = |history: &str, feed: &str| {
-            let run = tempfile::tempdir().expect("a directory");
-            std::fs::write(run.path().join("history.jsonl"), history).expect("written");
-            std::fs::write(run.path().join("change-feed.jsonl"), feed).expect("written");
-            let history = run.path().join("history.jsonl");
-            assess_file(&history, &Judging::default()).expect("judged").validity
-        };
+        let [history, feed] = recorded();
         assert_eq!(validity(&history, &feed), Validity::Valid);
         let cut: String = history.split_inclusive('\n').take(70).collect();
         assert_eq!(validity(&cut, &feed), Validity::Unknown);

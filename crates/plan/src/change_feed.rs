@@ -9,12 +9,19 @@ use crate::{
 pub(crate) const SETTING: &str = "cdc.min-ts-interval=100ms";
 
 impl Plan {
+    /// Returns true if the workload's keys are split off into regions of their own, so that the
+    /// change feed meets no other application's rows or locks.
+    pub fn confines_change_feed(&self) -> bool {
+        self.change_feed && matches!(self.config.target, TargetConfig::Attach(_))
+    }
+
     /// Rejects a change feed that does not fit the rest of the plan, or that lacks permission.
     pub fn check_change_feed(&self) -> Result<(), PlanError> {
         match &self.config.target {
             TargetConfig::Attach(attach) if self.change_feed && !attach.allow_faults => {
                 Err(PlanError::Config(
-                    "--change-feed can crash a store that has a bug: pass --allow-faults to confirm"
+                    "--change-feed splits regions, and can crash a store that has a bug: \
+                     pass --allow-faults to confirm"
                         .into(),
                 ))
             }
@@ -43,5 +50,25 @@ impl Plan {
             _ => return Ok(()),
         };
         Err(PlanError::Config(format!("--change-feed {why}")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{AttachConfig, WorkloadName};
+
+    #[test]
+    fn an_attached_plan_is_readable_and_needs_permission_again() {
+        let attach = AttachConfig { allow_faults: true, ..AttachConfig::local("127.0.0.1:1") };
+        let mut config = Config { target: TargetConfig::Attach(attach), ..Config::default() };
+        (config.workload.name, config.workload.prefix) =
+            (WorkloadName::TxnRegister, "test/".into());
+        config.nemesis.faults.clear();
+        let plan = Plan { change_feed: true, ..Plan::draw(config).expect("a plan") };
+        let mut read = crate::reading::parse(&plan.to_json().expect("JSON")).expect("readable");
+        assert!(read.is_destructive() && read.check_change_feed().is_err());
+        read.config.target = plan.config.target;
+        read.check_change_feed().expect("permitted");
     }
 }

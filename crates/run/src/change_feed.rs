@@ -3,6 +3,8 @@
 //! One follows all of the workload's keys from the start. It leaves now and then and continues from
 //! its checkpoints, so that it is not always a region's first subscriber. Two others keep joining
 //! with a part of the range and an old checkpoint, and some of them read slowly.
+//!
+//! On an attached cluster they stay within the workload's own regions, and after the run's beginning.
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
@@ -28,7 +30,7 @@ use std::{
     thread::JoinHandle,
     time::Duration,
 };
-use targets::under_test::UnderTest;
+use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
@@ -41,12 +43,15 @@ const CATCHES_UP_WITHIN: Duration = Duration::from_mins(1);
 const STALLED_AFTER: Duration = Duration::from_secs(15);
 /// A late subscriber's checkpoint is at most this old.
 const CHECKPOINT_AGE_MS_MAX: u64 = 10_000;
+const SPLIT_AGAIN_EVERY: Duration = Duration::from_secs(10);
 const LOGICAL_BITS: u32 = 18;
 
 pub(crate) struct Subscribers<'a> {
     stage: &'a Stage<'a, UnderTest>,
     feed: ChangeFeed,
     range: (Key, Key),
+    /// The oldest checkpoint of any subscription.
+    first_ts: u64,
     progress: FeedProgress,
     /// True once the main subscriber must stay, and the others leave.
     is_ending: watch::Sender<bool>,
@@ -55,24 +60,34 @@ pub(crate) struct Subscribers<'a> {
 
 impl<'a> Subscribers<'a> {
     /// Creates the file, if the plan has a change feed.
-    pub fn begin(stage: &'a Stage<'a, UnderTest>, path: &Path) -> Result<Option<Self>, RunError> {
+    pub async fn begin(
+        stage: &'a Stage<'a, UnderTest>,
+        path: &Path,
+    ) -> Result<Option<Self>, RunError> {
         if !stage.plan.change_feed {
             return Ok(None);
         }
+        let first_ts = first_ts(stage).await?;
         let file = BufWriter::new(File::create_new(path).map_err(RunError::System)?);
         let (records, received) = mpsc::channel();
         let writer = std::thread::spawn(move || write(file, &received));
         let mode =
             if stage.workload.is_transactional() { KeyMode::Transactional } else { KeyMode::Raw };
         // Records after the last one have no reader.
-        let feed = ChangeFeed::new(stage.direct_library(), mode, move |it| _ = records.send(it));
+        let mut feed =
+            ChangeFeed::new(stage.direct_library(), mode, move |it| _ = records.send(it));
         let range = stage.counted_range();
         let range = (range.start.into_bytes(), range.end.into_bytes());
-        let progress = FeedProgress::new([range.clone()], 0);
+        if stage.plan.confines_change_feed() {
+            feed = feed.confined_to((&range.0, &range.1));
+            feed.record(Record::Attached(first_ts));
+        }
+        let progress = FeedProgress::new([range.clone()], first_ts);
         Ok(Some(Self {
             stage,
             feed,
             range,
+            first_ts,
             progress,
             is_ending: watch::Sender::new(false),
             writer,
@@ -88,7 +103,17 @@ impl<'a> Subscribers<'a> {
                 _ = futures::future::join(self.join_late(1), self.join_late(2)) => {}
             }
         };
-        tokio::join!(self.follow_all(), late).0
+        tokio::join!(self.follow_all(), late, self.keep_own_regions()).0
+    }
+
+    /// Splits the workload's keys off again if PD merges them with their neighbours.
+    async fn keep_own_regions(&self) {
+        let bounds: [Key; 2] = self.stage.workload.range().into();
+        while self.stage.plan.confines_change_feed() {
+            sleep(SPLIT_AGAIN_EVERY).await;
+            // It fails during some faults. If it never succeeds, the record is incomplete.
+            let _ = self.stage.cluster.split_at(&bounds, SPLIT_AGAIN_EVERY).await;
+        }
     }
 
     fn random(&self, subscriber: u64) -> ChaCha8Rng {
@@ -126,7 +151,7 @@ impl<'a> Subscribers<'a> {
                 bounds[random.random_range(first + 1..bounds.len())].clone(),
             );
             let age = random.random_range(0..CHECKPOINT_AGE_MS_MAX) << LOGICAL_BITS;
-            let progress = FeedProgress::new([range], now.saturating_sub(age));
+            let progress = FeedProgress::new([range], now.saturating_sub(age).max(self.first_ts));
             let pause = Duration::from_millis(if random.random_ratio(1, 3) { 50 } else { 0 });
             let stays = Duration::from_millis(random.random_range(200..3_000));
             let _ = timeout(stays, self.feed.follow(&progress, pause)).await;
@@ -137,8 +162,7 @@ impl<'a> Subscribers<'a> {
     /// stands still. The clients must have stopped, and [`Self::run`] must go on meanwhile.
     pub async fn catch_up(&self) {
         self.is_ending.send_replace(true);
-        let options = transactional_options(&self.stage.plan.config, CATCHES_UP_WITHIN);
-        let client = DirectTransactions::new(self.stage.direct_library(), options, Arc::default());
+        let client = transactions(self.stage);
         let settle = async {
             sleep(LATE_BY_MAX).await;
             let (ranges, options) = ([self.range.clone()], script::Options::new());
@@ -177,6 +201,23 @@ impl<'a> Subscribers<'a> {
             .unwrap_or_else(|it| std::panic::resume_unwind(it))
             .map_err(RunError::System)
     }
+}
+
+/// Returns a timestamp above the versions that earlier runs left, and below all of this run.
+async fn first_ts(stage: &Stage<'_, UnderTest>) -> Result<u64, UnderTestError> {
+    // Raw keys are deleted with all their versions. And a store takes timestamps for raw writes in
+    // advance, so a later write can have an earlier one.
+    if !stage.plan.confines_change_feed() || !stage.workload.is_transactional() {
+        return Ok(0);
+    }
+    timeout(CATCHES_UP_WITHIN, transactions(stage).current_timestamp())
+        .await
+        .map_err(|_| UnderTestError::NotServing("PD returned no timestamp".into()))
+}
+
+fn transactions(stage: &Stage<'_, UnderTest>) -> Arc<DirectTransactions> {
+    let options = transactional_options(&stage.plan.config, CATCHES_UP_WITHIN);
+    DirectTransactions::new(stage.direct_library(), options, Arc::default())
 }
 
 fn write(mut file: impl Write, records: &mpsc::Receiver<Record>) -> io::Result<()> {

@@ -102,7 +102,11 @@ pub trait ObservedCluster: Sync {
             let mut requested_at = None;
             loop {
                 let regions = self.bounds().await?;
-                let is_bound = |key: &Key| regions.iter().any(|region| region.start == *key);
+                let is_bound = |key: &Key| {
+                    regions
+                        .iter()
+                        .any(|region| region.start == *key || region.end.as_ref() == Some(key))
+                };
                 let open: Vec<&Key> = keys.iter().filter(|key| !is_bound(key)).collect();
                 if open.is_empty() {
                     self.note_splits(keys.len());

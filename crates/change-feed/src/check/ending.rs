@@ -60,6 +60,16 @@ impl Checker {
             self.settled.is_some_and(|ts| it.resolved < ts) && it.repeats >= REPEATS_OF_A_STALL
         };
         let Some(it) = self.open.values().find(is_stalled) else { return false };
+        if self.attached.is_some() && !self.has_own_resolved_ts {
+            self.checked.lacks(|| {
+                format!(
+                    "{it} stays at {}, which another application's lock can cause on this version \
+                     of TiKV",
+                    it.last_sent
+                )
+            });
+            return true;
+        }
         let prewrite = it.open_prewrites().first().copied();
         let cause = prewrite.map(|(start_ts, key)| {
             format!("; it sent no commit or rollback of {key} by transaction {start_ts}")
@@ -111,7 +121,7 @@ impl Checker {
     /// Checks the puts that have no known timestamp and were not delivered. The initial scan of raw
     /// keys sends only their newest versions, so it may have skipped one.
     fn check_untimed(&mut self, followed: &Keys) {
-        let Self { writes, versions, coverage, checked, settled, .. } = self;
+        let Self { writes, versions, coverage, checked, settled, attached, .. } = self;
         let puts: Vec<&(Key, Value)> = writes.untimed.iter().collect();
         for puts in puts.chunk_by(|a, b| a.0 == b.0).filter(|it| followed.contains(&it[0].0)) {
             let key = &puts[0].0;
@@ -122,6 +132,7 @@ impl Checker {
             }));
             for put in puts {
                 let (after, until) = neighbours.window(writes.times[*put]);
+                let after = after.max(attached.unwrap_or(0));
                 let until = until.min(settled.unwrap_or(u64::MAX));
                 let write =
                     || format!("{} of {}", shown(Some(&Text(put.1.clone()))), Text(key.clone()));

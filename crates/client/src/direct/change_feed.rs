@@ -17,6 +17,7 @@ use http::uri::PathAndQuery;
 use proto::{
     cdcpb::{self, ChangeDataEvent, ChangeDataRequest},
     keys::{KeyMode, decoded_bound},
+    metapb::Region,
 };
 use std::{
     collections::BTreeMap,
@@ -34,6 +35,7 @@ use tonic_prost::ProstCodec;
 /// From this version on, TiKV sends resolved timestamps in batches and checks the cluster's id.
 const TICDC_VERSION: &str = "8.5.0";
 const RETRY_AFTER: Duration = Duration::from_millis(50);
+const SPLIT_POLL: Duration = Duration::from_secs(1);
 /// A store sends a resolved timestamp far more often than this.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 
@@ -43,6 +45,8 @@ pub struct ChangeFeed {
     mode: KeyMode,
     sink: Box<dyn Fn(Record) + Send + Sync>,
     subscriptions: AtomicU64,
+    /// The range that a region must lie within to be subscribed to, as regions have keys.
+    confines: Option<(Key, Key)>,
 }
 
 /// How far a subscriber has come in each part of its range. It can continue from there.
@@ -94,7 +98,20 @@ impl ChangeFeed {
         mode: KeyMode,
         sink: impl Fn(Record) + Send + Sync + 'static,
     ) -> Self {
-        Self { client, mode, sink: Box::new(sink), subscriptions: AtomicU64::new(1) }
+        Self {
+            client,
+            mode,
+            sink: Box::new(sink),
+            subscriptions: AtomicU64::new(1),
+            confines: None,
+        }
+    }
+
+    /// Subscribes only to regions that have no keys outside this range, and waits for others to be
+    /// split. A store tracks the locks of a subscription's whole region, and may send all its rows.
+    #[must_use]
+    pub fn confined_to(self, (start, end): (&[u8], &[u8])) -> Self {
+        Self { confines: Some((self.in_regions(start), self.in_regions(end))), ..self }
     }
 
     /// Adds a record of the caller's.
@@ -133,6 +150,10 @@ impl ChangeFeed {
         let Ok(route) = self.client.pd.region(&self.in_regions(&start)).await else {
             return (vec![start], RETRY_AFTER);
         };
+        // The store rejects the request's epoch if the region has grown since.
+        if !self.may_subscribe(&route.region) {
+            return (vec![start], SPLIT_POLL);
+        }
         let span = progress.spans()[&start].clone();
         if let Some(bound) = route.end().filter(|bound| **bound < *self.in_regions(&span.end)) {
             let middle = self.stripped(&decoded_bound(bound));
@@ -239,6 +260,12 @@ impl ChangeFeed {
         self.record(Record::Row(id, change));
     }
 
+    fn may_subscribe(&self, region: &Region) -> bool {
+        self.confines.as_ref().is_none_or(|(start, end)| {
+            *start <= region.start_key && !region.end_key.is_empty() && region.end_key <= *end
+        })
+    }
+
     fn in_regions(&self, key: &[u8]) -> Key {
         self.mode.in_regions(self.client.options.api_version, key)
     }
@@ -264,5 +291,30 @@ fn name_of(error: cdcpb::Error) -> &'static str {
 impl Drop for Open<'_> {
     fn drop(&mut self) {
         self.feed.record(Record::Ended { id: self.id, why: std::mem::take(&mut self.why) });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::DirectOptions;
+
+    #[test]
+    fn a_confined_feed_avoids_every_region_with_other_keys() {
+        let client = DirectClient::new(vec!["pd".into()], DirectOptions::default());
+        let feed = ChangeFeed::new(client, KeyMode::Transactional, drop);
+        assert!(feed.may_subscribe(&Region::default()));
+        let feed = feed.confined_to((b"b", b"d"));
+        let bound =
+            |it: &str| if it.is_empty() { Key::new() } else { feed.in_regions(it.as_bytes()) };
+        let allows = |(start, end)| {
+            feed.may_subscribe(&Region {
+                start_key: bound(start),
+                end_key: bound(end),
+                ..Region::default()
+            })
+        };
+        assert!([("b", "d"), ("b", "c"), ("c", "d")].into_iter().all(allows));
+        assert!(![("", "c"), ("a", "d"), ("b", "e"), ("c", "")].into_iter().any(allows));
     }
 }

@@ -1,7 +1,7 @@
 //! The subscriptions of one episode to the change feed, and their check against the MVCC records.
 
 use super::{Cluster, other};
-use change_feed::{Checked, Checker, REPEATS_OF_A_STALL, Record, Violation, Writes};
+use change_feed::{Checked, Checker, REPEATS_OF_A_STALL, Record, Support, Violation, Writes};
 use client::{
     DirectClient, DirectOptions,
     direct::{ChangeFeed, FeedProgress},
@@ -35,6 +35,7 @@ const CATCHES_UP_WITHIN: Duration = Duration::from_secs(20);
 
 pub(super) struct Subscriptions {
     feed: Arc<ChangeFeed>,
+    stores: Support,
     records: Arc<Mutex<Vec<Record>>>,
     progress: Vec<Arc<FeedProgress>>,
     /// The ranges of all subscriptions. An episode need not subscribe to all its keys.
@@ -47,7 +48,7 @@ pub(super) struct Subscriptions {
 }
 
 impl Subscriptions {
-    pub(super) fn new(pd: Vec<String>, api_version: client::ApiVersion) -> Self {
+    pub(super) fn new(pd: Vec<String>, api_version: client::ApiVersion, stores: Support) -> Self {
         let client =
             DirectClient::new(pd, DirectOptions { api_version, ..DirectOptions::default() });
         let records = Arc::new(Mutex::new(Vec::new()));
@@ -56,6 +57,7 @@ impl Subscriptions {
             ChangeFeed::new(client, KeyMode::Transactional, move |it| locked(&sink).push(it));
         Self {
             feed: Arc::new(feed),
+            stores,
             records,
             progress: Vec::new(),
             ranges: Vec::new(),
@@ -84,7 +86,7 @@ impl Subscriptions {
                 );
             }
         }
-        let mut checker = Checker::new(writes);
+        let mut checker = Checker::new(writes).on(&self.stores);
         locked(&self.records).iter().cloned().for_each(|record| checker.observe(record));
         checker
     }
@@ -199,7 +201,8 @@ mod tests {
 
     /// Checks a subscription to key a that has delivered nothing, while this key has a version.
     fn check(written: &[u8], records: Vec<Record>) -> (Vec<&'static str>, bool) {
-        let mut own = Subscriptions::new(vec!["pd".into()], client::ApiVersion::V1);
+        let mut own =
+            Subscriptions::new(vec!["pd".into()], client::ApiVersion::V1, Support::default());
         own.ranges.push((b"a".to_vec(), b"a0".to_vec()));
         *locked(&own.records) = records;
         let write = MvccWrite {

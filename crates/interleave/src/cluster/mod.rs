@@ -96,6 +96,7 @@ impl Cluster {
                 subscriptions: feed::Subscriptions::new(
                     target.pd_endpoints().to_vec(),
                     plan.config.cluster.api_version.into(),
+                    crate::support(target),
                 ),
             };
             cluster.timestamp(None).await?;
