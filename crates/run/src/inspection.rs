@@ -2,7 +2,7 @@
 //!
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
-use crate::{recording::Recording, replica_comparison, stage::Stage};
+use crate::{known_crashes, recording::Recording, replica_comparison, stage::Stage};
 use client::{
     DirectClient,
     direct::{ReplicaPages, ReplicaScan},
@@ -53,15 +53,22 @@ impl<'a> Inspection<'a> {
         }
         let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let read = pages(self.stage, &client, end.clone());
+        let is_healthy = || is_whole && self.stage.cluster.lost_processes().is_empty();
         let patience = || {
-            if is_whole && self.stage.cluster.lost_processes().is_empty() {
-                PATIENCE
-            } else {
-                PATIENCE_AFTER_LOSS
-            }
+            if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS }
         };
-        let result = replica_comparison::compare(&read, (start, end.clone()), &patience).await;
+        let result = if known_crashes::forbids_replica_reads(
+            self.stage.plan,
+            &self.stage.cluster.builds(),
+        ) {
+            let scan = scans(self.stage, end.clone());
+            let read =
+                |start| client.scan_replicas_locally(scan(start)).map_err(|it| it.message).boxed();
+            replica_comparison::compare_lagging(&read, (start, end), &patience, is_healthy()).await
+        } else {
+            let read = pages(self.stage, &client, end.clone());
+            replica_comparison::compare(&read, (start, end), &patience).await
+        };
         record(
             recording,
             FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result),

@@ -114,6 +114,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let idle = self.plan.idle_keys();
         let mut splits = if regions > 1 { self.workload.split_keys(regions) } else { Vec::new() };
         splits.extend(idle.iter().map(|key| self.workload.key_of_region(key)));
+        if self.plan.confines_change_feed() {
+            splits.extend(<[_; 2]>::from(self.workload.range()));
+            splits.sort();
+            splits.dedup();
+        }
         if !splits.is_empty() {
             self.cluster.split_at(&splits, within).await?;
             self.cluster.await_whole(within).await?;
@@ -130,8 +135,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         course: impl AsyncFnOnce(&Workers, &Recorder) -> Result<Vec<String>, RunError>,
     ) -> Result<Vec<String>, RunError> {
         let libraries = self.libraries();
+        let txn_options = transaction_features::options(self.plan, &self.cluster.server_builds());
         for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
-            library.use_options(&self.plan.txn_options);
+            library.use_options(&txn_options);
         }
         // Interleavings bring their own clients.
         if self.plan.interleave.is_none() {
@@ -191,7 +197,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             return Arc::new(client);
         }
         let options = transactional_options(&self.plan.config, self.op_timeout());
-        let features = transaction_features::of(&self.plan.config);
+        let features = transaction_features::of(&self.plan.config, &self.cluster.server_builds());
         Arc::new(DirectTransactions::with_features(client, options, Arc::default(), features))
     }
 

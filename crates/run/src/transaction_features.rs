@@ -1,5 +1,6 @@
 //! Maps a plan's features of transactions to the direct client's, and their effects to the history.
 
+use crate::known_crashes;
 use client::{
     direct::{TransactionEffect, TransactionFeatures},
     pd_http::ServerBuild,
@@ -9,13 +10,21 @@ use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
 };
-use script::{Release, TransactionOption};
+use script::{Options, Support, TransactionOption};
+
+/// Returns the plan's options that no store lacks, and that are safe to send.
+pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
+    let (mut options, stores) = (known_crashes::safe_options(plan, builds), support(builds));
+    options.retain(|option| !stores.lacks(*option));
+    options
+}
 
 /// Returns the features of the plan's transactions.
-pub(crate) fn of(config: &Config) -> TransactionFeatures {
+pub(crate) fn of(config: &Config, builds: &[ServerBuild]) -> TransactionFeatures {
     let has = |feature| config.workload.transactions.features.contains(&feature);
     TransactionFeatures {
-        fair_locking: has(TransactionFeature::FairLocking),
+        fair_locking: has(TransactionFeature::FairLocking)
+            && !support(builds).lacks(TransactionOption::FairLocking),
         heartbeats: has(TransactionFeature::Heartbeats),
         async_fallback: has(TransactionFeature::AsyncFallback),
         stalls: has(TransactionFeature::Stalls),
@@ -31,13 +40,10 @@ pub(crate) fn effects(
     builds: &[ServerBuild],
     count: impl Fn(TransactionEffect) -> u64,
 ) -> Vec<ModeEffect> {
-    let stores = builds.iter().filter(|build| build.component == "tikv");
-    let oldest = stores.filter_map(|build| Release::parse(&build.version)).min();
-    let is_too_new = |option: TransactionOption| oldest.is_some_and(|it| it < option.since());
     let (features, mut effects) = (&plan.config.workload.transactions.features, Vec::new());
     for feature in features {
         let is_fair = *feature == TransactionFeature::FairLocking;
-        if is_fair && features.len() > 1 && is_too_new(TransactionOption::FairLocking) {
+        if is_fair && features.len() > 1 && support(builds).lacks(TransactionOption::FairLocking) {
             continue;
         }
         let times = count(match feature {
@@ -69,4 +75,27 @@ pub(crate) fn effects(
         });
     }
     effects
+}
+
+fn support(builds: &[ServerBuild]) -> Support {
+    Support::of(builds.iter().map(|it| (it.component, &*it.version)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use TransactionOption::{Pipelined, SharedLocks};
+
+    #[test]
+    fn clients_get_only_the_options_that_every_store_has() {
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.txn_options = [Pipelined, SharedLocks].into();
+        let builds = ["8.5.7", "9.0.0-beta.1"].map(|it| ServerBuild {
+            component: "tikv",
+            version: it.into(),
+            commit: String::new(),
+        });
+        assert_eq!(options(&plan, &builds[..1]), plan.txn_options);
+        assert_eq!(options(&plan, &builds), [Pipelined].into());
+    }
 }

@@ -21,7 +21,7 @@ impl Affected<'_> {
 
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
-    pub(super) fn includes_any(&self, builds: &[(String, String)]) -> bool {
+    pub fn includes_any(&self, builds: &[(String, String)]) -> bool {
         let mut own = builds.iter().filter(|(name, _)| name == self.component).peekable();
         own.peek().is_none() || own.any(|(_, it)| parsed(it).is_none_or(|it| self.includes(&it)))
     }

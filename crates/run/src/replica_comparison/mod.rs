@@ -70,6 +70,29 @@ pub async fn compare(
     tally.finish()
 }
 
+/// Like [`compare`], for reads that a follower serves without catching up first. A difference counts
+/// only if it outlasts the patience in a healthy cluster.
+pub async fn compare_lagging(
+    read: &Read<'_>,
+    range: (Key, Key),
+    patience: &Patience<'_>,
+    is_healthy: bool,
+) -> ReplicaComparison {
+    let began = Instant::now();
+    loop {
+        let is_last = began.elapsed() >= patience();
+        let result = compare(read, range.clone(), patience).await;
+        if result.differing_keys == 0 || is_last && is_healthy {
+            return result;
+        }
+        if is_last {
+            let mut tally = Tally::default();
+            tally.skip(None, None, "the cluster is not healthy, so replicas may lag".into());
+            return tally.finish();
+        }
+    }
+}
+
 /// The last round of a page.
 struct Settled {
     round: ReplicaPages,

@@ -92,3 +92,25 @@ async fn an_error_of_pd_is_recorded_wherever_it_ends_the_comparison() {
         assert!(rest.reason.ends_with("PD did not respond"), "{}", rest.reason);
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lagging_follower_differs_only_if_it_does_not_catch_up_in_a_healthy_cluster() {
+    for (lag_s, is_healthy, expected) in
+        [(9, true, (1, 0)), (99, true, (1, 1)), (99, false, (0, 0))]
+    {
+        let began = Instant::now();
+        let read = |start: Key| {
+            let page = |store| {
+                let entry = (start.clone(), ReplicaEntry::Value(Text(b"v".to_vec())));
+                let has_applied = store == 1 || began.elapsed().as_secs() >= lag_s;
+                (store, Ok(has_applied.then_some(entry).into_iter().collect()))
+            };
+            let (until, pages) = (b"z".to_vec(), [1, 2].map(page).into());
+            std::future::ready(Ok(ReplicaPages { region: 1, leader: 1, until, pages })).boxed()
+        };
+        let range = (b"a".to_vec(), b"z".to_vec());
+        let found = compare_lagging(&read, range, &|| Duration::from_secs(10), is_healthy).await;
+        assert_eq!((found.keys, found.differing_keys), expected);
+        assert_eq!(found.not_compared.is_empty(), is_healthy);
+    }
+}

@@ -1,0 +1,202 @@
+//! Keeps the requests that are known to crash TiKV away from an attached cluster.
+//!
+//! The registry of known bugs has the versions, and [`TRIGGERS`] the flags that lead to each crash.
+//! One affected store is enough, and an unknown version counts as affected. A cluster that the
+//! tester started gets every request.
+
+use client::pd_http::ServerBuild;
+use findings::known::{self, KnownBug};
+use plan::{
+    Plan,
+    config::{ReplicaRead, TargetConfig, TransactionFeature, WorkloadName},
+};
+use script::{Options, TransactionOption};
+use targets::{UnderTestError, under_test::UnderTest};
+use terminal::progress::Progress;
+
+const FOLLOWER_PANIC: &str = "follower-read-index-panic";
+
+/// What a run must not do if its cluster has a bug.
+struct Trigger {
+    bug: &'static str,
+    /// The plans whose requests can reach the bug.
+    applies: fn(&Plan) -> bool,
+    /// The options that such a plan runs without.
+    options: &'static [TransactionOption],
+    /// The flag for which such a plan is rejected, if it has one.
+    flag: fn(&Plan) -> Option<&'static str>,
+}
+
+const TRIGGERS: [Trigger; 4] = [
+    Trigger {
+        bug: "shared-locks-panic",
+        applies: locks_without_writing,
+        options: &[TransactionOption::SharedLocks],
+        flag: |_| None,
+    },
+    Trigger {
+        bug: "flushed-lock-panic",
+        applies: locks_without_writing,
+        options: &[TransactionOption::Pipelined],
+        flag: |_| None,
+    },
+    // It needs a rollback that writes no record: a commit timestamp that a store calculated equals
+    // the lock's start timestamp, or the lock came after its own rollback. Other applications' locks
+    // cannot cause it, because subscribers stay out of their regions.
+    Trigger {
+        bug: "feed-lock-panic",
+        applies: |plan| plan.change_feed && plan.config.workload.name.is_transactional(),
+        options: &[TransactionOption::AsyncCommit, TransactionOption::OnePc],
+        flag: |plan| match &plan.config.workload.transactions {
+            it if it.async_commit => Some("--change-feed with --async-commit"),
+            it if it.one_pc => Some("--change-feed with --1pc"),
+            it if it.features.contains(&TransactionFeature::LateRequests) => {
+                Some("--change-feed with --txn-features late-requests")
+            }
+            _ => None,
+        },
+    },
+    // A follower repeats the ReadIndex request of a transactional read instead.
+    Trigger {
+        bug: FOLLOWER_PANIC,
+        applies: |plan| !plan.config.workload.name.is_transactional(),
+        options: &[],
+        flag: |plan| {
+            matches!(plan.config.workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
+                .then_some("--replica-read with a raw workload")
+        },
+    },
+];
+
+/// Rejects a plan that can crash its attached cluster, and prints the options that are left out.
+pub(crate) async fn require_safe(
+    plan: &Plan,
+    target: &UnderTest,
+    progress: &Progress,
+) -> Result<(), UnderTestError> {
+    if !plan.config.target.is_ours() {
+        target.read_builds().await;
+    }
+    for line in check(plan, &target.builds()).map_err(UnderTestError::Unsuited)? {
+        progress.line(&line);
+    }
+    Ok(())
+}
+
+/// Returns a line for each option that the run leaves out. The error says why it cannot run.
+fn check(plan: &Plan, builds: &[ServerBuild]) -> Result<Vec<String>, String> {
+    let rejected = |why: &str| format!("{why}: omit it, or use --target binaries");
+    let mut reasons = Vec::new();
+    for (trigger, bug) in active(plan, builds) {
+        let crashes = |flag: &str| {
+            format!("{flag} can crash a store of this cluster ({}, {})", bug.name, bug.affected)
+        };
+        if let Some(flag) = (trigger.flag)(plan) {
+            return Err(rejected(&crashes(flag)));
+        }
+        let options = trigger.options.iter().filter(|it| plan.txn_options.contains(it));
+        reasons.extend(options.map(|it| crashes(&format!("--txn-options {}", it.name()))));
+    }
+    match reasons.first() {
+        Some(why) if safe_options(plan, builds).is_empty() => Err(rejected(why)),
+        _ => Ok(reasons.iter().map(|why| format!("{why}, so it is not used")).collect()),
+    }
+}
+
+/// Returns the plan's options, without those that can crash its cluster.
+pub(crate) fn safe_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
+    &plan.txn_options - &active(plan, builds).flat_map(|it| it.0.options).copied().collect()
+}
+
+/// Returns true if a replica read of the workload's keys can crash a follower.
+pub(crate) fn forbids_replica_reads(plan: &Plan, builds: &[ServerBuild]) -> bool {
+    active(plan, builds).any(|(trigger, _)| trigger.bug == FOLLOWER_PANIC)
+}
+
+fn active(
+    plan: &Plan,
+    builds: &[ServerBuild],
+) -> impl Iterator<Item = (&'static Trigger, &'static KnownBug<'static>)> {
+    let is_attached = matches!(plan.config.target, TargetConfig::Attach(_));
+    let versions: Vec<_> =
+        builds.iter().map(|it| (it.component.to_owned(), it.version.clone())).collect();
+    TRIGGERS
+        .iter()
+        .filter(move |it| is_attached && (it.applies)(plan))
+        .filter_map(|it| Some((it, known::named(it.bug)?)))
+        .filter(move |(_, bug)| bug.affected.includes_any(&versions))
+}
+
+/// Only this workload has plain lock steps, or locking reads in optimistic transactions.
+fn locks_without_writing(plan: &Plan) -> bool {
+    plan.config.workload.name == WorkloadName::Table
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use TransactionOption::{AsyncCommit, Pipelined, SharedLocks};
+    use plan::config::{AttachConfig, BinariesConfig, Config};
+    use std::collections::BTreeSet;
+
+    fn attached(workload: WorkloadName) -> Plan {
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.config.target = TargetConfig::Attach(AttachConfig::local("127.0.0.1:1"));
+        plan.config.workload.name = workload;
+        plan
+    }
+
+    fn stores(versions: &str) -> Vec<ServerBuild> {
+        let build =
+            |it: &str| ServerBuild { component: "tikv", version: it.into(), commit: String::new() };
+        versions.split_whitespace().map(build).collect()
+    }
+
+    #[test]
+    fn every_known_crash_has_a_trigger() {
+        // One needs a debug build, and the other a fault that no attached cluster gets.
+        let exempt = ["entry-cache-warm-up-panic", "pd-leveldb-manifest"];
+        let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
+        assert_eq!(
+            crashes.map(|it| it.name).collect::<BTreeSet<_>>(),
+            TRIGGERS.iter().map(|it| it.bug).chain(exempt).collect()
+        );
+    }
+
+    #[test]
+    fn an_option_is_left_out_if_any_store_may_have_its_bug() {
+        let mut plan = attached(WorkloadName::Table);
+        plan.txn_options = [AsyncCommit, SharedLocks, Pipelined].into();
+        for (versions, left) in [
+            ("7.5.7", &[AsyncCommit, SharedLocks, Pipelined][..]),
+            ("8.5.5", &[AsyncCommit, SharedLocks]),
+            ("7.5.7 8.5.7", &[AsyncCommit]),
+            ("9.0.0-beta.1", &[AsyncCommit]),
+            ("7.5.7 unknown", &[AsyncCommit]),
+            ("", &[AsyncCommit]),
+        ] {
+            assert!(safe_options(&plan, &stores(versions)).iter().eq(left), "{versions}");
+            assert_eq!(check(&plan, &stores(versions)).map(|it| it.len()), Ok(3 - left.len()));
+        }
+        plan.change_feed = true;
+        check(&plan, &stores("8.5.7")).expect_err("no option is left");
+        plan.config.target = TargetConfig::Binaries(BinariesConfig::default());
+        assert_eq!(safe_options(&plan, &stores("8.5.7")), plan.txn_options);
+    }
+
+    #[test]
+    fn a_flag_is_rejected_only_where_it_can_crash_a_store() {
+        let (mut raw, mut feed) = (attached(WorkloadName::Register), attached(WorkloadName::Bank));
+        (feed.change_feed, feed.config.workload.replica_read) = (true, ReplicaRead::Any);
+        for (plan, is_raw) in [(&raw, true), (&feed, false)] {
+            assert_eq!(check(plan, &stores("8.5.7")), Ok(Vec::new()));
+            assert_eq!(forbids_replica_reads(plan, &stores("8.5.7")), is_raw);
+        }
+        raw.config.workload.replica_read = ReplicaRead::Follower;
+        feed.config.workload.transactions.one_pc = true;
+        for (plan, bug, safe) in [(raw, FOLLOWER_PANIC, "6.5.11"), (feed, "feed-lock", "8.1.2")] {
+            assert!(check(&plan, &stores("8.5.7")).expect_err(bug).contains(bug));
+            assert_eq!(check(&plan, &stores(safe)), Ok(Vec::new()));
+        }
+    }
+}
