@@ -9,6 +9,7 @@ inputs:
     description: >-
       What is tested, one target a line, as after `--target` of `jepsen-tikv test`: `embedded`,
       `binaries --version nightly` or `binaries --tikv-server PATH --pd-server PATH`. Empty = the embedded cluster.
+      tiup is installed if a target needs it.
     default: ""
   time:
     description: How long each run of a matrix lasts. Setting it replaces the default search with the matrix
@@ -91,6 +92,17 @@ runs:
           } > "$CONFIG"
         fi
         echo "config=$CONFIG" >> "$GITHUB_OUTPUT"
+
+    - id: tiup
+      shell: bash
+      env:
+        CONFIG: ${{ steps.settings.outputs.config }}
+      run: |
+        if grep -sqE "^[^#]*(--version|[\"'] *playground)" "$CONFIG" && ! command -v tiup; then
+          folder="${TIUP_HOME:-$HOME/.tiup}/bin"
+          [ -x "$folder/tiup" ] || curl --proto '=https' --tlsv1.2 -sSf --retry 3 https://tiup-mirrors.pingcap.com/install.sh | sh
+          echo "$folder" >> "$GITHUB_PATH"
+        fi
 
     - id: night
       shell: bash

@@ -9,6 +9,7 @@ mod api_version;
 mod architecture;
 mod attach;
 mod bisect;
+mod ci_files;
 mod cli;
 mod client_programs;
 mod clients_on_cluster;

@@ -75,10 +75,9 @@ jobs:
         run: |
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$HOME/.tiup/bin" >> "$GITHUB_PATH"
-      - name: Prerequisites of clock and disk faults
+      - name: Prerequisites of disk faults
         if: matrix.target != 'embedded'
         run: |
-          sudo apt-get update && sudo apt-get install -y faketime
           # Disk faults mount FUSE in a user namespace, which Ubuntu restricts by default.
           sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       - name: What this machine can do
@@ -89,19 +88,21 @@ jobs:
       - uses: actions/cache/restore@v4
         with:
           path: nights
-          key: nights-${{ matrix.target }}-${{ github.run_id }}
+          key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nights-${{ matrix.target }}-
       - name: The night
         id: night
         run: |
+          # A run that does not start must not show the cached results.
+          rm -f nights/latest
           set +e
-          jepsen-tikv nightly --config ${{ matrix.settings }} --budget "$BUDGET" --out nights --github-annotations ${SEED:+--seed "$SEED"}
+          jepsen-tikv nightly --config ${{ matrix.settings }} --budget "$BUDGET" --out nights --fresh --github-annotations ${SEED:+--seed "$SEED"}
           code=$?
           echo "code=$code" >> "$GITHUB_OUTPUT"
           exit $code
       - name: Summary
         if: always()
-        run: cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+        run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -117,19 +118,21 @@ jobs:
       - name: What the next night needs
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
+      # A job that failed before the restore must not save an empty cache.
       - uses: actions/cache/save@v4
-        if: always()
+        if: always() && steps.night.outcome != 'skipped'
         with:
           path: nights
-          key: nights-${{ matrix.target }}-${{ github.run_id }}
+          key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Issue
         if: failure() && github.event_name == 'schedule'
         env:
           GH_TOKEN: ${{ github.token }}
-          TITLE: "Night on ${{ matrix.target }} ended with exit code ${{ steps.night.outputs.code }}"
+          TITLE: "Night on ${{ matrix.target }} ended with exit code ${{ steps.night.outputs.code || 'unknown' }}"
           RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         run: |
-          { cat nights/latest/summary.md; printf '\nArtifacts: %s\n' "$RUN"; } > issue.md
+          cp nights/latest/summary.md issue.md || echo "The run wrote no summary; see the job's log." > issue.md
+          printf '\nArtifacts: %s\n' "$RUN" >> issue.md
           gh issue create --repo "$GITHUB_REPOSITORY" --title "$TITLE" --body-file issue.md
 
   # Every fault, workload and read mode on the stable release (docs/real-tikv.md).
@@ -142,7 +145,7 @@ jobs:
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
       - name: TiKV, PD and the programs that faults need
         run: |
-          sudo apt-get update && sudo apt-get install -y faketime iproute2 nftables
+          sudo apt-get update && sudo apt-get install -y iproute2 nftables
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           "$HOME/.tiup/bin/tiup" install tikv pd
       - name: The suite
@@ -150,9 +153,9 @@ jobs:
           TIKV_SERVER=$(find "$HOME/.tiup/components/tikv" -name tikv-server)
           PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
           export TIKV_SERVER PD_SERVER
-          # A release has no failpoints, and its jemalloc hangs under libfaketime.
+          # A release has no failpoints.
           sudo --preserve-env env "PATH=$PATH" cargo test --profile optimized --locked --test program real_tikv:: \
-            -- --ignored --test-threads 2 --skip real_tikv::failpoints:: --skip real_tikv::cases::clocks
+            -- --ignored --test-threads 2 --skip real_tikv::failpoints::
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:

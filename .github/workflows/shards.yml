@@ -49,7 +49,7 @@ jobs:
       - uses: actions/cache/restore@v4
         with:
           path: nights
-          key: shards-${{ github.run_id }}
+          key: shards-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: shards-
       - name: The shard
         run: |
@@ -84,16 +84,18 @@ jobs:
       - uses: actions/cache/restore@v4
         with:
           path: nights
-          key: shards-${{ github.run_id }}
+          key: shards-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: shards-
       - name: The whole night
         run: |
           chmod +x bin/jepsen-tikv
           PATH="$PWD/bin:$PATH"
+          # A merge that fails must not show the cached results.
+          rm -f nights/latest
           jepsen-tikv nightly merge shards/* --out nights --github-annotations
       - name: Summary
         if: always()
-        run: cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+        run: test ! -e nights/latest/summary.md || cat nights/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -107,4 +109,4 @@ jobs:
         if: always()
         with:
           path: nights
-          key: shards-${{ github.run_id }}
+          key: shards-${{ github.run_id }}-${{ github.run_attempt }}

@@ -20,7 +20,7 @@ const VARIABLES: [(&str, &str); 10] = [
     ("\"$SEED\"", "7"),
     ("${{ matrix.shard }}", "3"),
     ("\"$((JOB_COMPLETION_INDEX + 1))/10\"", "3/10"),
-    ("\"$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT\"", "3/10"),
+    ("\"$SLURM_ARRAY_TASK_ID/${SHARDS:-10}\"", "3/10"),
 ];
 
 fn root() -> &'static Path {

@@ -1,0 +1,115 @@
+//! The shipped action, workflows and batch script, run against mock programs.
+
+mod runner;
+
+use runner::{Runner, source, yaml};
+use yaml_rust2::Yaml;
+
+const USAGE: i32 = 64;
+/// A tester that finds a violation.
+const FINDS: &str = "echo \"called: $*\"; mkdir -p nights/2; ln -sfn 2 nights/latest
+    echo '# Found' >nights/2/summary.md; touch -d tomorrow nights/2/summary.md; exit 1";
+
+/// A runner with a mock tester, and the cached results of an earlier run.
+fn runner_with(tester: &str) -> Runner {
+    let mut runner = Runner::new();
+    runner.mock("jepsen-tikv", tester);
+    let restore = "mkdir -p nights/1; ln -s 1 nights/latest; echo '# Earlier' >nights/1/summary.md";
+    assert_eq!(runner.shell(restore, &[]), 0);
+    runner
+}
+
+fn steps(workflow: &str, job: &str) -> Vec<Yaml> {
+    yaml(workflow)["jobs"][job]["steps"].as_vec().expect(job).clone()
+}
+
+fn position(steps: &[Yaml], action: &str) -> usize {
+    let uses = |step: &Yaml| step["uses"].as_str().is_some_and(|it| it.starts_with(action));
+    steps.iter().position(uses).expect(action)
+}
+
+/// The jobs that save results for the next run.
+fn caching_jobs() -> [Vec<Yaml>; 2] {
+    [("nightly", "night"), ("shards", "merge")]
+        .map(|(file, job)| steps(&source(&format!(".github/workflows/{file}.yml")), job))
+}
+
+#[test]
+fn the_action_exits_like_its_run_and_shows_the_summary() {
+    let mut runner = runner_with(FINDS);
+    let inputs = [("targets", "embedded\n\nembedded --read \"lease\""), ("flags", "--fresh -q")];
+    assert_eq!(runner.action(&inputs), 1, "{}", runner.log);
+    assert_eq!(runner.read("summary"), "# Found\n");
+    let flags = "--budget 1h --out nights --github-annotations --fresh -q";
+    assert!(runner.log.contains(flags), "{}", runner.log);
+    let settings = runner.read("nightly.toml");
+    assert_eq!(settings, "targets = [\"embedded\",\"embedded --read \\\"lease\\\"\"]\n");
+}
+
+#[test]
+fn the_action_rejects_wrong_inputs_and_shows_no_older_summary() {
+    for (input, message) in [
+        (("targets", "attach"), "--pd"),
+        (("config", "nightly.toml"), "::error::give either config, or targets and time"),
+    ] {
+        let mut runner = runner_with(concat!("'", env!("CARGO_BIN_EXE_jepsen-tikv"), "' \"$@\""));
+        assert_eq!(runner.action(&[input, ("time", "5")]), USAGE, "{}", runner.log);
+        assert!(runner.log.contains(message), "{}", runner.log);
+        assert_eq!(runner.read("summary"), "");
+    }
+}
+
+#[test]
+fn the_action_installs_tiup_only_for_a_target_that_needs_it() {
+    for (target, code) in [
+        ("binaries --version nightly", 0),
+        ("embedded\nplayground", 0),
+        ("binaries --tikv-server /playground/tikv --pd-server pd", USAGE),
+    ] {
+        let mut runner = runner_with("command -v tiup || exit 64");
+        runner.mock("curl", "echo 'install -D /bin/true ~/.tiup/bin/tiup'");
+        assert_eq!(runner.action(&[("targets", target)]), code, "{target}: {}", runner.log);
+    }
+}
+
+#[test]
+fn a_workflow_reports_its_own_run_and_never_the_cached_one() {
+    for (steps, opens_issue) in caching_jobs().iter().zip([true, false]) {
+        for (tester, code, summary, issue) in
+            [(FINDS, 1, "# Found\n", "# Found"), ("exit 64", USAGE, "", "no summary")]
+        {
+            let mut runner = runner_with(tester);
+            let failures = runner.steps(&steps[position(steps, "actions/cache/restore@")..]);
+            assert_eq!(failures, [code], "{}", runner.log);
+            assert_eq!(runner.read("summary"), summary);
+            assert_eq!(runner.read("nights/latest/summary.md"), summary, "the artifact");
+            assert_eq!(runner.read("nights/1/summary.md"), "# Earlier\n", "the trend");
+            assert_eq!(runner.log.contains("gh issue create"), opens_issue);
+            assert_eq!(runner.read("issue.md").contains(issue), opens_issue);
+        }
+    }
+}
+
+#[test]
+fn failed_and_repeated_jobs_save_a_cache_that_the_next_one_restores() {
+    let page = source("docs/ci.md");
+    let example = page.split("```").find_map(|it| it.strip_prefix("yaml")).expect("an example");
+    for steps in caching_jobs().into_iter().chain([steps(example, "nightly")]) {
+        let restore = &steps[position(&steps, "actions/cache/restore@")]["with"];
+        let save = &steps[position(&steps, "actions/cache/save@")];
+        assert!(save["if"].as_str().expect("a condition").starts_with("always()"));
+        assert_eq!(save["with"]["path"], restore["path"]);
+        let prefix = restore["restore-keys"].as_str().expect("a prefix");
+        let suffix = save["with"]["key"].as_str().and_then(|key| key.strip_prefix(prefix));
+        assert_eq!(suffix, Some("${{ github.run_id }}-${{ github.run_attempt }}"));
+    }
+}
+
+#[test]
+fn a_repeated_slurm_task_is_still_one_shard_of_ten() {
+    let mut runner = runner_with("echo \"$@\"");
+    let variables = [("SEED", "7"), ("SLURM_ARRAY_TASK_ID", "3"), ("SLURM_ARRAY_TASK_COUNT", "1")];
+    let script = source("packaging/jepsen-tikv-shards.sbatch");
+    assert_eq!(runner.shell(&script, &variables.map(|(name, it)| (name, it.into()))), 0);
+    assert!(runner.log.contains("--shard 3/10 --out 7/3"), "{}", runner.log);
+}
