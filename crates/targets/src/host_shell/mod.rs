@@ -4,6 +4,8 @@
 //! remote command is always `sh -s`. The scripts and the quoted arguments go to its standard input,
 //! so the login shell never sees them and nothing is installed.
 
+#[cfg(test)]
+mod disk_tests;
 mod recorded;
 
 pub use recorded::{RecordedHost, SERVES_WITHIN};

@@ -11,6 +11,13 @@ privileges() {
   fi
 }
 
+# Containers share a boot ID, and so do virtual machines that were cloned while they ran.
+host_identity() {
+  boot=$(cat /proc/sys/kernel/random/boot_id) &&
+    namespaces=$(readlink /proc/self/ns/pid /proc/self/ns/net) &&
+    echo host "$boot" $namespaces $(ip -o address | awk '{ print $4 }')
+}
+
 needs_root() { [ "$uid" != 0 ] && echo "$1 it needs root or sudo without a password"; }
 
 # path_flag NAME DEFAULT
@@ -61,19 +68,46 @@ inspect_network() {
   ! accepts "$match" >/dev/null || echo "sockets $match"
 }
 
-inspect_disk() {
-  ! needs_root no-disk || return
+# Prints the directories in which the server has files of RocksDB, Titan, Raft Engine or etcd open.
+# Settings, links and mounts can each put them on another disk than the data directory.
+storage_directories() {
+  ls -l "/proc/$pid/fd" 2>/dev/null |
+    sed -n -E 's,^[^>]*> (/.*)/(LOCK|[0-9]{6}[0-9]*\.log|[0-9a-f-]+\.(sst|blob|raftlog|rewrite|wal))$,\1,p' |
+    sort -u
+}
+
+# Keeps one of the directories on its input for each file system.
+one_per_file_system() { tr '\n' '\0' | xargs -0 stat -c '%d %n' 2>/dev/null | sort -nu | cut -d' ' -f2-; }
+
+# disk_of DIRECTORY
+disk_of() {
   device=/sys/dev/block/$(findmnt -n -f -o MAJ:MIN -T "$1" 2>/dev/null | tr -d ' ')
   # Only whole disks can be throttled.
   [ ! -e "$device/partition" ] || device=$device/..
+  cat "$device/dev" 2>/dev/null
+}
+
+# disks DATA_DIR: prints the server's disks on one line, or fails with a directory that has none.
+disks() {
+  { printf '%s\n' "$1" && storage_directories | one_per_file_system; } | (
+    found=
+    while IFS= read -r directory; do
+      found="$found $(disk_of "$directory")" || fail "$directory is not on a block device"
+    done
+    printf '%s\n' $found | sort -u | xargs
+  )
+}
+
+inspect_disk() {
+  ! needs_root no-disk || return
   root=$(blkio_root)
   if [ -z "$1" ]; then
     echo "no-disk its data directory is unknown: set data_dir in the topology"
-  elif [ ! -e "$device/dev" ]; then
-    printf '%s\n' "no-disk $1 is not on a block device"
+  elif ! devices=$(disks "$1" 2>&1); then
+    printf '%s\n' "no-disk $devices"
   elif [ -w "$root/blkio.throttle.write_iops_device" ] ||
     { [ -z "$root" ] && [ -n "$cgroup" ] && [ -w "/sys/fs/cgroup$cgroup/io.max" ]; }; then
-    echo "device $(cat "$device/dev")"
+    echo "device $devices"
   elif [ -z "$root" ] && [ -n "$cgroup" ]; then
     printf '%s\n' "no-disk run: systemctl set-property --runtime $unit IOAccounting=yes"
   else
