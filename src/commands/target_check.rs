@@ -392,19 +392,15 @@ async fn kill(target: &UnderTest, can_kill: bool) -> Tried {
 
 /// Reads the pages that dashboards read: a store's status and metrics.
 async fn pages(target: &UnderTest, table: &mut Table) {
-    if target.security().is_some() {
-        let why = "these pages are not requested with TLS";
-        table.add("a store's /status, /metrics", Ok(Limits(why.into())));
-        return;
-    }
-    let http = client::http_client(None).timeout(OP_TIMEOUT).build();
+    let scheme = if target.security().is_some() { "https" } else { "http" };
+    let http = client::http_client(target.security()).timeout(OP_TIMEOUT).build();
     let stores = target.pd().tikv_stores().await.map_err(|error| error.to_string());
     for page in ["status", "metrics"] {
         let tried = async {
             let stores = stores.as_ref().map_err(Clone::clone)?;
             let store = stores.iter().find(|it| it.state == "Up").ok_or("no store is up")?;
             let http = http.as_ref().map_err(ToString::to_string)?;
-            let url = format!("http://{}/{page}", store.status_address);
+            let url = format!("{scheme}://{}/{page}", store.status_address);
             let answer = http.get(&url).send().await.map_err(|error| format!("{url}: {error}"))?;
             if answer.status().is_success() {
                 Ok(Good(url))

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Deploys a cluster on four hosts on this machine, laid out as `tiup cluster` does it.
 #
-#   testbed.sh DIR TIKV_SERVER PD_SERVER
+#   testbed.sh [--tls] DIR TIKV_SERVER PD_SERVER
 #
 # A host is a set of namespaces with its own systemd, sshd and disk. Hosts 1 to 3 run PD and a
 # store, host 4 runs two stores. The hosts are reachable only from a further network namespace:
@@ -10,6 +10,7 @@
 #     --tiup-cluster testbed --ssh-command 'ssh -F DIR/ssh_config'
 #
 # The script prints "ready", and removes the hosts when its standard input ends. It needs root.
+# --tls corresponds to tiup's enable_tls, and needs OpenSSL 3 and real servers.
 set -euo pipefail
 shopt -s nullglob
 
@@ -31,20 +32,54 @@ unit() {
   echo "Wants=$name.service" >>"$units/default.target"
 }
 
+# certificate PATH SUBJECT FLAGS...: writes PATH.crt and, like tiup, a PKCS #1 key to PATH.pem.
+certificate() {
+  openssl genrsa -traditional -out "$1.pem" 2048
+  openssl req -x509 -config /dev/null -days 3650 -key "$1.pem" -out "$1.crt" \
+    -subj "/O=PingCAP/OU=TiUP$2" -addext extendedKeyUsage=clientAuth,serverAuth "${@:3}"
+}
+
+signed_certificate() {
+  certificate "$@" -CA "$cluster/tls/ca.crt" -CAkey "$cluster/tls/ca.pem" \
+    -addext keyUsage=critical,digitalSignature,keyEncipherment
+}
+
+# secure HOST ROLE DEPLOY_DIR
+secure() {
+  local role=$2 tls=$3/tls authority=ca-path
+  [ "$role" = tikv ] || authority=cacert-path
+  mkdir "$tls"
+  cp "$cluster/tls/ca.crt" "$tls"
+  signed_certificate "$tls/$role" "/OU=$role/CN=$role" \
+    -addext "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:$NET.$1"
+  printf '%s\n' '[security]' "$authority = '$tls/ca.crt'" "cert-path = '$tls/$role.crt'" \
+    "key-path = '$tls/$role.pem'" >>"$3/conf/$role.toml"
+}
+
 # server HOST NAME ROLE FLAGS...
 server() {
   local host=$1 name=$2 role=$3 deploy=$dir/host$1/$2
   shift 3
-  mkdir -p "$deploy/log"
+  mkdir -p "$deploy/log" "$deploy/conf"
+  cp "$dir/$role.toml" "$deploy/conf"
+  ! $has_tls || secure "$host" "$role" "$deploy"
   printf '%s\n' '#!/bin/bash' "cd $deploy" "exec $dir/$role-server $* --data-dir /mnt/$name \
+    --config conf/$role.toml \
     --log-file $deploy/log/$role.log 2>>$deploy/log/${role}_stderr.log" >"$deploy/run.sh"
   chmod +x "$deploy/run.sh"
   unit "$host" "$name" /bin/bash -c "$deploy/run.sh"
 }
 
 deploy() {
-  local cluster=$dir/tiup/storage/cluster/clusters/testbed host port pds='' peers=''
+  local cluster=$dir/tiup/storage/cluster/clusters/testbed host port pds='' peers='' scheme=http
   mkdir -p "$cluster/ssh"
+  if $has_tls; then
+    scheme=https
+    mkdir "$cluster/tls"
+    certificate "$cluster/tls/ca" '' -addext basicConstraints=critical,CA:true \
+      -addext keyUsage=critical,keyCertSign,digitalSignature
+    signed_certificate "$cluster/tls/client" /OU=tiup-cluster-client/CN=testbed-client
+  fi
   ssh-keygen -q -t ed25519 -N '' -f "$cluster/ssh/id_rsa"
   ssh-keygen -q -t ed25519 -N '' -f "$dir/host_key"
   echo "$NET.* $(cat "$dir/host_key.pub")" >"$dir/known_hosts"
@@ -52,6 +87,7 @@ deploy() {
   printf '%s\n' "HostKey $dir/host_key" "AuthorizedKeysFile $cluster/ssh/id_rsa.pub" \
     'StrictModes no' 'UsePAM no' 'PasswordAuthentication no' 'PidFile none' \
     'SetEnv HOME=/nonexistent' >"$dir/sshd_config"
+  printf '%s\n' '[replication]' 'max-replicas = 3' >"$dir/pd.toml"
   cat >"$dir/tikv.toml" <<-END
 	memory-usage-limit = "1GB"
 	storage = { reserve-space = "0KB", reserve-raft-space = "0KB", block-cache.capacity = "64MB" }
@@ -66,7 +102,7 @@ deploy() {
 	END
   for host in 1 2 3; do
     pds+=${pds:+,}$NET.$host:2379
-    peers+=${peers:+,}pd-$host=http://$NET.$host:2380
+    peers+=${peers:+,}pd-$host=$scheme://$NET.$host:2380
   done
   local pd_servers='' tikv_servers=''
   for host in "${HOSTS[@]}"; do
@@ -76,19 +112,19 @@ deploy() {
     mkfs.ext4 -q -J size=8 -N 20000 "$dir/host$host/disk"
     unit "$host" sshd /usr/sbin/sshd -D -f "$dir/sshd_config"
     if [ "$host" != 4 ]; then
-      server "$host" pd-2379 pd --name "pd-$host" --client-urls "http://$NET.$host:2379" \
-        --peer-urls "http://$NET.$host:2380" --initial-cluster "$peers"
+      server "$host" pd-2379 pd --name "pd-$host" --client-urls "$scheme://$NET.$host:2379" \
+        --peer-urls "$scheme://$NET.$host:2380" --initial-cluster "$peers"
       pd_servers+="    - host: $NET.$host"$'\n'"      name: pd-$host"$'\n'
     fi
     for port in $(stores_of "$host"); do
-      server "$host" "tikv-$port" tikv --pd "$pds" --config "$dir/tikv.toml" \
+      server "$host" "tikv-$port" tikv --pd "$pds" \
         --addr "$NET.$host:$port" --status-addr "$NET.$host:$((port + 20))"
       tikv_servers+="    - host: $NET.$host"$'\n'"      port: $port"$'\n'
       tikv_servers+="      config: { server.labels: { zone: ${ZONES[host]} } }"$'\n'
     done
   done
-  printf 'user: root\ntopology:\n  pd_servers:\n%s  tikv_servers:\n%s' \
-    "$pd_servers" "$tikv_servers" >"$cluster/meta.yaml"
+  printf 'user: root\ntopology:\n  global: { enable_tls: %s }\n  pd_servers:\n%s  tikv_servers:\n%s' \
+    "$has_tls" "$pd_servers" "$tikv_servers" >"$cluster/meta.yaml"
 }
 
 # Becomes the init process of a host, which can write only to DIR and to its own mounts.
@@ -165,7 +201,9 @@ case ${1:-} in
 --boot) dir=$2 && boot "$3" ;;
 --connect) dir=$2 && shift 2 && connect "$@" ;;
 *)
-  [ $# = 3 ] || { echo "usage: $0 DIR TIKV_SERVER PD_SERVER" >&2 && exit 64; }
+  has_tls=false
+  [ "${1:-}" != --tls ] || { has_tls=true && shift; }
+  [ $# = 3 ] || { echo "usage: $0 [--tls] DIR TIKV_SERVER PD_SERVER" >&2 && exit 64; }
   mkdir "$1"
   dir=$(realpath "$1")
   ln -s "$(realpath "$2")" "$dir/tikv-server"
