@@ -4,14 +4,16 @@ use super::{
     Hosts,
     inventory::{self, Ability, Inspected},
     server::Server,
-    topology::{Instance, Role, Topology, ZONE_LABELS},
+    topology::{Instance, Role, Topology},
+    zones::{ZONE_LABELS, zone_label},
 };
 use crate::UnderTestError;
 use client::{PdHttp, Security};
 use nemesis::{Capability, FaultKind, Faults, NetworkPlace, Victim};
 use plan::config::{AttachConfig, TargetConfig};
 use std::{
-    net::{SocketAddr, ToSocketAddrs},
+    collections::BTreeMap,
+    net::{SocketAddr, TcpStream, ToSocketAddrs},
     time::Duration,
 };
 
@@ -38,7 +40,6 @@ impl Listed {
         &self,
         index: Option<usize>,
         (place, known_as): (NetworkPlace, String),
-        zone: Option<String>,
     ) -> Result<Server, UnderTestError> {
         let Some((instance, inspected)) = index.map(|index| &self.0[index]) else {
             return Err(UnderTestError::Unsuited(format!(
@@ -54,12 +55,35 @@ impl Listed {
             }
             addresses.extend(resolved);
         }
-        Ok(Server::new((place, known_as), inspected, addresses, zone.or(instance.zone.clone())))
+        Ok(Server::new((place, known_as), inspected, addresses, None))
     }
 }
 
 fn resolve(address: &str) -> Vec<SocketAddr> {
     address.to_socket_addrs().into_iter().flatten().collect()
+}
+
+fn listens(address: &str) -> bool {
+    resolve(address).iter().any(|it| TcpStream::connect_timeout(it, PD_PATIENCE).is_ok())
+}
+
+/// Sets each server's zone. A store's labels in PD override those in the topology.
+fn assign_zones(
+    servers: &mut [Server],
+    in_pd: &BTreeMap<u64, BTreeMap<String, String>>,
+    pd_settings: &serde_json::Value,
+) {
+    for server in &mut *servers {
+        for (name, value) in server.store().and_then(|id| in_pd.get(&id)).into_iter().flatten() {
+            server.inspected.instance.labels.set(name, value);
+        }
+    }
+    let stores = servers.iter().filter(|it| it.store().is_some());
+    let stores: Vec<_> = stores.map(|it| &it.inspected.instance.labels).collect();
+    let label = zone_label(&stores, pd_settings);
+    for server in servers {
+        server.zone = server.inspected.instance.labels.zone(label).map(String::from);
+    }
 }
 
 impl Hosts {
@@ -75,10 +99,12 @@ impl Hosts {
         stores.retain(|it| {
             matches!((&*it.state, it.regions), ("Up" | "Disconnected", _) | ("Offline", 1..))
         });
-        let labels = pd.store_labels().await?;
+        let (labels, settings) = (pd.store_labels().await?, pd.settings().await?);
         let attach = attach.clone();
         let find = move || {
-            let hosts = inventory::take(&attach)?;
+            // PD never reports a store as down while it is leaving.
+            stores.retain(|it| it.state != "Offline" || listens(&it.address));
+            let hosts = inventory::take_all(&attach)?;
             let listed = Listed(hosts.into_iter().flat_map(|host| host.servers).collect());
             let mut members: Vec<_> = members
                 .into_iter()
@@ -86,15 +112,15 @@ impl Hosts {
                 .collect();
             members.sort();
             let members = members.into_iter().zip(1..).map(|((index, name), number)| {
-                listed.server(index, (NetworkPlace::Member(number), name), None)
+                listed.server(index, (NetworkPlace::Member(number), name))
             });
             let stores = stores.into_iter().map(|store| {
-                let zone =
-                    ZONE_LABELS.iter().find_map(|it| labels.get(&store.id)?.get(*it).cloned());
                 let index = listed.find(Role::Tikv, std::slice::from_ref(&store.address));
-                listed.server(index, (NetworkPlace::Store(store.id), store.address), zone)
+                listed.server(index, (NetworkPlace::Store(store.id), store.address))
             });
-            members.chain(stores).collect::<Result<_, _>>().map(Self::of)
+            let mut servers = members.chain(stores).collect::<Result<Vec<_>, _>>()?;
+            assign_zones(&mut servers, &labels, &settings);
+            Ok(Self::of(servers))
         };
         tokio::task::spawn_blocking(find).await?
     }
@@ -126,6 +152,14 @@ impl Hosts {
         for (why, names) in excluded {
             terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
         }
+        if faults.iter().any(|it| it == Faults::KILL_ZONE) {
+            for host in self.by_host().iter().filter(|it| it.iter().all(|it| it.zone.is_none())) {
+                terminal::note(format_args!(
+                    "note: kill-zone spares PD on {}: give its zone under config.labels",
+                    host[0].host()
+                ));
+            }
+        }
         Ok(())
     }
 
@@ -136,7 +170,8 @@ impl Hosts {
         };
         if fault == Faults::KILL_ZONE && !self.has_zones() {
             return Err(format!(
-                "not every store has one of the labels {}, in PD or under config.server.labels",
+                "not every store has one of the labels {}, in PD or under config.server.labels, \
+                 and none of PD's location-labels divides the stores",
                 ZONE_LABELS.join(", ")
             ));
         }

@@ -12,7 +12,10 @@ use crate::{
     host_shell::{Login, Reply, Shell, Transport, new_run},
 };
 use plan::config::AttachConfig;
-use std::{net::ToSocketAddrs, sync::Arc};
+use std::{
+    net::{IpAddr, ToSocketAddrs},
+    sync::Arc,
+};
 
 /// Something that may be impossible for a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -65,28 +68,75 @@ impl Inspected {
     }
 }
 
-/// Inspects every host of a target that has a topology.
+/// A login, and the servers that it reaches.
+struct Reached<'a> {
+    shell: Result<Arc<Shell>, String>,
+    /// Equal for logins that reach the same host under different names.
+    identity: Option<(String, Option<IpAddr>)>,
+    instances: Vec<&'a Instance>,
+}
+
+/// Like [`take_all`], without the stores that were scaled in and are gone.
 pub fn take(attach: &AttachConfig) -> Result<Vec<Host>, UnderTestError> {
+    let mut hosts = take_all(attach)?;
+    for host in &mut hosts {
+        for (instance, _) in host.servers.extract_if(.., |it| is_removed(it)) {
+            let address = instance.address;
+            terminal::note(format_args!("note: skipping {address}, which is marked offline"));
+        }
+    }
+    hosts.retain(|host| !host.servers.is_empty());
+    Ok(hosts)
+}
+
+/// Inspects every host of a target that has a topology.
+pub fn take_all(attach: &AttachConfig) -> Result<Vec<Host>, UnderTestError> {
     let Some(source) = attach.topology() else { return Ok(Vec::new()) };
     if attach.ssh_command.is_empty() {
         return Err(UnderTestError::Unsuited("--ssh-command is empty".into()));
     }
     let topology = Topology::read(&source)?;
-    Ok(in_parallel(&topology.by_host(), |instances| {
+    let logins = in_parallel(&topology.by_host(), |instances| {
         let shell = log_in(&topology, instances[0], &attach.ssh_command).map(Arc::new);
-        let inspect = |instance: &Instance| {
-            let (shell, port) = (shell.clone()?, instance.port.to_string());
-            let Instance { role, data_dir, log_file, address, .. } = instance;
-            let resolved = address.to_socket_addrs().into_iter().flatten();
-            let ips = resolved.map(|it| it.ip().to_string()).collect::<Vec<_>>().join(" ");
-            let facts =
-                shell.call(&["inspect", &port, role.name(), data_dir, log_file, address, &ips])?;
-            let shares_host = instances.len() > 1;
-            Ok(Inspected { instance: instance.clone(), shell, facts, shares_host })
-        };
-        let servers = instances.iter().map(|it| ((*it).clone(), inspect(it))).collect();
-        Host { name: instances[0].login.0.clone(), servers }
-    }))
+        let identity = shell.as_ref().ok().and_then(|it| it.call(&["host_identity"]).ok());
+        // Different loopback addresses stand for different hosts in a cluster on one machine.
+        let loopback = ips(instances[0]).filter(IpAddr::is_loopback).min();
+        let identity = identity.and_then(|it| Some((it.get("host")?.to_owned(), loopback)));
+        Reached { shell, identity, instances: instances.clone() }
+    });
+    let mut hosts: Vec<Reached<'_>> = Vec::new();
+    for login in logins {
+        match hosts.iter_mut().find(|it| it.identity.is_some() && it.identity == login.identity) {
+            Some(host) => host.instances.extend(login.instances),
+            None => hosts.push(login),
+        }
+    }
+    Ok(in_parallel(&hosts, inspect_host))
+}
+
+fn inspect_host(Reached { shell, instances, .. }: &Reached<'_>) -> Host {
+    let inspect = |instance: &Instance| {
+        let (shell, port) = (shell.clone()?, instance.port.to_string());
+        let Instance { role, data_dir, log_file, address, .. } = instance;
+        let ips = ips(instance).map(|it| it.to_string()).collect::<Vec<_>>().join(" ");
+        let facts =
+            shell.call(&["inspect", &port, role.name(), data_dir, log_file, address, &ips])?;
+        Ok(Inspected { instance: instance.clone(), shell, facts, shares_host: false })
+    };
+    let mut servers: Vec<_> = instances.iter().map(|it| ((*it).clone(), inspect(it))).collect();
+    let shares_host = servers.iter().filter(|it| !is_removed(it)).count() > 1;
+    for inspected in servers.iter_mut().filter_map(|(_, it)| it.as_mut().ok()) {
+        inspected.shares_host = shares_host;
+    }
+    Host { name: instances[0].login.0.clone(), servers }
+}
+
+fn is_removed((instance, inspected): &(Instance, Result<Inspected, String>)) -> bool {
+    instance.is_offline && inspected.is_err()
+}
+
+fn ips(instance: &Instance) -> impl Iterator<Item = IpAddr> {
+    instance.address.to_socket_addrs().into_iter().flatten().map(|it| it.ip())
 }
 
 fn log_in(topology: &Topology, instance: &Instance, ssh: &[String]) -> Result<Shell, String> {

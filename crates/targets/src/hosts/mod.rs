@@ -9,6 +9,8 @@
 mod cluster;
 mod describe;
 mod discovery;
+#[cfg(test)]
+mod discovery_tests;
 mod domains;
 mod faults;
 mod inventory;
@@ -17,6 +19,7 @@ mod rules;
 mod server;
 mod servers;
 mod topology;
+mod zones;
 
 pub(crate) use cluster::HostCluster;
 pub(crate) use describe::consent;

@@ -7,6 +7,7 @@
 mod tests;
 mod yaml;
 
+use super::zones::Labels;
 use crate::UnderTestError;
 use histories::plain_file;
 use plan::config::{SecurityConfig, TopologySource};
@@ -16,8 +17,7 @@ use std::{
 };
 use yaml::Node;
 
-/// The labels that can name a zone, in order of preference.
-pub const ZONE_LABELS: [&str; 3] = ["zone", "az", "dc"];
+const SSH_PORT: u16 = 22;
 const BYTES_MAX: u64 = 4 << 20;
 const SERVERS_MAX: usize = 5_000;
 /// Every server's paths begin with the shared values, so their length multiplies.
@@ -90,7 +90,16 @@ pub struct Instance {
     /// Used if the command line of the server does not name them.
     pub data_dir: String,
     pub log_file: String,
-    pub zone: Option<String>,
+    pub labels: Labels,
+    /// True after `tiup cluster scale-in`. The server runs until its regions have moved.
+    pub is_offline: bool,
+}
+
+impl Instance {
+    fn has_login_of(&self, other: &Self) -> bool {
+        let port = |it: &Self| it.login.1.unwrap_or(SSH_PORT);
+        self.login.0.eq_ignore_ascii_case(&other.login.0) && port(self) == port(other)
+    }
 }
 
 impl Role {
@@ -192,11 +201,11 @@ impl Topology {
         Ok(self.has_tls.then_some(SecurityConfig { ca, cert, key }))
     }
 
-    /// The servers by host, in the order of the file.
+    /// The servers by host, in the order of the file. A host with two names appears twice.
     pub fn by_host(&self) -> Vec<Vec<&Instance>> {
         let mut hosts: Vec<Vec<&Instance>> = Vec::new();
         for server in &self.servers {
-            match hosts.iter_mut().find(|host| host[0].login == server.login) {
+            match hosts.iter_mut().find(|host| host[0].has_login_of(server)) {
                 Some(host) => host.push(server),
                 None => hosts.push(vec![server]),
             }
@@ -260,7 +269,7 @@ fn instance(role: Role, server: &Node<'_>, shared: &Shared<'_>) -> Result<Instan
             if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
         let address = server.get(advertised).address()?.unwrap_or(own);
         // Faults block this address.
-        if address.ends_with(&format!(":{}", ssh_port.unwrap_or(22))) {
+        if address.ends_with(&format!(":{}", ssh_port.unwrap_or(SSH_PORT))) {
             return Err(server.error(&format!("uses the ssh port for {address}")));
         }
         Ok((port, address))
@@ -284,7 +293,6 @@ fn instance(role: Role, server: &Node<'_>, shared: &Shared<'_>) -> Result<Instan
             (own, shared) => deploy_dir.join(own.as_deref().or(shared).unwrap_or(default)),
         })
     };
-    let label = |name: &&str| server.get("config").dotted(&format!("server.labels.{name}"));
     Ok(Instance {
         role,
         login: (server.get("manage_host").host()?.unwrap_or(host), ssh_port),
@@ -293,6 +301,19 @@ fn instance(role: Role, server: &Node<'_>, shared: &Shared<'_>) -> Result<Instan
         peer_address,
         data_dir: directory("data_dir", "data")?.display().to_string(),
         log_file: format!("{}/{}.log", directory("log_dir", "log")?.display(), role.name()),
-        zone: ZONE_LABELS.iter().find_map(label).map_or(Ok(None), |it| it.text())?,
+        labels: labels(role, &server.get("config"))?,
+        is_offline: server.get("offline").flag()?,
     })
+}
+
+fn labels(role: Role, config: &Node<'_>) -> Result<Labels, String> {
+    let mut entries = config.table("server.labels");
+    if role == Role::Pd {
+        entries.extend(config.table("labels"));
+    }
+    let mut labels = Labels::default();
+    for (name, value) in entries {
+        labels.set(name, &value.text()?.unwrap_or_default());
+    }
+    Ok(labels)
 }

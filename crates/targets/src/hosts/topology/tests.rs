@@ -40,9 +40,34 @@ fn meta_yaml_is_read_with_the_defaults_of_tiup() {
     assert_eq!(second.log_file, "/deploy/tikv-20161/logs/tikv.log");
     assert_eq!((&*second.address, second.port), ("tikv.example:443", 20161));
     assert_eq!(second.login, ("mgmt-1".into(), Some(2222)));
-    assert_eq!((first.zone.as_deref(), second.zone.as_deref()), (Some("z1"), Some("2")));
+    assert_eq!((first.labels.get("zone"), second.labels.get("dc")), (Some("z1"), Some("2")));
     assert_eq!(topology.by_host(), [vec![pd], vec![first, second]]);
     assert!(topology.security().expect_err("no files").contains("pass --ca"));
+}
+
+#[test]
+fn labels_are_read_in_every_notation() {
+    for (pd, store) in [
+        ("labels: {site: a}", "server.labels: {site: a}"),
+        ("labels.Site: A", "server.labels.SITE: A"),
+        ("server.labels: {site: a}", "server: {labels: {site: a}}"),
+        ("labels: {<<: {site: b}, site: a}", "server.labels: {<<: [{site: a}, {site: b}]}"),
+    ] {
+        let text = format!(
+            "pd_servers: [{{host: p, config: {{{pd}}}}}]\n\
+             tikv_servers: [{{host: s, config: {{{store}}}}}]"
+        );
+        for server in parse(&text).expect("valid").servers {
+            assert_eq!(server.labels.get("site"), Some("a"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_default_ssh_port_and_the_case_of_a_name_make_no_second_host() {
+    for (more, hosts) in [("  ssh_port: 22", 1), ("  manage_host: A", 1), ("  ssh_port: 23", 2)] {
+        assert_eq!(parse(format!("{SMALL}{more}")).expect(more).by_host().len(), hosts, "{more}");
+    }
 }
 
 #[test]

@@ -93,6 +93,19 @@ fn field<'a>(value: &'a Yaml, key: &str) -> Option<&'a Yaml> {
     })
 }
 
+/// Returns all fields of a mapping, including the merged ones that it does not override.
+fn fields(value: &Yaml) -> BTreeMap<&str, &Yaml> {
+    let mut all = match &value["<<"] {
+        Yaml::Array(merged) => merged.iter().rev().flat_map(fields).collect(),
+        merged @ Yaml::Hash(_) => fields(merged),
+        _ => BTreeMap::new(),
+    };
+    let own = value.as_hash().into_iter().flatten();
+    all.extend(own.filter_map(|(key, value)| Some((key.as_str()?, value))));
+    all.remove("<<");
+    all
+}
+
 impl<'a> Node<'a> {
     pub fn root(value: &'a Yaml) -> Self {
         Self { path: String::new(), value }
@@ -103,12 +116,26 @@ impl<'a> Node<'a> {
         Self { path, value: field(self.value, key).unwrap_or(&Yaml::Null) }
     }
 
-    /// Finds `a.b.c`, whichever of its dots are written as nesting.
-    pub fn dotted(&self, path: &str) -> Option<Self> {
-        let nested = |(at, _)| self.get(&path[..at]).dotted(&path[at + 1..]);
-        Some(self.get(path))
-            .filter(Self::exists)
-            .or_else(|| path.match_indices('.').find_map(nested))
+    /// Returns the entries of the table `a.b`, whichever dots are written as nesting. An entry
+    /// overrides earlier ones of the same name.
+    pub fn table(&self, path: &str) -> Vec<(&'a str, Self)> {
+        let below = |long: &'a str| long.strip_prefix(path)?.strip_prefix('.');
+        let mut found = Vec::new();
+        for (key, node) in self.entries() {
+            if key == path {
+                found.extend(node.entries());
+            } else if let Some(name) = below(key) {
+                found.push((name, node));
+            } else if let Some(rest) = path.strip_prefix(key).and_then(|it| it.strip_prefix('.')) {
+                found.extend(node.table(rest));
+            }
+        }
+        found
+    }
+
+    fn entries(&self) -> impl Iterator<Item = (&'a str, Self)> {
+        let node = |(key, value)| (key, Self { path: format!("{}.{key}", self.path), value });
+        fields(self.value).into_iter().map(node)
     }
 
     pub fn exists(&self) -> bool {
