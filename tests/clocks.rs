@@ -2,13 +2,11 @@
 //! also with lease reads, and the processes themselves say what their clocks showed.
 //! `every_fault.rs` ends the tester in other ways.
 
-use crate::{excerpt, needs, place::Place};
-use insta::assert_snapshot;
+use crate::{needs, place::Place};
 use serde_json::{Value, json};
 use std::{
     io::{BufRead, BufReader, Write},
     net::TcpStream,
-    path::Path,
     time::Duration,
 };
 
@@ -105,104 +103,64 @@ fn leads_s(place: &Place) -> Vec<i64> {
     place.processes().into_iter().filter_map(lead).collect()
 }
 
-/// Returns true if one of these clocks is far behind and the others are right.
-fn only_one_is_behind(leads_s: &[i64]) -> bool {
-    let behind = leads_s.iter().filter(|lead_s| **lead_s <= -4).count();
-    behind == 1 && leads_s.iter().filter(|lead_s| lead_s.abs() <= 1).count() == leads_s.len() - 1
+/// Returns how many of three stores are nearer to a day ahead than to the true time.
+fn stores_ahead(place: &Place) -> Option<usize> {
+    let leads_s = leads_s(place);
+    (leads_s.len() == 3).then(|| leads_s.iter().filter(|it| **it > DAY_S / 2).count())
 }
 
-/// It runs at half its rate, so that it is behind by more than the seconds that pages tell.
+const DAY_S: i64 = 86_400;
+
 #[test]
-#[ignore = "needs libfaketime"]
-fn a_real_stores_wall_clock_runs_slow_and_is_right_again_whatever_way_the_tester_ends() {
+#[ignore = "long: runs real clusters"]
+fn only_the_victim_has_a_wrong_clock_and_a_killed_tester_leaves_nothing() {
     let place = Place::new();
     let programs = place.programs();
-    needs::support_for("--nemesis clock-skew");
-    let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -500_000,
-                      "wall_offset_ms": 0, "length_ms": 14_000});
-    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 30");
-    place.plan(&arguments, &json!([fault(1_000, "clock-skew", &skew)]));
+    let jump = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": DAY_S * 1_000,
+                      "length_ms": 500_000});
+    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 600");
+    place.plan(&arguments, &json!([fault(1_000, "clock-jump", &jump)]));
     let replay = format!("replay plan.json {}", programs.trim_start_matches("--target binaries"));
-
     let mut tester = place.start(&replay);
-    place.await_that("a clock that is behind", || only_one_is_behind(&leads_s(&place)));
-    place.await_that("the end of the fault", || place.said().contains("restored the clock"));
-    place.await_that("three correct clocks", || {
-        let healed_s = leads_s(&place);
-        healed_s.len() == 3 && healed_s.iter().all(|lead_s| lead_s.abs() <= 1)
-    });
-    let status = tester.wait().expect("it ends");
-    assert_eq!(status.code(), Some(0), "{}", place.said());
-    let confirmed = place.confirmed("clock-skew");
-    assert!(confirmed[0].contains("'s wall clock was 50.0 % slow, and "), "{confirmed:?}");
-
-    let mut tester = place.start(&replay);
-    place.await_that("a clock that is behind", || only_one_is_behind(&leads_s(&place)));
-    let pids: Vec<String> = place.processes().into_iter().map(|(pid, _)| pid).collect();
+    place.await_that("a clock that is ahead", || stores_ahead(&place) == Some(1));
     tester.kill().expect("it runs");
     tester.wait().expect("it can be waited for");
     assert_eq!(place.run("heal").0, Some(0));
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
     assert_eq!(place.servers(), Vec::<String>::new());
-    let is_left = |pid: &String| Path::new(&format!("/dev/shm/faketime_shm_{pid}")).exists();
-    assert!(!pids.iter().any(is_left), "shared memory of the library");
 }
 
-/// The programs end at once, so nothing is tested but what comes before.
-const NO_SERVERS: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+/// Draws a plan for programs that only print their version.
+const DRAW: &str =
+    "plan draw --time 600 --target binaries --tikv-server /bin/true --pd-server /bin/true";
 
 #[test]
-#[ignore = "needs libfaketime"]
-fn of_other_programs_only_wall_clocks_are_bent() {
-    for nemesis in ["clock-skew", "clock-jump"] {
-        needs::support_for(&format!("--nemesis {nemesis}"));
+fn a_mix_on_real_binaries_has_clock_faults_only_if_they_are_named() {
+    for (nemesis, expected) in [("mix", false), ("mix,clock-skew", true)] {
+        let (code, plan) = Place::new().run(&format!("{DRAW} --seed 1 --nemesis {nemesis}"));
+        assert_eq!((code, plan.contains("drift_ppm")), (Some(0), expected), "{plan}");
     }
-    let draw = format!("plan draw --time 600 {NO_SERVERS} --nemesis");
-    let schedule = |nemesis: &str| {
-        let (code, drawn) = Place::new().run(&format!("{draw} {nemesis}"));
-        assert_eq!(code, Some(0), "{drawn}");
-        let plan: Value = serde_json::from_str(&drawn).expect("a plan");
-        plan["schedule"].as_array().expect("faults").clone()
-    };
-    let mix = schedule("mix");
-    let has =
-        |family| mix.iter().any(|it| it["kind"].as_str().expect("a kind").starts_with(family));
-    assert!(has("partition-") && !has("clock-"), "{mix:?}");
-    let skews = schedule("clock-skew");
-    assert!(skews.iter().any(|fault| fault["what"]["wall_offset_ms"] == 0), "{skews:?}");
 }
 
 #[test]
-#[ignore = "needs root and libfaketime"]
-fn clock_faults_of_other_programs_are_rejected_without_the_library() {
+#[ignore = "needs root"]
+fn the_library_loads_from_a_directory_that_is_mounted_noexec() {
     needs::root();
-    let library = targets::clocks::find_library().expect("this test needs libfaketime");
-    let folder = library.parent().expect("a folder").display();
-    for command in ["test", "plan draw"] {
-        for nemesis in ["clock-skew", "clock-jump"] {
-            let (code, output) = Place::new().run_with_mount(
-                &format!("-t tmpfs none {folder}"),
-                &format!("{command} {NO_SERVERS} --nemesis {nemesis}"),
-            );
-            assert_eq!(code, Some(64), "{output}");
-            assert_snapshot!(format!("{nemesis}_without_libfaketime"), excerpt::error(&output));
-        }
-    }
+    let (code, output) = Place::new().run_with_mount(
+        "-t tmpfs -o noexec none \"$PWD\" && cd \"$PWD\" && export TMPDIR=\"$PWD\"",
+        &format!("{DRAW} --nemesis clock-skew"),
+    );
+    assert_eq!(code, Some(0), "{output}");
 }
 
 #[test]
-#[ignore = "needs libfaketime"]
-fn a_server_that_hangs_with_the_library_is_rejected_before_it_starts() {
-    let place = Place::new();
-    let folder = tempfile::tempdir().expect("a directory");
-    let server = folder.path().join("tikv-server");
-    std::fs::write(&server, "#!/bin/sh\n[ -z \"$LD_PRELOAD\" ] || exec sleep 60\n")
-        .expect("written");
-    let executable = std::os::unix::fs::PermissionsExt::from_mode(0o755);
-    std::fs::set_permissions(&server, executable).expect("executable");
-    let programs = format!("--tikv-server {0} --pd-server {0}", server.display());
-    let (code, output) =
-        place.run(&format!("test --target binaries {programs} --nemesis clock-jump"));
-    assert_eq!(code, Some(64), "{output}");
-    assert!(output.contains("hangs with libfaketime"), "{output}");
+fn the_summary_reports_excessive_drift() {
+    for (flag, expected) in [("", false), ("--clock-drift 90", true)] {
+        let (_, output) = Place::new().run(&format!(
+            "simulate --nemesis clock-skew --read lease --stores 3 --keys 5 --rate 20 --time 10 \
+             --seed 1 {flag}"
+        ));
+        assert!(output.contains("VALID"), "{output}");
+        assert_eq!(output.contains("exceeded TiKV's assumption"), expected, "{output}");
+    }
 }

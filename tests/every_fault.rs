@@ -202,7 +202,7 @@ impl Trial {
 
 /// Returns the names of these faults. Fails if this machine lacks what one of them needs.
 fn required(kinds: &[&str]) -> Vec<String> {
-    let may_be_missing = ["slow-disk", "freeze", "memory-pressure", "clock-skew", "clock-jump"];
+    let may_be_missing = ["slow-disk", "freeze", "memory-pressure"];
     for kind in kinds.iter().filter(|kind| may_be_missing.contains(kind)) {
         needs::support_for(&format!("--nemesis {kind}"));
     }
@@ -227,7 +227,7 @@ fn each_kind_of_fault_has_its_place_in_a_table() {
 }
 
 #[test]
-#[ignore = "needs root, FUSE, cgroups, libfaketime and nftables"]
+#[ignore = "needs root, FUSE, cgroups and nftables"]
 fn the_cases_for_real_binaries_cover_every_workload_read_mode_and_lie() {
     crate::real_tikv::assert_options_are_covered();
 }
@@ -287,7 +287,7 @@ fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
 }
 
 #[test]
-#[ignore = "needs root, FUSE, cgroups and libfaketime"]
+#[ignore = "needs root, FUSE and cgroups"]
 fn ctrl_c_heals_all_that_is_in_force() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
@@ -303,7 +303,7 @@ fn ctrl_c_heals_all_that_is_in_force() {
 }
 
 #[test]
-#[ignore = "needs root, FUSE, cgroups and libfaketime"]
+#[ignore = "needs root, FUSE and cgroups"]
 fn heal_finds_nothing_or_removes_it_after_kill_9_of_the_tester() {
     for (kinds, flags) in TOGETHER {
         let place = Trial::new();
@@ -318,7 +318,7 @@ fn heal_finds_nothing_or_removes_it_after_kill_9_of_the_tester() {
 }
 
 #[test]
-#[ignore = "needs root, FUSE, cgroups and libfaketime"]
+#[ignore = "needs root, FUSE and cgroups"]
 fn real_programs_suffer_every_fault_and_recover() {
     let place = Trial::new();
     for (kinds, flags) in TOGETHER {

@@ -117,7 +117,7 @@ pub enum Disturbance {
     Clock {
         /// The store.
         store: StoreId,
-        /// True if the drift is that of its wall clock, while its monotonic clocks stay right.
+        /// True if the history records the drift as the wall clock's. No fault sets it.
         only_wall: bool,
         /// The clock's drift in parts per million; positive is fast.
         drift_ppm: i32,

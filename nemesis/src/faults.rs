@@ -3,7 +3,7 @@
 //! In: names, and the target's capabilities. Out: [`Faults`], or an error that explains the refusal
 //! in one sentence. Pure.
 
-use crate::{capability::Possible, families::FaultKind, target::BendableClocks};
+use crate::{capability::Possible, families::FaultKind};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -148,22 +148,8 @@ impl Faults {
     }
 
     /// The warnings before the run starts: the faults that leave a region without a majority, on
-    /// purpose, and those that bend fewer clocks than one may think.
+    /// purpose.
     pub fn warnings(&self, possible: &Possible) -> Vec<String> {
-        let mut said = self.of_majorities(possible);
-        if possible.clocks == BendableClocks::WallClocksOfStores
-            && self.kinds.iter().any(|kind| kind.hurts_clocks())
-        {
-            said.push(
-                "only the wall clocks of real stores are skewed: the monotonic clock that leases \
-                 use stays correct"
-                    .into(),
-            );
-        }
-        said
-    }
-
-    fn of_majorities(&self, possible: &Possible) -> Vec<String> {
         let replicas = self.replicas_during_faults(possible);
         let majority = replicas / 2 + 1;
         if self.overlap {
@@ -190,6 +176,7 @@ impl Faults {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::target::BendableClocks;
     use crate::{Capability, DisksToHurt, FaultSpec};
 
     const SIX: Possible = Possible {
@@ -313,13 +300,5 @@ mod tests {
         assert!(said(&["pause-leader", "transfer-leader"]).is_empty());
         assert_eq!(said(&["pause-overlap"]).len(), 1);
         assert_eq!(said(&["mix"]).len(), 1);
-    }
-
-    #[test]
-    fn leases_that_no_fault_of_clocks_tests_are_said_aloud() {
-        let real = Possible { clocks: BendableClocks::WallClocksOfStores, ..SIX };
-        let said = |name, possible| Faults::parse(&[name]).expect("known").warnings(possible);
-        assert!(said("clock-skew", &real)[0].contains("leases use stays correct"));
-        assert!(said("clock-skew", &SIX).is_empty() && said("pause-leader", &real).is_empty());
     }
 }

@@ -92,7 +92,7 @@ impl FailureDomain {
 pub enum BendableClocks {
     /// None.
     None,
-    /// The wall clocks of stores, and the rate of each.
+    /// The wall clocks of stores and the rate of their lease clocks, but not PD's clock.
     WallClocksOfStores,
     /// The clocks of all processes, and the rate of each.
     All,

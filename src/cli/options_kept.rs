@@ -51,6 +51,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--client direct", "", InFile),
     ("--client-command 'worker a;b'", "", InFile),
     ("--client-retries on", "", InFile),
+    ("--clock-drift 30", "--nemesis clock-skew", InFile),
     ("--concurrency 5", "", InFile),
     ("--counterexamples-max 1", "", InExecution),
     ("--defect stale-read", "", InFile),

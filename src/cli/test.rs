@@ -65,6 +65,11 @@ pub struct TestArgs {
     /// Longest pause in milliseconds [default: above the servers' election timeout]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
     pub pause_ms_max: Option<u64>,
+    /// Largest drift of clock-skew in percent [default: within what leases tolerate]
+    ///
+    /// With more, a correct cluster can serve stale reads, and the summary says so.
+    #[arg(long, value_name = "PERCENT", help_heading = "Faults", hide_short_help = true)]
+    pub clock_drift: Option<u32>,
     /// The workload
     #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
     #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
@@ -223,6 +228,9 @@ impl TestArgs {
     /// Returns the checked plan of a configuration from [`Self::config`].
     pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
         let mut plan = Plan::draw(config)?;
+        if let Some(percent) = self.clock_drift {
+            plan = plan.with_clock_drift(percent)?;
+        }
         plan.interleave = self.interleave.then(Interleave::default);
         plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
         plan.liveness = self.liveness.config();

@@ -75,7 +75,6 @@ fn offered(kind: FaultKind, targets: &[TargetConfig]) -> String {
         "FUSE" => Some(format!("{} (with /dev/fuse)", target.name())),
         "FUSE/cgroup" => Some(format!("{} (with /dev/fuse or control groups)", target.name())),
         "FUSE/tmpfs" => Some(format!("{} (with /dev/fuse, or for root)", target.name())),
-        "libfaketime" => Some(format!("{} (with libfaketime)", target.name())),
         "failpoints" => Some(format!("{} (built with failpoints)", target.name())),
         "upgrade" => Some(format!("{} (with --upgrade-to)", target.name())),
         "cgroup" => Some(format!("{} (with control groups)", target.name())),
@@ -101,7 +100,6 @@ fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
         _ if can_suffer(target, kind.name()).is_err() => "–",
         TargetConfig::Binaries(_) if kind.requires(Capability::Failpoints) => "failpoints",
         TargetConfig::Binaries(_) if kind.requires(Capability::SecondBinary) => "upgrade",
-        TargetConfig::Binaries(_) if kind.hurts_clocks() => "libfaketime",
         TargetConfig::Embedded | TargetConfig::Binaries(_) => match user {
             User::Other if kind.hurts_disks() => "userns",
             User::Other if kind.needs_groups() => "scope",
@@ -228,7 +226,7 @@ mod tests {
             (FaultKind::SlowDisk, &embedded, "FUSE/cgroup", "userns"),
             (FaultKind::DiskFull, &binaries, "FUSE/tmpfs", "userns"),
             (FaultKind::PowerFailure, &embedded, "FUSE", "userns"),
-            (FaultKind::ClockJump, &binaries, "libfaketime", "libfaketime"),
+            (FaultKind::ClockJump, &binaries, "yes", "yes"),
             (FaultKind::Freeze, &embedded, "cgroup", "scope"),
             (FaultKind::Freeze, &simulated, "yes", "yes"),
         ] {
@@ -246,7 +244,7 @@ mod tests {
             "embedded, binaries, attach (with --kill-command), simulated"
         );
         assert_eq!(said(FaultKind::PartitionRing), "embedded, binaries, simulated");
-        let of_clocks = "embedded, binaries (with libfaketime), simulated";
+        let of_clocks = "embedded, binaries, simulated";
         assert_eq!([FaultKind::ClockSkew, FaultKind::ClockJump].map(said), [of_clocks; 2]);
     }
 

@@ -3,20 +3,23 @@
 
 use super::tester::{PROGRAM, Tester, judged, words};
 use crate::place::await_history_time;
-use std::{
-    path::{Path, PathBuf},
-    process::Command,
-    time::Duration,
-};
+use cluster::process_clock::Bend;
+use std::{path::Path, process::Command, time::Duration};
+use targets::clocks::Preloaded;
 
 const TROUBLE: i32 = 74;
 const HOUR_MS: i64 = 3_600_000;
 
-/// Returns the path of Debian's `libfaketime` for programs with threads.
-fn faketime() -> PathBuf {
-    let places = ["x86_64-linux-gnu/", "aarch64-linux-gnu/", ""];
-    let path = |place| PathBuf::from(format!("/usr/lib/{place}faketime/libfaketimeMT.so.1"));
-    places.map(path).into_iter().find(|path| path.is_file()).expect("this test needs libfaketime")
+/// Returns a command of the tester that uses this clock, as do the processes that it starts.
+fn command_with(clock: &Preloaded) -> Command {
+    let words = clock.command();
+    let mut command = Command::new(&words[0]);
+    command.args(&words[1..]).arg(PROGRAM);
+    command
+}
+
+fn set(clock: &Preloaded, wall_offset_ms: i64) {
+    clock.set(Bend { drift_ppm: 0, wall_offset_ms }).expect("set");
 }
 
 /// Returns the largest jump of the wall clock between two samples of the cluster, milliseconds.
@@ -27,18 +30,14 @@ fn jump_max_ms(run: &Path) -> i64 {
     at.windows(2).map(|two| (two[1] - two[0]).abs()).max().unwrap_or_default()
 }
 
-/// The functions that read the clock have unit tests, which also run without the library.
 #[test]
-#[ignore = "needs libfaketime"]
+#[ignore = "long: runs the tester with an altered clock"]
+#[expect(clippy::disallowed_methods, reason = "the offset is relative to the wall clock")]
 fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
-    let library = faketime();
+    let clock = Preloaded::new().expect("memory");
     let dir = tempfile::tempdir().expect("a directory");
-    let run = |line: &str| {
-        let mut command = Command::new(PROGRAM);
-        command.args(words(line)).env("LD_PRELOAD", &library);
-        command.envs([("FAKETIME", "1969-06-01 00:00:00"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]);
-        Tester::start(dir.path(), &mut command).end()
-    };
+    set(&clock, -jiff::Timestamp::now().as_millisecond() - 5_000 * HOUR_MS);
+    let run = |line: &str| Tester::start(dir.path(), command_with(&clock).args(words(line))).end();
     for line in [
         "test --nemesis none --time 2 --keys 5 --stores 1 --replicas 1",
         "cluster up --kv 1 -d --without-monitor",
@@ -61,24 +60,18 @@ fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
 }
 
 #[test]
-#[ignore = "needs libfaketime"]
+#[ignore = "long: runs the tester with an altered clock"]
 fn a_wall_clock_that_steps_by_hours_changes_nothing() {
-    let library = faketime();
+    let clock = Preloaded::new().expect("memory");
     let dir = tempfile::tempdir().expect("a directory");
-    let stamp = dir.path().join("stamp");
-    let set = |offset: &str| std::fs::write(&stamp, format!("{offset}\n")).expect("written");
-    set("+0");
     let arguments = words(
         "test --workload register --nemesis pause-one,kill-one --nemesis-interval 1 --time 600 --rate 200 --keys 50 --stores 3 --seed 3",
     );
-    let mut command = Command::new(PROGRAM);
-    command.args(arguments).env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &stamp);
-    command.envs([("FAKETIME_NO_CACHE", "1"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]);
-    let mut tester = Tester::start(dir.path(), &mut command);
+    let mut tester = Tester::start(dir.path(), command_with(&clock).args(arguments));
     tester.await_output("clients and faults");
-    for offset in ["+3600", "-3600", "+7200", "+0", "-86400", "+3600"] {
+    for hours in [1, -1, 2, 0, -24, 1] {
         await_history_time(&dir.path().join("runs/latest"), Duration::from_millis(1_500));
-        set(offset);
+        set(&clock, hours * HOUR_MS);
     }
     tester.await_tested();
     tester.interrupt();

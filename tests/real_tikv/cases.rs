@@ -1,6 +1,7 @@
 //! The cases: one cluster for each family of faults, with the workloads spread over them, and one
 //! for each lie and each mode of replica reads.
 
+mod lease_drift;
 mod server_side;
 mod transaction_findings;
 mod transport;
@@ -92,8 +93,10 @@ cases! {
         PartitionPdLeader "" => "held back",
     ]
     clocks: "--workload register" [
-        ClockJump "wall_offset_ms=5000" => "wall clock was",
-        ClockSkew "drift_ppm=200000" => "wall clock was",
+        ClockJump "whom=leader wall_offset_ms=3600000" => "wall clock was 60 min ahead",
+        ClockJump "whom=leader wall_offset_ms=-3600000" => "wall clock was 60 min behind",
+        ClockSkew "whom=leader drift_ppm=-50000" => "behind, its wall clock",
+        ClockSkew "drift_ppm=50000" => "ahead, its wall clock",
     ]
     control_groups: "--workload ycsb-a" [
         Freeze "" => "was frozen",

@@ -56,6 +56,9 @@ pub struct Details {
     /// What the subscribers of the change feed received, and its violations.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change_feed: Option<ObserverReport>,
+    /// The drift of clocks, if it exceeded what leases tolerate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,
     /// What was inferred about an imported file, each with the flag that overrides it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<String>,

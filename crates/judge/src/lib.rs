@@ -16,6 +16,7 @@ pub mod chances;
 mod change_feed;
 mod check;
 mod checks;
+pub mod clock_drift;
 mod compat;
 mod conclusion;
 pub mod counterexamples;

@@ -4,6 +4,7 @@ use crate::{
     Assessment, Assumptions, Details, JudgeError, assumptions,
     check::{self, Check, Explanation, Facts},
     checks,
+    clock_drift::DriftFinder,
     conclusion::{Found, collected},
     coverage::{CoverageFinder, RunCoverage},
     ended_early::EarlyFinder,
@@ -212,7 +213,7 @@ pub fn assess_assuming(
 struct Readers {
     internals: InternalsFinder,
     checks: Vec<Box<dyn Check>>,
-    explanations: [Box<dyn Explanation>; 2],
+    explanations: [Box<dyn Explanation>; 3],
 }
 
 impl Readers {
@@ -220,7 +221,11 @@ impl Readers {
         Self {
             internals: InternalsFinder::default(),
             checks: checks::all(header, path),
-            explanations: [Box::new(NemesisFinder::of(header)), Box::new(EpisodeFinder::default())],
+            explanations: [
+                Box::new(NemesisFinder::of(header)),
+                Box::new(EpisodeFinder::default()),
+                Box::new(DriftFinder::of(header)),
+            ],
         }
     }
 

@@ -11,6 +11,7 @@
 //! offer is refused before anything starts.
 
 mod change_feed;
+mod clock_drift;
 pub mod config;
 mod error;
 mod execution;
@@ -40,10 +41,9 @@ use crate::{
     },
     scenario::{ScenarioConfig, ScenarioName},
 };
-use cluster_settings::read_mode::ReadMode;
 use nemesis::{
-    Action, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
-    PlannedFault, Possible, Requests, ScheduleConfig, schedule,
+    BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults, PlannedFault,
+    Possible, Requests, ScheduleConfig, schedule,
 };
 use run_directory::RunDirectory;
 use schemars::JsonSchema;
@@ -94,6 +94,9 @@ pub struct Plan {
     /// True if some sizes, limits and TTLs of the workload are at their boundaries.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub boundary_values: bool,
+    /// The largest drift that `clock-skew` draws, instead of what leases tolerate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    clock_drift_percent: Option<u32>,
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
@@ -132,7 +135,11 @@ fn replicas_stay_identical(workload: &WorkloadConfig) -> bool {
 
 impl Plan {
     /// Draws a plan. Refuses faults that are unknown or that the target does not support.
-    pub fn draw(mut config: Config) -> Result<Self, PlanError> {
+    pub fn draw(config: Config) -> Result<Self, PlanError> {
+        Self::draw_with(config, None)
+    }
+
+    fn draw_with(mut config: Config, clock_drift_percent: Option<u32>) -> Result<Self, PlanError> {
         stress::resolve(&mut config)?;
         let schedule = schedule(&ScheduleConfig {
             faults: faults(&config)?,
@@ -140,7 +147,7 @@ impl Plan {
             interval_ms: config.nemesis.interval_ms,
             pause_ms_min: config.nemesis.pause_ms_min,
             pause_ms_max: config.nemesis.pause_ms_max,
-            drift_ppm_max: drift_ppm_max(&config),
+            drift_ppm_max: clock_drift::drawn_ppm_max(&config, clock_drift_percent),
             all_clocks: possible(&config).clocks == BendableClocks::All,
             requests: requests(&config.workload),
             duration_ms: config.time_ms,
@@ -165,6 +172,7 @@ impl Plan {
             raft_faults: None,
             change_feed: false,
             boundary_values: false,
+            clock_drift_percent,
             txn_options: BTreeSet::new(),
             liveness: LivenessConfig::default(),
             execution: Execution::default(),
@@ -177,6 +185,7 @@ impl Plan {
     pub fn check_options(&self) -> Result<(), PlanError> {
         self.check_change_feed_fits()?;
         self.check_raft_faults()?;
+        self.check_clock_drift()?;
         self.check_transactions()?;
         self.check_liveness()
     }
@@ -186,13 +195,15 @@ impl Plan {
         let switches =
             [(self.change_feed, "--change-feed"), (self.boundary_values, "--boundary-values")];
         let switches = switches.into_iter().filter(|(is_on, _)| *is_on);
-        let switches = switches.map(|(_, flag)| flag.to_owned());
+        let drift = self.clock_drift_percent.map(|it| format!("--clock-drift {it}"));
+        let switches = switches.map(|(_, flag)| flag.to_owned()).chain(drift);
         self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
     }
 
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
-        let Self { tool_version, config, schedule, kill_scopes, .. } = Self::draw(config)?;
+        let Self { tool_version, config, schedule, kill_scopes, .. } =
+            Self::draw_with(config, self.clock_drift_percent)?;
         let (scenario, branch) = (None, None);
         Ok(Self { tool_version, config, schedule, kill_scopes, scenario, branch, ..self.clone() })
     }
@@ -227,7 +238,7 @@ impl Plan {
     /// the file.
     pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
         let is_edited = || -> Result<bool, PlanError> {
-            let drawn = Self::draw(self.config.clone())?;
+            let drawn = self.redrawn(self.config.clone())?;
             Ok(drawn.schedule != self.schedule
                 || drawn.kill_scopes() != self.kill_scopes()
                 || stress::is_edited(&self.config)?)
@@ -330,6 +341,7 @@ impl Plan {
             || !self.schedule.is_empty()
             || self.config.cluster.regions > 1
             || self.raft_faults.is_some()
+            || self.confines_change_feed()
     }
 
     /// Warnings for the user before the start, in sentences.
@@ -338,6 +350,7 @@ impl Plan {
         if matches!(&self.config.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }
+        warnings.extend(self.clock_drift_warning());
         Ok(warnings)
     }
 
@@ -376,17 +389,16 @@ impl Plan {
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
             let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
-            let unstressed =
-                raft::SETTINGS_WITHOUT_STRESS.iter().filter(|_| binaries.stress.is_none());
-            let of_raft =
-                raft::SETTINGS.iter().chain(unstressed).filter(|_| self.raft_faults.is_some());
             let own: Vec<&str> = own
-                .chain(of_raft)
                 .copied()
+                .chain(self.raft_settings())
                 .chain(self.liveness_settings())
                 .chain(self.change_feed.then_some(change_feed::SETTING))
                 .collect();
             binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
+            if has(|kind| kind == FaultKind::ClockSkew) {
+                binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
+            }
             if config.workload.transactions.gc && binaries.stress.is_none() {
                 // They come first, so that the user's settings win.
                 binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
@@ -445,23 +457,6 @@ impl Plan {
         Ok(text + "\n")
     }
 
-    /// Refuses clocks that drift further than lease reads allow, since no cluster is correct then.
-    fn clocks_fit(&self) -> Result<(), PlanError> {
-        let most_ppm = drift_ppm_max(&self.config);
-        for fault in &self.schedule {
-            if let Action::ClockSkew { drift_ppm, .. } = fault.what
-                && self.config.cluster.read == ReadMode::Lease
-                && drift_ppm.unsigned_abs() > most_ppm
-            {
-                return Err(PlanError::Config(format!(
-                    "drift_ppm {drift_ppm} with lease reads: a lease is safe up to {most_ppm}; use less, or \
-                     \"read\": \"read-index\""
-                )));
-            }
-        }
-        Ok(())
-    }
-
     /// The contents of plan.json.
     pub fn to_json(&self) -> Result<Vec<u8>, PlanError> {
         let mut text = serde_json::to_vec_pretty(self)?;
@@ -501,8 +496,7 @@ fn possible_in<S: AsRef<str>>(
     let asks_for = |capability| simulated || names_fault_requiring(names, capability);
     let freezer = groups && asks_for(Capability::Freezer);
     let memory = groups && asks_for(Capability::Memory);
-    // The library that sets the clocks of real programs may be missing, so `mix` alone does not ask
-    // for it.
+    // Clock faults change the lease and the log times of real stores, so `mix` alone omits them.
     let clocks = match clocks {
         BendableClocks::WallClocksOfStores if !asks_for(Capability::Clocks) => BendableClocks::None,
         clocks => clocks,
@@ -551,15 +545,6 @@ pub fn names_disk_faults<S: AsRef<str>>(names: &[S]) -> bool {
 pub fn names_fault_requiring<S: AsRef<str>>(names: &[S], capability: Capability) -> bool {
     let mut kinds = names.iter().filter_map(|name| FaultKind::named(name.as_ref()));
     kinds.any(|kind| kind.requires(capability))
-}
-
-/// The largest drift of clocks: with lease reads as far as leases allow, otherwise any.
-fn drift_ppm_max(config: &Config) -> u32 {
-    const ANY_PPM: u32 = 200_000;
-    match config.cluster.read {
-        ReadMode::Lease => config.cluster.profile.timing().lease_drift_ppm_max(),
-        ReadMode::ReadIndex => ANY_PPM,
-    }
 }
 
 fn faults(config: &Config) -> Result<Faults, PlanError> {

@@ -4,6 +4,7 @@
 //! ([`html`]). It decides nothing.
 
 mod cause;
+mod clock_drift;
 mod compat;
 mod crashes;
 mod details;

@@ -18,6 +18,7 @@ mod gc;
 mod inspection;
 mod interleaving;
 pub mod interrupt;
+mod known_crashes;
 mod leaders;
 pub mod listener;
 mod liveness;
@@ -163,6 +164,7 @@ impl Run<'_> {
             let workload = workload.on(&plan.config.target);
             let staged = async {
                 target.require_failpoints(plan).await?;
+                known_crashes::require_safe(plan, target, progress).await?;
                 if let Some(lie) = plan.config.workload.lie {
                     target.begin_lies(lie, plan.config.seed).await?;
                 }
@@ -251,6 +253,9 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     }
     if inspection::compares_replicas(plan) {
         fields.insert("replica-comparison".into(), true.into());
+    }
+    if let Some(tolerated_ppm) = plan.exceeded_drift_ppm() {
+        fields.insert(judge::clock_drift::HEADER_FIELD.into(), tolerated_ppm.into());
     }
     if !splits.is_empty() {
         let splits: Vec<Text> = splits.into_iter().map(Text).collect();

@@ -1,11 +1,10 @@
-//! The means of a machine that some faults need: FUSE, control groups, network namespaces and
-//! libfaketime.
+//! The means of a machine that some faults need: FUSE, control groups and network namespaces.
 //!
 //! In: this machine. Out: for each of them the faults that need it, and if it cannot be used the
 //! reason, and the way to get it; and the disks that a configuration can have here. Each is tried
 //! as a run would use it, and nothing is left of that.
 
-use crate::{UnderTestError, clocks, groups::hierarchy::Control, network};
+use crate::{UnderTestError, groups::hierarchy::Control, network};
 use nemesis::{Capability, FaultKind};
 use plan::config::{Config, DiskMode};
 use std::process::Command;
@@ -17,8 +16,6 @@ const FUSE_ADVICE: &str = "run modprobe fuse and give this user access to /dev/f
                            root can still use either disk-full or slow-disk";
 /// The way to get network namespaces.
 const NAMESPACES_ADVICE: &str = "run as root, with the packages iproute2 and nftables";
-/// The way to get libfaketime.
-const CLOCK_ADVICE: &str = "install it (Debian and Ubuntu: apt-get install faketime)";
 
 /// Something that faults need of a machine.
 #[derive(Debug)]
@@ -59,11 +56,6 @@ pub fn all() -> Vec<Means> {
             name: "net namespaces",
             needed_by: "--network namespaces".into(),
             missing: namespaces.map(|why| format!("{why}; {NAMESPACES_ADVICE}")),
-        },
-        Means {
-            name: "libfaketime",
-            needed_by: format!("{} with --target binaries", names(FaultKind::hurts_clocks)),
-            missing: clocks::find_library().is_none().then(|| format!("missing; {CLOCK_ADVICE}")),
         },
     ]
 }

@@ -7,7 +7,6 @@ use crate::{
     disturbance::Disturbance,
     draw::Draw,
     spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
-    target::BendableClocks,
 };
 use rand::RngExt;
 
@@ -46,9 +45,7 @@ fn draw_skew(draw: &mut Draw<'_>) -> Action {
     let most_ppm = i64::from(draw.config.drift_ppm_max);
     let whom = draw.leader_or_one();
     let drift_ppm = draw.random.random_range(-most_ppm..=most_ppm) as i32;
-    let offset_ms = draw.random.random_range(-WALL_OFFSET_MS_MAX..=WALL_OFFSET_MS_MAX);
-    // Where only the wall clock can drift, an offset would hide the drift.
-    let wall_offset_ms = if draw.config.all_clocks { offset_ms } else { 0 };
+    let wall_offset_ms = draw.random.random_range(-WALL_OFFSET_MS_MAX..=WALL_OFFSET_MS_MAX);
     Action::ClockSkew { whom, drift_ppm, wall_offset_ms, length_ms: draw.length_ms }
 }
 
@@ -67,8 +64,12 @@ fn draw_jump(draw: &mut Draw<'_>) -> Action {
 
 pub(super) fn skew(whom: Whom, drift_ppm: i32, wall_offset_ms: i64) -> Disturbing {
     Disturbing::new(Aim::Store(whom), move |site| {
-        let only_wall = site.capabilities.clocks < BendableClocks::All;
-        Some(Disturbance::Clock { store: site.store()?, only_wall, drift_ppm, wall_offset_ms })
+        Some(Disturbance::Clock {
+            store: site.store()?,
+            only_wall: false,
+            drift_ppm,
+            wall_offset_ms,
+        })
     })
 }
 

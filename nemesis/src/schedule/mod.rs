@@ -45,7 +45,7 @@ pub struct ScheduleConfig {
     pub pause_ms_max: u64,
     /// The largest drift of a clock, fast or slow, in parts per million.
     pub drift_ppm_max: u32,
-    /// True if PD's wall clock can be set, and the clock by which a store's leases count bent.
+    /// True if PD's wall clock can be set too.
     pub all_clocks: bool,
     /// The kinds of request that the workload sends.
     pub requests: Requests,

@@ -1,5 +1,4 @@
-//! The means of this machine that some faults need: FUSE, control groups, network namespaces,
-//! libfaketime.
+//! The means of this machine that some faults need: FUSE, control groups and network namespaces.
 //!
 //! In: what `targets` finds when it tries them. Out: a finding for each, with the faults that need
 //! it and, where it is missing, the way to get it.

@@ -15,6 +15,7 @@ pub(super) struct Shift {
 }
 
 pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
+    whole.excessive_drift = whole.excessive_drift.max(part.excessive_drift);
     for finding in &part.findings {
         // Repetitions are limited, so that they cannot crowd out another finding.
         let is_first = whole.findings.iter().all(|it| {

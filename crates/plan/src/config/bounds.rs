@@ -17,7 +17,7 @@ const MACHINE: &str = "they all run on one machine";
 const RECORDS: &str = "a load at full speed would take weeks";
 
 /// A flag's name (or a property's), its largest value, and the reason for this bound.
-pub const BOUNDS: [(&str, u64, &str); 46] = [
+pub const BOUNDS: [(&str, u64, &str); 47] = [
     ("stores", 100, MACHINE),
     ("kv", 100, MACHINE),
     ("pd", 7, "more PDs only slow down consensus"),
@@ -33,6 +33,7 @@ pub const BOUNDS: [(&str, u64, &str); 46] = [
     ("rate", 10_000_000, "no cluster serves more"),
     ("pause-ms-min", WEEK_MS, LONG),
     ("pause-ms-max", WEEK_MS, LONG),
+    ("clock-drift", 90, "a slower clock would almost stand still"),
     ("time-ms", WEEK_MS, LONG),
     ("interval-ms", WEEK_MS, LONG),
     ("op-timeout-ms", WEEK_MS, LONG),

@@ -8,18 +8,21 @@
 //! the end of the pipe that carries the orders puts it right as well. A process that is started
 //! again while its clock is bent gets the same error, as a machine's clock outlives its processes.
 //!
-//! `orders` is the pipe to one process of ours; `library` bends the wall clocks of other programs,
-//! on the `course` that each shall take.
+//! `orders` is the pipe to one process of ours; `library` alters the clocks of real stores, through
+//! the shared memory of `control`.
 
-mod course;
+mod compat;
+mod control;
 mod library;
 mod orders;
 
 use crate::locks::lock;
 use crate::network::{self, ProcessNumber};
 use cluster::process_clock::{Bend, ClockReadings};
-pub use library::{Preloaded, find_library, refuse_without_library};
-use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off, clock_pace};
+#[expect(deprecated, reason = "its released path")]
+pub use compat::find_library;
+pub use library::{Preloaded, refuse_without_library};
+use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
 pub use orders::Orders;
 use orders::Seen;
 use std::{collections::BTreeMap, fmt::Debug, sync::Mutex};
@@ -59,10 +62,16 @@ impl Clocks {
         inner.processes.insert(number, Box::new(clocks));
         let place = inner.place(number);
         let error = place.map(|place| inner.error(place)).unwrap_or_default();
-        if error != ClockError::default()
-            && let Err(reason) = inner.set(number, error)
-        {
+        if error == ClockError::default() {
+            return;
+        }
+        let seen = inner.set(number, error).unwrap_or_else(|reason| {
             tracing::warn!(number, reason, "cannot reapply a clock skew");
+            None
+        });
+        // The leads of two processes are not comparable.
+        for it in inner.in_force.values_mut().filter(|it| Some(it.place) == place) {
+            it.lead_us = seen.map(|seen| seen.lead_us);
         }
     }
 
@@ -156,14 +165,6 @@ impl InForce {
             let is_sure = gained_us.abs() > 2 * ended.doubt_us && gained_us.abs() >= 1_000;
             is_sure.then_some(gained_us)
         });
-        if let Disturbance::Clock { only_wall: true, drift_ppm, .. } = self.what {
-            // It has read the rate, so that this one is known also if it is gone.
-            self.lead_us?;
-            let rate = clock_pace(drift_ppm.into());
-            let lead_ms = gained_us.map(|gained_us| jumped_ms + gained_us / 1_000);
-            let ended = lead_ms.map_or_else(String::new, |ms| format!(", and {}", clock_off(ms)));
-            return Some(format!("{place}'s wall clock was {rate}{ended}"));
-        }
         match gained_us.filter(|_| matches!(self.what, Disturbance::Clock { .. })) {
             Some(gained_us) => Some(format!(
                 "{place}'s clock ended {}, its wall clock was {}",

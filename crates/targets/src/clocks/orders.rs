@@ -36,7 +36,7 @@ pub struct Orders {
 #[derive(Debug, Clone, Copy)]
 pub struct Seen {
     /// The lead of its monotonic clock over ours when it obeyed. Only differences have a meaning.
-    /// For a program that is not ours, this is the lead that drift has given its wall clock.
+    /// For a real store, this is the lead of its last reading of `CLOCK_MONOTONIC_RAW`.
     pub lead_us: i64,
     /// The lead of its wall clock over ours before it obeyed, and afterwards.
     pub wall_off_before_us: i64,

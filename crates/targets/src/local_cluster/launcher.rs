@@ -393,9 +393,7 @@ fn start_foreign_store(
     let config = binaries::configuration_of(&foreign.programs, &foreign.tikv_config, slot.number);
     let files = (&*slot.data_dir, &*slot.log, &*config);
     let called = slot.gate.unwrap_or(at.0);
-    let clock_file = foreign.tikv_config.with_file_name(format!("{}.clock", slot.name));
-    let bends_clock = launcher.shape.wall_clocks;
-    let preloaded = bends_clock.then(|| Preloaded::by(clock_file)).transpose()?;
+    let preloaded = launcher.shape.wall_clocks.then(Preloaded::new).transpose()?;
     let mut command = preloaded.as_ref().map_or_else(Vec::new, Preloaded::command);
     let mut programs = foreign.programs.clone();
     if let Some(second) =
@@ -406,12 +404,7 @@ fn start_foreign_store(
     command.extend(binaries::tikv_command(&programs, pds, (at, called), files));
     let printed = slot.log.with_extension("output.log");
     let serves = || binaries::store_serves(pds, (at, called));
-    let born = |pid| {
-        launcher.born(slot.number, pid);
-        if let Some(preloaded) = &preloaded {
-            preloaded.born(pid);
-        }
-    };
+    let born = |pid| launcher.born(slot.number, pid);
     let surroundings = launcher.surroundings(slot, &printed, &born);
     let started = launcher.spawner.start_foreign(&slot.name, &command, &surroundings, serves);
     slot.take(started)?;

@@ -1,0 +1,76 @@
+//! Notes clock drift beyond what leader leases tolerate.
+//!
+//! In: the tolerated drift in the header, and the skews that began. Out: [`ExcessiveDrift`]. It
+//! explains stale reads, but does not change the verdict.
+
+use crate::{Assessment, check::Explanation};
+use histories::{EventRef, Header, WhatRef, fault::field};
+use serde::{Deserialize, Serialize};
+
+/// The header field with the tolerated drift, in parts per million.
+pub const HEADER_FIELD: &str = "tolerated-drift-ppm";
+
+/// A drift under which a correct cluster can serve stale reads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct ExcessiveDrift {
+    /// The largest drift of the run, fast or slow, in parts per million.
+    pub drift_ppm: u64,
+    /// The largest that the leases tolerate.
+    pub tolerated_ppm: u64,
+}
+
+pub(crate) struct DriftFinder {
+    drift_ppm: u64,
+    tolerated_ppm: Option<u64>,
+}
+
+impl DriftFinder {
+    pub fn of(header: &Header) -> Self {
+        let tolerated_ppm = header.fields.get(HEADER_FIELD).and_then(serde_json::Value::as_u64);
+        Self { drift_ppm: 0, tolerated_ppm }
+    }
+}
+
+impl Explanation for DriftFinder {
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if let WhatRef::FaultInvoke(step) = event.what
+            && let Some(drift_ppm) = step.get(field::DRIFT_PPM)
+        {
+            self.drift_ppm = self.drift_ppm.max(drift_ppm.unsigned_abs());
+        }
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, assessment: &mut Assessment) {
+        let Self { drift_ppm, tolerated_ppm } = *self;
+        let exceeded = tolerated_ppm.filter(|it| drift_ppm > *it);
+        assessment.details.excessive_drift =
+            exceeded.map(|tolerated_ppm| ExcessiveDrift { drift_ppm, tolerated_ppm });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use std::sync::OnceLock;
+
+    #[test]
+    fn only_drift_beyond_a_stated_tolerance_is_noted() {
+        for (tolerated_ppm, drift_ppm, expected) in
+            [(Some(50), -51, Some(51)), (Some(50), 50, None), (None, 900_000, None)]
+        {
+            let header =
+                json!({"format": "jepsen-tikv history", "version": 2, HEADER_FIELD: tolerated_ppm});
+            let skew = json!({"index": 0, "time": 1, "process": "nemesis", "type": "invoke",
+                              "f": "start-clock-skew", "value": {"drift_ppm": drift_ppm}});
+            let file = tempfile::NamedTempFile::new().expect("a file");
+            std::fs::write(file.path(), format!("{header}\n{skew}\n")).expect("written");
+            let assessed = crate::assess(file.path(), &crate::Judging::default(), &OnceLock::new());
+            let noted = assessed.expect("well formed").details.excessive_drift;
+            assert_eq!(noted.map(|it| it.drift_ppm), expected);
+        }
+    }
+}
