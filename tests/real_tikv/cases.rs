@@ -130,6 +130,8 @@ cases! {
     // Without faults: a follower panics if it loses a read-index response (tikv/tikv#20000).
     reads_of_followers: "--workload register --replica-read follower --client direct --time 6" []
     reads_of_any_replica: "--workload ycsb-a --replica-read any --client direct --time 6" []
+    gzip: "--client direct --keys 50 --set server.grpc-compression-type=gzip --time 6" []
+    deflate: "--client direct --keys 50 --set server.grpc-compression-type=deflate --time 6" []
     reads_of_former_routes: "--workload register --replica-read former --time 10" [
         Split "" => "was split",
     ]
