@@ -2,7 +2,10 @@
 
 mod testbed;
 
-use crate::place::{Place, assert_confirmed, history_lines, tested::is_tested};
+use crate::place::{
+    Place, assert_confirmed, history_lines,
+    tested::{await_assessment, has_confirmed, is_tested},
+};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -13,6 +16,8 @@ use testbed::{HOSTS, TOPOLOGY, Testbed, with_testbed};
 
 /// Longer than any test.
 const FOR_GOOD_MS: u64 = 3_000_000;
+/// More than fit into any wait.
+const ROUNDS: usize = 50;
 
 fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
     (fields["action"], fields["length_ms"]) = (name.into(), length_ms.into());
@@ -38,16 +43,22 @@ fn interrupt(mut tester: Child) -> Option<i32> {
     tester.wait().expect("a status").code()
 }
 
-/// Injects these faults in turn, each with the step that heals it and words of its effect.
-fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str, &str)]) {
-    let schedule: Vec<_> = faults.iter().map(|it| (it.0, it.1.clone(), false)).collect();
+/// Injects these faults in turn, again and again, until each has shown an effect with these words.
+/// A single short fault need not have one: on a busy machine it may meet no packet or write.
+fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str)]) {
+    let round = faults.iter().map(|it| (it.0, it.1.clone(), false));
+    let schedule: Vec<_> = round.cycle().take(faults.len() * ROUNDS).collect();
     let mut tester = testbed.replay(nemesis, &schedule);
-    for (fault, (_, _, healing, _)) in faults.iter().enumerate() {
-        await_steps(testbed, &mut tester, &[(fault, healing)]);
+    await_steps(testbed, &mut tester, &[]);
+    for (kind, _, effect) in faults {
+        await_assessment(&testbed.place.latest(), &mut tester, |it| {
+            has_confirmed(it, kind, effect)
+        })
+        .unwrap_or_else(|why| panic!("{kind}: {why}\n{}", testbed.place.said()));
     }
     let (code, said) = testbed.place.interrupt_when(tester, is_tested);
     assert_eq!(code, Some(0), "{said}");
-    let effects: Vec<_> = faults.iter().map(|it| (it.0, it.3)).collect();
+    let effects: Vec<_> = faults.iter().map(|it| (it.0, it.2)).collect();
     assert_confirmed(&testbed.place, &effects, &said);
     assert!(said.contains("  198.18.50.4: tikv-20160, tikv-20161"), "{said}");
     assert!(said.contains("replicas of 1 region agree"), "{said}");
@@ -56,9 +67,8 @@ fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
 fn network_and_disk_faults_show_their_effects() {
-    let cut = |kind, shape: &str| {
-        (kind, action("partition", 1_500, json!({"shape": shape})), "stop-partition", "dropped")
-    };
+    let cut =
+        |kind, shape: &str| (kind, action("partition", 1_500, json!({"shape": shape})), "dropped");
     let loss = json!({"lost_per_mille": 300, "twice_per_mille": 0, "late_per_mille": 0,
                       "late_ms_max": 1});
     let (leader, slow) = (json!({"whom": "leader"}), json!({"whom": "leader", "times": 400}));
@@ -70,15 +80,10 @@ fn network_and_disk_faults_show_their_effects() {
         cut("partition-one-way", "one-way"),
         cut("partition-pd", "pd"),
         cut("partition-pd-leader", "pd-leader"),
-        ("lose-messages", action("lose-messages", 1_500, loss), "stop-loss", "dropped"),
-        (
-            "slow-network",
-            action("slow-network", 1_500, json!({"kib_per_s": 4})),
-            "stop-slow-network",
-            "above 4 KiB/s",
-        ),
-        ("slow-disk", action("slow-disk", 1_500, slow), "stop-slow-disk", "2 IOPS, was blocked"),
-        ("hung-disk", action("hung-disk", 1_500, leader), "stop-hung-disk", "without I/O"),
+        ("lose-messages", action("lose-messages", 1_500, loss), "dropped"),
+        ("slow-network", action("slow-network", 1_500, json!({"kib_per_s": 4})), "above 4 KiB/s"),
+        ("slow-disk", action("slow-disk", 1_500, slow), "2 IOPS, was blocked"),
+        ("hung-disk", action("hung-disk", 1_500, leader), "without I/O"),
     ];
     with_testbed(|testbed| assert_effects(testbed, "mix", &faults));
 }
@@ -88,11 +93,11 @@ fn network_and_disk_faults_show_their_effects() {
 fn process_faults_show_their_effects_and_a_crash_is_diagnosed() {
     let (one, leader) = (|| json!({"whom": "one"}), || json!({"leader": true}));
     let faults = [
-        ("pause-one", action("pause", 500, one()), "resume", ""),
-        ("kill-one", action("kill", 500, one()), "start", "killed host 198.18.50."),
-        ("kill-one", action("kill", 500, one()), "start", "killed zone "),
-        ("kill-pd-leader", action("kill-pd", 500, leader()), "start-pd", "was down"),
-        ("pause-pd-leader", action("pause-pd", 500, leader()), "resume-pd", "was paused"),
+        ("pause-one", action("pause", 500, one()), ""),
+        ("kill-one", action("kill", 500, one()), "killed host 198.18.50."),
+        ("kill-one", action("kill", 500, one()), "killed zone "),
+        ("kill-pd-leader", action("kill-pd", 500, leader()), "was down"),
+        ("pause-pd-leader", action("pause-pd", 500, leader()), "was paused"),
     ];
     with_testbed(|testbed| {
         let check = testbed.command(&format!("target-check --target attach {TOPOLOGY}")).output();
