@@ -134,12 +134,12 @@ const QUICK_COMMITS: TrialPlan = plan(
     20,
 );
 /// A prewrite must carry a timestamp from before a read at the old leader, and reach the new leader
-/// before any later read does. A stall holds it while the other client reads all accounts. Two
-/// clients without a rate limit are both stalled much of the time, so nothing reads after a
-/// transfer; every further client makes that rarer. Many accounts keep the prewrite from
-/// conflicting. One-phase commits leave no locks, which would make the new leader ask PD.
-const STALLS_IN_TRANSFERS: TrialPlan = plan(
-    "--workload bank --client direct --txn-mode optimistic --1pc --txn-features stalls --nemesis transfer-leader --nemesis-interval 0 --stores 3 --keys 40 --concurrency 2 --idle-clients 0 --time 40",
+/// before any later read does. During a transfer the old leader serves reads but rejects writes, so
+/// a few clients without a rate limit all get to their prewrites, however fast the build is.
+/// tikv-client takes no new timestamp for these. One-phase commits leave no locks, which would make
+/// the new leader ask PD.
+const COMMITS_IN_TRANSFERS: TrialPlan = plan(
+    "--workload counter --client tikv-client --txn-mode optimistic --1pc --nemesis transfer-leader --nemesis-interval 0 --stores 3 --keys 1 --concurrency 3 --idle-clients 0 --time 40",
     45,
 );
 /// Optimistic transactions find their conflicts at the commit alone.
@@ -155,8 +155,9 @@ const ABANDONED: TrialPlan = plan(
     20,
 );
 /// A lock must be left while its region is split. Among many keys at a low rate it stays for long.
+/// A committed transaction leaves one only if it spans two regions.
 const ABANDONED_IN_SPLITS: TrialPlan = plan(
-    "--workload txn-register --client direct --nemesis abandon-transaction,split --nemesis-interval 1 --stores 3 --keys 1000 --rate 100 --concurrency 8 --time 20",
+    "--workload txn-register --client direct --txn-mode optimistic --max-txn-length 8 --nemesis abandon-transaction,split --nemesis-interval 100ms --pause-ms-min 1000 --pause-ms-max 1000 --stores 3 --regions 2 --keys 5000 --rate 20 --concurrency 8 --time 25",
     30,
 );
 
@@ -209,7 +210,7 @@ pub fn of(defect: Defect) -> DefectTrial {
         Defect::RollbackCommits => (ABANDONED, false),
         Defect::LockLostInSplit => (ABANDONED_IN_SPLITS, false),
         Defect::LockLostInSnapshot => (ABANDONED_IN_MOVES, false),
-        Defect::ReadsForgotten => (STALLS_IN_TRANSFERS, false),
+        Defect::ReadsForgotten => (COMMITS_IN_TRANSFERS, false),
         Defect::SafeTsIgnored => (STALE_READS, false),
     };
     DefectTrial { defect, plan, quick }
