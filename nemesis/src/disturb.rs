@@ -154,6 +154,7 @@ impl Injection {
         self.disturbance = Some(disturbance.clone());
         self.begin(begun);
         let done = self.shared.target.disturb(self.record.fault, disturbance).await;
+        self.shared.set_impairing(true);
         if let Err(error) = &done {
             ended.set(field::ERROR, error.to_string());
         }

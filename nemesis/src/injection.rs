@@ -92,7 +92,7 @@ impl Injection {
     ) -> Result<T, Ended> {
         let deadline = Instant::now() + CHOICE_PATIENCE;
         loop {
-            let regions = self.shared.target.regions().await;
+            let regions = self.shared.in_time(self.shared.target.regions()).await?;
             if let Ok(regions) = &regions
                 && let Some(found) = pick(&self.shared, regions, &mut self.random)
             {
@@ -157,6 +157,7 @@ impl Injection {
             }
             Down::WithoutPower => target.cut_power(stores.to_vec()).await.map(&mut noted),
         };
+        self.shared.set_impairing(true);
         for (hurt, seen) in self.record.hurt[place..].iter_mut().zip(done.iter().flatten()) {
             hurt.state = Some(seen.state);
         }
@@ -201,6 +202,7 @@ impl Injection {
         done?;
         self.shared.give_back(stores);
         self.taken.retain(|(store, _)| !stores.contains(store));
+        self.shared.set_impairing(!self.taken.is_empty() || self.disturbance.is_some());
         Ok(())
     }
 
@@ -244,7 +246,8 @@ impl Injection {
     /// answer.
     pub(crate) async fn compare(&mut self) {
         let without_pd = self.disturbance.as_ref().is_some_and(Disturbance::hurts_pd);
-        match self.shared.target.regions().await {
+        let Ok(regions) = self.shared.in_time(self.shared.target.regions()).await else { return };
+        match regions {
             Ok(after) => self.record.compare(&self.before, &after),
             Err(_) if without_pd => {}
             Err(error) => {

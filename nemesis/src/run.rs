@@ -10,6 +10,7 @@
 use crate::{
     action::{Action, PlannedFault},
     injection::inject,
+    limits::Limits,
     record::FaultRecord,
     shared_state::{CutShort, POLL, SharedState},
     target::{ResumeOnDrop, Target},
@@ -96,12 +97,23 @@ pub fn run(
     observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
 ) -> BoxFuture<'_, NemesisReport> {
+    run_within(schedule, None, target, observer, stop)
+}
+
+/// Like [`run()`]. A fault that would exceed the limits takes fewer stores or none, or ends early.
+pub fn run_within(
+    schedule: &[PlannedFault],
+    limits: Option<Limits>,
+    target: Arc<dyn Target>,
+    observer: Arc<dyn Observer>,
+    stop: watch::Receiver<bool>,
+) -> BoxFuture<'_, NemesisReport> {
     async move {
         // Declared first, thus dropped last: after the tasks that could still hurt a store.
         let guard = ResumeOnDrop::new(Arc::clone(&target));
         let changes_replicas =
             schedule.iter().any(|fault| matches!(fault.what, Action::MaxReplicas { .. }));
-        let shared = Arc::new(SharedState::new(target, observer, stop));
+        let shared = Arc::new(SharedState::new(target, observer, stop).within(limits));
         if changes_replicas {
             shared.note_initial_replicas().await;
         }
@@ -161,7 +173,7 @@ impl Faults {
                 () = tokio::time::sleep_until(origin + begin) => {}
                 () = self.shared.stop_requested() => return ENDED.into(),
             }
-            let task = self.tasks.spawn(inject(Arc::clone(&self.shared), fault, *planned));
+            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
             self.places.insert(task.id(), (fault, planned.kind.name()));
             if planned.required {
                 self.finish_all().await;

@@ -7,6 +7,7 @@
 
 use crate::{
     disturbance::{Disturbance, NetworkPlace},
+    limits::Limits,
     process::ProcessState,
     record::FaultRecord,
     run::Observer,
@@ -69,7 +70,10 @@ pub struct SharedState {
     pub(crate) target: Arc<dyn Target>,
     pub(crate) observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
-    records: Mutex<Records>,
+    records: Arc<Mutex<Records>>,
+    limits: Option<Limits>,
+    /// When the fault that has this handle must be healed. Each fault has its own.
+    deadline: Mutex<Option<Instant>>,
 }
 
 #[derive(Default)]
@@ -117,7 +121,34 @@ impl SharedState {
         observer: Arc<dyn Observer>,
         stop: watch::Receiver<bool>,
     ) -> Self {
-        Self { target, observer, stop, records: Mutex::default() }
+        let (records, limits, deadline) = Default::default();
+        Self { target, observer, stop, records, limits, deadline }
+    }
+
+    pub(crate) fn within(self, limits: Option<Limits>) -> Self {
+        Self { limits, ..self }
+    }
+
+    /// A handle on the same state, with a deadline of its own.
+    pub(crate) fn for_one_fault(&self) -> Arc<Self> {
+        let fresh = Self::new(self.target.clone(), self.observer.clone(), self.stop.clone());
+        Arc::new(Self { records: Arc::clone(&self.records), limits: self.limits, ..fresh })
+    }
+
+    /// Notes whether this handle's fault impairs a server. Its deadline runs for as long as it does.
+    pub(crate) fn set_impairing(&self, impairs: bool) {
+        let mut deadline = self.deadline.lock().unwrap_or_else(PoisonError::into_inner);
+        let length = self.limits.map(|it| Duration::from_millis(it.fault_ms));
+        *deadline = deadline.or_else(|| Instant::now().checked_add(length?)).filter(|_| impairs);
+    }
+
+    /// Drops a wait or a request to PD at the fault's deadline.
+    pub(crate) async fn in_time<T>(&self, wait: impl Future<Output = T>) -> Result<T, CutShort> {
+        let deadline = *self.deadline.lock().unwrap_or_else(PoisonError::into_inner);
+        match deadline {
+            Some(deadline) => tokio::time::timeout_at(deadline, wait).await.or(Err(CutShort)),
+            None => Ok(wait.await),
+        }
     }
 
     /// Waits until the run ends.
@@ -133,7 +164,7 @@ impl SharedState {
     pub(crate) async fn hold(&self, length: Duration) -> bool {
         tokio::select! {
             biased;
-            () = tokio::time::sleep(length) => false,
+            slept = self.in_time(tokio::time::sleep(length)) => slept.is_err(),
             () = self.stop_requested() => true,
         }
     }
@@ -147,7 +178,7 @@ impl SharedState {
     ) -> Result<Option<T>, CutShort> {
         let deadline = Instant::now() + patience;
         loop {
-            if let Some(answer) = ask().await {
+            if let Some(answer) = self.in_time(ask()).await? {
                 return Ok(Some(answer));
             }
             if Instant::now() >= deadline {
@@ -159,7 +190,8 @@ impl SharedState {
         }
     }
 
-    /// Takes stores for a fault, if `choose` finds some among the stores that are not down.
+    /// Takes stores for a fault, if `choose` finds some among the stores that are not down, and
+    /// the limits allow them.
     pub(crate) fn take<T>(
         &self,
         down: Down,
@@ -167,6 +199,13 @@ impl SharedState {
     ) -> Option<(T, Vec<StoreId>)> {
         let mut records = self.records();
         let (choice, stores) = choose(&records.out_of_reach())?;
+        if let Some(limits) = self.limits {
+            let all = records.down.values().chain(stores.iter().map(|_| &down));
+            let killed = all.clone().filter(|it| **it != Down::Paused).count();
+            if all.count() > limits.stores_down as usize || killed > limits.stores_killed as usize {
+                return None;
+            }
+        }
         records.down.extend(stores.iter().map(|store| (*store, down)));
         Some((choice, stores))
     }
@@ -360,6 +399,6 @@ impl SharedState {
     }
 }
 
-/// The run ended while a fault was waiting.
+/// The run ended, or the deadline passed, while a fault was waiting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct CutShort;

@@ -21,7 +21,7 @@ use std::time::Duration;
 /// The time between two requests for a leader transfer that PD rejects.
 const ASK_AGAIN_MS: u64 = 500;
 /// The longest time that a merge may take: PD may have to move the source's replicas first.
-const MERGE_PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const MERGE_PATIENCE: Duration = Duration::from_secs(20);
 /// The number of tries for a merge that something has to meet.
 const TRIES_MAX: u32 = 3;
 /// The longest time for which PD may refuse a merge.
@@ -31,7 +31,7 @@ const WRITES_PATIENCE: Duration = Duration::from_secs(3);
 /// The time after which a source has prepared its merge, or never will.
 const PREPARES_WITHIN_MS: u64 = 200;
 /// The time for which the regions serve after a merge was rolled back, before the fault is healed.
-const SERVES_MS: u64 = 1_000;
+pub(crate) const SERVES_MS: u64 = 1_000;
 
 pub(super) const MERGE: FaultSpec = FaultSpec {
     name: "merge",
@@ -140,7 +140,8 @@ impl Injection {
         self.hurt(Down::Paused, &target, &leaders, election_wait_ms_max).await?;
         let step = merge_step(&source, &target);
         self.begin(step.clone());
-        let seen = is_met(self.contest(&source, &target, election_wait_ms_max).await)?;
+        let contest = self.shared.in_time(self.contest(&source, &target, election_wait_ms_max));
+        let seen = is_met(contest.await.unwrap_or(Ok(false)))?;
         let mut ended = step;
         if seen {
             let effect = format!(
@@ -218,7 +219,7 @@ impl Injection {
             return Ok(());
         }
         // The last refusal says why.
-        Ok(shared.target.merge(source, target).await?)
+        Ok(shared.in_time(shared.target.merge(source, target)).await??)
     }
 
     async fn await_merge(&self, source: &Region, target: RegionId) -> Result<bool, Ended> {

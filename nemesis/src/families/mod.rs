@@ -9,7 +9,7 @@ mod client;
 mod clock;
 mod disk;
 mod failpoints;
-mod merges;
+pub(crate) mod merges;
 mod network;
 mod operations;
 mod pd;

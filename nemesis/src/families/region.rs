@@ -213,7 +213,8 @@ impl Injection {
         let result = self.shared.until(timeout, poll).await;
         if !matches!(result, Ok(Some(_))) {
             for region in regions {
-                if let Err(error) = self.shared.target.withdraw_request(*region).await {
+                let withdrawn = self.shared.in_time(self.shared.target.withdraw_request(*region));
+                if let Ok(Err(error)) = withdrawn.await {
                     tracing::debug!(region, %error, "the operator was not cancelled");
                 }
             }

@@ -41,6 +41,10 @@ pub struct Cluster {
     /// Regions have too few keys to be split.
     pub indivisible: bool,
     pub calls: Vec<String>,
+    /// The time that PD takes to list the regions.
+    pub pd_delay: Duration,
+    /// The stores that every `kill-one` kills together.
+    pub zone: Option<Vec<StoreId>>,
     /// Calls of this name fail.
     pub broken: Option<&'static str>,
     /// The stops of this store are not obeyed.
@@ -79,6 +83,8 @@ impl Fake {
             rolled_back: BTreeSet::new(),
             indivisible: false,
             calls: Vec::new(),
+            pd_delay: Duration::ZERO,
+            zone: None,
             broken: None,
             unstoppable: None,
             cannot_schedule: false,
@@ -190,6 +196,10 @@ impl Cluster {
 }
 
 impl Target for Fake {
+    fn failure_domain(&self, _: usize, _: StoreId) -> Option<nemesis::FailureDomain> {
+        Some(nemesis::FailureDomain::new("zone a".into(), self.now().zone.clone()?, None))
+    }
+
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             pause: true,
@@ -227,7 +237,13 @@ impl Target for Fake {
             learners: Vec::new(),
         };
         let regions = (0..ids.len()).map(region).collect();
-        Box::pin(async { Ok(regions) })
+        let delay = cluster.pd_delay;
+        Box::pin(async move {
+            if !delay.is_zero() {
+                tokio::time::sleep(delay).await;
+            }
+            Ok(regions)
+        })
     }
 
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {

@@ -2,6 +2,7 @@
 //! each fault.
 
 mod fake;
+mod limits;
 
 use fake::{Fake, Notes};
 use histories::{What, fault::field};
