@@ -1,6 +1,7 @@
 //! Collects the observations and faults of a history, and compares them with the bounds.
 
 use crate::{
+    eviction::Eviction,
     fault_times::fault_times,
     gaps::Results,
     impairments::{Impairment, Impairments},
@@ -32,6 +33,7 @@ pub struct Checker {
     degraded: Vec<Degraded>,
     /// Each with the time of its end.
     waits: Vec<(Wait, u64)>,
+    evictions: Vec<Eviction>,
     results: Results,
 }
 
@@ -52,6 +54,8 @@ impl Checker {
                     Some(Observation::Wait(wait)) => self.waits.push((wait, event.time_ns)),
                     Some(Observation::Served(regions)) => self.results.served = Some(regions),
                     Some(Observation::Unchecked(it)) => self.results.unchecked.push(it),
+                    Some(Observation::Skipped(it)) => self.results.skipped.push(it),
+                    Some(Observation::Evicted(it)) => self.evictions.push(it),
                     None => self.impairments.completed(step, event.time_ns),
                 }
             }
@@ -89,7 +93,11 @@ impl Checker {
             *count += 1;
             *count <= VIOLATIONS_PER_CHECK_MAX
         });
-        let faults = fault_times(&self.impairments, &self.outages, &self.degraded, &self.waits);
+        let mut faults = fault_times(&self.impairments, &self.outages, &self.degraded, &self.waits);
+        let unrecovered = self.faults_of_evicted_stores();
+        for it in faults.iter_mut().filter(|it| unrecovered.contains(&it.fault)) {
+            it.recovery_ms = None;
+        }
         let no_failover = self.no_failover(&faults, setup).filter(|_| violations.is_empty());
         let are_all_of_leaders =
             self.impairments.names.values().all(|it| OF_LEADERS.contains(&&**it));
@@ -106,7 +114,15 @@ impl Checker {
             violations,
             no_failover,
             gaps: self.results.gaps(setup, &self.waits, &abandoned),
+            skipped: self.results.skipped,
+            evictions: self.evictions,
         })
+    }
+
+    fn faults_of_evicted_stores(&self) -> BTreeSet<u64> {
+        let stores: BTreeSet<u64> = self.evictions.iter().map(|it| it.store).collect();
+        let all = self.impairments.all.iter();
+        all.filter(|it| stores.iter().any(|id| it.affects(*id))).filter_map(|it| it.fault).collect()
     }
 
     fn of_outage(&self, outage: &Outage, stretch: Stretch, setup: &Setup) -> Violation {

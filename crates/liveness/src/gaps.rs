@@ -1,7 +1,7 @@
 //! Finds the checks that a run required and has no result for.
 //!
 //! The setup lists the required checks. A run may leave one out only because a check that it
-//! depends on has failed, or because the user interrupted the faults.
+//! depends on has failed, because it does not apply, or because the user interrupted the faults.
 
 use crate::{
     checker::LOSE_STORE,
@@ -20,6 +20,7 @@ pub(crate) struct Results {
     /// The number of regions that served after healing.
     pub(crate) served: Option<u64>,
     pub(crate) unchecked: Vec<Unchecked>,
+    pub(crate) skipped: Vec<Unchecked>,
     is_interrupted: bool,
     is_simulated: bool,
     has_transactions: bool,
@@ -52,6 +53,7 @@ impl Results {
         abandoned: &[(u64, bool)],
     ) -> Vec<String> {
         let mut required = setup.required.clone().unwrap_or_else(|| self.of_earlier_releases());
+        required.retain(|check| self.skipped.iter().all(|it| it.check != *check));
         required.extend(self.unchecked.iter().map(|it| it.check));
         required.sort_unstable();
         required.dedup();

@@ -9,6 +9,7 @@
 //! This crate has no socket, clock or file.
 
 mod checker;
+mod eviction;
 mod fault_times;
 mod gaps;
 mod impairments;
@@ -22,6 +23,7 @@ mod tests;
 mod timing;
 
 pub use checker::Checker;
+pub use eviction::Eviction;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
 pub use timing::{Bound, Check, Timing, seconds};

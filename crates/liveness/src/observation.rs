@@ -1,6 +1,9 @@
 //! What a run records for the liveness checks. Each is a pair of nemesis events in the history.
 
-use crate::timing::{Check, Timing};
+use crate::{
+    eviction::Eviction,
+    timing::{Check, Timing},
+};
 use histories::{FaultEvent, What};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -27,6 +30,10 @@ pub enum Observation {
     Served(u64),
     /// A check has no result, because the tester could not look.
     Unchecked(Unchecked),
+    /// A required check turned out not to apply.
+    Skipped(Unchecked),
+    /// PD began to evict a store during the run, and still does.
+    Evicted(Eviction),
 }
 
 /// What the bounds follow from.

@@ -71,7 +71,19 @@ fn obligation(
     if !has_majority(&|it| !is_impaired(it)) || outage.is_merging && !active.is_empty() {
         return None;
     }
-    let needs_snapshot = !has_majority(&|it| !is_impaired(it) && !outage.pending.contains(it));
+    // PD may let one site commit alone, but only if it has lost contact with the other too.
+    let has_sites = |counts: &dyn Fn(&u64) -> bool| {
+        let Some(sites) = &setup.timing.dr_sites else { return true };
+        outage.voters.iter().all(|voters| {
+            let left = sites.iter().filter(|(store, _)| voters.contains(store) && counts(store));
+            voters.iter().all(counts) || left.map(|it| &it.1).collect::<BTreeSet<_>>().len() > 1
+        })
+    };
+    if !has_sites(&|it| !is_impaired(it)) {
+        return None;
+    }
+    let is_ready = |it: &u64| !is_impaired(it) && !outage.pending.contains(it);
+    let needs_snapshot = !has_majority(&is_ready) || !has_sites(&is_ready);
     let derived = |check| setup.timing.bound(check, needs_snapshot);
     let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
     let mut leaders = outage.leaders.iter().chain(&outage.leader_before);

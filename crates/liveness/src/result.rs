@@ -1,6 +1,10 @@
 //! The result of the liveness checks, as `verdict.json` has it.
 
-use crate::timing::{Bound, Check, Timing, seconds};
+use crate::{
+    eviction::Eviction,
+    observation::Unchecked,
+    timing::{Bound, Check, Timing, seconds},
+};
 use serde::{Deserialize, Serialize};
 
 /// What the liveness checks measured and found.
@@ -32,6 +36,12 @@ pub struct Liveness {
     /// unknown at best.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<String>,
+    /// The checks that did not apply.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub skipped: Vec<Unchecked>,
+    /// The stores that PD began to evict during the run, and still did at its end.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub evictions: Vec<Eviction>,
 }
 
 /// How the cluster dealt with one fault.
@@ -49,7 +59,7 @@ pub struct FaultTimes {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failover_ms: Option<u64>,
     /// The time from its healing until all regions served and PD showed all replicas healthy;
-    /// `None` if another fault intervened.
+    /// `None` if another fault intervened, or if PD still evicts its store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery_ms: Option<u64>,
 }

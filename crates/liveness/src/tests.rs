@@ -1,3 +1,4 @@
+mod deployments;
 mod evidence;
 mod indexes;
 

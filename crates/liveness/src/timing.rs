@@ -44,6 +44,15 @@ pub struct Timing {
     /// True if the stores did not show their Raft ticks, so that these are TiKV's defaults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_assumed: bool,
+    /// The latest time at which the median store stands for election, if some are slower.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub election_median_ms: Option<u64>,
+    /// The shortest hang of its disk after which a store exits on purpose.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk_hang_ms: Option<u64>,
+    /// Under DR auto-sync, each store with its site. A write must then reach two sites.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dr_sites: Option<Vec<(u64, String)>>,
 }
 
 /// A promise about progress.
@@ -135,11 +144,16 @@ impl Timing {
             if is_on(it, "/resolved-ts/enable") { interval } else { 0 }
         };
         let of_stores = |path: &str, default: u64| longest(&|it| timer(it, path, default));
+        let mut latest = each(&|it| election(it, "/raftstore/raft-max-election-timeout-ticks", 2));
+        latest.sort_unstable();
+        let (median, election_max_ms) = (latest[(latest.len() - 1) / 2], latest[latest.len() - 1]);
+        let hangs = each(&|it| timer(it, "/raftstore/disk-hang-timeout", 0));
         Self {
             election_min_ms: each(&earliest).into_iter().min().unwrap_or(0),
-            election_max_ms: longest(&|it| {
-                election(it, "/raftstore/raft-max-election-timeout-ticks", 2)
-            }),
+            election_max_ms,
+            election_median_ms: (median < election_max_ms).then_some(median),
+            disk_hang_ms: hangs.into_iter().filter(|ms| *ms > 0).min(),
+            dr_sites: None,
             lease_ms: longest(&lease),
             wake_ms: longest(&wake),
             region_heartbeat_ms: of_stores("/raftstore/pd-heartbeat-tick-interval", 60_000),
@@ -157,11 +171,12 @@ impl Timing {
     /// The timers that decide a failover, in words.
     pub fn describe(&self) -> String {
         format!(
-            "elections after {}–{}, lease {}, hibernation {}{}",
+            "elections after {}–{}, lease {}, hibernation {}{}{}",
             seconds(self.election_min_ms).trim_end_matches(" s"),
             seconds(self.election_max_ms),
             seconds(self.lease_ms),
             if self.wake_ms > 0 { "on" } else { "off" },
+            if self.dr_sites.is_some() { ", DR auto-sync" } else { "" },
             if self.is_assumed {
                 " (assumed: the stores did not show their configuration)"
             } else {
@@ -170,9 +185,11 @@ impl Timing {
         )
     }
 
-    /// The length of a fault on a leader that lets one round of an election succeed.
+    /// The length of a fault on a leader that lets one round of an election succeed. Operators give
+    /// a few stores a huge timeout to keep leaders off them, so the median store counts.
     pub fn outlasts_election_ms(&self) -> u64 {
-        self.election_max_ms.saturating_add(self.election_max_ms / 2)
+        let timeout_ms = self.election_median_ms.unwrap_or(self.election_max_ms);
+        timeout_ms.saturating_add(timeout_ms / 2)
     }
 
     /// The bound of a check. With `needs_snapshot`, a replica must catch up first.

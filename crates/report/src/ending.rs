@@ -133,7 +133,8 @@ fn rows(
         return rows;
     }
     let liveness = details.liveness.as_ref();
-    rows.extend(liveness.and_then(progress::warning));
+    rows.extend(liveness.into_iter().flat_map(progress::warnings));
+    rows.extend(crate::clock_drift::row(details));
     // A wrong response matters more than a crash that accompanies it.
     let mut crashes = crashes::rows(judgement, details);
     if judgement.checked.validity != Validity::Invalid {

@@ -4,7 +4,7 @@ use crate::{
     figures::{about, counted},
     frame::EndingRow,
 };
-use liveness::{Bound, Liveness, Spread, Violation, seconds};
+use liveness::{Bound, Eviction, Liveness, Spread, Violation, seconds};
 
 /// The reason behind the verdict, if a bound was exceeded.
 pub(crate) fn headline(it: &Liveness) -> Option<String> {
@@ -42,9 +42,11 @@ pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow>
     rows
 }
 
-/// The warning that goes right below the verdict.
-pub(crate) fn warning(it: &Liveness) -> Option<EndingRow> {
-    it.no_failover.as_ref().filter(|_| !it.is_vacuous).map(|why| EndingRow::prose("warning", why))
+/// The warnings that go right below the verdict.
+pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
+    let no_failover = it.no_failover.clone().filter(|_| !it.is_vacuous);
+    let all = no_failover.into_iter().chain(it.evictions.iter().map(Eviction::describe));
+    all.map(|text| EndingRow::prose("warning", text))
 }
 
 /// The measured times.
@@ -75,6 +77,8 @@ pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
         let text = format!("{} served; {passed}", counted(it.served_regions, "region"));
         rows.push(EndingRow::prose("healed", text));
     }
+    let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
+    rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
     rows
 }
 
