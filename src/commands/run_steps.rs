@@ -12,17 +12,16 @@ use run::{
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
 use targets::{
-    consent, heal,
+    heal,
     survey::{refuse_place, reject_bad_settings},
 };
 use terminal::{progress::Progress, shell::shell_command};
 
-/// Creates the run directory with its plan.json, once the user and the machine allow the run.
+/// Creates the run directory with its plan.json, once the machine allows the run.
 pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Failure> {
     let name = if is_simulated(plan) {
         format!("simulated-{}", plan.config.name)
     } else {
-        consent::ask(plan)?;
         heal::before_a_run()?;
         refuse_place(&plan.started(), runs_dir)?;
         reject_bad_settings(&plan.started())?;

@@ -11,6 +11,7 @@ use crate::{
 };
 use campaigns::{attempts::RunOptions, coverage, parts, replay, shrink::Shrinking};
 use plan::Plan;
+use run::pace;
 use run_directory::RunDirectory;
 use std::path::Path;
 use targets::{
@@ -26,8 +27,8 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
     let mut config = args.config()?;
     if let Some(part_ms) = args.rotate_keys {
         parts::prepare(&mut config, part_ms)?;
-        let plan = args.plan(surveyed(config)?)?;
-        consent::ask(&plan)?;
+        let plan = pace::before_consent(&args.plan(surveyed(config)?)?)?;
+        let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms))?;
         reject_bad_settings(&plan.started())?;
         let free = RunOptions::of(&plan).settings.free;
         return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
@@ -51,8 +52,8 @@ pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
 pub fn replay(plan: &Plan, from: &Path, runs_dir: &Path) -> Result<Exit, Failure> {
     // The link `latest` is about to point to the new run.
     let original = replay::failure_of(from);
-    let files = begin(plan, runs_dir)?;
-    let exit = carry_out_in(plan, &files, Some(runs_dir));
+    let (plan, files) = begin(plan, runs_dir)?;
+    let exit = carry_out_in(&plan, &files, Some(runs_dir));
     original.inspect(|original| replay::note_other_failure(original, &files));
     exit
 }
@@ -60,16 +61,18 @@ pub fn replay(plan: &Plan, from: &Path, runs_dir: &Path) -> Result<Exit, Failure
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
 /// cluster that somebody else started.
 pub fn carry_out(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
-    let files = begin(plan, runs_dir)?; // → plan.json
-    carry_out_in(plan, &files, Some(runs_dir))
+    let (plan, files) = begin(plan, runs_dir)?; // → plan.json
+    carry_out_in(&plan, &files, Some(runs_dir))
 }
 
-fn begin(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Failure> {
+fn begin(plan: &Plan, runs_dir: &Path) -> Result<(Plan, RunDirectory), Failure> {
     watching::check(&plan.execution)?;
     if plan.execution.json {
         terminal::results_to_stderr();
     }
-    create_directory(plan, runs_dir)
+    let plan = consent::obtain(&pace::before_consent(plan)?)?;
+    let files = create_directory(&plan, runs_dir)?;
+    Ok((plan, files))
 }
 
 /// Carries a plan out in a run directory that has it already, and judges it. The run is counted in

@@ -2,6 +2,7 @@
 //! stand-ins and, as part of the real-binary suite, on TiKV.
 
 mod bystander;
+mod consent;
 mod servers;
 
 use crate::place::Place;
@@ -120,6 +121,12 @@ fn an_unused_cluster_takes_either_api() {
     unused_cluster(&Servers::stand_ins());
 }
 
+#[test]
+#[ignore = "long: runs real clusters"]
+fn the_announced_schedule_runs_and_an_operators_change_stays() {
+    consent::announced_schedule_and_operators_change(&Servers::stand_ins());
+}
+
 mod real_tikv {
     use super::{Servers, raw_bystander, transactional_bystander, unused_cluster};
 
@@ -139,5 +146,11 @@ mod real_tikv {
     #[ignore = "needs TIKV_SERVER and PD_SERVER"]
     fn an_unused_cluster_takes_either_api() {
         unused_cluster(&Servers::real());
+    }
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn the_announced_schedule_runs_and_an_operators_change_stays() {
+        super::consent::announced_schedule_and_operators_change(&Servers::real());
     }
 }

@@ -83,7 +83,7 @@ impl Servers {
         self.children.push(command.spawn().expect("a server"));
     }
 
-    fn http(&self) -> PdHttp {
+    pub fn http(&self) -> PdHttp {
         PdHttp::new(&self.pd, Duration::from_secs(10)).expect("a client")
     }
 

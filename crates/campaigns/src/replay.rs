@@ -35,7 +35,7 @@ pub fn many(
 ) -> Result<RunVerdict, CampaignError> {
     // The link `latest` will point to another run later.
     let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
-    consent::ask(plan)?;
+    let plan = &consent::obtain(plan)?;
     heal::before_a_run()?;
     let virtual_time = plan.config.target == TargetConfig::Simulated;
     terminal::result(format_args!(

@@ -62,7 +62,7 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
         _ => Way::ShorterRuns,
     };
     if way == Way::ShorterRuns {
-        consent::ask(&search.plan)?;
+        consent::obtain(&search.plan)?;
         heal::before_a_run()?;
     }
     let attempts = Attempts::new()?;

@@ -37,6 +37,8 @@ pub struct Execution {
     pub metrics: Option<SocketAddr>,
     /// True to show a dashboard in the terminal.
     pub tui: bool,
+    /// The limits that the user has consented to. The schedule is then final.
+    pub limits: Option<nemesis::Limits>,
 }
 
 impl Execution {

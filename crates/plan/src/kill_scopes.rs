@@ -36,7 +36,7 @@ pub(crate) struct ScopedKill {
 
 impl KillScope {
     /// The name that `--nemesis` has for such a kill.
-    pub(crate) fn fault(self) -> &'static str {
+    pub fn fault(self) -> &'static str {
         match self {
             Self::Host => Faults::KILL_HOST,
             Self::Zone => Faults::KILL_ZONE,

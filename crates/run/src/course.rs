@@ -153,7 +153,8 @@ impl Course<'_> {
         let asking = self.ask_for_timestamps(recording, &polling_stop_signal);
         let monitor = self.monitor(recording).await;
         let monitor = monitor.as_ref();
-        let subscribers = Subscribers::begin(&self.stage, &self.run.change_feed())?;
+        let evicted = target.evictions().await;
+        let subscribers = Subscribers::begin(&self.stage, &self.run.change_feed()).await?;
         let mut background = Box::pin(async {
             let machine = OptionFuture::from(monitor.map(Monitor::watch_machine));
             tokio::join!(machine, OptionFuture::from(subscribers.as_ref().map(Subscribers::run)));
@@ -180,6 +181,7 @@ impl Course<'_> {
             if let Some(monitor) = monitor.filter(|_| is_whole) {
                 self.progress.phase("waiting for background work", None);
                 monitor.await_background(&self.stage).await;
+                monitor.record_evictions(&evicted).await;
             }
             if let Some(subscribers) = subscribers.as_ref().filter(|_| is_whole) {
                 self.progress.phase("waiting for the change feed", None);
@@ -469,7 +471,8 @@ impl Course<'_> {
         }
         self.stage.cluster.set_kill_scopes(plan);
         let target: Arc<dyn Target> = self.stage.cluster.clone();
-        let report = nemesis::run(&plan.schedule, target, observer, stop_signal.clone()).await;
+        let (limits, stop) = (self.stage.cluster.limits(plan), stop_signal.clone());
+        let report = nemesis::run_within(&plan.schedule, limits, target, observer, stop).await;
         Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }
     }
 
@@ -567,18 +570,13 @@ impl ClusterUnderTest for UnderTest {
         if workload.name.is_transactional() {
             let options = transactional_options(config, rpc_timeout);
             if workload.client == ClientName::Command {
-                return Arc::new(program_transactions::of(
-                    config,
-                    program(),
-                    &options,
-                    &self.builds(),
-                ));
+                return Arc::new(program_transactions::of(config, program(), &options));
             }
             let direct = |abandoning| {
                 let client = direct_options(config).with_security(self.security());
                 let client =
                     DirectClient::new(endpoints.clone(), with_transport(self, config, client));
-                let features = transaction_features::of(config);
+                let features = transaction_features::of(config, &self.builds());
                 DirectTransactions::with_features(client, options.clone(), abandoning, features)
             };
             if workload.client == ClientName::Direct {

@@ -1,12 +1,13 @@
 //! Fits the lengths of faults to the timers in the servers' configuration.
 //!
 //! Pauses should fall on both sides of the lease and of the election timeout. The fitted plan goes
-//! into plan.json, so that a replay is the same.
+//! into plan.json, so that a replay is the same. On an attached cluster it is fitted before the
+//! user consents, and never afterwards.
 
 use crate::RunError;
 use ::liveness::{Timing, seconds};
 use nemesis::{Action, FaultKind, PlannedFault};
-use plan::{Plan, config::NemesisConfig};
+use plan::{Plan, PlanError, config::NemesisConfig};
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::Progress;
@@ -17,6 +18,11 @@ const WHOLE_WITHIN: Duration = Duration::from_mins(5);
 /// The interval leaves room for this many faults, however slow the cluster is.
 const FAULTS_MIN: u64 = 4;
 
+/// The longest pause that is chosen without `--pause-ms-max`, whatever the servers' timers.
+const CHOSEN_MS_MAX: u64 = 45_000;
+/// A hung disk is healed this long before its store would exit.
+const HANG_MARGIN_MS: u64 = 5_000;
+
 /// The values that a user left open.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Free {
@@ -24,6 +30,16 @@ pub struct Free {
     pub interval: bool,
     /// The longest pause.
     pub pause_max: bool,
+}
+
+/// Returns the plan as it will run on an attached cluster. Plans for other targets stay unchanged.
+pub fn before_consent(plan: &Plan) -> Result<Plan, RunError> {
+    if plan.schedule.is_empty() {
+        return Ok(plan.clone());
+    }
+    let Some(timing) = targets::survey::timing(&plan.config)? else { return Ok(plan.clone()) };
+    let it = plan.execution;
+    fitted(plan, Free { interval: it.free_interval, pause_max: it.free_pause_max }, &timing)
 }
 
 /// Returns the plan at the target's pace, or `None` if it stays unchanged. Warns if its faults
@@ -47,14 +63,18 @@ pub async fn paced(
         progress
             .line(&format!("{}: pauses of {min} to {max}, {interval} apart", timing.describe()));
     }
-    if let Some(warning) = warning(&paced, &timing) {
+    let crash = fatal_hang(&paced, &timing).map(|why| format!("warning: {why}"));
+    for warning in warning(&paced, &timing).into_iter().chain(crash) {
         progress.line(&warning);
     }
     Ok((paced != *plan).then_some(paced))
 }
 
 fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
-    let (mut config, long_ms) = (plan.config.clone(), timing.outlasts_election_ms());
+    let free = if plan.execution.limits.is_some() { Free::default() } else { free };
+    let survivable_ms = survivable_hang_ms(timing).filter(|_| longest_hang_ms(plan).is_some());
+    let most_ms = survivable_ms.unwrap_or(u64::MAX).min(CHOSEN_MS_MAX);
+    let (mut config, long_ms) = (plan.config.clone(), timing.outlasts_election_ms().min(most_ms));
     let nemesis = &mut config.nemesis;
     if free.interval {
         nemesis.interval_ms =
@@ -72,12 +92,38 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
             *length_ms = long_ms;
         }
     }
-    Ok(plan)
+    match fatal_hang(&plan, timing) {
+        Some(why) if !plan.config.target.is_ours() => Err(PlanError::Config(why).into()),
+        _ => Ok(plan),
+    }
+}
+
+fn survivable_hang_ms(timing: &Timing) -> Option<u64> {
+    Some(timing.disk_hang_ms?.saturating_sub(HANG_MARGIN_MS))
+}
+
+fn longest_hang_ms(plan: &Plan) -> Option<u64> {
+    let hangs = plan.schedule.iter().filter_map(|it| match it.what {
+        Action::HungDisk { whom: Some(_), length_ms } => Some(length_ms),
+        _ => None,
+    });
+    hangs.max()
+}
+
+/// Explains why a plan would make a correct store exit.
+fn fatal_hang(plan: &Plan, timing: &Timing) -> Option<String> {
+    let most_ms = survivable_hang_ms(timing)?;
+    let length = seconds(longest_hang_ms(plan).filter(|ms| *ms > most_ms)?);
+    Some(format!(
+        "a hung-disk of {length} can crash the store, whose raftstore.disk-hang-timeout is {}: \
+         use --pause-ms-max {most_ms} or less",
+        seconds(timing.disk_hang_ms?)
+    ))
 }
 
 /// The time between faults in which the last election is usually over.
 fn interval_ms(timing: &Timing) -> u64 {
-    timing.election_max_ms / 4 * 3
+    timing.outlasts_election_ms().min(CHOSEN_MS_MAX) / 2
 }
 
 fn aims_at_leader(fault: &PlannedFault) -> bool {
@@ -108,7 +154,7 @@ fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::Config;
+    use plan::config::{AttachConfig, Config, TargetConfig};
 
     const ALL: Free = Free { interval: true, pause_max: true };
 
@@ -130,6 +176,34 @@ mod tests {
             assert_eq!((pause_ms_min, pause_ms_max), (3_000, 30_000));
             assert_eq!(warning(&paced, &defaults_of_tikv()), None, "seed {seed}");
         }
+    }
+
+    #[test]
+    fn no_timer_stretches_faults_without_bound_or_after_consent() {
+        let (mut plan, mut timing) = (plan(3_600, 1), defaults_of_tikv());
+        timing.election_max_ms = 1_020_000;
+        let paced = fitted(&plan, ALL, &timing).unwrap();
+        assert_eq!(longest_on_leader(&paced), Some(CHOSEN_MS_MAX));
+        plan.execution.limits = Some(nemesis::Limits::default());
+        assert_eq!(fitted(&plan, ALL, &timing).unwrap(), plan);
+    }
+
+    #[test]
+    fn a_hang_that_crashes_a_store_is_never_chosen_and_is_rejected_when_attached() {
+        let (mut config, mut timing) = (plan(3_600, 1).config, defaults_of_tikv());
+        (config.nemesis.faults, timing.disk_hang_ms) = (vec!["hung-disk".into()], Some(30_000));
+        let chosen = fitted(&Plan::draw(config.clone()).unwrap(), ALL, &timing).unwrap();
+        assert_eq!(
+            (chosen.config.nemesis.pause_ms_max, fatal_hang(&chosen, &timing)),
+            (25_000, None)
+        );
+
+        config.nemesis.pause_ms_max = 90_000;
+        let mut given = fitted(&Plan::draw(config).unwrap(), Free::default(), &timing).unwrap();
+        given.config.target = TargetConfig::Attach(AttachConfig::local("127.0.0.1:1"));
+        let error = fitted(&given, Free::default(), &timing).unwrap_err().to_string();
+        assert!(error.contains("--pause-ms-max 25000"), "{error}");
+        assert!(fitted(&given, Free::default(), &defaults_of_tikv()).is_ok());
     }
 
     #[test]

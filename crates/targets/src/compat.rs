@@ -11,3 +11,9 @@ pub fn use_topology(
 ) -> Result<(), UnderTestError> {
     Ok(apply_topology(attach, source)?)
 }
+
+/// Announces the changes by a plan, and asks for confirmation if needed.
+#[deprecated(note = "use `consent::obtain`, whose plan keeps to what was announced")]
+pub fn ask(plan: &plan::Plan) -> Result<(), crate::UnderTestError> {
+    crate::consent::obtain(plan).map(drop)
+}

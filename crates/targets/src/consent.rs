@@ -3,27 +3,56 @@
 //! In: a plan. Out: sentences on stdout, and the confirmation: from the flag, or typed at the
 //! terminal.
 
-use crate::{UnderTestError, hosts};
-use nemesis::{Capability, FaultKind};
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::ask;
+
+use crate::{
+    UnderTestError,
+    hosts::{self, DomainSizes, Hosts},
+    impact::{Impact, replica_change},
+};
+use nemesis::FaultKind;
 use plan::{
-    Plan,
+    Plan, PlanError,
     config::{AttachConfig, TargetConfig},
+    scenario::ScenarioName,
 };
 use std::io::{BufRead, IsTerminal};
 
-/// Announces the changes by a plan, and asks for confirmation if needed. Our own targets need none.
-pub fn ask(plan: &Plan) -> Result<(), UnderTestError> {
-    let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
-    for sentence in sentences(plan, attach) {
-        terminal::result(sentence);
+/// Announces the changes by a plan, and asks for confirmation if needed. Returns the plan with the
+/// announced limits, which its runs then enforce. Our own targets need neither.
+pub fn obtain(plan: &Plan) -> Result<Plan, UnderTestError> {
+    obtain_for_parts(plan, &mut std::iter::once(Ok(plan.clone())))
+}
+
+/// Like [`obtain`], for a plan that runs as these parts in turn.
+pub fn obtain_for_parts(
+    plan: &Plan,
+    parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
+) -> Result<Plan, UnderTestError> {
+    let mut agreed = plan.clone();
+    let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(agreed) };
+    let (mut impact, domains) = (Impact::default(), domain_sizes(plan, attach)?);
+    for part in parts {
+        impact.add(&part?, domains);
     }
-    let mut kinds: Vec<FaultKind> = plan.schedule.iter().map(|fault| fault.kind).collect();
-    kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
-    hosts::consent(attach, &kinds)?.iter().for_each(terminal::result);
-    if !plan.is_destructive() || attach.allow_faults {
-        return Ok(());
+    impact.kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
+    sentences(plan, attach, &impact).iter().for_each(terminal::result);
+    hosts::consent(attach, &Vec::from_iter(impact.kinds))?.iter().for_each(terminal::result);
+    if plan.is_destructive() && !attach.allow_faults {
+        typed()?;
     }
-    typed()
+    agreed.execution.limits = Some(impact.limits);
+    Ok(agreed)
+}
+
+fn domain_sizes(plan: &Plan, attach: &AttachConfig) -> Result<DomainSizes, UnderTestError> {
+    if attach.topology().is_none() || plan.kill_scopes().is_empty() {
+        return Ok(DomainSizes::default());
+    }
+    let security = super::security(&plan.config.target)?;
+    let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
+    Ok(runtime.block_on(Hosts::find(attach, security.as_ref()))?.domain_sizes())
 }
 
 /// Announces the faults of `target-check`, and asks for confirmation.
@@ -34,9 +63,11 @@ pub fn ask_for_check(plan: &Plan) -> Result<(), UnderTestError> {
 /// Like [`ask_for_check`], for a check that may leave `transactions` out.
 pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTestError> {
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
-    let mut lines = sentences(plan, attach);
+    let mut lines = sentences(plan, attach, &Impact::default());
     lines.truncate(2);
-    lines.push("will pause one store briefly, move one leader, and raise max-replicas by two and restore it".into());
+    lines.push("will pause one store briefly, and move one leader".into());
+    let replicas = plan.config.cluster.replicas;
+    lines.extend(replica_change(replicas, replicas + 2));
     lines.extend(kill_commands(attach));
     lines.extend(hosts::consent(attach, &[FaultKind::KillOne])?);
     lines.extend(lasting_effects(attach, transactions, true));
@@ -63,7 +94,7 @@ pub fn is_given(what: &str, for_what: &str) -> Result<bool, UnderTestError> {
     Ok(answer.trim() == "yes")
 }
 
-fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
+fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String> {
     let (config, shape) = (&plan.config, &plan.config.cluster);
     let mut said = vec![format!(
         "attached to the cluster at {}: {} {}, max-replicas {}",
@@ -77,26 +108,16 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         config.workload.prefix,
         if attach.keep_keys { "leave" } else { "delete" }
     ));
-    let changes_replicas = plan.schedule.iter().any(|it| it.kind.requires(Capability::MaxReplicas));
-    let restored = if changes_replicas { " and max-replicas is restored" } else { "" };
-    match &plan.scenario {
-        Some(scenario) => said.push(format!(
-            "will inject faults: scenario {} {}; paused processes are resumed and max-replicas is \
-             restored",
-            scenario.name.name(),
-            scenario.name.hurts()
-        )),
-        None if plan.schedule.is_empty() => said.push("will inject no faults".into()),
-        None => said.push(format!(
-            "will inject {} {} ({}) in {} s; paused processes are resumed{restored}",
-            plan.schedule.len(),
-            if plan.schedule.len() == 1 { "fault" } else { "faults" },
-            config.nemesis.faults.join(", "),
-            config.time_ms / 1000
-        )),
+    if let Some(scenario) = &plan.scenario {
+        let name = scenario.name;
+        said.push(format!("will inject faults: scenario {} {}", name.name(), name.hurts()));
+        if name == ScenarioName::TwoStores {
+            said.extend(replica_change(shape.replicas, 5));
+        }
+    } else {
+        said.extend(impact.sentences(plan));
     }
-    let kills = |fault: &FaultKind| fault.kills();
-    if plan.schedule.iter().any(|fault| kills(&fault.kind)) {
+    if impact.kinds.iter().any(|kind| kind.kills()) {
         said.extend(kill_commands(attach));
     }
     if shape.regions > 1 {
@@ -107,6 +128,12 @@ fn sentences(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
     );
     let transactions = config.workload.name.is_transactional();
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
+    if impact.kinds.iter().any(|kind| kind.hurts_disks()) {
+        said.push(
+            "lasting effect: PD may keep leaders off a slow store, by default for 30 minutes"
+                .into(),
+        );
+    }
     if let Some(found) = &attach.found {
         if let Some(why_not) = &found.why_not {
             said.push(format!("cannot pause stores: {why_not}"));

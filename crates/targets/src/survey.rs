@@ -84,6 +84,15 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     Ok(config)
 }
 
+/// Reads the timers of an attached cluster. Other targets do not run yet.
+pub fn timing(config: &Config) -> Result<Option<liveness::Timing>, UnderTestError> {
+    let TargetConfig::Attach(attach) = &config.target else { return Ok(None) };
+    let security = super::security(&config.target)?;
+    let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
+    let pd = PdHttp::of_members(&attach.pd, PD_PATIENCE, security.as_ref())?;
+    Ok(Some(runtime.block_on(crate::status_pages::timing(&pd, security.as_ref()))))
+}
+
 /// Leaves `failpoint` out of `mix` if the program does not seem to have failpoints. If they are
 /// asked for by name, the started stores are asked instead.
 fn note_missing_failpoints(config: &mut Config) {

@@ -35,6 +35,9 @@ pub struct Undo {
     cluster_id: u64,
     /// `None` if we never change it: somebody else may, and what they set stays.
     max_replicas: Option<u64>,
+    /// True until a fault sets `max-replicas`. An operator's change meanwhile is not ours to undo.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) leaves_replicas: bool,
     prefix: String,
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     api_version: ApiVersion,
@@ -70,6 +73,7 @@ impl Undo {
             pd_endpoints: pd_endpoints.to_vec(),
             cluster_id: pd.cluster_id().await?,
             max_replicas: Some(pd.max_replicas().await?),
+            leaves_replicas: false,
             prefix: prefix.to_owned(),
             api_version,
             ranges: Vec::new(),
@@ -128,7 +132,7 @@ impl Undo {
         let security = super::security(&TargetConfig::Attach(self.attach.clone()))?;
         let members = self.members(security.as_ref(), patience).await?;
         let mut done = Vec::new();
-        if let Some(wanted) = self.max_replicas {
+        if let Some(wanted) = self.max_replicas.filter(|_| !self.leaves_replicas) {
             done.extend(restore_max_replicas(wanted, &members, security.as_ref()).await?);
         }
         // A boundary does more harm than a key, so it goes even if the keys cannot be deleted.

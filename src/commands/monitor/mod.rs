@@ -44,7 +44,7 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
     heal::before_a_run()?;
     let listener = SignalListener::start()?;
     // Wrong flags and addresses are reported at once, not tried for months.
-    consent::ask(&Plan::draw(surveyed(config.clone())?)?)?;
+    consent::obtain(&Plan::draw(surveyed(config.clone())?)?)?;
     let folder = MonitorFolder::open(&args.dir)?;
     let measured = Measured::begin(&folder, args.metrics)?;
     let progress = Progress::new();

@@ -78,6 +78,26 @@ pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
     Ok(())
 }
 
+/// Returns the plans of the parts. They are equally long, since a short last one would test too
+/// little.
+pub fn plans(plan: &Plan, part_ms: u64) -> impl Iterator<Item = Result<Plan, plan::PlanError>> {
+    let count = count(plan, part_ms);
+    // Each part would copy the whole schedule.
+    let mut plan = plan.clone();
+    plan.schedule = Vec::new();
+    (1..=count).map(move |number| {
+        let mut config = plan.config.clone();
+        config.time_ms /= count;
+        config.seed = config.seed.wrapping_add(number - 1);
+        config.workload.prefix = format!("{}{number:06}/", config.workload.prefix);
+        plan.redrawn(config)
+    })
+}
+
+fn count(plan: &Plan, part_ms: u64) -> u64 {
+    (plan.config.time_ms / part_ms).max(1)
+}
+
 /// Runs all parts.
 pub fn test(
     plan: &Plan,
@@ -157,34 +177,19 @@ impl Parts<'_> {
         self.append(&serde_json::json!({
             "format": "jepsen-tikv parts", "version": 1, "part-ms": self.part_ms
         }))?;
-        for number in 1..=self.count() {
+        for (number, plan) in (1..).zip(plans(self.plan, self.part_ms)) {
             if interrupt.urgency() != Urgency::None {
                 break;
             }
-            let plan = self.part(number)?;
-            if self.one(number, &plan, target, interrupt, &mut tally).await? {
+            if self.one(number, &plan?, target, interrupt, &mut tally).await? {
                 break;
             }
         }
         if interrupt.urgency() != Urgency::None {
-            tally.merged.interrupted(self.plan.config.time_ms / self.count() * self.count());
+            let count = count(self.plan, self.part_ms);
+            tally.merged.interrupted(self.plan.config.time_ms / count * count);
         }
         Ok(tally)
-    }
-
-    /// Returns the number of parts; they are equally long, since a short last one would test too
-    /// little.
-    fn count(&self) -> u64 {
-        (self.plan.config.time_ms / self.part_ms).max(1)
-    }
-
-    /// Returns the plan of a part.
-    fn part(&self, number: u64) -> Result<Plan, CampaignError> {
-        let mut config = self.plan.config.clone();
-        config.time_ms /= self.count();
-        config.seed = config.seed.wrapping_add(number - 1);
-        config.workload.prefix = format!("{}{number:06}/", config.workload.prefix);
-        Ok(self.plan.redrawn(config)?)
     }
 
     /// Runs one part, judges it and deletes it. Returns true if it was the last.

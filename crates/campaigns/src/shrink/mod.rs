@@ -55,7 +55,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
             "a scenario is a fixed script and cannot be shrunk".into(),
         ));
     }
-    consent::ask(&plan)?;
+    let plan = consent::obtain(&plan)?;
     let folder = folder(&args.run)?;
     // The link `latest` will point to another run later.
     let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;

@@ -237,6 +237,16 @@ impl PdHttp {
         self.get("config").await
     }
 
+    /// Any page under `/pd/api/v1/`; null if this version or configuration does not have it.
+    pub async fn page(&self, path: &str) -> Result<serde_json::Value, PdHttpError> {
+        match self.ask(path, &Ask::Get).await {
+            // A scheduler without settings responds with a sentence.
+            Ok((_, text)) => Ok(serde_json::from_str(&text).unwrap_or_else(|_| text.into())),
+            Err(PdHttpError::Refused { status: 404 | 406 | 412, .. }) => Ok(json!(null)),
+            Err(error) => Err(error),
+        }
+    }
+
     /// Changes one setting, whose name PD looks for in all sections.
     pub async fn set_setting(
         &self,

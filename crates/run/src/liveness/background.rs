@@ -2,7 +2,7 @@
 
 use super::{Monitor, locked, waits::from_pd};
 use crate::stage::{Stage, transactional_options};
-use ::liveness::{Check, Timing};
+use ::liveness::{Check, Eviction, Observation, Timing, Unchecked};
 use client::{DirectTransactions, ScriptClient, direct::Probe};
 use script::Options;
 use std::{sync::Arc, time::Duration};
@@ -59,6 +59,15 @@ impl Monitor<'_, UnderTest> {
         }
     }
 
+    /// Records the stores that PD evicts now, and did not `before`.
+    pub(crate) async fn record_evictions(&self, before: &[Eviction]) {
+        for eviction in self.cluster.evictions().await {
+            if !before.contains(&eviction) {
+                self.record(&Observation::Evicted(eviction));
+            }
+        }
+    }
+
     /// Waits for the operators that exist now. PD may make new ones at any time.
     async fn await_operators(&self) {
         let is_shared = self.cluster.shared_range().is_some();
@@ -99,13 +108,21 @@ impl Monitor<'_, UnderTest> {
         let is_shared = self.cluster.shared_range().is_some();
         let timestamp = || async { self.client.probe_timestamp().await.map_err(from_pd) };
         let Some(now) = self.ask(Check::SafeTs, timestamp).await else { return };
-        let behind = || async {
+        let own_regions = || async {
             let (start, end) = &self.range;
             let mut regions =
                 self.client.probed_regions(self.mode, (start, end)).await.map_err(from_pd)?;
             // Another application's lock may rightly hold a shared region back.
             regions.retain(|it| !(is_shared && it.is_shared));
-            for region in &regions {
+            Ok(regions)
+        };
+        let Some(regions) = self.ask(Check::SafeTs, own_regions).await else { return };
+        if is_shared && regions.is_empty() {
+            let why = "no region holds only the test's keys; --regions 3 makes one";
+            return self.record(&Observation::Skipped(Unchecked::new(Check::SafeTs, why.into())));
+        }
+        let behind = || async {
+            for region in &own_regions().await? {
                 for store in &region.voters()[0] {
                     let read = self.client.probe(region, *store, Probe::StaleRead(now));
                     let state = match timeout(ATTEMPT_WITHIN, read).await {

@@ -75,7 +75,7 @@ pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>
         ),
         (
             has(|it| it == FaultKind::KillOne),
-            "mix, kill-host and kill-zone kill all servers of a host or zone at once",
+            "kill-host and kill-zone also kill the PD members there",
         ),
         (
             has(FaultKind::hurts_network),

@@ -8,6 +8,7 @@ use crate::locks::lock;
 use client::{PdHttp, pd_http::to_hex};
 use serde_json::{Value, json};
 use std::{
+    collections::BTreeMap,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -24,6 +25,8 @@ pub struct MockPd {
     pub traffic: Arc<Mutex<Vec<(String, usize)>>>,
     /// While set, every request fails with this HTTP status and message.
     pub failure: Arc<Mutex<Option<(u16, &'static str)>>>,
+    /// Responses that replace the usual ones, by path.
+    pub pages: Arc<Mutex<BTreeMap<String, Value>>>,
     regions: u64,
     stores: u64,
 }
@@ -37,8 +40,14 @@ impl MockPd {
     pub async fn start(regions: u64, stores: u64) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("an address").to_string();
-        let mock =
-            Self { address, traffic: Arc::default(), failure: Arc::default(), regions, stores };
+        let mock = Self {
+            address,
+            traffic: Arc::default(),
+            failure: Arc::default(),
+            pages: Arc::default(),
+            regions,
+            stores,
+        };
         tokio::spawn(mock.clone().serve(listener));
         mock
     }
@@ -65,7 +74,9 @@ impl MockPd {
     fn response(&self, path: &str) -> Value {
         let number =
             |name: &str| path.split(['?', '&']).find_map(|it| it.strip_prefix(name)?.parse().ok());
-        if let Some(id) = number("store/") {
+        if let Some(page) = lock(&self.pages).get(path) {
+            page.clone()
+        } else if let Some(id) = number("store/") {
             self.store(id)
         } else if path == "stores" {
             json!({"stores": (1..=self.stores).map(|id| self.store(id)).collect::<Value>()})

@@ -1,8 +1,8 @@
 //! Using a cluster that other applications use too, without harming them.
 //!
 //! `api_use` decides which API is safe to write through, `keys` finds and deletes our keys,
-//! `boundaries` merges our splits back, and `health` checks our regions only. The number of
-//! requests does not depend on the size of the cluster.
+//! `boundaries` merges our splits back, `health` checks our regions only, and `pd_state` finds what
+//! else has changed. The number of requests does not depend on the size of the cluster.
 
 mod api_use;
 pub(crate) mod boundaries;
@@ -10,6 +10,7 @@ pub(crate) mod health;
 mod keys;
 #[cfg(test)]
 pub(crate) mod mock_pd;
+pub(crate) mod pd_state;
 
 pub use proto::keys::KeyMode;
 

@@ -47,7 +47,7 @@ impl UnderTest {
         &self,
         stores: &[StoreId],
     ) -> Result<Vec<Option<ProcessIdentity>>, TargetError> {
-        if self.undo.is_none() {
+        if self.attachment.is_none() {
             return Ok(self.processes(stores)?.into_iter().map(Some).collect());
         }
         let places = lock(&self.places);
@@ -240,7 +240,10 @@ impl Target for UnderTest {
     }
 
     fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
-        Box::pin(async move { self.pd.set_max_replicas(replicas.into()).await.map_err(failed) })
+        Box::pin(async move {
+            self.change_undo(|undo| undo.leaves_replicas = false).map_err(failed)?;
+            self.pd.set_max_replicas(replicas.into()).await.map_err(failed)
+        })
     }
 
     fn split(&self, region: RegionId) -> Pending<'_, ()> {

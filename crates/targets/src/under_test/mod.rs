@@ -5,6 +5,7 @@
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`ClusterProcesses`).
 
+mod attachment;
 mod disturbances;
 mod failpoints;
 mod faults;
@@ -35,7 +36,7 @@ use crate::{
     observe::{ProcessSeen, ProcessWord, Processes},
     observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     processor::ProcessorPressure,
-    shared::{KeyMode, SharedCluster, health, key_mode},
+    shared::{SharedCluster, health, key_mode, pd_state::PdState},
     small_disks::SmallDisks,
     state::OwnRecord,
 };
@@ -61,8 +62,6 @@ use tokio::task::{JoinError, spawn_blocking};
 
 /// The deadline of an answer of PD.
 const PD_PATIENCE: Duration = Duration::from_secs(5);
-/// The time in which PD must answer at all when everything is put back.
-const UNDO_PATIENCE: Duration = Duration::from_mins(1);
 /// The time between two looks at PD.
 const POLL: Duration = Duration::from_millis(50);
 /// The additional time between two looks at a PD that serves others too.
@@ -111,9 +110,8 @@ pub struct UnderTest {
     lies: OnceLock<Lies>,
     /// The processes that ended though nobody here killed them, as far as observed.
     ended: Mutex<Ended>,
-    /// The changes to undo on a cluster that somebody else started, and the run that describes
-    /// them.
-    undo: Option<(RunDirectory, Undo)>,
+    /// Present on a cluster that somebody else started.
+    attachment: Option<attachment::Attachment>,
     /// The record for `heal`. Dropped last, when nothing is paused or runs any more.
     record: Arc<OwnRecord>,
 }
@@ -218,18 +216,12 @@ impl UnderTest {
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
         let keys = (&*config.workload.prefix, config.cluster.api_version);
-        let undo = Undo::begin(attach, pd, keys).await?;
-        found.undo = Some((run.clone(), undo));
+        let mut undo = Undo::begin(attach, pd, keys).await?;
+        undo.leaves_replicas = true;
+        let (undo, before) = (Mutex::new(undo), PdState::read(&found.pd).await);
+        found.attachment = Some(attachment::Attachment { run: run.clone(), undo, before });
         found.will_write(mode).await?;
         Ok(found)
-    }
-
-    /// Records for an attached cluster that keys are about to be written through this API.
-    pub async fn will_write(&mut self, mode: KeyMode) -> Result<(), UnderTestError> {
-        let Some((run, undo)) = &mut self.undo else { return Ok(()) };
-        undo.add_range(&self.pd, mode).await?;
-        self.record.note_undo(Some(undo.clone()))?;
-        undo.describe(run, &self.record.id(), false)
     }
 
     /// Sets the keys at which the nemesis may split: ordered, and as regions have them.
@@ -266,16 +258,6 @@ impl UnderTest {
     /// Takes another range, for the next run on the same cluster.
     pub fn set_range(&self, range: (Key, Key)) {
         *lock(&self.range) = range;
-    }
-
-    /// Notes that the run changes nothing but its own keys, so that nothing else is put back.
-    pub fn change_keys_only(&mut self) -> Result<(), UnderTestError> {
-        let Some((run, undo)) = self.undo.take() else { return Ok(()) };
-        let undo = undo.of_keys_only();
-        self.record.note_undo(Some(undo.clone()))?;
-        undo.describe(&run, &self.record.id(), false)?;
-        self.undo = Some((run, undo));
-        Ok(())
     }
 
     /// Puts a lying proxy between the clients and the cluster.
@@ -419,7 +401,7 @@ impl UnderTest {
             security: None,
             lies: OnceLock::new(),
             ended: Mutex::default(),
-            undo: None,
+            attachment: None,
             record,
         })
     }
@@ -532,20 +514,7 @@ impl UnderTest {
             if let Err(error) = terminated.await {
                 tracing::error!(%error, "the cluster did not shut down cleanly");
             }
-            if let Some((run, undo)) = &self.undo {
-                let carried_out = async {
-                    let done = undo.carry_out(UNDO_PATIENCE).await?;
-                    self.record.note_undo(None)?;
-                    undo.describe(run, &self.record.id(), true)?;
-                    Ok::<_, UnderTestError>(done)
-                };
-                match carried_out.await {
-                    Ok(done) => done.iter().for_each(terminal::note),
-                    Err(failure) => terminal::note(format_args!(
-                        "{failure}; run `jepsen-tikv heal` to retry once this process has exited"
-                    )),
-                }
-            }
+            self.detach().await;
         }
         .boxed()
     }
@@ -553,7 +522,7 @@ impl UnderTest {
 
 impl Processes for UnderTest {
     fn shared_range(&self) -> Option<(Key, Key)> {
-        self.undo.as_ref().map(|_| self.range())
+        self.attachment.as_ref().map(|_| self.range())
     }
 
     fn look(&self) -> Vec<ProcessSeen> {

@@ -1,44 +1,25 @@
 //! What the liveness checks ask of the servers: their timers, and PD's list of what is unfinished.
 
 use super::{UnderTest, faults::failed};
-use client::pd_http::PdStore;
-use futures::future::join_all;
-use liveness::Timing;
+use crate::{schedulers, status_pages};
+use liveness::{Eviction, Timing};
 use nemesis::{StoreId, TargetError};
-use std::{collections::BTreeMap, sync::atomic::Ordering, time::Duration};
+use std::{collections::BTreeMap, sync::atomic::Ordering};
 
-/// A debug build takes a third of a second for its metrics.
-const PAGE_WITHIN: Duration = Duration::from_secs(8);
 const SAFE_POINT: &str = "tikv_gcworker_autogc_safe_point ";
 /// How soon PD counts a lost store as down. Stores' heartbeats must come more often.
 const STORE_DOWN_AFTER: &str = "15s";
 const STORE_DOWN_TIME: &str = "max-store-down-time";
 
 impl UnderTest {
-    /// A page of the status port of each store that responds.
-    async fn pages(&self, page: &str) -> BTreeMap<StoreId, String> {
-        let scheme = if self.security.is_some() { "https" } else { "http" };
-        let http = client::http_client(self.security()).timeout(PAGE_WITHIN).build();
-        let (Ok(http), Ok(stores)) = (http, self.pd.tikv_stores().await) else {
-            return BTreeMap::new();
-        };
-        let read = |store: PdStore| {
-            let request = http.get(format!("{scheme}://{}/{page}", store.status_address));
-            async move {
-                let response = request.send().await.ok()?.error_for_status().ok()?;
-                Some((store.id, response.text().await.ok()?))
-            }
-        };
-        let up = stores.into_iter().filter(|store| store.state == "Up");
-        join_all(up.map(read)).await.into_iter().flatten().collect()
+    /// The stores that PD keeps leaders off, as far as it shows them.
+    pub async fn evictions(&self) -> Vec<Eviction> {
+        schedulers::evictions(&schedulers::read(&self.pd).await.unwrap_or_default())
     }
 
     /// Reads the timers from the configuration of the running servers.
     pub async fn timing(&self) -> Timing {
-        // Without `full`, TiKV leaves out its Raft ticks.
-        let pages = self.pages("config?full=true").await.into_values();
-        let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
-        let mut timing = Timing::read(&stores, &self.pd.settings().await.unwrap_or_default());
+        let mut timing = status_pages::timing(&self.pd, self.security()).await;
         if self.offers.defects {
             // An embedded PD needs no report from a leader.
             timing.peer_down_ms = 0;
@@ -51,7 +32,8 @@ impl UnderTest {
         let read = |(store, page): (StoreId, String)| {
             Some((store, page.lines().find_map(|it| it.strip_prefix(SAFE_POINT))?.parse().ok()?))
         };
-        self.pages("metrics").await.into_iter().filter_map(read).collect()
+        let pages = status_pages::read(&self.pd, self.security(), "metrics").await;
+        pages.into_iter().filter_map(read).collect()
     }
 
     /// Decides whether operators that do not finish in time are left to PD.

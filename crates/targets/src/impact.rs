@@ -1,0 +1,120 @@
+//! What plans will do to an attached cluster, summed up for the user's consent.
+
+use crate::hosts::DomainSizes;
+use liveness::seconds;
+use nemesis::{Action, FaultKind, Faults, Limits};
+use plan::Plan;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The faults of one or more plans that run in turn.
+#[derive(Debug, Default)]
+pub(crate) struct Impact {
+    pub(crate) limits: Limits,
+    pub(crate) kinds: BTreeSet<FaultKind>,
+    /// The number of faults under each name of `--nemesis`.
+    counts: BTreeMap<&'static str, usize>,
+    /// The values that `max-replicas` gets.
+    replicas: BTreeSet<u32>,
+}
+
+impl Impact {
+    pub(crate) fn add(&mut self, plan: &Plan, domains: DomainSizes) {
+        let (scopes, shape) = (plan.kill_scopes(), &plan.config.cluster);
+        let domain = |index| scopes.get(&index).map_or(1, |scope| domains.of(*scope));
+        let mut limits = Limits::of(&plan.schedule, (shape.stores, shape.replicas), &domain);
+        if spares_a_store(plan) {
+            limits.stores_killed = limits.stores_killed.min(shape.stores.saturating_sub(1));
+        }
+        self.limits = self.limits.union(limits);
+        for (index, fault) in plan.schedule.iter().enumerate() {
+            self.kinds.insert(fault.kind);
+            let name = scopes.get(&index).map_or(fault.kind.name(), |scope| scope.fault());
+            *self.counts.entry(name).or_default() += 1;
+            if let Action::MaxReplicas { to } = fault.what {
+                self.replicas.insert(to);
+            }
+        }
+    }
+
+    /// `plan` gives the cluster's size and the total time.
+    pub(crate) fn sentences(&self, plan: &Plan) -> Vec<String> {
+        let (total, shape) = (self.counts.values().sum::<usize>(), &plan.config.cluster);
+        if total == 0 {
+            return vec!["will inject no faults".into()];
+        }
+        let faults = if total == 1 { "fault" } else { "faults" };
+        let time = seconds(plan.config.time_ms);
+        let mut lines = vec![format!("will inject up to {total} {faults} in {time}:")];
+        let counts: Vec<_> = self.counts.iter().map(|(name, n)| format!("{name} ×{n}")).collect();
+        lines.extend(counts.chunks(4).map(|row| format!("  {}", row.join(", "))));
+        let Limits { fault_ms, stores_down, stores_killed, .. } = self.limits;
+        if fault_ms > 0 {
+            lines.push(format!("will begin to heal each fault within {}", seconds(fault_ms)));
+        }
+        if stores_down > 0 {
+            let spared = if stores_killed < stores_down { ", but never all killed" } else { "" };
+            lines.push(format!(
+                "will have up to {stores_down} of {} stores paused or killed at once{spared}",
+                shape.stores
+            ));
+        }
+        let others = self.replicas.iter().filter(|to| **to != shape.replicas);
+        lines.extend(others.flat_map(|to| replica_change(shape.replicas, *to)));
+        lines
+    }
+}
+
+/// Returns true if the user has excluded `kill-all`, which other kills must then not add up to.
+fn spares_a_store(plan: &Plan) -> bool {
+    let (faults, name) = (&plan.config.nemesis.faults, FaultKind::KillAll.name());
+    faults.contains(&Faults::exclusion(name)) && faults.iter().all(|it| it != name)
+}
+
+pub(crate) fn replica_change(from: u32, to: u32) -> [String; 2] {
+    let verb = if to > from { "adds" } else { "removes" };
+    [
+        format!("will set max-replicas from {from} to {to} for the whole cluster, and restore it:"),
+        format!("  meanwhile PD {verb} replicas of every application's regions"),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::config::{AttachConfig, Config, TargetConfig, TopologySource};
+
+    fn announced(faults: &str) -> (Limits, String) {
+        let mut attach = AttachConfig::local("127.0.0.1:1");
+        attach.set_topology(&TopologySource::TiupCluster("a".into()));
+        let target = TargetConfig::Attach(attach);
+        let mut config = Config { target, time_ms: 900_000, seed: 1, ..Config::default() };
+        config.nemesis.faults = faults.split(',').map(String::from).collect();
+        let (plan, mut impact) = (Plan::draw(config).expect("a plan"), Impact::default());
+        impact.add(&plan, DomainSizes { host: 2, zone: 6 });
+        let lines = impact.sentences(&plan);
+        assert!(lines.iter().all(|it| it.chars().count() <= 100), "{lines:#?}");
+        (impact.limits, lines.join("\n"))
+    }
+
+    #[test]
+    fn kills_of_hosts_and_zones_count_all_their_stores() {
+        for (fault, stores) in [("kill-one", 1), ("kill-host", 2), ("kill-zone", 6)] {
+            let (limits, text) = announced(fault);
+            assert_eq!(limits.stores_killed, stores);
+            assert!(text.contains(&format!("  {fault} ×")), "{text}");
+            assert!(text.contains(&format!("up to {stores} of 6 stores")), "{text}");
+        }
+    }
+
+    #[test]
+    fn without_kill_all_a_store_survives() {
+        assert_eq!(announced("mix").0.stores_killed, 6);
+        assert_eq!(announced("mix,no-kill-all").0.stores_killed, 5);
+    }
+
+    #[test]
+    fn a_change_of_max_replicas_is_announced_with_its_reach() {
+        assert!(announced("mix").1.contains("from 3 to 5 for the whole cluster"));
+        assert!(!announced("mix,no-replicas").1.contains("max-replicas"));
+    }
+}

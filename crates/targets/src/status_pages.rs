@@ -1,0 +1,73 @@
+//! Reads the stores' status ports, and from them and PD the cluster's timers.
+
+use client::{PdHttp, Security, pd_http::PdStore};
+use futures::future::join_all;
+use liveness::Timing;
+use nemesis::StoreId;
+use serde_json::Value;
+use std::{collections::BTreeMap, time::Duration};
+
+/// A debug build takes a third of a second for its metrics.
+const PAGE_WITHIN: Duration = Duration::from_secs(8);
+
+/// A page of each store that responds.
+pub(crate) async fn read(
+    pd: &PdHttp,
+    security: Option<&Security>,
+    page: &str,
+) -> BTreeMap<StoreId, String> {
+    let scheme = if security.is_some() { "https" } else { "http" };
+    let http = client::http_client(security).timeout(PAGE_WITHIN).build();
+    let (Ok(http), Ok(stores)) = (http, pd.tikv_stores().await) else {
+        return BTreeMap::new();
+    };
+    let read = |store: PdStore| {
+        let request = http.get(format!("{scheme}://{}/{page}", store.status_address));
+        async move {
+            let response = request.send().await.ok()?.error_for_status().ok()?;
+            Some((store.id, response.text().await.ok()?))
+        }
+    };
+    let up = stores.into_iter().filter(|store| store.state == "Up");
+    join_all(up.map(read)).await.into_iter().flatten().collect()
+}
+
+pub(crate) async fn timing(pd: &PdHttp, security: Option<&Security>) -> Timing {
+    // Without `full`, TiKV leaves out its Raft ticks.
+    let pages = read(pd, security, "config?full=true").await.into_values();
+    let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
+    let settings = pd.settings().await.unwrap_or_default();
+    let mut timing = Timing::read(&stores, &settings);
+    if let Some(key) = site_label(&settings) {
+        let site = |(store, labels): (StoreId, BTreeMap<String, String>)| {
+            Some((store, labels.into_iter().find(|it| it.0.eq_ignore_ascii_case(key))?.1))
+        };
+        let labels = pd.store_labels().await.unwrap_or_default();
+        timing.dr_sites = Some(labels.into_iter().filter_map(site).collect());
+    }
+    timing
+}
+
+/// The label that tells the two sites apart, if DR auto-sync is on.
+fn site_label(settings: &Value) -> Option<&str> {
+    let section = &settings["replication-mode"];
+    let mode = section["replication-mode"].as_str()?.to_lowercase().replace('_', "-");
+    (mode == "dr-auto-sync").then(|| section["dr-auto-sync"]["label-key"].as_str().unwrap_or(""))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{locks::lock, shared::mock_pd::MockPd};
+    use serde_json::json;
+
+    #[tokio::test]
+    async fn stores_have_sites_only_under_dr_auto_sync() {
+        let mock = MockPd::start(1, 1).await;
+        for (mode, sites) in [("majority", None), ("DR_auto_sync", Some([(1, "tikv".into())]))] {
+            let mode = json!({"replication-mode": mode, "dr-auto-sync": {"label-key": "Engine"}});
+            lock(&mock.pages).insert("config".into(), json!({"replication-mode": mode}));
+            assert_eq!(timing(&mock.client(), None).await.dr_sites, sites.map(Vec::from));
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! What a run owes a cluster that somebody else started: limits on its faults, undoing its own
+//! changes, and a report of all others.
+
+use super::UnderTest;
+use crate::{
+    UnderTestError,
+    impact::Impact,
+    locks::lock,
+    shared::{KeyMode, pd_state::PdState},
+    undo::Undo,
+};
+use nemesis::Limits;
+use plan::Plan;
+use run_directory::{RunDirectory, write_whole};
+use std::{sync::Mutex, time::Duration};
+
+/// The time in which PD must answer at all when everything is put back.
+const UNDO_PATIENCE: Duration = Duration::from_mins(1);
+
+#[derive(Debug)]
+pub(super) struct Attachment {
+    /// The run that describes the changes.
+    pub(super) run: RunDirectory,
+    pub(super) undo: Mutex<Undo>,
+    pub(super) before: PdState,
+}
+
+impl UnderTest {
+    /// The limits on a plan's faults: those that the user consented to or, in a campaign that was
+    /// allowed as a whole, the plan's own. Clusters that were started here have none.
+    pub fn limits(&self, plan: &Plan) -> Option<Limits> {
+        self.attachment.as_ref()?;
+        plan.execution.limits.or_else(|| {
+            let mut impact = Impact::default();
+            impact.add(plan, self.hosts.as_ref().map(|it| it.domain_sizes()).unwrap_or_default());
+            Some(impact.limits)
+        })
+    }
+
+    /// Records for an attached cluster that keys are about to be written through this API.
+    pub async fn will_write(&mut self, mode: KeyMode) -> Result<(), UnderTestError> {
+        let Some(attachment) = &self.attachment else { return Ok(()) };
+        let mut extended = lock(&attachment.undo).clone();
+        extended.add_range(&self.pd, mode).await?;
+        self.change_undo(|undo| *undo = extended)
+    }
+
+    /// Notes that the run changes nothing but its own keys, so that nothing else is put back.
+    pub fn change_keys_only(&mut self) -> Result<(), UnderTestError> {
+        self.change_undo(|undo| *undo = undo.clone().of_keys_only())
+    }
+
+    pub(super) fn change_undo(&self, change: impl FnOnce(&mut Undo)) -> Result<(), UnderTestError> {
+        let Some(Attachment { run, undo, .. }) = &self.attachment else { return Ok(()) };
+        let mut undo = lock(undo);
+        change(&mut undo);
+        self.record.note_undo(Some(undo.clone()))?;
+        undo.describe(run, &self.record.id(), false)
+    }
+
+    pub(super) async fn detach(&self) {
+        let Some(Attachment { run, undo, before }) = &self.attachment else { return };
+        let undo = lock(undo).clone();
+        let undone = async {
+            let done = undo.carry_out(UNDO_PATIENCE).await?;
+            self.record.note_undo(None)?;
+            undo.describe(run, &self.record.id(), true)?;
+            Ok::<_, UnderTestError>(done)
+        };
+        match undone.await {
+            Ok(done) => done.iter().for_each(terminal::note),
+            Err(failure) => terminal::note(format_args!(
+                "{failure}; run `jepsen-tikv heal` to retry once this process has exited"
+            )),
+        }
+        let changes = PdState::read(&self.pd).await.changes_since(before);
+        if changes.is_empty() {
+            return terminal::note("PD's settings, schedulers, rules and stores are as before");
+        }
+        changes.iter().for_each(terminal::note);
+        let text: String = changes.iter().map(|it| terminal::escaped(it) + "\n").collect();
+        terminal::complain(write_whole(&run.path().join("pd-changes.txt"), text.as_bytes()));
+    }
+}
