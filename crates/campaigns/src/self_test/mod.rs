@@ -227,7 +227,7 @@ impl Campaign for Tasks<'_> {
 impl Task {
     fn correct(plan: TrialPlan) -> Self {
         Self {
-            name: format!("correct-{}", plan.label()),
+            name: run_directory::file_name::of(&format!("correct-{}", plan.label())),
             plan,
             flaw: None,
             tries_max: CORRECT_TRIES_MAX,
@@ -392,6 +392,14 @@ mod tests {
         assert_eq!(worst(&[Undecided, Escaped]), CommandEnd::Judged(RunVerdict::Invalid));
         assert_eq!(worst(&[Accused, Undecided]), CommandEnd::Judged(RunVerdict::Invalid));
         assert_eq!(worst(&[Caught, Failed]), CommandEnd::TargetFailed);
+    }
+
+    #[test]
+    fn every_task_can_have_a_directory_of_its_own() {
+        let runs = tempfile::tempdir().expect("a directory");
+        for Task { name, tries_max, .. } in tasks(&[], false) {
+            std::fs::create_dir(runs.path().join(format!("{name}-{tries_max}"))).expect(&name);
+        }
     }
 
     #[test]
