@@ -120,6 +120,11 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     if impact.kinds.iter().any(|kind| kind.kills()) {
         said.extend(kill_commands(attach));
     }
+    if plan.confines_change_feed() {
+        said.push(
+            "will split these keys off from all others, and subscribe to their changes".into(),
+        );
+    }
     if shape.regions > 1 {
         said.push(format!("will split these keys into {} regions", shape.regions));
     }
