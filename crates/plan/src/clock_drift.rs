@@ -59,8 +59,21 @@ impl Plan {
         bounds::flag("clock-drift", self.clock_drift_percent.unwrap_or(0))
     }
 
-    /// Rejects more drift than `--read lease` tolerates, unless the plan asks for it. Plans for real
-    /// stores only get the warning, because released versions drew up to 20 % for them.
+    /// Cuts the drift of real stores to what leases tolerate, unless the plan asks for more. Released
+    /// plans have up to 20 %, which never reached the lease and would now fail a correct cluster.
+    pub(crate) fn limit_unrequested_drift(&mut self) {
+        let is_real = matches!(self.config.target, TargetConfig::Binaries(_));
+        let most =
+            self.exceeded_drift_ppm().filter(|_| is_real && self.clock_drift_percent.is_none());
+        let Some(most) = most.map(u32::cast_signed) else { return };
+        for fault in &mut self.schedule {
+            if let Action::ClockSkew { drift_ppm, .. } = &mut fault.what {
+                *drift_ppm = (*drift_ppm).clamp(-most, most);
+            }
+        }
+    }
+
+    /// Rejects more drift than `--read lease` tolerates, unless the plan asks for it.
     pub(crate) fn clocks_fit(&self) -> Result<(), PlanError> {
         let is_checked =
             self.config.cluster.read == ReadMode::Lease && self.clock_drift_percent.is_none();
@@ -182,6 +195,15 @@ mod tests {
         assert_eq!(lease("clock-skew", ""), Some("800ms".into()));
         assert_eq!(lease("clock-jump", ""), None);
         assert_eq!(lease("clock-skew", &format!("{LEASE}=850ms")), Some("850ms".into()));
+    }
+
+    #[test]
+    fn a_stored_plan_breaks_leases_only_if_it_asks_to() {
+        let read = |plan: &Plan| Plan::parse(&plan.to_json().expect("JSON")).expect("a plan");
+        let mut stored = plan("clock-skew", "").with_clock_drift(20).expect("a plan");
+        assert_eq!(read(&stored).schedule, stored.schedule);
+        stored.clock_drift_percent = None;
+        assert_eq!(read(&stored).scheduled_drift_ppm(), 58_823);
     }
 
     #[test]

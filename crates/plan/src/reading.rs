@@ -108,6 +108,7 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
     }
     plan.deal_kill_scopes();
     makes_sense(&plan)?;
+    plan.limit_unrequested_drift();
     Ok(plan)
 }
 
