@@ -40,9 +40,8 @@ impl Hosts {
     /// system's journal can then make that one wait as well.
     pub fn hits_shared_disk(&self, what: &Disturbance) -> bool {
         let Some(victim) = disk_of(what).and_then(|it| self.server(it).ok()) else { return false };
-        // An unknown device may be the same one.
         let shares = |it: &&Server| {
-            it.host() == victim.host() && ["", victim.fact("device")].contains(&it.fact("device"))
+            it.host() == victim.host() && may_share(victim.fact("device"), it.fact("device"))
         };
         self.servers.iter().filter(shares).count() > 1
     }
@@ -200,6 +199,11 @@ impl Hosts {
     }
 }
 
+/// Compares two lists of devices. An unknown device may be the same one.
+fn may_share(throttled: &str, other: &str) -> bool {
+    other.split(' ').any(|it| it.is_empty() || throttled.split(' ').any(|hit| hit == it))
+}
+
 fn table(server: &Server, fault: usize) -> String {
     format!("jepsen_tikv_{}_{fault}", server.inspected.shell.login.run)
 }
@@ -231,6 +235,12 @@ fn unthrottle(server: &Server, blocked_min: u64, limit: &str) -> Result<Option<S
 mod tests {
     use crate::host_shell::Shell;
     use std::fs;
+
+    #[test]
+    fn servers_share_a_disk_if_any_of_their_devices_may_be_the_same() {
+        let shared = ["8:0", "8:1 8:16", "", "8:1"].map(|it| super::may_share("8:0 8:16", it));
+        assert_eq!(shared, [true, true, true, false]);
+    }
 
     /// A plain file stands in for `io.max`, which a machine with cgroup v1 does not have.
     #[test]
