@@ -43,6 +43,10 @@ fn shards_of_seeds_say_together_what_one_machine_says() {
             "missing_shard",
             excerpt::message(&said(&place, "nightly merge a", 2), "2/2")
         );
+        fs::create_dir_all(place.0.path().join("damaged")).expect("a directory");
+        fs::write(place.0.path().join("damaged/journal.jsonl"), "no journal\n").expect("written");
+        said(&place, "nightly merge damaged", 65);
+        said(&place, "nightly merge a b damaged", 65);
         assert_snapshot!("shard_twice", excerpt::error(&said(&place, "nightly merge a a", 64)));
         place.run(&format!("{command} --read lease --shard 2/2 --runs-dir b"));
         assert_snapshot!(

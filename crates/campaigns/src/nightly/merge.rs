@@ -63,7 +63,7 @@ struct ShardNight {
 
 /// Merges the shards of a night, or those of `fuzz` or `simulate`.
 pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
-    let (mut shards, mut of_seeds) = (Vec::new(), Vec::new());
+    let (mut shards, mut of_seeds, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
     for path in &args.shards {
         let latest = path.join("latest");
         let folder = if latest.is_dir() { latest } else { path.clone() };
@@ -78,8 +78,16 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
             Ok(None) => {
                 terminal::note(format_args!("skipped: {} is missing or empty", file.display()));
             }
-            Err(failure) => terminal::note(format_args!("skipped: {failure}")),
+            Err(failure) => rejected.push(failure),
         }
+    }
+    // A rejected journal may hold a failure, so it is skipped only if it counts as a missing shard.
+    let lacks_a_shard = shards.iter().any(|it| it.journal.header.shard.of as usize > shards.len());
+    for failure in rejected {
+        if !lacks_a_shard {
+            return Err(failure);
+        }
+        terminal::note(format_args!("skipped: {failure}"));
     }
     shards.sort_by_key(|shard| shard.journal.header.shard);
     let Some(first) = shards.first() else {
