@@ -205,6 +205,8 @@ impl Parts<'_> {
         std::fs::create_dir_all(run.path()).map_err(CampaignError::Io)?;
         let plan_json = plan.to_json()?;
         write_whole(&run.plan(), &plan_json)?;
+        // Faults must hit the regions of this part, not those that earlier ones left.
+        target.set_range(Workload::of(&plan.config).range());
         let began = Instant::now();
         let stage = Stage {
             plan,
