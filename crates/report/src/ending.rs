@@ -398,7 +398,10 @@ fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Opti
         return Some("run it again on a less busy machine".to_owned());
     }
     if crate::observers::lacks_feed(details) {
-        return Some("put the run's complete change-feed.jsonl beside its history".to_owned());
+        return Some(
+            "the history needs its change-feed.jsonl beside it, complete and within the limits"
+                .to_owned(),
+        );
     }
     let gap = details.of_kind(Kind::MissingEvidence).map(|it| &*it.check).collect::<Vec<_>>();
     if gap.contains(&judge::promises::END_CHECK) {

@@ -67,7 +67,9 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
     lines.truncate(2);
     lines.push("will pause one store briefly, and move one leader".into());
     let replicas = plan.config.cluster.replicas;
-    lines.extend(replica_change(replicas, replicas + 2));
+    if plan.config.cluster.stores >= replicas + 2 {
+        lines.extend(replica_change(replicas, replicas + 2));
+    }
     lines.extend(kill_commands(attach));
     lines.extend(hosts::consent(attach, &[FaultKind::KillOne])?);
     lines.extend(lasting_effects(attach, transactions, true));
