@@ -157,8 +157,8 @@ impl Place {
         self.run(&format!("count --pd {} --prefix jepsen-tikv/", self.pd)).1.trim().to_owned()
     }
 
-    /// Heals from another folder. Everything must be as before, and a second `heal` must find
-    /// nothing.
+    /// Heals from another folder. Everything but an operator's own change must be as before, and a
+    /// second `heal` must find nothing.
     fn heals(&self, what: &str) {
         self.http("POST", "/pd/api/v1/config", r#"{"max-replicas":2}"#);
         let elsewhere = tempfile::tempdir().expect("a directory");
@@ -174,7 +174,8 @@ impl Place {
             said.contains("resumed process") && said.contains("deleted the keys"),
             "{what}: {said}"
         );
-        assert_eq!((self.paused(), self.max_replicas()), (0, 3), "{what}: {said}");
+        assert_eq!((self.paused(), self.max_replicas()), (0, 2), "{what}: {said}");
+        self.http("POST", "/pd/api/v1/config", r#"{"max-replicas":3}"#);
         assert_eq!(self.keys(), "0", "{what}");
         assert_eq!(heal(), (Some(0), "nothing to heal\n".into()), "{what}");
         // A hidden folder is a record that a killed process had begun to write or to remove.
@@ -243,6 +244,19 @@ fn heal_puts_back_what_a_killed_replay_or_shrink_changed() {
         place.kill_when_paused(&mut tester);
         place.heals(command);
     }
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn heal_restores_max_replicas_that_a_fault_raised() {
+    let place = Place::new();
+    place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":1}"#);
+    let faults = HURT.replace("pause-one", "replicas,pause-one");
+    let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {faults}"));
+    place.kill_when_paused(&mut tester);
+    assert_eq!(place.max_replicas(), 3);
+    let (code, said) = place.run("heal");
+    assert_eq!((code, place.max_replicas()), (Some(0), 1), "{said}");
 }
 
 /// The user's own commands, which kill and start stores of the foreign cluster.
