@@ -38,9 +38,10 @@ const NOT_SEARCHED: [(&str, &str); 16] = [
 ];
 
 /// The fields of a plan, outside `config`, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 8] = [
+const NOT_SWEPT: [(&str, &str); 9] = [
     ("/$schema", "describes the file"),
     ("/branch", "only `when` branches a simulation"),
+    ("/clock-drift-percent", "more drift than leases tolerate fails a correct cluster"),
     ("/format", "describes the file"),
     ("/kill-scopes", "needs hosts, and the sweep starts its clusters here"),
     ("/liveness/failover-max-ms", "only the user may replace the bound that the timers give"),
