@@ -16,6 +16,8 @@ pub(crate) const EVICTED: [&str; 5] = [
 ];
 /// The seconds for which a store must be healthy before it gets leaders again.
 const RECOVERY: &str = "recovery-duration";
+/// pd-ctl 8.5.7 sends 0 and 1 as booleans, which PD rejects.
+const RECOVERY_S_MIN: u64 = 2;
 
 /// The configuration of each scheduler.
 pub(crate) type Schedulers = BTreeMap<String, Value>;
@@ -50,8 +52,10 @@ pub(crate) fn advice(eviction: &Eviction) -> Vec<String> {
         shell_command(["pd-ctl", "scheduler", "config", name, "set", RECOVERY, &seconds])
     };
     let mut lines = vec![eviction.describe()];
-    if eviction.recovery_s > 0 {
-        lines.push(format!("  to end that: {}", set(0)));
+    if eviction.recovery_s > RECOVERY_S_MIN {
+        lines.push(format!("  to end that: {}", set(RECOVERY_S_MIN)));
+        let store = eviction.store;
+        lines.push(format!("  wait until `pd-ctl store {store}` shows leaders again"));
         lines.push(format!("  afterwards:  {}", set(eviction.recovery_s)));
     }
     lines

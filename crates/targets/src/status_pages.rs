@@ -66,7 +66,9 @@ mod tests {
         let mock = MockPd::start(1, 1).await;
         for (mode, sites) in [("majority", None), ("DR_auto_sync", Some([(1, "tikv".into())]))] {
             let mode = json!({"replication-mode": mode, "dr-auto-sync": {"label-key": "Engine"}});
-            lock(&mock.pages).insert("config".into(), json!({"replication-mode": mode}));
+            let stale = json!({"replication-mode": {"replication-mode": "majority"}});
+            lock(&mock.pages).insert("config".into(), stale);
+            lock(&mock.pages).insert("config/replication-mode".into(), mode);
             assert_eq!(timing(&mock.client(), None).await.dr_sites, sites.map(Vec::from));
         }
     }

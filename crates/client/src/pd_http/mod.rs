@@ -234,7 +234,14 @@ impl PdHttp {
 
     /// All settings, as PD has them.
     pub async fn settings(&self) -> Result<serde_json::Value, PdHttpError> {
-        self.get("config").await
+        let mut all: serde_json::Value = self.get("config").await?;
+        // A follower's copy of this section can be stale. The section's own page is the leader's.
+        if let Some(section) = all.get_mut("replication-mode")
+            && let own @ serde_json::Value::Object(_) = self.page("config/replication-mode").await?
+        {
+            *section = own;
+        }
+        Ok(all)
     }
 
     /// Any page under `/pd/api/v1/`; null if this version or configuration does not have it.

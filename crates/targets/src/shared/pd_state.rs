@@ -32,7 +32,7 @@ impl PdState {
             page.map(|it| entries(&it)).map_err(|it| it.to_string())
         };
         Self {
-            settings: part(pd.page("config").await, settings),
+            settings: part(pd.settings().await, settings),
             schedulers: schedulers::read(pd).await,
             rules: part(pd.page("config/rules").await, rules),
             stores: part(pd.page("stores").await, stores),
@@ -182,7 +182,8 @@ mod tests {
         let set = "pd-ctl scheduler config evict-slow-store-scheduler set recovery-duration";
         let expected = [
             "store-2 has not recovered: PD's evict-slow-store-scheduler keeps leaders off it",
-            &format!("  to end that: {set} 0"),
+            &format!("  to end that: {set} 2"),
+            "  wait until `pd-ctl store 2` shows leaders again",
             &format!("  afterwards:  {set} 1800"),
             "changed in PD during the run: schedule.leader-schedule-limit is 0, was 4",
             "  to revert: pd-ctl config set schedule.leader-schedule-limit 4",
