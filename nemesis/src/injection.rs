@@ -121,6 +121,10 @@ impl Injection {
         stores: &[StoreId],
         length_ms: u64,
     ) -> Result<(), Ended> {
+        // Another fault of a mix may have taken them all.
+        if stores.is_empty() {
+            return Ok(());
+        }
         let known = self.shared.target.stores().await?;
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
@@ -182,6 +186,9 @@ impl Injection {
 
     /// Heals stores that this fault took.
     pub(crate) async fn heal(&mut self, how: Down, stores: &[StoreId]) -> Result<(), Ended> {
+        if stores.is_empty() {
+            return Ok(());
+        }
         let (_, step) = how.steps();
         let begun = FaultEvent::new(step.clone())
             .with(field::FAULT, self.record.fault as u64)

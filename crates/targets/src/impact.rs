@@ -6,6 +6,14 @@ use nemesis::{Action, FaultKind, Faults, Limits};
 use plan::Plan;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The faults that the nemesis injects again if they miss their moment.
+const REPEATED: [FaultKind; 4] = [
+    FaultKind::PauseOverlap,
+    FaultKind::KillFollowers,
+    FaultKind::MergeLagging,
+    FaultKind::MergeRollback,
+];
+
 /// The faults of one or more plans that run in turn.
 #[derive(Debug, Default)]
 pub(crate) struct Impact {
@@ -51,6 +59,10 @@ impl Impact {
         if fault_ms > 0 {
             lines.push(format!("will begin to heal each fault within {}", seconds(fault_ms)));
         }
+        let repeated = REPEATED.iter().filter(|it| self.kinds.contains(it)).map(|it| it.name());
+        lines.extend(
+            repeated.map(|it| format!("  {it} takes up to three tries, healed in between")),
+        );
         if stores_down > 0 {
             let spared = if stores_killed < stores_down { ", but never all killed" } else { "" };
             lines.push(format!(
