@@ -401,6 +401,8 @@ async fn pages(target: &UnderTest, table: &mut Table) {
             let store = stores.iter().find(|it| it.state == "Up").ok_or("no store is up")?;
             let http = http.as_ref().map_err(ToString::to_string)?;
             let url = format!("{scheme}://{}/{page}", store.status_address);
+            // A store that was just restarted opens its status port last.
+            until(|| async { http.get(&url).send().await.is_ok() }).await;
             let answer = http.get(&url).send().await.map_err(|error| format!("{url}: {error}"))?;
             if answer.status().is_success() {
                 Ok(Good(url))
