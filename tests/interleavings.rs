@@ -69,6 +69,7 @@ fn flags_that_interleavings_cannot_honour_are_rejected() {
     for (flags, cause) in [
         ("--nemesis split", "omit --nemesis"),
         ("--txn-options shared-locks", "real TiKV"),
+        ("--read-paths coprocessor", "real TiKV"),
         ("--client tikv-client", "--client direct"),
         ("--stores 3 --replicas 1", "--replicas"),
     ] {

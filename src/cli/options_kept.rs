@@ -29,6 +29,8 @@ enum Kept {
 }
 
 const REAL: &str = "--target binaries --tikv-server /bin/false --pd-server /bin/false";
+const INTERLEAVED: &str =
+    "--target binaries --tikv-server /bin/false --pd-server /bin/false --interleave";
 const ATTACH: &str = "--target attach --pd 127.0.0.1:1";
 const COMMANDS: &str = "--target attach --pd 127.0.0.1:1 --kill-command kill{store} \
                         --start-command start{store}";
@@ -100,6 +102,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--raft-faults", "", InFile),
     ("--rate 50", "", InFile),
     ("--read lease", "", InFile),
+    ("--read-paths backup", INTERLEAVED, InFile),
     ("--read-staleness 1500ms", BANK, InFile),
     ("--region-max-keys 90", "", InFile),
     ("--region-split-size 1MB", REAL, InFile),

@@ -233,6 +233,10 @@ impl TestArgs {
         }
         plan.interleave = self.interleave.then(Interleave::default);
         plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
+        plan.read_paths = self.transactions.read_paths(&plan).collect();
+        if !plan.read_paths.is_empty() && self.rotate_keys.is_some() {
+            return Err(Failure::usage("--read-paths cannot be combined with --rotate-keys"));
+        }
         plan.liveness = self.liveness.config();
         plan.raft_faults = self.raft_faults.then(RaftFaults::default);
         plan.change_feed = self.change_feed;
@@ -256,6 +260,13 @@ impl TestArgs {
         let mut name = default_name(self.workload, &faults);
         if self.interleave {
             (name, shape.replicas) = ("interleave".into(), shape.stores);
+        }
+        let mut prefix = self.target.prefix()?;
+        if !target.is_ours()
+            && self.target.prefix.is_none()
+            && !self.transactions.read_paths.is_empty()
+        {
+            prefix = plan::read_paths::ATTACHED_TABLE.into();
         }
         let ranges = self.raft_faults.then_some(u64::from(shape.regions));
         if self.raft_faults {
@@ -283,7 +294,7 @@ impl TestArgs {
                 replica_read: self.replica_read,
                 transport: self.transport,
                 transactions,
-                prefix: self.target.prefix()?,
+                prefix,
                 concurrency: self.concurrency,
                 idle_clients: self
                     .idle_clients

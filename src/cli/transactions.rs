@@ -6,6 +6,7 @@ use clap::{
     builder::{PossibleValue, PossibleValuesParser},
 };
 use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, TransactionMode};
+use plan::read_paths::ReadPath;
 use script::{Options, TransactionOption};
 
 /// The flags of workloads that use transactions.
@@ -47,6 +48,10 @@ pub struct TransactionArgs {
     #[arg(long, value_name = "OPTIONS", value_delimiter = ',', hide_short_help = true)]
     #[arg(value_parser = option_names())]
     pub txn_options: Vec<String>,
+    /// On real TiKV, also read through these paths, separated by commas
+    #[arg(long, value_name = "PATHS", value_delimiter = ',', hide_short_help = true)]
+    #[arg(value_parser = path_names())]
+    pub read_paths: Vec<String>,
     /// Run garbage collection, with long-running snapshots that read across it
     ///
     /// Only on real clusters that the tester starts. Needs a --time of 40 seconds or more.
@@ -90,7 +95,19 @@ fn option_names() -> PossibleValuesParser {
     )
 }
 
+fn path_names() -> PossibleValuesParser {
+    let names = ReadPath::ALL.iter().map(|it| PossibleValue::new(it.name()).help(it.help()));
+    PossibleValuesParser::new(names.chain([PossibleValue::new("all").help("All that fit the run")]))
+}
+
 impl TransactionArgs {
+    /// Returns the unchecked read paths.
+    pub fn read_paths(&self, plan: &plan::Plan) -> impl Iterator<Item = ReadPath> {
+        let is_named = |name: &str| self.read_paths.iter().any(|it| it == name);
+        let named = ReadPath::ALL.iter().copied().filter(move |it| is_named(it.name()));
+        named.chain(plan.all_read_paths().filter(move |_| is_named("all")))
+    }
+
     /// Returns the unchecked options of the protocol.
     pub fn options(&self, target: &TargetConfig, interleaves: bool) -> Options {
         let is_named = |name: &str| self.txn_options.iter().any(|it| it == name);

@@ -128,12 +128,35 @@ fn the_announced_schedule_runs_and_an_operators_change_stays() {
 }
 
 mod real_tikv {
-    use super::{Servers, raw_bystander, transactional_bystander, unused_cluster};
+    use super::{Place, SMALL, Servers, raw_bystander, transactional_bystander, unused_cluster};
 
     #[test]
     #[ignore = "needs TIKV_SERVER and PD_SERVER"]
     fn transactional_data_is_unharmed() {
         transactional_bystander(Servers::real());
+    }
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn the_coprocessor_is_read_twice_and_replayed() {
+        runs_twice_and_is_replayed("--read-paths coprocessor --workload bank");
+    }
+
+    #[test]
+    #[ignore = "needs TIKV_SERVER and PD_SERVER"]
+    fn a_change_feed_runs_twice_and_is_replayed() {
+        runs_twice_and_is_replayed("--change-feed --workload table");
+    }
+
+    fn runs_twice_and_is_replayed(flags: &str) {
+        let (servers, place) = (Servers::real(), Place::new());
+        let target = format!("--pd {} --allow-faults", servers.pd);
+        let test = format!("test --target attach {target} {SMALL} {flags} --nemesis none --time 8");
+        for line in [&test, &test, &format!("replay runs/latest {target}")] {
+            let (code, output) = place.run(line);
+            assert_eq!(code, Some(0), "{line}: {output}");
+            assert!(!place.latest().join("pd-changes.txt").exists(), "{output}");
+        }
     }
 
     #[test]

@@ -102,6 +102,7 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
         "test" | "monitor" if given("attach") && given("bank") => {
             Way::Elsewhere("tests/attach runs it on a cluster without raw keys")
         }
+        "test" if given("--read-paths") => Way::Elsewhere("tests/real_tikv runs it on real TiKV"),
         "test" if given("--ssh") => Way::Elsewhere("tests/targets.rs tests a host behind ssh"),
         "test" if given("--kill-command") => {
             Way::Elsewhere("tests/left_behind.rs tests commands that kill")

@@ -135,6 +135,7 @@ cases! {
     reads_of_former_routes: "--workload register --replica-read former --time 10" [
         Split "" => "was split",
     ]
+    read_paths: "--workload bank --rate 40 --read-paths all --time 20" []
     transaction_steps: "--workload table --regions 3 --replica-read any --time 20" []
     transaction_features: "--workload table --keys 8 --regions 3 --async-commit --1pc \
                            --txn-features all --time 30" []

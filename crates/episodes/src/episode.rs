@@ -4,7 +4,11 @@
 //! adapted or dropped (`transactions`), and a step that does not apply is skipped. So parts can be
 //! removed freely, by the shrinker or by hand.
 
-use crate::trace::Method;
+use crate::{
+    path_read::{Moment, PathRead},
+    trace::Method,
+};
+use read_paths::Layout;
 use schemars::JsonSchema;
 use script::{Options, TransactionOption};
 use serde::{Deserialize, Serialize};
@@ -14,7 +18,8 @@ use std::fmt;
 pub(crate) const LANES: u8 = 3;
 pub(crate) const KEYS_MAX: usize = 5;
 pub(crate) const CLIENTS_MAX: usize = 8;
-pub(crate) const EARLIER_MAX: usize = 12;
+pub(crate) const EARLIER_MAX: usize = 20;
+pub(crate) const AFTERWARDS_MAX: usize = 40;
 pub(crate) const STATEMENTS_MAX: usize = 12;
 const STEPS_MAX: usize = 1_000;
 const WAIT_MS_MAX: u32 = 600_000;
@@ -40,6 +45,12 @@ pub struct Episode {
     /// True if GC resolves the locks that are left at the end; otherwise a transaction does.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) ends_with_gc: bool,
+    /// With read paths, the keys of each region are in a table of this shape.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) table: Layout,
+    /// The reads at the very end, when no key is locked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) afterwards: Vec<PathRead>,
 }
 
 /// A key of an episode: a letter.
@@ -158,6 +169,21 @@ pub(crate) enum Step {
     },
     /// A whole round of GC, with a compaction. It applies only between transactions.
     Collect,
+    /// A read through another path.
+    Read(PathRead),
+    /// All tables return to their state at a moment, or before the oldest lock if that is earlier.
+    Flashback {
+        to: Moment,
+        /// True if each request is sent twice.
+        #[serde(default, skip_serializing_if = "is_default")]
+        repeats: bool,
+    },
+    /// An operator inspects the key's table and regions.
+    Inspect { key: KeyName },
+    /// The commit records of the key's table move to SST files.
+    Compact { key: KeyName },
+    /// The in-memory engine loads the tables, after evicting them if it has them.
+    LoadIntoMemory,
 }
 
 /// What happens to a request.
@@ -224,6 +250,10 @@ impl KeyName {
         Self(char::from(b'a' + index as u8))
     }
 
+    pub(crate) fn letter(self) -> u8 {
+        self.0 as u8
+    }
+
     pub(crate) fn index(self) -> usize {
         (self.0 as usize).wrapping_sub('a' as usize)
     }
@@ -253,6 +283,17 @@ impl Op {
 }
 
 impl Step {
+    pub(crate) fn is_on_tables(&self) -> bool {
+        matches!(
+            self,
+            Self::Read(_)
+                | Self::Flashback { .. }
+                | Self::Inspect { .. }
+                | Self::Compact { .. }
+                | Self::LoadIntoMemory
+        )
+    }
+
     pub(crate) fn client_mut(&mut self) -> Option<&mut u8> {
         match self {
             Self::Timestamp { client }
@@ -270,6 +311,9 @@ impl Step {
             Self::Split { key }
             | Self::Merge { key }
             | Self::Transfer { key }
+            | Self::Read(PathRead { key, .. })
+            | Self::Inspect { key }
+            | Self::Compact { key }
             | Self::Restart { key } => Some(key),
             _ => None,
         }
@@ -291,6 +335,7 @@ impl Episode {
         self.regions.remove(removed.index());
         self.index.take_if(|key| !keeps(key));
         self.steps.retain_mut(|step| step.key_mut().is_none_or(keeps));
+        self.afterwards.retain_mut(|read| keeps(&mut read.key));
         for client in self.earlier.iter_mut().chain(&mut self.clients) {
             client.statements.retain_mut(|statement| keeps(&mut statement.key));
         }
@@ -351,6 +396,9 @@ impl Episode {
             return Err("key a cannot be its own index".into());
         }
         let mut keys = Vec::from_iter(self.index);
+        self.table.check()?;
+        within("reads afterwards", self.afterwards.len(), (0, AFTERWARDS_MAX))?;
+        keys.extend(self.afterwards.iter().map(|read| read.key));
         within("earlier clients", self.earlier.len(), (0, EARLIER_MAX))?;
         for client in self.earlier.iter().chain(&self.clients) {
             within("statements in a client", client.statements.len(), (0, STATEMENTS_MAX))?;

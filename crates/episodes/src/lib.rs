@@ -12,6 +12,7 @@ mod episode;
 mod finding;
 mod known;
 mod limits;
+mod path_read;
 mod scheduler;
 mod search;
 mod sequence;

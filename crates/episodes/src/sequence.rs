@@ -153,13 +153,15 @@ fn request(request: &Request) -> String {
         _ => format!("{start_ts}:commit@{commit_ts}"),
     }));
     words.extend(request.flags.iter().map(|flag| flag.name().to_owned()));
+    words.extend(request.options.iter().map(|option| option.name().to_owned()));
+    words.extend((request.rows != 0).then(|| format!("other_rows={}", request.rows)));
     words.join(" ")
 }
 
 fn response(response: &Response) -> String {
     let mut parts = Vec::from_iter(response.region_error.clone());
     parts.extend(response.errors.iter().map(error));
-    parts.extend(response.note.clone());
+    parts.extend(response.note.iter().chain(&response.flaw).cloned());
     parts.extend(response.reads.iter().map(|read| match (&read.value, read.exists) {
         (Some(value), _) => format!("{}={value}", read.key),
         (None, true) => format!("{} exists", read.key),

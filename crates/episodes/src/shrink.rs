@@ -3,8 +3,12 @@
 //! `simplify` accepts the last proposal and `complicate` rejects it; both then make the next one.
 //! The edits are tried in a cycle, large ones first, until a whole cycle has changed nothing.
 
-use crate::episode::{Episode, Fate, Kind, Op, Step};
+use crate::{
+    episode::{Episode, Fate, Kind, Op, Step},
+    path_read::Moment,
+};
 use proptest::strategy::ValueTree;
+use read_paths::{Layout, ReadOption};
 
 #[derive(Debug, Clone)]
 pub(crate) struct EpisodeTree {
@@ -64,9 +68,10 @@ fn smaller(episode: &Episode) -> Vec<Episode> {
     let statements = clients.clone().flat_map(|client| {
         (0..episode.clients[client].statements.len()).map(move |statement| (client, statement))
     });
+    smaller_tables(episode, &mut add);
     clients.clone().for_each(|client| add(&|it| remove_client(it, client)));
     add(&|it| it.earlier.clear());
-    (0..episode.earlier.len()).for_each(|at| add(&|it| _ = it.earlier.remove(at)));
+    (0..episode.earlier.len()).for_each(|at| add(&|it| remove_earlier(it, at)));
     let steps = episode.steps.len();
     for length in std::iter::successors(Some(steps), |it| (*it > 4).then_some(it / 2)) {
         for end in (1..=steps).rev().step_by(length.max(1)) {
@@ -107,10 +112,42 @@ fn smaller(episode: &Episode) -> Vec<Episode> {
     all
 }
 
+type Edit<'a> = &'a dyn Fn(&mut Episode);
+
+fn smaller_tables(episode: &Episode, add: &mut dyn FnMut(Edit<'_>)) {
+    add(&|it| it.afterwards.clear());
+    let reads = episode.afterwards.len();
+    for part in [0..reads / 2, reads / 2..reads] {
+        add(&|it| _ = it.afterwards.drain(part.clone()));
+    }
+    add(&|it| it.steps.retain(|step| !step.is_on_tables()));
+    add(&|it| it.table = Layout::default());
+    add(&|it| it.table.rows_before = 0);
+    add(&|it| it.table.rows_after = 0);
+    add(&|it| it.table.long_bytes = 0);
+    add(&|it| it.table.is_index = false);
+    (0..reads).for_each(|at| add(&|it| _ = it.afterwards.remove(at)));
+    for option in ReadOption::ALL {
+        add(&|it| it.reads_mut().for_each(|read| _ = read.options.remove(option)));
+    }
+    add(&|it| it.reads_mut().for_each(|read| read.since = None));
+    add(&|it| it.each_moment(|moment| *moment = Moment::Now));
+}
+
+fn remove_earlier(episode: &mut Episode, index: usize) {
+    episode.earlier.remove(index);
+    episode.each_moment(|moment| {
+        if let Moment::Earlier(number) = moment {
+            *number -= u8::from(usize::from(*number) > index + 1);
+        }
+    });
+}
+
 fn simplify_step(step: &mut Step) {
     match step {
         Step::Send { fate: fate @ Fate::Delayed, .. } => *fate = Fate::Lost,
         Step::Send { fate, .. } => *fate = Fate::Delivered,
+        Step::Flashback { repeats, .. } => *repeats = false,
         _ => {}
     }
 }
@@ -118,6 +155,11 @@ fn simplify_step(step: &mut Step) {
 fn remove_client(episode: &mut Episode, index: usize) {
     episode.clients.remove(index);
     let number = index as u8 + 1;
+    episode.each_moment(|moment| {
+        if let Moment::Start(client) | Moment::Commit(client) = moment {
+            *client -= u8::from(*client > number);
+        }
+    });
     episode.steps.retain_mut(|step| {
         let Some(client) = step.client_mut() else { return true };
         let is_kept = *client != number;

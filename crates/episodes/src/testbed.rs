@@ -3,8 +3,9 @@
 use bytes::Bytes;
 use histories::{Event, Key, Outcome};
 use proto::unreleased::kvrpcpb::MvccInfo;
+use read_paths::{ReadPath, Servers};
 use script::{Options, Script};
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 /// Identifies a call of a client within an episode.
 pub type CallId = u64;
@@ -24,6 +25,10 @@ pub struct Abilities {
     pub has_change_feed: bool,
     /// Whether the stores have GC, and show their resolved timestamps.
     pub is_tikv: bool,
+    /// The other read paths to use. With any, a lane is `t` and the first half of a table id.
+    pub read_paths: BTreeSet<ReadPath>,
+    /// Whether the coprocessor looks up the rows of index entries.
+    pub has_index_lookups: bool,
 }
 
 /// The work of one client.
@@ -164,6 +169,14 @@ pub trait Testbed {
     /// Why the last `check_feed` did not compare all writes, if it did not.
     fn feed_gap(&self) -> Option<String> {
         None
+    }
+    /// The cluster for read paths, if it has any.
+    fn servers(&mut self) -> Option<&mut dyn Servers> {
+        None
+    }
+    /// Finds out whether a read path failed with this message because a server crashed.
+    fn diagnose(&mut self, failure: String) -> Trouble {
+        Trouble::Other(failure)
     }
     /// Ends an episode: stops its clients and restores the cluster. The keys from each of `fresh`
     /// on get a region that has no locks. Fails with a crash that no earlier call has reported.

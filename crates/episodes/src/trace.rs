@@ -4,12 +4,15 @@
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
 use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
+use read_paths::ReadOption;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum timestamp in a finished trace.
 pub(crate) const MAX_TS: u64 = 999_999_999;
+/// The note on a response from the in-memory engine.
+pub(crate) const IN_MEMORY: &str = "from memory";
 
 /// Declares an enum whose variants have a name in files and reports.
 macro_rules! named {
@@ -48,6 +51,16 @@ named! {
         ResolveLock = "ResolveLock",
         ScanLock = "ScanLock",
         BroadcastTxnStatus = "BroadcastTxnStatus",
+        TableScan = "TableScan",
+        IndexScan = "IndexScan",
+        IndexLookUp = "IndexLookUp",
+        Checksum = "Checksum",
+        Backup = "Backup",
+        LogBackup = "LogBackup",
+        Flashback = "Flashback",
+        Diagnostics = "Diagnostics",
+        Compact = "Compact",
+        LoadIntoMemory = "LoadIntoMemory",
     }
 }
 
@@ -61,6 +74,10 @@ named! {
         MinCommit = "min_commit_ts",
         Caller = "caller_ts",
         Current = "current_ts",
+        Since = "since",
+        Checkpoint = "checkpoint",
+        Newest = "newest_commit_ts",
+        Cached = "cached_at",
     }
 }
 
@@ -250,6 +267,11 @@ pub(crate) struct Request {
     pub(crate) transactions: Vec<(u64, u64)>,
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) generation: u64,
+    /// For a request about a table, its options and the number of its constant rows.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) options: BTreeSet<ReadOption>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) rows: u16,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -282,6 +304,9 @@ pub(crate) struct Response {
     /// The action of a status check, or the mode of a granted lock.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) note: Option<String>,
+    /// What is wrong with a table's rows whatever was committed. Details follow a colon.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) flaw: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -318,15 +343,27 @@ impl Method {
         matches!(self, Self::CheckTxnStatus | Self::CheckSecondaryLocks | Self::ResolveLock)
     }
 
+    /// Returns true if it stands for a whole step on a table.
+    pub(crate) fn is_on_table(self) -> bool {
+        self >= Self::TableScan
+    }
+
+    /// Returns true if it is no part of a transaction's writes or their resolution.
     pub(crate) fn is_read(self) -> bool {
-        matches!(
-            self,
-            Self::Get | Self::BatchGet | Self::Scan | Self::BufferBatchGet | Self::ScanLock
-        )
+        self.is_on_table()
+            || matches!(
+                self,
+                Self::Get | Self::BatchGet | Self::Scan | Self::BufferBatchGet | Self::ScanLock
+            )
     }
 }
 
 impl Request {
+    pub(crate) fn new(method: Method, keys: Vec<KeyRequest>) -> Self {
+        let (primary, ts, flags, transactions, generation, options, rows) = Default::default();
+        Self { method, keys, primary, ts, flags, transactions, generation, options, rows }
+    }
+
     /// A timestamp, or 0.
     pub(crate) fn ts(&self, name: Ts) -> u64 {
         self.ts.get(&name).copied().unwrap_or_default()

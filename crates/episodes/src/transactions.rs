@@ -6,7 +6,8 @@ use crate::{
     episode::{Client, Episode, KeyName, Kind, Op},
     testbed::{Job, Testbed},
 };
-use histories::{Key, Mode, Scan, Step, Transaction, Value};
+use histories::{Key, Mode, Scan, Step, Transaction, Value, jsonl::Text};
+use read_paths::{Layout, Table};
 use script::{Script, Statement, TransactionOption};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,16 +20,56 @@ const PADDING: u8 = b'.';
 pub(crate) struct Keys {
     /// For each key, the prefix of the episode's keys in its lane.
     prefixes: Vec<Key>,
+    /// With read paths, the table of each key.
+    tables: Vec<Table>,
 }
 
 impl Keys {
     pub(crate) fn new(bed: &dyn Testbed, episode: &Episode, number: u64) -> Self {
-        let prefix = |lane: &u8| Self::prefix(bed, *lane, number);
-        Self { prefixes: episode.regions.iter().map(prefix).collect() }
+        if bed.abilities().read_paths.is_empty() {
+            let prefix = |lane: &u8| Self::prefix(bed, *lane, number);
+            return Self {
+                prefixes: episode.regions.iter().map(prefix).collect(),
+                tables: Vec::new(),
+            };
+        }
+        let table = |lane: &u8| {
+            let keys = episode.keys().filter(|key| episode.regions[key.index()] == *lane);
+            let id = Table::id_after(&bed.lane(*lane), number);
+            Table::new(id, episode.table, keys.map(KeyName::letter))
+        };
+        let tables: Vec<Table> = episode.regions.iter().map(table).collect();
+        Self { prefixes: tables.iter().map(Table::prefix_of_named).collect(), tables }
     }
 
     pub(crate) fn prefix(bed: &dyn Testbed, lane: u8, number: u64) -> Key {
-        [bed.lane(lane), format!("{number:09}/").into_bytes()].concat()
+        if bed.abilities().read_paths.is_empty() {
+            [bed.lane(lane), format!("{number:09}/").into_bytes()].concat()
+        } else {
+            Table::prefix_of(Table::id_after(&bed.lane(lane), number))
+        }
+    }
+
+    pub(crate) fn table(&self, name: KeyName) -> Table {
+        self.tables[name.index()].clone()
+    }
+
+    /// Each table once.
+    pub(crate) fn tables(&self) -> Vec<Table> {
+        let is_first = |(at, table): &(usize, &Table)| !self.tables[..*at].contains(table);
+        self.tables.iter().enumerate().filter(is_first).map(|it| it.1.clone()).collect()
+    }
+
+    /// The stored value with a label.
+    fn value(&self, layout: Layout, mut label: Value, is_long: bool) -> Value {
+        let stored =
+            |it: &[u8]| if self.tables.is_empty() { it.to_vec() } else { layout.value(it) };
+        if is_long {
+            let size =
+                if layout.long_bytes == 0 { LONG_VALUE_BYTES } else { layout.long_bytes.into() };
+            label.resize(size.saturating_sub(stored(&[]).len()).max(label.len()), PADDING);
+        }
+        stored(&label)
     }
 
     pub(crate) fn key(&self, name: KeyName) -> Key {
@@ -48,7 +89,7 @@ impl Keys {
     pub(crate) fn shorten(&self, mut sentence: String) -> (String, BTreeSet<KeyName>) {
         let mut named = BTreeSet::new();
         for (index, key) in self.all().iter().enumerate() {
-            let (key, name) = (String::from_utf8_lossy(key), KeyName::at(index));
+            let (key, name) = (Text(key.clone()).to_string(), KeyName::at(index));
             if sentence.contains(&*key) {
                 sentence = sentence.replace(&*key, &name.to_string());
                 named.insert(name);
@@ -75,6 +116,7 @@ impl Keys {
 
 /// A value without its padding.
 pub(crate) fn label(value: &[u8]) -> String {
+    let value = read_paths::column(value).unwrap_or(value);
     let unpadded = value.iter().rposition(|byte| *byte != PADDING).map_or(0, |last| last + 1);
     String::from_utf8_lossy(&value[..unpadded.min(40)]).into_owned()
 }
@@ -121,10 +163,8 @@ pub(crate) fn job(episode: &Episode, client: &Client, client_name: &str, keys: &
             Op::SharedLock if name == KeyName::FIRST && episode.index.is_some() => Op::Lock,
             op => op,
         };
-        let mut value: Value = format!("{client_name}.{}", position + 1).into_bytes();
-        if statement.long {
-            value.resize(LONG_VALUE_BYTES, PADDING);
-        }
+        let label = format!("{client_name}.{}", position + 1).into_bytes();
+        let value = keys.value(episode.table, label, statement.long);
         let has_row = done.iter().any(|it| matches!(it, (Op::Write | Op::Insert, KeyName::FIRST)));
         if is_index && op == Op::Write && !has_row {
             let row = Step::Write(keys.key(KeyName::FIRST), value.clone());

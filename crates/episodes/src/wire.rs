@@ -2,6 +2,7 @@
 
 mod requests;
 mod responses;
+mod tables;
 
 use crate::{
     trace::{KeyOp, Record, Ts},
@@ -11,6 +12,7 @@ use proto::unreleased::kvrpcpb::{MvccInfo, Op};
 pub(crate) use requests::request;
 pub(crate) use responses::response;
 use std::collections::BTreeMap;
+pub(crate) use tables::{method_of, of_error, of_query, of_rows};
 
 /// Merges the three column families of a key: the lock first, then the newest record first.
 pub(crate) fn records(info: &MvccInfo) -> Vec<Record> {

@@ -18,6 +18,7 @@ mod testbed;
 
 use episodes::{Abilities, Goal, Observer, Totals};
 use plan::{Plan, config::ClientName};
+use read_paths::ReadPath;
 use script::{Feature, Support, TransactionOption};
 use std::{sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
@@ -41,6 +42,15 @@ pub fn run(
 ) -> Result<Totals, String> {
     let episodes = plan.interleave.as_ref().map(|it| it.episodes.clone()).unwrap_or_default();
     let mut abilities = abilities(plan, target, runtime);
+    let lacking = |path: &ReadPath| {
+        let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
+        Some(format!("{} (needs TiKV {})", path.name(), versions.join(" or ")))
+    };
+    let untested: Vec<String> = plan.read_paths.iter().filter_map(lacking).collect();
+    if !untested.is_empty() && (untested.len() == plan.read_paths.len() || !episodes.is_empty()) {
+        return Err(format!("this build lacks --read-paths {}", untested.join(", ")));
+    }
+    abilities.read_paths.retain(|path| lacking(path).is_none());
     for episode in &episodes {
         require(episode, &abilities)?;
     }
@@ -61,7 +71,9 @@ pub fn run(
         Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()))
     };
     let mut bed = testbed::GatedTestbed::new(abilities, cluster, clients, history);
-    Ok(episodes::run(&goal, &mut bed, observer))
+    let mut totals = episodes::run(&goal, &mut bed, observer);
+    totals.untested.extend(untested);
+    Ok(totals)
 }
 
 fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
@@ -71,6 +83,12 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     abilities.has_followers = plan.config.cluster.stores > 1;
     abilities.has_failpoints = abilities.is_tikv && runtime.block_on(target.has_failpoints());
     let stores = support(target);
+    abilities.read_paths.clone_from(&plan.read_paths);
+    // Only the coprocessor reads the in-memory engine.
+    if plan.read_paths.contains(&ReadPath::MemoryEngine) {
+        abilities.read_paths.insert(ReadPath::Coprocessor);
+    }
+    abilities.has_index_lookups = stores.has(Feature::IndexLookups);
     let is_possible = |option: &TransactionOption| match option {
         TransactionOption::FollowerReads if !abilities.has_followers => false,
         _ if abilities.is_tikv => stores.has(*option),
@@ -97,7 +115,10 @@ fn require(episode: &episodes::Episode, abilities: &Abilities) -> Result<(), Str
         None if episode.subscribes() && !abilities.has_change_feed => {
             "\"change-feed\": true".into()
         }
-        None => return Ok(()),
+        None => match episode.lacking_read_path(abilities) {
+            Some(lacking) => lacking,
+            None => return Ok(()),
+        },
     };
     Err(format!("an episode of this plan needs {lacks}"))
 }
@@ -111,10 +132,12 @@ mod tests {
     fn an_episode_is_rejected_if_the_cluster_lacks_what_it_needs() {
         let mut able = Abilities::default();
         (able.has_followers, able.has_failpoints, able.has_change_feed) = (true, true, true);
+        able.read_paths.insert(ReadPath::Backup);
         for (step, lacks) in [
             (json!({"step": "transfer", "key": "a"}), "a second store"),
             (json!({"step": "subscribe", "held": true}), "failpoints"),
             (json!({"step": "subscribe"}), "change-feed"),
+            (json!({"step": "read", "via": "backup", "key": "a"}), "read-paths"),
         ] {
             let episode = json!({"regions": [0], "clients": [{"kind": "gc"}], "steps": [step]});
             let episode = serde_json::from_value(episode).expect("an episode");

@@ -3,26 +3,22 @@
 //! Clients' lookups are answered from this cache, so that what they learn does not depend on timing.
 
 use crate::gate::Call;
-use bytes::{Buf, BufMut, Bytes};
-use client::direct::{Connection, Connector, Tcp, unary};
+use bytes::Bytes;
+use client::direct::{Connection, Connector, Tcp, encoded, unary};
 use prost::Message;
 use proto::{
     errorpb,
     keys::{self, composed},
-    metapb,
     pdpb::{self, GetRegionResponse, RequestHeader},
 };
+pub(crate) use read_paths::Route;
 use std::{
     collections::BTreeMap,
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tokio::time::{Instant, sleep, timeout};
-use tonic::{
-    Code, Request, Status,
-    client::Grpc,
-    codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder},
-};
+use tonic::{Code, Status};
 
 const CONNECT_WITHIN: Duration = Duration::from_secs(5);
 /// A store that panics can take this long to write its backtrace and exit.
@@ -51,13 +47,6 @@ struct RegionErrorOnly {
     region_error: Option<errorpb::Error>,
 }
 
-/// A region and its leader.
-#[derive(Debug, Clone)]
-pub(crate) struct Route {
-    pub(crate) region: metapb::Region,
-    pub(crate) leader: metapb::Peer,
-}
-
 pub(crate) fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -75,6 +64,10 @@ impl Stores {
         let header = Some(RequestHeader { cluster_id, sender_id: 0 });
         let (connections, regions, constant) = Default::default();
         Self { pd, header, addresses, connections, regions, constant }
+    }
+
+    pub(crate) fn cluster_id(&self) -> u64 {
+        self.header.map_or(0, |header| header.cluster_id)
     }
 
     /// The addresses of the stores by their ids.
@@ -112,17 +105,17 @@ impl Stores {
     }
 
     /// Sends an encoded request once.
-    pub(crate) async fn send(
+    pub(crate) async fn send(&self, call: &Call) -> Result<Bytes, Status> {
+        let response = self.stream(call).await?.pop();
+        response.map(Bytes::from).ok_or_else(|| Status::internal("a response has no message"))
+    }
+
+    /// Sends an encoded request once, and returns all messages of the response.
+    pub(crate) async fn stream(
         &self,
         Call { address, path, message }: &Call,
-    ) -> Result<Bytes, Status> {
-        let mut grpc = Grpc::new(self.connection(address)?);
-        let path = path.parse().map_err(|_| Status::unimplemented(path.clone()))?;
-        in_time(async {
-            grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-            Ok(grpc.unary(Request::new(message.clone()), path, Encoded).await?.into_inner())
-        })
-        .await
+    ) -> Result<Vec<Vec<u8>>, Status> {
+        in_time(encoded::call(self.connection(address)?, path, message.clone())).await
     }
 
     /// Forwards a client's request. A rejection that only says "not yet" is retried here, because
@@ -235,42 +228,4 @@ async fn in_time<T>(call: impl Future<Output = Result<T, Status>>) -> Result<T, 
     let late =
         || Status::deadline_exceeded(format!("no response in {} s", RESPONSE_WITHIN.as_secs()));
     timeout(RESPONSE_WITHIN, call).await.unwrap_or_else(|_| Err(late()))
-}
-
-/// The codec of messages that are encoded already, so that a request reaches its store unchanged.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Encoded;
-
-impl Codec for Encoded {
-    type Encode = Bytes;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Self
-    }
-
-    fn decoder(&mut self) -> Self {
-        Self
-    }
-}
-
-impl Encoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put(message);
-        Ok(())
-    }
-}
-
-impl Decoder for Encoded {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
-    }
 }

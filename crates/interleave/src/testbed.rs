@@ -230,6 +230,14 @@ impl Testbed for GatedTestbed<'_> {
         self.cluster.feed_gap()
     }
 
+    fn servers(&mut self) -> Option<&mut dyn read_paths::Servers> {
+        self.cluster.servers()
+    }
+
+    fn diagnose(&mut self, failure: String) -> Trouble {
+        self.cluster.runtime.block_on(self.cluster.diagnose(failure))
+    }
+
     fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
         self.clients.reset();
         self.calls.drain(..).filter_map(|gated| gated.sent).for_each(|sent| sent.abort());

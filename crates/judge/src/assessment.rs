@@ -47,6 +47,9 @@ pub struct Details {
     /// The times to failover and recovery, and the bounds that were exceeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub liveness: Option<liveness::Liveness>,
+    /// What the concurrent clients of read paths did and found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_paths: Option<ObserverReport>,
     /// What the proxy of Raft messages did and found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub raft_faults: Option<ObserverReport>,

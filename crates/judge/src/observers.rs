@@ -20,6 +20,8 @@ use std::collections::BTreeMap;
 pub const RAFT_FAULTS: &str = "raft-faults";
 /// The same for the subscribers of the change feed.
 pub const CHANGE_FEED: &str = "change-feed";
+/// The same for the clients that read through other paths.
+pub const READ_PATHS: &str = "read-paths";
 
 /// What an observer did and found.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -115,39 +117,63 @@ pub(crate) fn violation(guarantee: &str, sentence: String) -> Finding {
 impl Details {
     /// The report of each observer, with its name.
     pub fn observers(&self) -> impl Iterator<Item = (&'static str, &ObserverReport)> {
-        let all = [(RAFT_FAULTS, &self.raft_faults), (CHANGE_FEED, &self.change_feed)];
+        let all = [
+            (RAFT_FAULTS, &self.raft_faults),
+            (CHANGE_FEED, &self.change_feed),
+            (READ_PATHS, &self.read_paths),
+        ];
         all.into_iter().filter_map(|(name, report)| Some((name, report.as_ref()?)))
     }
 }
 
-/// Finds the report of the Raft proxy.
+/// Finds the report of an observer.
 #[derive(Debug)]
-pub(crate) struct RaftFinder {
+pub(crate) struct ReportFinder {
+    name: &'static str,
+    /// The report as a noun phrase, and what its absence means.
+    words: [&'static str; 2],
+    place: fn(&mut Details) -> &mut Option<ObserverReport>,
     is_expected: bool,
     report: Option<ObserverReport>,
 }
 
-impl RaftFinder {
-    pub(crate) fn of(header: &Header) -> Self {
-        Self { is_expected: header.fields.contains_key(RAFT_FAULTS), report: None }
+impl ReportFinder {
+    pub(crate) fn of_raft_faults(header: &Header) -> Self {
+        Self {
+            name: RAFT_FAULTS,
+            words: ["the report of the Raft proxy", "the episodes of Raft faults did not end"],
+            place: |details| &mut details.raft_faults,
+            is_expected: header.fields.contains_key(RAFT_FAULTS),
+            report: None,
+        }
+    }
+
+    pub(crate) fn of_read_paths(header: &Header) -> Self {
+        Self {
+            name: READ_PATHS,
+            words: ["the report of the read paths", "the clients of --read-paths did not end"],
+            place: |details| &mut details.read_paths,
+            is_expected: header.fields.contains_key(READ_PATHS),
+            report: None,
+        }
     }
 }
 
-impl Check for RaftFinder {
+impl Check for ReportFinder {
     fn name(&self) -> &'static str {
-        RAFT_FAULTS
+        self.name
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, RAFT_FAULTS, "the report of the Raft proxy")
+        announced(header, self.name, self.words[0])
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         if let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what)
-            && it.step.name() == RAFT_FAULTS
+            && it.step.name() == self.name
         {
             let report = ObserverReport::deserialize(it.value())
-                .map_err(|error| format!("event {}: {RAFT_FAULTS}: {error}", event.index))?;
+                .map_err(|error| format!("event {}: {}: {error}", event.index, self.name))?;
             self.report = Some(report);
         }
         Ok(())
@@ -158,11 +184,11 @@ impl Check for RaftFinder {
             return Outcome::default();
         }
         let Some(report) = self.report else {
-            let why = "the episodes of Raft faults did not end";
-            details.raft_faults.get_or_insert_default().vacuous = Some(why.into());
+            let why = self.words[1];
+            (self.place)(details).get_or_insert_default().vacuous = Some(why.into());
             return Outcome::of([missing(why)]);
         };
-        let report = details.raft_faults.insert(report);
+        let report = (self.place)(details).insert(report);
         let mut outcome = report.outcome(facts);
         outcome.findings.extend(report.vacuous.iter().map(vacuous));
         outcome

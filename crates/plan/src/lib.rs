@@ -22,6 +22,7 @@ mod limits;
 mod liveness;
 pub mod numbered;
 pub mod raft;
+pub mod read_paths;
 mod reading;
 pub mod scenario;
 pub mod times;
@@ -100,6 +101,9 @@ pub struct Plan {
     /// The options from which transactions draw. Interleavings draw from all if none is given.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub txn_options: script::Options,
+    /// The ways of reading besides get and scan.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub read_paths: BTreeSet<read_paths::ReadPath>,
     /// The liveness checks.
     #[serde(default, skip_serializing_if = "liveness::is_default")]
     pub liveness: LivenessConfig,
@@ -174,6 +178,7 @@ impl Plan {
             boundary_values: false,
             clock_drift_percent,
             txn_options: BTreeSet::new(),
+            read_paths: BTreeSet::new(),
             liveness: LivenessConfig::default(),
             execution: Execution::default(),
         };
@@ -186,6 +191,7 @@ impl Plan {
         self.check_change_feed_fits()?;
         self.check_raft_faults()?;
         self.check_clock_drift()?;
+        self.check_read_paths()?;
         self.check_transactions()?;
         self.check_liveness()
     }
@@ -196,7 +202,8 @@ impl Plan {
             [(self.change_feed, "--change-feed"), (self.boundary_values, "--boundary-values")];
         let switches = switches.into_iter().filter(|(is_on, _)| *is_on);
         let drift = self.clock_drift_percent.map(|it| format!("--clock-drift {it}"));
-        let switches = switches.map(|(_, flag)| flag.to_owned()).chain(drift);
+        let switches =
+            switches.map(|(_, flag)| flag.to_owned()).chain(drift).chain(self.read_paths_flag());
         self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
     }
 
@@ -392,6 +399,7 @@ impl Plan {
             let own: Vec<&str> = own
                 .copied()
                 .chain(self.raft_settings())
+                .chain(self.read_path_settings())
                 .chain(self.liveness_settings())
                 .chain(self.change_feed.then_some(change_feed::SETTING))
                 .collect();

@@ -9,7 +9,7 @@ use checker::Validity;
 use findings::Kind;
 use judge::{
     Details, Judgement, UNREADABLE_FEED,
-    observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS},
+    observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS},
     progress::LIVENESS,
 };
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
-const SHOWN_ELSEWHERE: [&str; 15] = [
+const SHOWN_ELSEWHERE: [&str; 16] = [
     "operations",
     "scenario",
     "recovery",
@@ -33,6 +33,7 @@ const SHOWN_ELSEWHERE: [&str; 15] = [
     LIVENESS,
     RAFT_FAULTS,
     CHANGE_FEED,
+    READ_PATHS,
 ];
 
 /// The worst finding with its evidence, and the others in a row each.
@@ -75,7 +76,11 @@ pub(crate) fn lacks_feed(details: &Details) -> bool {
 pub(crate) fn totals(details: &Details) -> impl Iterator<Item = EndingRow> {
     let observers = details.observers().filter(|(_, report)| !report.counts.is_empty());
     let observers = observers.map(|(observer, report)| {
-        let label = if observer == RAFT_FAULTS { "raft" } else { "feed" };
+        let label = match observer {
+            RAFT_FAULTS => "raft",
+            READ_PATHS => "paths",
+            _ => "feed",
+        };
         EndingRow::prose(label, counts(&report.counts))
     });
     let others = details.checks.iter().filter(|it| !SHOWN_ELSEWHERE.contains(&&*it.check));

@@ -27,6 +27,7 @@ use crate::{
     listener::RunEvent,
     liveness::{Monitor, required_checks},
     mvcc_dump,
+    path_readers::PathReaders,
     recording::Recording,
     recording_cost,
     scenario::{self, Script, ScriptParts},
@@ -359,9 +360,9 @@ impl Course<'_> {
             in_force: Arc::default(),
         };
         // A scenario ends by itself.
-        let time = Duration::from_millis(self.stage.plan.config.time_ms);
-        let time = Some(time).filter(|_| self.stage.plan.scenario.is_none());
-        let of_ms = time.map(|time| time.as_millis() as u64);
+        let of_ms = self.stage.plan.scenario.is_none().then_some(self.stage.plan.config.time_ms);
+        let time = of_ms.map(Duration::from_millis);
+        let readers = PathReaders::begin(&self.stage, self.progress).await?;
         if self.stage.workload.loads()
             && self.load(workers, &watcher, &stop_signal, interrupt).await?
         {
@@ -437,8 +438,10 @@ impl Course<'_> {
             run_observer.in_force(&[]);
             injected
         };
-        let (mut worked, clients, (), ended, hits) =
-            tokio::join!(hurt, clients, collect, until_over, failpoints);
+        let reads = OptionFuture::from(readers.map(|it| it.run(&workers.recording, &stop_signal)));
+        let (mut worked, clients, (), ended, hits, left) =
+            tokio::join!(hurt, clients, collect, until_over, failpoints, reads);
+        worked.unhealed.extend(left.into_iter().flatten());
         clients?;
         for what in hits.iter().flat_map(ModeEffect::events) {
             workers.recording.nemesis(what);

@@ -154,8 +154,13 @@ mod tests {
 
     #[test]
     fn every_known_crash_has_a_trigger() {
-        // One needs a debug build, and the other a fault that no attached cluster gets.
-        let exempt = ["entry-cache-warm-up-panic", "pd-leveldb-manifest"];
+        // They need a debug build, or a fault or read path that no attached cluster gets.
+        let exempt = [
+            "entry-cache-warm-up-panic",
+            "pd-leveldb-manifest",
+            "lookup-lock-panic",
+            "scan-mvcc-panic",
+        ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(
             crashes.map(|it| it.name).collect::<BTreeSet<_>>(),

@@ -26,6 +26,7 @@ pub mod measurement;
 mod mvcc_dump;
 pub mod open_files;
 pub mod pace;
+mod path_readers;
 mod program_transactions;
 mod raft_faults;
 mod reading_again;
@@ -135,7 +136,7 @@ impl Run<'_> {
         interrupt: &'a Interrupt,
     ) -> BoxFuture<'a, Result<Arc<UnderTest>, RunError>> {
         async move {
-            let range = Workload::of(&self.plan.config).range();
+            let range = Workload::of_plan(self.plan).range();
             self.progress.phase(self.plan.config.target.beginning(), None);
             let started = self.plan.started();
             let mut target = tokio::select! {
@@ -160,7 +161,7 @@ impl Run<'_> {
     ) -> BoxFuture<'a, Result<Vec<String>, RunError>> {
         async move {
             let Self { plan, directory, options, progress, audience } = *self;
-            let workload = Workload::of(&plan.config).with_boundary_values(plan.boundary_values);
+            let workload = Workload::of_plan(plan);
             let workload = workload.on(&plan.config.target);
             let staged = async {
                 target.require_failpoints(plan).await?;
@@ -224,7 +225,7 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     });
     let splits = match config.cluster.regions {
         0 | 1 => Vec::new(),
-        regions => Workload::of(config).split_keys(regions),
+        regions => Workload::of_plan(plan).split_keys(regions),
     };
     let mut fields = match value {
         serde_json::Value::Object(fields) => fields,
@@ -247,6 +248,9 @@ pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) 
     }
     if plan.raft_faults.is_some() {
         fields.insert(judge::observers::RAFT_FAULTS.into(), true.into());
+    }
+    if plan.row_prefix().is_some() {
+        fields.insert(judge::observers::READ_PATHS.into(), true.into());
     }
     if plan.checks_liveness() {
         fields.insert("liveness".into(), true.into());

@@ -339,6 +339,13 @@ impl Client {
         self.completed(kind, operation, invoked_ns, reply, records)
     }
 
+    /// Makes a read that blocks, and records it.
+    pub(crate) fn read_blocking(&mut self, operation: Operation, read: impl FnOnce() -> Reply) {
+        let invoked_ns = self.shared.clock.now_ns().max(self.free_ns);
+        let records = self.invoked(&operation, invoked_ns);
+        self.completed("SCAN", operation, invoked_ns, read(), records);
+    }
+
     /// Records an invocation. Returns true if the completion is to be recorded, too.
     fn invoked(&self, operation: &Operation, invoked_ns: u64) -> bool {
         let records = self.shared.records.load(Ordering::Relaxed);

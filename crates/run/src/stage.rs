@@ -10,6 +10,7 @@ use crate::{
     clock::Clock,
     counting,
     gc::Collector,
+    path_readers::rows::as_rows,
     reading_again,
     recording::Recording,
     timestamps, transaction_features,
@@ -223,11 +224,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
 
     fn libraries(&self) -> Libraries {
         let config = &self.plan.config;
-        let library = |rpc_timeout| self.cluster.library(config, rpc_timeout);
+        let library = |rpc_timeout| as_rows(self.plan, self.cluster.library(config, rpc_timeout));
         let idle = (0..config.workload.idle_clients).map(|_| library(self.idle_op_timeout()));
         Libraries {
             busy: library(self.op_timeout()),
-            lone: self.plan.cuts_a_client().then(|| self.lone_library()),
+            lone: self.plan.cuts_a_client().then(|| as_rows(self.plan, self.lone_library())),
             idle: idle.collect(),
         }
     }
@@ -278,7 +279,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     pub async fn count(&self, recording: &Arc<Recording>, one_more_is_put: bool, within: Duration) {
         if self.workload.is_transactional() {
             let op_timeout = self.count_op_timeout();
-            let library = self.cluster.library(&self.plan.config, op_timeout);
+            let library = as_rows(self.plan, self.cluster.library(&self.plan.config, op_timeout));
             let (keys, mut client) = (recording.written_keys(), recording.client());
             let library = library.as_ref();
             reading_again::read_again(&keys, library, &mut client, op_timeout, within).await;

@@ -77,7 +77,7 @@ pub(crate) fn effects(
     effects
 }
 
-fn support(builds: &[ServerBuild]) -> Support {
+pub(crate) fn support(builds: &[ServerBuild]) -> Support {
     Support::of(builds.iter().map(|it| (it.component, &*it.version)))
 }
 

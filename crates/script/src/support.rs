@@ -18,6 +18,14 @@ pub enum Feature {
     /// A subscription's resolved timestamp depends only on the locks of its range. Without this it
     /// is the minimum of a changing batch of whole regions, so it can fall.
     FeedOwnResolvedTs,
+    /// The coprocessor looks up the rows of index entries.
+    IndexLookups,
+    /// A log backup can be flushed on request.
+    LogBackupFlush,
+    /// Flashback in two phases.
+    Flashback,
+    /// The status port lists the regions of the in-memory engine.
+    MemoryEnginePage,
 }
 
 /// The versions that a cluster's stores report. The default is a cluster that has reported none.
@@ -50,6 +58,10 @@ impl Feature {
             },
             Self::FeedRanges => &["7.0.0"],
             Self::FeedOwnResolvedTs => &["8.3.0"],
+            Self::IndexLookups => &["8.5.5", "9.0.0-beta.2"],
+            Self::LogBackupFlush => &["8.5.6", "9.0.0-beta.2"],
+            Self::Flashback => &["6.5.0"],
+            Self::MemoryEnginePage => &["8.5.7", "9.0.0-beta.2"],
         }
     }
 

@@ -37,7 +37,7 @@ pub struct Workload {
     keys: Arc<[Key]>,
     /// True if scans go on to the end of the cluster's keys.
     has_wide_scans: bool,
-    /// The bounds of a part that [`Self::by_region`] made.
+    /// The bounds of a table, or of a part that [`Self::by_region`] made.
     part: Option<(Key, Key)>,
     has_boundary_values: bool,
 }
@@ -83,6 +83,17 @@ impl Workload {
     /// The workload of a run.
     pub fn of(config: &Config) -> Self {
         Self::new(&config.workload, config.cluster.api_version, config.seed)
+    }
+
+    /// The workload of a plan, whose keys may be the rows of a table.
+    pub fn of_plan(plan: &plan::Plan) -> Self {
+        let mut workload = Self::of(&plan.config).with_boundary_values(plan.boundary_values);
+        if let Some(prefix) = plan.row_prefix() {
+            let row = |number| format!("{prefix}{number:04}").into_bytes();
+            workload.keys = (0..workload.config.keys).map(row).collect();
+            workload.part = Some(Self::prefix_range(&prefix));
+        }
+        workload
     }
 
     /// The configured workload on a cluster that speaks this API; the same seed gives the same

@@ -227,7 +227,7 @@ async fn one(
         Some(held) => held,
         None => start(&run, clusters, interrupt).await?,
     };
-    cluster.target.set_range(Workload::of(&plan.config).range());
+    cluster.target.set_range(Workload::of_plan(&plan).range());
     let recorded = run.carry_out_on(&cluster.target, Purpose::Test, interrupt).await;
     progress.finish();
     let troubles = match recorded {

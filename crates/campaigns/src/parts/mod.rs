@@ -206,12 +206,12 @@ impl Parts<'_> {
         let plan_json = plan.to_json()?;
         write_whole(&run.plan(), &plan_json)?;
         // Faults must hit the regions of this part, not those that earlier ones left.
-        target.set_range(Workload::of(&plan.config).range());
+        target.set_range(Workload::of_plan(plan).range());
         let began = Instant::now();
         let stage = Stage {
             plan,
             plan_hash: &plan::hash(&plan_json),
-            workload: Workload::of(&plan.config).with_boundary_values(plan.boundary_values),
+            workload: Workload::of_plan(plan),
             cluster: Arc::clone(target),
         };
         let course = Course {

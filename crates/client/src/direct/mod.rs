@@ -10,6 +10,7 @@ mod batch;
 mod batch_commands;
 mod change_feed;
 mod connection;
+pub mod encoded;
 mod former;
 pub mod frames;
 mod inspect;

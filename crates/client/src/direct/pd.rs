@@ -28,7 +28,7 @@ pub(crate) struct Pd {
 
 #[derive(Debug, Clone)]
 struct Leader {
-    client: PdClient<Connection>,
+    connection: Connection,
     cluster_id: u64,
 }
 
@@ -124,6 +124,13 @@ impl Pd {
         self.call(async |_, header| Ok(Ok(header.map_or(0, |it| it.cluster_id)))).await
     }
 
+    /// A connection to the leader, for its other services.
+    pub(crate) async fn connection(&self) -> Result<Connection, ClientError> {
+        // Only the leader gives timestamps, so this replaces a former one.
+        self.timestamp().await?;
+        Ok(self.leader().await?.connection)
+    }
+
     /// A new timestamp.
     pub(crate) async fn timestamp(&self) -> Result<u64, ClientError> {
         self.call(async |mut pd, header| {
@@ -146,7 +153,7 @@ impl Pd {
         let result = tokio::time::timeout(self.timeout, async {
             let leader = self.leader().await?;
             let header = Some(RequestHeader { cluster_id: leader.cluster_id, sender_id: 0 });
-            match ask(leader.client, header).await {
+            match ask(PdClient::new(leader.connection), header).await {
                 Ok(answer) => answer,
                 Err(status) => Err(no_route(format!("PD: {}", status.message()))),
             }
@@ -190,8 +197,8 @@ impl Pd {
         timeout: Duration,
     ) -> Result<Leader, ClientError> {
         let connect = |address: &str| self.connector.connect(address, timeout).map_err(no_route);
-        let mut client = PdClient::new(connect(address)?);
-        let answer = client
+        let mut connection = connect(address)?;
+        let answer = PdClient::new(connection.clone())
             .get_members(GetMembersRequest::default())
             .await
             .map_err(|status| no_route(format!("PD at {address}: {}", status.message())))?
@@ -200,9 +207,9 @@ impl Pd {
         let leader_url = answer.leader.and_then(|leader| leader.client_urls.into_iter().next());
         let leader_url = leader_url.unwrap_or_else(|| address.to_owned());
         if bare(&leader_url) != bare(address) {
-            client = PdClient::new(connect(&leader_url)?);
+            connection = connect(&leader_url)?;
         }
-        Ok(Leader { client, cluster_id })
+        Ok(Leader { connection, cluster_id })
     }
 }
 

@@ -45,6 +45,7 @@ named! {
         BrokenLock = "broken lock",
         SafeTsTooNew = "safe-ts passed a commit",
         ChangedByGc = "value changed by GC",
+        WrongFlashback = "wrong flashback",
         Anomaly = "isolation anomaly",
         WrongFeed = "wrong change feed",
         Crash = "server crash",
@@ -142,6 +143,9 @@ impl Symptom {
             Self::BrokenLock => "no other transaction writes a key between its lock and the commit",
             Self::SafeTsTooNew => "safe-ts never passes an unresolved commit",
             Self::ChangedByGc => "GC keeps the newest version of a key",
+            Self::WrongFlashback => {
+                "after a flashback, every key has its value of the chosen timestamp"
+            }
             Self::Anomaly => "transactions satisfy snapshot isolation",
             Self::WrongFeed => {
                 "the change feed delivers exactly the committed writes, before it resolves them"

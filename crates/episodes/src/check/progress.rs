@@ -158,6 +158,9 @@ fn is_expected(trace: &Trace, event: usize, call: &Call, error: &KeyError) -> bo
             &["TxnNotFound", "PrimaryMismatch"]
         }
         Method::CheckTxnStatus | Method::TxnHeartBeat => &["TxnNotFound"],
+        Method::Flashback => &[],
+        // Only a read that checks its timestamp is given a conflict.
+        method if method.is_on_table() => &["KeyIsLocked", "WriteConflict"],
         _ => &[],
     };
     expected.contains(&&*error.name)

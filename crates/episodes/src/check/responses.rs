@@ -1,6 +1,7 @@
 //! Checks what responses say about the data: values, and the reasons for rejections.
 
 use super::{Subject, Symptom, Versions, Violation, is_undecided, shown_ts, shown_value};
+use crate::episode::KeyName;
 use crate::trace::{
     Call, Condition, End, Event, Flag, KeyError, MAX_TS, Method, Read, Response, Trace, Ts,
 };
@@ -13,6 +14,11 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
     for (event, call) in trace.calls() {
         let Some(response) = call.heard() else { continue };
         let (name, method) = (&trace.clients[call.client].name, call.request.method.name());
+        let name = if call.request.method.is_on_table() {
+            format!("{name}'s {method}")
+        } else {
+            name.clone()
+        };
         let mut add = |symptom: Symptom, what: &str, subject: Subject, sentence: String| {
             let subject = subject.at(returns[event]);
             let (event, detail) = (Some(event), format!("{method} {what}"));
@@ -22,6 +28,22 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
                 ..symptom.because(subject, format!("{name} {sentence}"))
             });
         };
+        if let Some(flaw) = &response.flaw {
+            let (what, sentence) =
+                (flaw.split(':').next().unwrap_or_default(), format!("is wrong: {flaw}"));
+            add(Symptom::WrongRead, what, Subject::of_call(call), sentence);
+        }
+        let flashed_back = call
+            .request
+            .keys
+            .iter()
+            .map(|it| it.key)
+            .filter(|_| call.request.method == Method::Flashback);
+        for key in flashed_back.filter(|key| !is_undecided(trace, *key)) {
+            if let Some(sentence) = of_flashback(call, response, key, versions) {
+                add(Symptom::WrongFlashback, "", Subject::of([], [key]), sentence);
+            }
+        }
         for read in response.reads.iter().filter(|read| !is_undecided(trace, read.key)) {
             let sentence = match call.request.method {
                 // The history checker compares these with the transaction's own writes.
@@ -54,7 +76,11 @@ fn of_read(
 ) -> Option<String> {
     let ts = match call.request.method {
         Method::PessimisticLock => call.request.ts(Ts::ForUpdate).max(response.ts(Ts::ForUpdate)),
-        _ => call.request.ts(Ts::Read),
+        // A log backup ends at its checkpoint. A read that checks its timestamp returns the newest data.
+        _ => match response.ts(Ts::Checkpoint).max(response.ts(Ts::Newest)) {
+            0 => call.request.ts(Ts::Read),
+            ts => ts,
+        },
     };
     let (key, version) = (read.key, versions.at(read.key, ts));
     let (value, commit_ts) = (versions.value_at(key, ts), version.map_or(0, |it| it.commit_ts));
@@ -71,7 +97,25 @@ fn of_read(
         Some(_) => format!("{} was committed at {commit_ts}", value.unwrap_or("a delete")),
         None => "it has no version that old".into(),
     };
-    (!is_right).then(|| format!("saw {seen}{dated} in {key} at {ts}, but {truth}"))
+    let when = if response.ts(Ts::Newest) == 0 {
+        format!("at {ts}")
+    } else {
+        "as its newest state".into()
+    };
+    (!is_right).then(|| format!("saw {seen}{dated} in {key} {when}, but {truth}"))
+}
+
+fn of_flashback(
+    call: &Call,
+    response: &Response,
+    key: KeyName,
+    versions: &Versions<'_>,
+) -> Option<String> {
+    let (version, commit_ts) = (call.request.ts(Ts::Read), *response.ts.get(&Ts::Commit)?);
+    let [then, now] = [version, commit_ts].map(|ts| shown_value(versions.value_at(key, ts)));
+    (then != now).then(|| {
+        format!("went back to {version}, when {key} had {then}, but it has {now} at {commit_ts}")
+    })
 }
 
 /// A read at the maximum timestamp sees a committed version, and none older than a write that was

@@ -9,13 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A key of a request that succeeded.
 #[derive(Clone, Copy)]
-struct Done<'a> {
-    event: usize,
+pub(super) struct Done<'a> {
+    pub(super) event: usize,
     /// The event at which the request returned.
     returned: usize,
     call: &'a Call,
-    key: &'a KeyRequest,
-    start_ts: u64,
+    pub(super) key: &'a KeyRequest,
+    pub(super) start_ts: u64,
 }
 
 impl Done<'_> {
@@ -28,7 +28,7 @@ impl Done<'_> {
     }
 }
 
-fn done(trace: &Trace, method: Method) -> Vec<Done<'_>> {
+pub(super) fn done(trace: &Trace, method: Method) -> Vec<Done<'_>> {
     let returns = trace.returns();
     let calls = trace.calls().filter(move |(_, it)| it.request.method == method && it.is_ok());
     let keys = calls.flat_map(|(event, call)| {
@@ -43,7 +43,7 @@ fn done_with(trace: &Trace, method: Method, op: KeyOp) -> Vec<Done<'_>> {
 }
 
 /// The records of a key at the end, and those that GC removed.
-fn records(trace: &Trace, key: KeyName) -> impl Iterator<Item = &Record> {
+pub(super) fn records(trace: &Trace, key: KeyName) -> impl Iterator<Item = &Record> {
     let collected = trace.events.iter().filter_map(|event| match event {
         Event::Collected(before, _) => Some(before),
         _ => None,
@@ -52,7 +52,10 @@ fn records(trace: &Trace, key: KeyName) -> impl Iterator<Item = &Record> {
 }
 
 /// The scopes of transactions, each from the earliest of its events on.
-fn transactions(trace: &Trace, causes: impl Iterator<Item = (u64, usize)>) -> Vec<Scope> {
+pub(super) fn transactions(
+    trace: &Trace,
+    causes: impl Iterator<Item = (u64, usize)>,
+) -> Vec<Scope> {
     let mut earliest = BTreeMap::new();
     for (start_ts, event) in causes {
         earliest.entry(start_ts).and_modify(|it| *it = event.min(*it)).or_insert(event);
@@ -102,7 +105,11 @@ fn decision(call: &Call, start_ts: u64) -> Option<u64> {
 }
 
 /// The scope of a crash with this message, in this source file if the message names one.
-fn crash(trace: &Trace, (text, file): (&str, &str), has_cause: impl Fn() -> bool) -> Vec<Scope> {
+pub(super) fn crash(
+    trace: &Trace,
+    (text, file): (&str, &str),
+    has_cause: impl Fn() -> bool,
+) -> Vec<Scope> {
     let is_it = |it: &String| it.contains(text) && (it.contains(file) || !it.contains(".rs:"));
     Vec::from_iter((trace.crash.as_ref().is_some_and(is_it) && has_cause()).then_some(Scope::Crash))
 }

@@ -4,6 +4,7 @@
 //! of that cause. Nothing here steers the search.
 
 mod causes;
+mod read_paths;
 mod scope;
 #[cfg(test)]
 mod tests;
@@ -155,6 +156,48 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         cause: cause_of("reflushed-value"),
         symptoms: &[OrphanValue],
         scopes: causes::flushes_key_again,
+    },
+    KnownBug {
+        name: "restored-gc-fence",
+        cause: cause_of("restored-gc-fence"),
+        symptoms: &[WrongRead],
+        scopes: read_paths::restores_gc_fence,
+    },
+    KnownBug {
+        name: "flashback-tears-commit",
+        cause: cause_of("flashback-tears-commit"),
+        symptoms: OF_A_TORN_COMMIT,
+        scopes: read_paths::flashes_back_over_a_lock,
+    },
+    KnownBug {
+        name: "early-log-checkpoint",
+        cause: cause_of("early-log-checkpoint"),
+        symptoms: &[WrongRead],
+        scopes: read_paths::logs_past_flushed_lock,
+    },
+    KnownBug {
+        name: "cached-weak-read",
+        cause: cause_of("cached-weak-read"),
+        symptoms: &[WrongRead],
+        scopes: read_paths::caches_read_committed,
+    },
+    KnownBug {
+        name: "reverse-check-ts",
+        cause: cause_of("reverse-check-ts"),
+        symptoms: &[WrongRead],
+        scopes: read_paths::seeks_without_checking_ts,
+    },
+    KnownBug {
+        name: "lookup-lock-panic",
+        cause: cause_of("lookup-lock-panic"),
+        symptoms: &[Crash],
+        scopes: read_paths::looks_up_past_an_error,
+    },
+    KnownBug {
+        name: "scan-mvcc-panic",
+        cause: cause_of("scan-mvcc-panic"),
+        symptoms: &[Crash],
+        scopes: read_paths::scans_mvcc_of_shared_lock,
     },
 ];
 

@@ -116,7 +116,7 @@ impl Recording {
             }
             OrphanValue => trace["records"][key] = record(None, 0),
             PessimisticLockAfterGc => trace["left_by_gc"][key] = record(Some("PessimisticLock"), 0),
-            ChangedByGc | Crash => unreachable!("no other test has {symptom:?}"),
+            ChangedByGc | WrongFlashback | Crash => unreachable!("no other test has {symptom:?}"),
         }
     }
 
@@ -338,5 +338,75 @@ fn a_malformed_or_oversized_trace_is_rejected_with_its_cause() {
         *recording.0["trace"].pointer_mut(place).expect(place) = value;
         let error = recording.finding().reports().expect_err(place);
         assert!(error.contains(cause), "{error}");
+    }
+}
+
+/// The symptoms in a recording, whatever explains them.
+fn symptoms(recording: &Recording) -> Vec<Symptom> {
+    check::violations(&recording.finding().trace).into_iter().map(|it| it.symptom).collect()
+}
+
+/// The last call of a method.
+fn call_of<'a>(recording: &'a mut Recording, method: &str) -> &'a mut Value {
+    let events = recording.0["trace"]["events"].as_array_mut().expect("events").iter_mut();
+    events
+        .filter_map(|it| it.get_mut("call"))
+        .rfind(|it| it["request"]["method"] == method)
+        .expect(method)
+}
+
+#[test]
+fn a_read_path_is_held_only_to_what_it_promises() {
+    let corrected = |bug, method, response: Value| {
+        let mut recording = Recording::of(bug);
+        call_of(&mut recording, method)["response"] = response;
+        symptoms(&recording)
+    };
+    let (absent, error) = (
+        json!([{"key": "b", "exists": false, "commit_ts": 0}]),
+        |name: &str| json!({"errors": [{"name": name, "ts": {}}]}),
+    );
+    for (response, expected) in [
+        (json!({"reads": absent}), &[WrongRead][..]),
+        (json!({"reads": absent, "ts": {"checkpoint": 1}}), &[]),
+        (json!({"reads": [{"key": "b", "exists": true, "value": "T1.2", "commit_ts": 0}]}), &[]),
+        (json!({"flaw": "a constant row is missing: handle 1"}), &[WrongRead]),
+        (error("KeyIsLocked"), &[]),
+        (error("an error"), &[UnexpectedError]),
+        (Value::Null, &[]),
+    ] {
+        assert_eq!(
+            corrected("early-log-checkpoint", "LogBackup", response.clone()),
+            expected,
+            "{response}"
+        );
+    }
+    assert_eq!(corrected("reverse-check-ts", "TableScan", error("WriteConflict")), []);
+}
+
+#[test]
+fn a_flashback_that_leaves_another_value_is_a_new_finding() {
+    let mut recording = Recording::of("flashback-tears-commit");
+    assert!(!symptoms(&recording).contains(&WrongFlashback));
+    // As of its own start, key a had T1's value, which the flashback deleted.
+    let call = call_of(&mut recording, "Flashback");
+    call["request"]["ts"]["ts"] = call["response"]["ts"]["start_ts"].clone();
+    assert_eq!(recording.unexplained(), [WrongFlashback]);
+}
+
+#[test]
+fn the_same_wrong_rows_through_another_path_are_a_new_finding() {
+    for (bug, method) in [
+        ("restored-gc-fence", "Backup"),
+        ("early-log-checkpoint", "LogBackup"),
+        ("cached-weak-read", "TableScan"),
+        ("reverse-check-ts", "TableScan"),
+    ] {
+        let mut recording = Recording::of(bug);
+        let call = call_of(&mut recording, method);
+        call["request"]["method"] = "IndexScan".into();
+        call["request"]["options"] = json!([]);
+        call["response"]["ts"]["cached_at"] = 0.into();
+        assert_eq!(recording.unexplained(), [WrongRead], "{bug}");
     }
 }

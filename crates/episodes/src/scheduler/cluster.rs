@@ -102,6 +102,7 @@ impl Scheduler<'_> {
         if matches!(self.state.trace.clients[client].end, End::Committed(_)) {
             let before = self.records()?;
             self.bed.change(ClusterEvent::SafePoint)?;
+            self.tables.oldest_ts = self.bed.timestamp(None)?;
             self.bed.change(ClusterEvent::Compact)?;
             let event = Event::Collected(before, self.records()?);
             self.state.trace.events.push(event);

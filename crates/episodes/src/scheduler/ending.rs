@@ -17,6 +17,8 @@ const EXPIRY_MS: u32 = 60_000;
 const REPEATS_MAX: usize = 2;
 /// A client is stuck if it has not finished after all locks have expired this often.
 const EXPIRIES_MAX: usize = 6;
+/// Log backup and the in-memory engine scan whole regions, so those must stay small.
+const TABLES_PER_REGION: u64 = 100;
 
 impl Scheduler<'_> {
     pub(super) fn end(&mut self) -> Result<(), Trouble> {
@@ -61,6 +63,7 @@ impl Scheduler<'_> {
             }
             self.inspect_safe_ts()?;
             self.check_feed()?;
+            self.finish_tables()?;
         } else if self.state.trace.is_resolver_stopped() {
             self.completion =
                 Completion::Abandoned("its locks were not resolved, to avoid a crash".into());
@@ -186,12 +189,15 @@ impl Scheduler<'_> {
                 self.kill(client);
             }
         }
+        self.close_tables()?;
         let trace = &self.state.trace;
         let locked =
             trace.records.iter().filter(|(_, records)| records.iter().any(Record::is_lock));
         let keys = locked.map(|(key, _)| key).chain(trace.tracked.keys());
         let mut lanes: BTreeSet<u8> = keys.map(|key| self.episode.regions[key.index()]).collect();
-        lanes.extend((0..LANES).filter(|_| had_trouble));
+        let is_full =
+            !self.keys.tables().is_empty() && (self.number + 1).is_multiple_of(TABLES_PER_REGION);
+        lanes.extend((0..LANES).filter(|_| had_trouble || is_full));
         let fresh = |lane| Keys::prefix(self.bed, lane, self.number + 1);
         self.bed.reset(&lanes.into_iter().map(fresh).collect::<Vec<_>>(), had_trouble)
     }

@@ -6,11 +6,14 @@
 mod cluster;
 mod ending;
 mod feed;
+mod known_locks;
 mod requests;
+mod tables;
 
 use crate::{
     episode::{Client, Episode, KeyName, Step},
     limits,
+    path_read::PathRead,
     testbed::{CallId, Job, News, Testbed, Trouble},
     trace::{ClientRecord, End, Event, Request, Trace},
     transactions::{self, Keys},
@@ -32,6 +35,11 @@ pub(crate) trait Chooser {
     /// Returns false if a request must not be sent. Its client then dies.
     fn allows(&mut self, _state: &State, _request: &Request) -> bool {
         true
+    }
+
+    /// Returns further reads for the end, when no key is locked.
+    fn afterwards(&mut self, _trace: &Trace) -> Vec<PathRead> {
+        Vec::new()
     }
 }
 
@@ -106,6 +114,7 @@ struct Scheduler<'a> {
     state: State,
     history: Vec<histories::Event>,
     is_thorough: bool,
+    tables: tables::Tables,
     completion: Completion,
 }
 
@@ -119,7 +128,7 @@ pub(crate) fn execute(
     is_thorough: bool,
 ) -> (Executed, Result<(), Trouble>) {
     let keys = Keys::new(bed, episode, number);
-    let (jobs, state, history, completion) = Default::default();
+    let (jobs, state, history, tables, completion) = Default::default();
     let mut scheduler = Scheduler {
         bed,
         chooser,
@@ -130,13 +139,15 @@ pub(crate) fn execute(
         state,
         history,
         is_thorough,
+        tables,
         completion,
     };
     for (client, number) in episode.clients.iter().zip(1..) {
         scheduler.add_client(format!("T{number}"), client);
     }
     let mut positions = Vec::new();
-    let ended = scheduler.run_earlier().and_then(|()| scheduler.take_steps(&mut positions));
+    let ended = scheduler.create_tables().and_then(|()| scheduler.run_earlier());
+    let ended = ended.and_then(|()| scheduler.take_steps(&mut positions));
     let ended = ended.and_then(|()| scheduler.end());
     let has_ended = ended.map_err(|trouble| scheduler.note_trouble(trouble)).is_ok();
     let restored = scheduler.restore(has_ended);
@@ -278,6 +289,7 @@ impl Scheduler<'_> {
                 }
                 Ok(())
             }
+            _ if step.is_on_tables() && !self.keys.tables().is_empty() => self.use_tables(step),
             _ => self.change_cluster(step),
         }
     }
@@ -360,6 +372,9 @@ impl Scheduler<'_> {
         error: Option<String>,
     ) {
         let Job::Transaction(script) = &self.jobs[client] else { return };
+        if self.tables.is_flashed_back {
+            return;
+        }
         self.history.push(histories::Event {
             index: self.history.len() as u64,
             time_ns: self.bed.now_ns(),

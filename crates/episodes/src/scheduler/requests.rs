@@ -73,7 +73,13 @@ impl Scheduler<'_> {
         self.settle()
     }
 
-    fn add_call(&mut self, client: usize, request: Request, fate: Fate, is_late: bool) -> usize {
+    pub(super) fn add_call(
+        &mut self,
+        client: usize,
+        request: Request,
+        fate: Fate,
+        is_late: bool,
+    ) -> usize {
         let events = &mut self.state.trace.events;
         events.push(Event::Call(Box::new(Call { client, request, fate, is_late, response: None })));
         events.len() - 1

@@ -6,7 +6,7 @@
 use crate::{
     episode::{Fate, KeyName},
     scheduler::State,
-    trace::{Call, Condition, Event, Flag, KeyOp, KeyRequest, Method, Request, Trace, Ts},
+    trace::{Call, Condition, Event, Flag, KeyOp, KeyRequest, Method, Record, Request, Trace, Ts},
 };
 use rustc_hash::FxHasher;
 use std::{
@@ -37,7 +37,7 @@ impl Coverage {
     }
 }
 
-fn hash(value: impl Hash) -> u64 {
+pub(super) fn hash(value: impl Hash) -> u64 {
     let mut hasher = FxHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
@@ -139,6 +139,23 @@ pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situati
     left.into_iter().filter(|(_, locks)| !locks.is_empty()).map(situation).collect()
 }
 
+/// For each key that has records at the end, their shape: the two newest versions, whether a
+/// transaction that tried to write the key began at their timestamps, what lies above them, and
+/// roughly their number.
+pub(super) fn of_histories(trace: &Trace) -> Vec<(KeyName, Situation)> {
+    let shape = |(key, records): (&KeyName, &Vec<Record>)| {
+        let of_version = |version: &Record| {
+            let mut writers = trace.clients.iter().filter(|it| it.writes.contains_key(key));
+            let writer = writers.find(|it| it.start_ts == version.commit_ts);
+            (version.op, writer.map(|it| records.iter().any(|own| own.start_ts == it.start_ts)))
+        };
+        let versions: Vec<_> =
+            records.iter().filter(|it| it.is_version()).take(2).map(of_version).collect();
+        Some((*key, hash((4, versions, records.first()?.is_version(), records.len() / 8))))
+    };
+    trace.records.iter().filter_map(shape).collect()
+}
+
 /// The kind of a request: its method and mode, and what it does to its keys.
 pub(super) fn kind(request: &Request) -> Situation {
     let of_key = |key: &KeyRequest| {
@@ -157,7 +174,9 @@ pub(super) fn kind(request: &Request) -> Situation {
 /// Each situation of a trace, with the event that reached it.
 pub(super) fn of_trace(trace: &Trace) -> Vec<(usize, Situation)> {
     let mut reached = Vec::new();
-    for (at, call) in trace.calls().filter(|(_, call)| call.response.is_some()) {
+    // A variation draws its own steps on tables.
+    let counts = |call: &Call| call.response.is_some() && !call.request.method.is_on_table();
+    for (at, call) in trace.calls().filter(|(_, call)| counts(call)) {
         let before = of_request(&trace.events[..at], &call.request, call.is_late);
         let held = if let Fate::Held(point) = call.fate { point.failpoint() } else { "" };
         reached.push((at, hash((call.request.method, &call.request.flags, outcome(call), held))));
@@ -184,7 +203,12 @@ pub(super) fn ingredients(trace: &Trace) -> BTreeSet<Situation> {
 pub(super) fn ingredients_of(request: &Request) -> Vec<Situation> {
     let method = request.method;
     if method.is_read() {
-        return Vec::new();
+        return request
+            .options
+            .iter()
+            .map(hash)
+            .chain((method == Method::Flashback).then(|| hash(method)))
+            .collect();
     }
     let ops = request.keys.iter().flat_map(|key| {
         let conditions = key.conditions.iter().map(move |condition| hash((method, condition)));

@@ -6,8 +6,8 @@
 
 use crate::{
     episode::{
-        CLIENTS_MAX, Client, EARLIER_MAX, Episode, KEYS_MAX, KeyName, Kind, LANES, Op,
-        STATEMENTS_MAX, Statement, Step,
+        CLIENTS_MAX, Client, Episode, KEYS_MAX, KeyName, Kind, LANES, Op, STATEMENTS_MAX,
+        Statement, Step,
     },
     testbed::Abilities,
 };
@@ -215,9 +215,7 @@ fn pasts(swarm: &Swarm) -> impl Strategy<Value = Vec<Statement>> + use<> {
         swarm.shared_keys,
     );
     let long = select(vec![vec![Op::Lock], vec![Op::Write], vec![Op::Write, Op::Delete, Op::Lock]])
-        .prop_flat_map(|ops| {
-            (statements(vec![Op::Write], 1), vec(statements(ops, 1), 8..EARLIER_MAX))
-        });
+        .prop_flat_map(|ops| (statements(vec![Op::Write], 1), vec(statements(ops, 1), 8..12)));
     prop_oneof![
         9 => Just(Vec::new()),
         10 => vec(values, 1..=swarm.shared_keys + 1),

@@ -7,8 +7,9 @@
 use super::{
     aims::Aims,
     coverage::{self, Coverage, Situation},
-    explorer::{Explorer, Extra},
+    explorer::{self, Explorer, Extra},
     generate,
+    tables::{self, Focus},
 };
 use crate::{
     episode::{Episode, Fate, Step},
@@ -144,7 +145,10 @@ impl Guide {
         if wants_resolver && !episode.clients.last().is_some_and(|it| it.is_spare) {
             generate::add_resolver(&mut episode, &mut self.rng);
         }
-        let episode = self.follow_ups.next().or_else(|| self.twin.take()).unwrap_or(episode);
+        let mut episode = self.follow_ups.next().or_else(|| self.twin.take()).unwrap_or(episode);
+        if !self.abilities.read_paths.is_empty() {
+            tables::renew(&mut episode, &mut self.rng);
+        }
         let avoided = if self.crash_credit < 0.0 { &self.avoided[..] } else { &[] };
         let explorer = Explorer::new(
             &episode,
@@ -197,7 +201,17 @@ impl Guide {
         self.crash_credit += CRASH_SHARE;
         let ingredients = coverage::ingredients(trace);
         if let Some(message) = &trace.crash {
-            return self.learn_crash(message, &ingredients);
+            let unanswered = trace.calls().next_back().filter(|(_, it)| it.response.is_none());
+            return match unanswered.and_then(|(_, it)| Focus::of(it.request.method)) {
+                Some(focus) => {
+                    self.moments.add(explorer::risks(
+                        trace,
+                        focus,
+                        tables::is_large(episode.table),
+                    ));
+                }
+                None => self.learn_crash(message, &ingredients),
+            };
         }
         self.ingredients.add(ingredients);
         if !has_failed && trace.trouble.is_none() {

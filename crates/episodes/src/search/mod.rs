@@ -8,6 +8,7 @@ mod findings;
 mod generate;
 mod guide;
 mod subscriptions;
+mod tables;
 #[cfg(test)]
 mod tests;
 mod totals;
@@ -118,7 +119,10 @@ impl Runner<'_> {
         }
         findings.finish(self)?;
         // The totals include shrinking, which repeats crashes on purpose.
-        totals::shortfall(&searched).map_or(Ok(()), |why| Err(Trouble::Abandoned(why)))
+        let unused = || totals::unused_path(&searched, self.bed.abilities());
+        totals::shortfall(&searched)
+            .or_else(unused)
+            .map_or(Ok(()), |why| Err(Trouble::Abandoned(why)))
     }
 
     fn replay(

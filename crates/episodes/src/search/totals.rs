@@ -5,8 +5,9 @@ use crate::{
     finding::Totals,
     scheduler::{Completion, Executed},
     testbed::Abilities,
-    trace::{Event, Records},
+    trace::{Call, Event, IN_MEMORY, Method, Records, Ts},
 };
+use read_paths::ReadPath;
 use script::TransactionOption;
 
 pub(super) fn count(totals: &mut Totals, Executed { trace, completion, .. }: &Executed) {
@@ -32,9 +33,48 @@ pub(super) fn count(totals: &mut Totals, Executed { trace, completion, .. }: &Ex
             {
                 *totals.events.entry("requests held".into()).or_default() += 1;
             }
+            Event::Call(call) if call.request.method.is_on_table() => {
+                effects(call).for_each(|name| *totals.events.entry(name.into()).or_default() += 1);
+            }
             _ => count_event(totals, event),
         }
     }
+}
+
+/// What a step on a table has tested. One that met a lock returned no data.
+fn effects(call: &Call) -> impl Iterator<Item = &'static str> {
+    let response = call.response.as_ref().filter(|it| it.is_ok());
+    let path = response.and(match call.request.method {
+        Method::Backup => Some(ReadPath::Backup),
+        Method::LogBackup => Some(ReadPath::LogBackup),
+        Method::Flashback => Some(ReadPath::Flashback),
+        Method::Diagnostics => Some(ReadPath::Diagnostics),
+        Method::Compact | Method::LoadIntoMemory => None,
+        _ => Some(ReadPath::Coprocessor),
+    });
+    let is_cached = response.is_some_and(|it| it.ts(Ts::Cached) != 0);
+    let is_in_memory =
+        !is_cached && response.is_some_and(|it| it.note.as_deref() == Some(IN_MEMORY));
+    let paths = path.into_iter().chain(is_in_memory.then_some(ReadPath::MemoryEngine));
+    paths.map(effect_of).chain(is_cached.then_some("cache hits"))
+}
+
+fn effect_of(path: ReadPath) -> &'static str {
+    match path {
+        ReadPath::Backup => "backups restored",
+        ReadPath::LogBackup => "log backups restored",
+        ReadPath::Flashback => "flashbacks",
+        ReadPath::MemoryEngine => "reads from memory",
+        ReadPath::Diagnostics => "inspections",
+        _ => "coprocessor reads",
+    }
+}
+
+/// Says which of a search's read paths never took effect.
+pub(super) fn unused_path(totals: &Totals, abilities: &Abilities) -> Option<String> {
+    let unused =
+        abilities.read_paths.iter().find(|it| !totals.events.contains_key(effect_of(**it)));
+    unused.map(|it| format!("the read path {} never took effect; try a longer --time", it.name()))
 }
 
 pub(super) fn count_event(totals: &mut Totals, event: &Event) {
@@ -85,6 +125,7 @@ pub(super) fn untested(abilities: &Abilities) -> Vec<String> {
         (abilities.has_followers, "leader transfers (one store)"),
         (abilities.has_failpoints, "held requests (no failpoints)"),
         (abilities.is_tikv, "GC and safe-ts"),
+        (abilities.has_index_lookups || abilities.read_paths.is_empty(), "index lookups"),
     ];
     let events = events.into_iter().filter(|(is_possible, _)| !is_possible).map(|(_, name)| name);
     events.chain(options.map(|option| option.name())).map(str::to_owned).collect()

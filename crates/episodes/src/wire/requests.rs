@@ -179,8 +179,7 @@ fn new<const N: usize>(
     ts: [(Ts, u64); N],
 ) -> Request {
     let (context, ts) = (context.unwrap_or_default(), timestamps(ts));
-    let (flags, transactions) = (BTreeSet::new(), Vec::new());
-    Request { method, keys, primary: None, ts, flags, transactions, generation: 0 }.with([
+    Request { ts, ..Request::new(method, keys) }.with([
         (Flag::Retry, context.is_retry_request),
         (Flag::Follower, context.replica_read),
         (Flag::CheckTs, context.isolation_level() == IsolationLevel::RcCheckTs),
@@ -191,7 +190,7 @@ fn new<const N: usize>(
 }
 
 impl Request {
-    fn with<const N: usize>(mut self, flags: [(Flag, bool); N]) -> Self {
+    pub(super) fn with<const N: usize>(mut self, flags: [(Flag, bool); N]) -> Self {
         self.flags.extend(flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag));
         self
     }

@@ -84,6 +84,7 @@ pub(crate) fn response(request: &Request, message: &[u8], keys: &Keys) -> Option
         Method::TxnHeartBeat => decoded!(TxnHeartBeatResponse, error).1,
         Method::ResolveLock => decoded!(ResolveLockResponse, error).1,
         Method::BroadcastTxnStatus => Response::default(),
+        _ => return None,
     })
 }
 
@@ -174,7 +175,7 @@ fn locks<'a>(all: impl IntoIterator<Item = &'a LockInfo>, keys: &Keys) -> Vec<Lo
     locks
 }
 
-fn key_errors(error: &kv::KeyError, keys: &Keys) -> Vec<KeyError> {
+pub(super) fn key_errors(error: &kv::KeyError, keys: &Keys) -> Vec<KeyError> {
     let of = |name: &str, key: &[u8]| KeyError {
         name: name.into(),
         key: keys.name(key),

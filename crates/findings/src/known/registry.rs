@@ -193,6 +193,85 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ..BLANK
     },
     KnownBug {
+        name: "restored-gc-fence",
+        meaning: "A restored backup can lack a row",
+        cause: "A backup copies a commit record with its GC fence, but not the later version \
+                that the fence points to",
+        severity: WrongData,
+        affected: tikv_from("5.0.0"),
+        workaround: Some("Turn off async and one-phase commit"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "flashback-tears-commit",
+        meaning: "A flashback can leave a committed transaction with only some of its writes",
+        cause: "A flashback rolls back every lock without asking its primary key \
+                (tikv#17415)",
+        severity: WrongData,
+        affected: all_of("tikv"),
+        upstream: Some("https://github.com/tikv/tikv/issues/17415"),
+        workaround: Some("Stop all writers and resolve their locks before a flashback"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "early-log-checkpoint",
+        meaning: "A restore to a log backup's checkpoint can lack part of a pipelined transaction",
+        cause: "The locks of a pipelined transaction stop holding the checkpoint back once its \
+                primary key is committed",
+        severity: WrongData,
+        affected: tikv_from("8.4.0"),
+        workaround: Some("Avoid pipelined DML while a log backup runs"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "cached-weak-read",
+        meaning: "A snapshot read can miss a commit after a weak read of the same rows",
+        cause: "A read at the isolation level RC ignores locks, but its response is still \
+                marked as cacheable",
+        severity: WrongData,
+        affected: all_of("tikv"),
+        workaround: Some("Keep tidb_read_consistency strict, or turn off the coprocessor cache"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "reverse-check-ts",
+        meaning: "A descending read-committed scan can return an old value of a row with many \
+                versions",
+        cause: "After 16 versions of a key, a backward scan seeks without the check of \
+                RCCheckTS",
+        severity: WrongData,
+        affected: tikv_from("6.0.0"),
+        workaround: Some("Keep tidb_rc_read_check_ts off"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "lookup-lock-panic",
+        meaning: "A store panics when a pushed-down index lookup meets a lock after many \
+                entries",
+        cause: "The lookup discards the error of its index scan if it has a full batch, and \
+                resumes the ended scan",
+        severity: Crash,
+        affected: tikv_from("8.5.5"),
+        workaround: Some("Do not push index lookups down"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "scan-mvcc-panic",
+        meaning: "A store panics when tikv-ctl inspects a key that has a shared lock",
+        cause: "The collector behind ScanMvcc calls unimplemented!() for a shared lock",
+        severity: Crash,
+        affected: tikv_from("8.5.6"),
+        workaround: Some("Do not run tikv-ctl mvcc or scan while shared locks are in use"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
         name: "merged-gets",
         meaning: "Under load, a get can miss an async or one-phase commit",
         cause: "Merged gets share a snapshot that is older than their check of in-memory \

@@ -6,6 +6,7 @@ mod exits;
 mod feed;
 mod inspection;
 mod regions;
+mod tables;
 
 use crate::stores::Stores;
 use bytes::Bytes;
@@ -58,6 +59,8 @@ pub(crate) struct Cluster {
     /// True if a call has failed with a crash since the stores were last started.
     has_reported_crash: AtomicBool,
     subscriptions: feed::Subscriptions,
+    /// Set if the plan has read paths.
+    tables: Option<tables::Tables>,
 }
 
 pub(crate) fn other(error: impl Display) -> Trouble {
@@ -91,6 +94,7 @@ impl Cluster {
                 safe_point_at: None,
                 needs_tidying: true,
                 leaders_away: 0,
+                tables: None,
                 exits: exits::Exits::default(),
                 has_reported_crash: AtomicBool::new(false),
                 subscriptions: feed::Subscriptions::new(
@@ -101,13 +105,20 @@ impl Cluster {
             };
             cluster.timestamp(None).await?;
             cluster.advance_clock(CLOCK_LEAD).await?;
+            if !plan.read_paths.is_empty() {
+                cluster.tables = Some(tables::Tables::new(target, cluster.last_ts).await?);
+                cluster.split(&cluster.lane(tables::LANE_OF_COPIES)).await?;
+            }
             cluster.make_lanes().await?;
             Ok(cluster)
         })
     }
 
     pub(crate) fn lane(&self, lane: u8) -> Key {
-        format!("{}episode:{lane}/", self.prefix).into_bytes()
+        match &self.tables {
+            Some(tables) => tables.lane(lane),
+            None => format!("{}episode:{lane}/", self.prefix).into_bytes(),
+        }
     }
 
     /// A key as stores take it.
@@ -201,18 +212,21 @@ impl Cluster {
 
     /// Turns the failure of a call into a crash if a server has crashed.
     pub(crate) async fn checked<T>(&self, result: Result<T, impl Display>) -> Result<T, Trouble> {
-        let error = match result {
-            Ok(value) => return Ok(value),
-            Err(error) => error.to_string(),
-        };
+        match result.map_err(|error| error.to_string()) {
+            Ok(value) => Ok(value),
+            Err(error) => Err(self.diagnose(error).await),
+        }
+    }
+
+    pub(crate) async fn diagnose(&self, error: String) -> Trouble {
         let deadline = Instant::now() + EXIT_WITHIN;
         while Instant::now() < deadline {
             if let Some(exit) = self.new_exit() {
-                return Err(exit);
+                return exit;
             }
             sleep(Duration::from_millis(50)).await;
         }
-        Err(Trouble::Other(error))
+        Trouble::Other(error)
     }
 
     /// The last exit of a server that has not been restarted since.

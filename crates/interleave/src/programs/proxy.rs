@@ -7,9 +7,10 @@
 use crate::{
     cluster::Cluster,
     gate::{Call, Gate},
-    stores::{Encoded, Stores, TSO, decoded},
+    stores::{Stores, TSO, decoded},
 };
 use bytes::Bytes;
+use client::direct::encoded::Encoded;
 use episodes::Trouble;
 use futures::StreamExt;
 use prost::Message;

@@ -34,7 +34,8 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(vacuity::MODES),
         Box::new(internals::CHECK),
         Box::new(InterleavingFinder::of(header)),
-        Box::new(observers::RaftFinder::of(header)),
+        Box::new(observers::ReportFinder::of_raft_faults(header)),
+        Box::new(observers::ReportFinder::of_read_paths(header)),
         Box::new(progress::LivenessCheck::default()),
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.

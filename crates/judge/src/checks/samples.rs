@@ -195,6 +195,10 @@ fn made() -> Vec<Sample> {
     let report = |at_s, findings| {
         nemesis(at_s, "raft-faults", json!({ "counts": { "messages": 9 }, "findings": findings }))
     };
+    let reads = |at_s, findings| {
+        nemesis(at_s, "read-paths", json!({ "counts": { "backup": 9 }, "findings": findings }))
+    };
+    let wrong_rows = json!([{ "kind": "violation", "name": "wrong rows", "sentence": "repeated" }]);
     let two_leaders =
         json!([{ "kind": "violation", "name": "two leaders", "sentence": "in term 7" }]);
     let range = json!({ "key-count": { "start": "k", "end": "l", "one-more": "kz" } });
@@ -251,6 +255,12 @@ fn made() -> Vec<Sample> {
             json!({ "raft-faults": true }),
             &[&report(70, json!([]))],
             report(71, two_leaders),
+        ),
+        sample(
+            "read-paths",
+            json!({ "read-paths": true }),
+            &[&reads(74, json!([]))],
+            reads(75, wrong_rows),
         ),
         Sample { complete: liveness(), ..sample("liveness", no_header(), &[], stall()) },
         change_feed(),

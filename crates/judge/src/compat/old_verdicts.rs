@@ -9,7 +9,7 @@ use crate::{
     checks::{exits, guarantees, operations},
     experiment::Weight,
     interleavings, internals, known,
-    observers::{self, CHANGE_FEED, RAFT_FAULTS},
+    observers::{self, CHANGE_FEED, RAFT_FAULTS, READ_PATHS},
     progress,
 };
 use checker::Validity;
@@ -67,7 +67,9 @@ fn of_reason(reason: &str, judgement: &Judgement) -> Finding {
     let reason = numbered.map_or(reason, |(_, rest)| rest);
     let mut finding = if let Some((_, (name, sentence))) = labelled(reason, &["stuck"]) {
         progress::stall(Kind::Stall, name, sentence.into())
-    } else if let Some((check, (name, sentence))) = labelled(reason, &[RAFT_FAULTS, CHANGE_FEED]) {
+    } else if let Some((check, (name, sentence))) =
+        labelled(reason, &[RAFT_FAULTS, CHANGE_FEED, READ_PATHS])
+    {
         let mut finding = observers::violation(name, sentence.into());
         finding.check = check.into();
         finding

@@ -35,6 +35,7 @@ pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
         }
     }
     add_report(&mut whole.raft_faults, part.raft_faults.as_ref());
+    add_report(&mut whole.read_paths, part.read_paths.as_ref());
     add_report(&mut whole.change_feed, part.change_feed.as_ref());
     if let Some(liveness) = &part.liveness {
         add_liveness(&mut whole.liveness, liveness, shift);

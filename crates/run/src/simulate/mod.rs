@@ -42,7 +42,7 @@ pub fn record(
         .map_err(RunError::System)?;
     runtime.block_on(async {
         let simulation = Simulation::new(config(plan));
-        let workload = Workload::of(&plan.config).with_boundary_values(plan.boundary_values);
+        let workload = Workload::of_plan(plan);
         let cluster = Arc::new(SimulatedTarget::new(simulation.clone(), &workload));
         let stage = Stage { plan, plan_hash: &plan_hash, workload, cluster };
         let course = SimulatedCourse { stage, interrupt };

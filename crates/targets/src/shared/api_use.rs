@@ -108,7 +108,11 @@ impl SharedCluster {
             return Ok(Some("it has a GC safe point".into()));
         }
         // `monitor` and `fuzz` append a part of their own to the user's prefix.
-        let own = [ATTACHED_PREFIX, prefix.split_inclusive('/').next().unwrap_or(ATTACHED_PREFIX)];
+        let own = [
+            ATTACHED_PREFIX,
+            plan::read_paths::ATTACHED_TABLE,
+            prefix.split_inclusive('/').next().unwrap_or(ATTACHED_PREFIX),
+        ];
         for region in regions {
             if let Some((key, _)) = decode_first(&region.start_key)
                 && !is_keyspace_boundary(&key)
@@ -130,7 +134,7 @@ impl SharedCluster {
         &self,
         region: &PdRegion,
         family: &str,
-        own: [&str; 2],
+        own: [&str; 3],
     ) -> Result<Option<Key>, UnderTestError> {
         let mut start = region.start_key.clone();
         // Each round but the last skips one of our prefixes.

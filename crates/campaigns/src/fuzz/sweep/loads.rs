@@ -45,6 +45,8 @@ pub struct Load {
     pub raft_faults: bool,
     /// True for subscribers of the change feed, on real TiKV.
     pub change_feed: bool,
+    /// True for all read paths that the build has.
+    pub read_paths: bool,
 }
 
 impl Load {
@@ -81,6 +83,7 @@ pub const RAW_CONTENDED: Load = Load {
     is_interleaved: false,
     raft_faults: false,
     change_feed: false,
+    read_paths: false,
 };
 
 pub const INTERLEAVED: Load = Load {
@@ -91,6 +94,7 @@ pub const INTERLEAVED: Load = Load {
     ..RAW_CONTENDED
 };
 
+pub const INTERLEAVED_TABLES: Load = Load { read_paths: true, ..INTERLEAVED };
 pub const INTERLEAVED_FEED: Load = Load { change_feed: true, ..INTERLEAVED };
 
 /// A client for each range, slow enough to leave the CPU to Raft and for damage to last.
@@ -240,6 +244,19 @@ pub const TWO_PHASE: Load = Load {
     busy_clients: 14,
     idle_clients: 0,
     features: true,
+    ..RAW_CONTENDED
+};
+
+/// Few enough writes that a log backup can keep up, and that cached responses stay valid.
+pub const BACKED_UP: Load = Load {
+    workload: WorkloadName::TxnRegister,
+    keys: 120,
+    regions: 3,
+    busy_clients: 6,
+    idle_clients: 0,
+    rate: Some(40),
+    async_commit: true,
+    read_paths: true,
     ..RAW_CONTENDED
 };
 

@@ -18,12 +18,13 @@ use plan::{
     },
     fits_clients, fits_cluster,
     raft::RaftFaults,
+    read_paths::{self, ReadPath},
     stress::{DrawnGroup, GROUPS, Group},
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use script::TransactionOption;
-use targets::survey::surveyed;
+use script::{Support, TransactionOption};
+use targets::survey::{surveyed, tikv_version};
 
 /// The number of random probes on one cluster, and the length of each.
 const PROBES_PER_ROUND: usize = 4;
@@ -231,6 +232,20 @@ impl Step {
         plan.change_feed &= plan.config.workload.name.is_transactional()
             || plan.config.cluster.api_version == ApiVersion::V2;
         plan.check_change_feed()?;
+        if let TargetConfig::Binaries(binaries) = &plan.config.target
+            && self.probe.load.read_paths
+        {
+            // An older build would reject the settings of a path that it lacks.
+            let version =
+                tikv_version(&binaries.tikv_server).map(|it| format!("{}.{}.{}", it.0, it.1, it.2));
+            let stores = Support::of(version.as_deref().map(|it| ("tikv", it)));
+            let is_there = |path: &ReadPath| read_paths::lacking(*path, &stores).is_none();
+            plan.read_paths = plan.all_read_paths().filter(is_there).collect();
+            // Elsewhere the probe still runs with ordinary reads.
+            if plan.check_read_paths().is_err() {
+                plan.read_paths.clear();
+            }
+        }
         if self.setup.invites_stalls {
             plan.liveness.keep_operators = true;
             plan.liveness.idle_regions = if plan.loses_store() { 0 } else { IDLE_REGIONS };

@@ -147,18 +147,22 @@ const FAULTY_DISKS: Setup = Setup {
 pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("interleavings", 120, loads::INTERLEAVED, "")],
+        probes: &[probe("interleavings", 90, loads::INTERLEAVED, "")],
     },
-    Round { setup: RAFT, probes: &[probe("raft-faults", 130, loads::RAFT_ATOMIC, "")] },
+    Round {
+        setup: Setup { stores: 1, stress: &[], ..SMALL },
+        probes: &[probe("read-paths", 120, loads::INTERLEAVED_TABLES, "")],
+    },
+    Round { setup: RAFT, probes: &[probe("raft-faults", 90, loads::RAFT_ATOMIC, "")] },
     Round {
         setup: Setup { stores: 5, ..SMALL },
         probes: &[probe("five-replicas", 25, loads::RAW_DURABLE, "replicas,pause-two,kill-two")],
     },
     Round {
         setup: Setup { stores: 1, stress: &[], ..SMALL },
-        probes: &[probe("interleaved-feed", 90, loads::INTERLEAVED_FEED, "")],
+        probes: &[probe("interleaved-feed", 60, loads::INTERLEAVED_FEED, "")],
     },
-    Round { setup: RAFT, probes: &[probe("raft-transactions", 70, loads::RAFT_TRANSACTIONS, "")] },
+    Round { setup: RAFT, probes: &[probe("raft-transactions", 50, loads::RAFT_TRANSACTIONS, "")] },
     Round {
         setup: Setup { stores: 2, stress: &[], ..SMALL },
         probes: &[probe("interleaved-leaders", 90, loads::INTERLEAVED, "")],
@@ -177,6 +181,41 @@ pub const FIRST_PASS: &[Round] = &[
             probe("batched-reads", 8, loads::QUEUED_READS, ""),
             probe("batched-async-reads", 15, loads::QUEUED_ASYNC_READS, ""),
         ],
+    },
+    Round {
+        setup: Setup { pds: 3, ..SMALL },
+        probes: &[probe(
+            "pd-leaders",
+            30,
+            loads::COUNTERS,
+            "transfer-pd-leader,kill-pd-leader,pause-pd-leader,partition-pd-leader",
+        )],
+    },
+    Round {
+        setup: FAULTY_DISKS,
+        probes: &[probe(
+            "disk-errors",
+            30,
+            loads::RAW_DURABLE,
+            "hung-disk,slow-disk,disk-error,disk-full",
+        )],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
+    },
+    Round {
+        setup: Setup { stores: 2, stress: &[], ..SMALL },
+        probes: &[probe("read-paths-leaders", 120, loads::INTERLEAVED_TABLES, "")],
+    },
+    Round {
+        setup: SMALL,
+        probes: &[probe(
+            "read-paths-faults",
+            45,
+            loads::BACKED_UP,
+            "transfer-leader,split,merge,kill-one,pause-leader",
+        )],
     },
     // TTL and range deletes need clusters without TiKV's consistency check.
     Round {
@@ -294,24 +333,6 @@ pub const FIRST_PASS: &[Round] = &[
         ],
     },
     Round {
-        setup: Setup { pds: 3, ..SMALL },
-        probes: &[probe(
-            "pd-leaders",
-            30,
-            loads::COUNTERS,
-            "transfer-pd-leader,kill-pd-leader,pause-pd-leader,partition-pd-leader",
-        )],
-    },
-    Round {
-        setup: FAULTY_DISKS,
-        probes: &[probe(
-            "disk-errors",
-            30,
-            loads::RAW_DURABLE,
-            "hung-disk,slow-disk,disk-error,disk-full",
-        )],
-    },
-    Round {
         setup: Setup { disks: DiskMode::Fuse, ..RAFT },
         probes: &[probe("raft-power-failures", 90, loads::RAFT_RAW, "")],
     },
@@ -332,10 +353,6 @@ pub const FIRST_PASS: &[Round] = &[
     Round {
         setup: Setup { ttl: true, ..SMALL },
         probes: &[probe("ttl-in-api-v1", 12, loads::RAW_TTL, "compact,kill-all")],
-    },
-    Round {
-        setup: SMALL,
-        probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
     },
 ];
 

@@ -24,6 +24,7 @@ mod pipelined;
 mod prewrite;
 mod ranges;
 mod reads;
+mod relay;
 mod scan;
 mod statements;
 

@@ -45,7 +45,7 @@ impl Explorer<'_> {
 
     /// Returns a key if this is the moment for something, which is likelier the less often it has
     /// met the state of that key. Notes the states that it then meets.
-    fn moment(&mut self, state: &State, what: impl Hash, usual: f64) -> Option<KeyName> {
+    pub(super) fn moment(&mut self, state: &State, what: impl Hash, usual: f64) -> Option<KeyName> {
         let situations = coverage::of_moment(state, what);
         let (key, rarest) = *situations.iter().min_by_key(|(_, it)| self.moments.count(*it))?;
         let chance = usual + 0.7 / f64::from(self.moments.count(rarest) / 3 + 1).powi(2);

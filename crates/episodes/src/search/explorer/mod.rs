@@ -5,20 +5,26 @@
 //! key are preferred. That lets a stalled or delayed request arrive at the moment that matters.
 
 mod interruptions;
+mod reads;
 mod rules;
 
-use super::coverage::{self, Coverage, Situation};
+use super::{
+    coverage::{self, Coverage, Situation},
+    tables::Style,
+};
 use crate::{
     episode::{Episode, Fate, HoldPoint, Kind, Step},
+    path_read::PathRead,
     scheduler::{Chooser, State, Waiting},
     testbed::{Abilities, CallId},
-    trace::{Event, Method, Request},
+    trace::{Event, Method, Request, Trace},
 };
 use interruptions::Takeover;
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
+pub(super) use reads::risks;
 use rules::{Rule, rule};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 const STEPS_MAX: usize = 90;
 const FAULTS_MAX: u32 = 4;
@@ -68,6 +74,10 @@ pub(super) struct Explorer<'a> {
     queued: Option<Step>,
     /// The subscriptions to come, each with the number of steps before it; the next one is last.
     subscriptions: Vec<(usize, Step)>,
+    /// With read paths: their use, the rest of their current turn, and the number of turns so far.
+    style: Option<Style>,
+    table_steps: VecDeque<Step>,
+    turns: u32,
     steps: usize,
     faults: u32,
     waits: u32,
@@ -113,6 +123,9 @@ impl<'a> Explorer<'a> {
             } else {
                 Vec::new()
             },
+            style: Style::draw(episode.table, abilities, rng),
+            table_steps: VecDeque::new(),
+            turns: 0,
             steps: episode.steps.len(),
             faults: 0,
             waits: 0,
@@ -208,6 +221,9 @@ impl Chooser for Explorer<'_> {
         {
             return Some(step);
         }
+        if let Some(step) = self.step_on_tables(state) {
+            return Some(step);
+        }
         if choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. })) {
             // Others go on working while a request is under way.
             let (client, _) = self.resolver.take().filter(|_| !choices.is_empty())?;
@@ -230,6 +246,10 @@ impl Chooser for Explorer<'_> {
             *fate = self.fate(*request);
         }
         Some(step)
+    }
+
+    fn afterwards(&mut self, trace: &Trace) -> Vec<PathRead> {
+        self.final_reads(trace)
     }
 
     fn allows(&mut self, state: &State, request: &Request) -> bool {

@@ -1,0 +1,70 @@
+//! Routes, connections and lock resolution for readers that build their own requests.
+//!
+//! The caller sets a deadline.
+
+use super::{
+    DirectTransactions,
+    calls::Session,
+    locks::{Resolver, unshared},
+};
+use crate::{
+    Cause, ClientError,
+    direct::{RegionCache, encoded, grpc_line},
+};
+use futures::future::BoxFuture;
+use proto::{
+    keys,
+    metapb::{Peer, Region},
+    unreleased::kvrpcpb::LockInfo,
+};
+use script::Options;
+
+type Pending<'a, T> = BoxFuture<'a, Result<T, ClientError>>;
+
+impl DirectTransactions {
+    /// The cluster's id.
+    pub fn cluster_id(&self) -> Pending<'_, u64> {
+        Box::pin(self.client.pd.cluster_id())
+    }
+
+    /// The region of a stored key, and its leader.
+    pub fn locate<'a>(&'a self, key: &'a [u8]) -> Pending<'a, (Region, Peer)> {
+        Box::pin(async move {
+            self.client.route(&keys::encoded(key)).await.map(|it| (it.region, it.leader))
+        })
+    }
+
+    /// Empties the cache of regions.
+    pub fn forget_routes(&self) {
+        *self.client.regions() = RegionCache::default();
+    }
+
+    /// Sends an encoded request once, to a store or else to PD's leader.
+    pub fn relay<'a>(
+        &'a self,
+        store: Option<u64>,
+        path: &'a str,
+        request: Vec<u8>,
+    ) -> Pending<'a, Vec<Vec<u8>>> {
+        Box::pin(async move {
+            let connection = match store {
+                Some(store) => self.client.store(store).await?,
+                None => self.client.pd.connection().await?,
+            };
+            encoded::call(connection, path, request.into()).await.map_err(|status| {
+                self.client.stores().retain(|id, _| Some(*id) != store);
+                ClientError::new(Cause::of_status(&status), grpc_line(&status))
+            })
+        })
+    }
+
+    /// Resolves a lock that a read at `ts` met. Returns the start timestamps of transactions that
+    /// cannot commit at or before `ts`, and of those that did.
+    pub fn resolve_for_read(&self, lock: LockInfo, ts: u64) -> Pending<'_, [Vec<u64>; 2]> {
+        Box::pin(async move {
+            let session = Session::new(self, Options::new());
+            let resolution = session.resolve(&unshared(vec![lock]), Resolver::Reader(ts)).await?;
+            Ok([resolution.invisible, resolution.visible])
+        })
+    }
+}

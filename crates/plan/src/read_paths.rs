@@ -1,0 +1,146 @@
+//! The read paths of a plan: where they can run, and the settings that they need.
+
+use crate::{
+    Plan, PlanError,
+    config::{ApiVersion, ClientName, Config, TargetConfig, WorkloadName},
+};
+pub use read_paths::ReadPath;
+use script::{Feature, Support};
+
+/// The default of `--prefix` for read paths on an attached cluster.
+pub const ATTACHED_TABLE: &str = "t-jepsen-";
+
+/// Without a capacity, a small block cache disables the engine. The interval is its minimum.
+const OF_MEMORY_ENGINE: [&str; 3] = [
+    "in-memory-engine.enable=true",
+    "in-memory-engine.capacity=256MB",
+    "in-memory-engine.gc-run-interval=10s",
+];
+
+/// What a path needs that these stores lack.
+pub fn lacking(path: ReadPath, stores: &Support) -> Option<Feature> {
+    let feature = match path {
+        ReadPath::LogBackup => Feature::LogBackupFlush,
+        ReadPath::Flashback => Feature::Flashback,
+        ReadPath::MemoryEngine => Feature::MemoryEnginePage,
+        _ => return None,
+    };
+    stores.lacks(feature).then_some(feature)
+}
+
+impl Plan {
+    /// Rejects read paths that do not fit the rest of the plan.
+    pub fn check_read_paths(&self) -> Result<(), PlanError> {
+        use WorkloadName::{Bank, Counter, TxnRegister};
+        let Config { target, cluster, workload, .. } = &self.config;
+        let has = |path| self.read_paths.contains(&path);
+        let is_attached = matches!(target, TargetConfig::Attach(_));
+        let unfit = match () {
+            () if self.read_paths.is_empty() => return Ok(()),
+            () if !is_attached && !matches!(target, TargetConfig::Binaries(_)) => {
+                "needs real TiKV: use --target binaries or attach"
+            }
+            () if is_attached && self.read_paths != [ReadPath::Coprocessor].into() => {
+                "can only be coprocessor on an attached cluster"
+            }
+            () if is_attached && !begins_table(&workload.prefix) => {
+                "needs a --prefix that can begin a table's keys: t and at most eight more characters"
+            }
+            () if cluster.api_version != ApiVersion::V1 => {
+                "writes TiDB's tables, which need --api-version 1"
+            }
+            () if self.interleave.is_none()
+                && !matches!(workload.name, Bank | Counter | TxnRegister) =>
+            {
+                "needs --interleave, or --workload bank, counter or txn-register"
+            }
+            () if workload.client != ClientName::Direct => "needs --client direct",
+            () if self.change_feed => "cannot be combined with --change-feed",
+            () if self.interleave.is_some() => return Ok(()),
+            () if has(ReadPath::Flashback) => "flashback needs --interleave",
+            () if self.raft_faults.is_some() => "cannot be combined with --raft-faults",
+            () if workload.transactions.gc => "cannot be combined with --gc",
+            () if workload.keys > 1_000 || workload.value_bytes > 32_768 => {
+                "reads whole tables: use at most --keys 1000 and --value-bytes 32768"
+            }
+            () => return Ok(()),
+        };
+        Err(PlanError::Config(format!("--read-paths {unfit}")))
+    }
+
+    /// The paths that its target and its kind of run can have.
+    pub fn all_read_paths(&self) -> impl Iterator<Item = ReadPath> {
+        ReadPath::ALL.iter().copied().filter(|path| match self.config.target {
+            TargetConfig::Attach(_) => *path == ReadPath::Coprocessor,
+            _ => *path != ReadPath::Flashback || self.interleave.is_some(),
+        })
+    }
+
+    /// If its concurrent clients write a table: what their keys begin with, before four digits.
+    ///
+    /// The table's id and the handles are ASCII. So the keys are readable, and the id is negative,
+    /// which that of a TiDB table never is.
+    pub fn row_prefix(&self) -> Option<String> {
+        let prefix = &self.config.workload.prefix;
+        let table = if begins_table(prefix) || !self.config.target.is_ours() {
+            format!("{prefix:0<9}")
+        } else {
+            // Runs that share a cluster differ in the end of their prefix.
+            format!("t{:0>8}", prefix.get(prefix.len().saturating_sub(8)..).unwrap_or_default())
+        };
+        (!self.read_paths.is_empty() && self.interleave.is_none()).then(|| table + "_rrow:")
+    }
+
+    pub(crate) fn read_path_settings(&self) -> impl Iterator<Item = &'static str> {
+        OF_MEMORY_ENGINE.into_iter().filter(|_| self.read_paths.contains(&ReadPath::MemoryEngine))
+    }
+
+    pub(crate) fn read_paths_flag(&self) -> Option<String> {
+        let names: Vec<&str> = self.read_paths.iter().map(|path| path.name()).collect();
+        (!names.is_empty()).then(|| format!("--read-paths {}", names.join(",")))
+    }
+}
+
+fn begins_table(prefix: &str) -> bool {
+    prefix.starts_with('t') && prefix.len() <= 9 && prefix.is_ascii()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{AttachConfig, BinariesConfig};
+
+    fn plan(target: TargetConfig, prefix: &str) -> Plan {
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        let workload = &mut plan.config.workload;
+        (workload.name, workload.client) = (WorkloadName::Bank, ClientName::Direct);
+        (workload.keys, workload.prefix) = (10, prefix.into());
+        plan.config.target = target;
+        plan.read_paths = plan.all_read_paths().collect();
+        plan
+    }
+
+    #[test]
+    fn an_attached_cluster_gets_only_the_coprocessor_and_only_under_the_prefix() {
+        for (prefix, fits) in
+            [(ATTACHED_TABLE, true), ("t1", true), ("a/", false), ("test-of-ours/", false)]
+        {
+            let mut plan = plan(TargetConfig::Attach(AttachConfig::local("127.0.0.1:1")), prefix);
+            assert_eq!(plan.check_read_paths().is_ok(), fits, "{prefix}");
+            assert!(plan.row_prefix().expect("a table").starts_with(prefix));
+            plan.read_paths.insert(ReadPath::Backup);
+            assert!(plan.check_read_paths().expect_err("a backup").to_string().contains("only"));
+        }
+    }
+
+    #[test]
+    fn any_prefix_gives_a_table_on_a_cluster_of_our_own() {
+        for (prefix, rows) in [("", "t00000000_rrow:"), ("____000002/", "t_000002/_rrow:")] {
+            let mut plan = plan(TargetConfig::Binaries(BinariesConfig::default()), prefix);
+            plan.check_read_paths().expect("all that fit");
+            assert_eq!(plan.row_prefix().as_deref(), Some(rows));
+            plan.read_paths.insert(ReadPath::Flashback);
+            plan.check_read_paths().expect_err("a history cannot have a flashback");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! One client that reads the workload's table through one path, again and again.
+
+use super::{Tally, servers::Cluster};
+use crate::recording::Client;
+use client::{Cause, ClientError, Reply, RequestOutcome};
+use histories::{Answer, Committed, Operation, Seen};
+use rand::{RngExt, seq::IndexedRandom};
+use rand_chacha::ChaCha8Rng;
+use read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
+use std::{collections::BTreeSet, time::Duration};
+use tokio::{sync::watch, time::Instant};
+
+/// It rests for twice the time of its last read, within these bounds.
+const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
+/// The number of reads between two loads of the in-memory engine. Faults evict a region for good.
+const READS_PER_LOAD: u64 = 15;
+/// These promise less than a snapshot of values.
+const WEAKER: [ReadOption; 2] = [ReadOption::KeysOnly, ReadOption::ReadCommitted];
+/// PD may still be restarting when the clients stop.
+const CLOSE_WITHIN: Duration = Duration::from_secs(30);
+
+pub(super) struct PathClient {
+    pub(super) cluster: Cluster,
+    pub(super) reader: Reader,
+    pub(super) table: Table,
+    /// Empty for diagnostics, which return no rows.
+    pub(super) vias: Vec<Via>,
+    pub(super) rng: ChaCha8Rng,
+    pub(super) tally: Tally,
+    /// The timestamp of its last read, on which an incremental backup builds.
+    pub(super) last_ts: u64,
+}
+
+impl PathClient {
+    /// Blocks until the clients stop. `read` is the transaction that reads every key.
+    pub(super) fn run(
+        mut self,
+        mut client: Client,
+        read: &Operation,
+        stop: &watch::Receiver<bool>,
+    ) -> Tally {
+        self.tally.client = client.id();
+        let is_wanted = || stop.has_changed().is_ok();
+        for turn in (0..u64::MAX).take_while(|_| is_wanted() && !*stop.borrow()) {
+            let began = Instant::now();
+            self.cluster.renew_deadline();
+            if self.tally.path == ReadPath::MemoryEngine && turn % READS_PER_LOAD == 0 {
+                // Only reads from memory count, so a load may fail.
+                let _ = self.reader.load_into_memory(&mut self.cluster);
+            }
+            if let Some(via) = self.vias.choose(&mut self.rng).copied() {
+                client.read_blocking(read.clone(), || self.reply(via));
+            } else if let Err(error) = read_paths::inspect(&mut self.cluster, &self.table, 1) {
+                self.failed(None, &error);
+            } else {
+                self.tally.reads += 1;
+            }
+            let rest = if self.vias.is_empty() { REST.1 } else { began.elapsed() * 2 };
+            std::thread::sleep(rest.clamp(REST.0, REST.1));
+        }
+        let until = Instant::now() + CLOSE_WITHIN;
+        // A run that is abandoned terminates its cluster.
+        while is_wanted() && Instant::now() < until {
+            self.cluster.renew_deadline();
+            self.tally.unclosed = self.reader.close(&mut self.cluster).err();
+            if self.tally.unclosed.is_none() {
+                break;
+            }
+            self.cluster.pause();
+        }
+        self.tally
+    }
+
+    fn reply(&mut self, via: Via) -> Reply {
+        let outcome = match self.read(via) {
+            Ok(mut seen) => {
+                self.tally.reads +=
+                    u64::from(self.tally.path != ReadPath::MemoryEngine || seen.is_in_memory);
+                self.last_ts = seen.ts;
+                let value = |handle| Seen::Value(seen.rows.remove(&handle).flatten());
+                let seen = self.table.named().map(value).collect();
+                let committed =
+                    Committed { start_ts: Some(self.last_ts), seen, ..Committed::default() };
+                RequestOutcome::Ok(Answer::Committed(Box::new(committed)))
+            }
+            Err(error) => {
+                self.failed(Some(via), &error);
+                let message = format!("{}: {error}", via.name());
+                RequestOutcome::NotApplied(ClientError { cause: Cause::StoreMessage, message })
+            }
+        };
+        Reply { outcome, attempts: Vec::new() }
+    }
+
+    fn read(&mut self, via: Via) -> Result<read_paths::Seen, Error> {
+        let mut query = Query::at(self.cluster.timestamp()?);
+        let options = via.options().iter().copied().filter(|it| !WEAKER.contains(it));
+        let drawn: BTreeSet<_> = options.filter(|_| self.rng.random_bool(0.35)).collect();
+        query.options = drawn.iter().copied().filter(|it| it.fits(&drawn)).collect();
+        query.since = if via == Via::Backup && self.rng.random() { self.last_ts } else { 0 };
+        loop {
+            tracing::debug!(client = self.tally.client, "{via:?} {query:?}");
+            match self.reader.read(&mut self.cluster, (&self.table, via), &query) {
+                Err(Error::Locked(lock)) => self.cluster.resolve(*lock, &mut query)?,
+                Err(Error::Conflict) => {}
+                result => return result,
+            }
+            query.options.remove(&ReadOption::CheckTs);
+        }
+    }
+
+    fn failed(&mut self, via: Option<Via>, error: &Error) {
+        self.tally.failed(via.map_or("call", Via::name), error);
+        self.cluster.pause();
+    }
+}

@@ -1,0 +1,127 @@
+//! The cluster as a concurrent reader sees it: through the direct client, within a deadline.
+
+use crate::stage::{Stage, transactional_options};
+use client::DirectTransactions;
+use proto::unreleased::kvrpcpb::LockInfo;
+use read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
+use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
+use targets::under_test::UnderTest;
+use tokio::{
+    runtime::Handle,
+    time::{Instant, timeout_at},
+};
+
+/// The time for one read. It outlasts an election with short timers, and an abandoned lock.
+const WITHIN: Duration = Duration::from_secs(8);
+const PAUSE: Duration = Duration::from_millis(30);
+
+pub(super) struct Cluster {
+    client: Arc<DirectTransactions>,
+    runtime: Handle,
+    deadline: Instant,
+    id: u64,
+    /// Only clusters that the tester starts get HTTP requests, and those have no TLS.
+    http: reqwest::Client,
+    pd_address: String,
+    status_addresses: BTreeMap<u64, String>,
+    scratch: Option<Scratch>,
+}
+
+impl Cluster {
+    pub(super) async fn new(stage: &Stage<'_, UnderTest>) -> Result<Self, Error> {
+        let options = transactional_options(&stage.plan.config, stage.op_timeout());
+        let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
+        let stores = stage.cluster.pd().stores().await.map_err(Error::unavailable)?;
+        let id = client.cluster_id().await.map_err(Error::unavailable)?;
+        Ok(Self {
+            client,
+            runtime: Handle::current(),
+            deadline: Instant::now() + WITHIN,
+            id,
+            http: client::http_client(None).build().map_err(Error::unavailable)?,
+            pd_address: stage.cluster.pd_endpoints()[0].clone(),
+            status_addresses: stores.into_iter().map(|it| (it.id, it.status_address)).collect(),
+            scratch: None,
+        })
+    }
+
+    pub(super) fn renew_deadline(&mut self) {
+        self.deadline = Instant::now() + WITHIN;
+    }
+
+    /// Lets the query pass a lock, or waits a moment for its transaction.
+    pub(super) fn resolve(&mut self, lock: LockInfo, query: &mut Query) -> Result<(), Error> {
+        let is_known = [&query.resolved_locks, &query.committed_locks]
+            .iter()
+            .any(|it| it.contains(&lock.lock_version));
+        let [invisible, visible] = self.wait(self.client.resolve_for_read(lock, query.ts))?;
+        if is_known || invisible.is_empty() && visible.is_empty() {
+            self.pause();
+        } else {
+            query.resolved_locks.extend(invisible);
+            query.committed_locks.extend(visible);
+        }
+        Ok(())
+    }
+
+    fn wait<T, E: Display>(&self, work: impl Future<Output = Result<T, E>>) -> Result<T, Error> {
+        let late = || Error::unavailable(format!("no result in {} s", WITHIN.as_secs()));
+        if Instant::now() > self.deadline {
+            return Err(late());
+        }
+        let result = self.runtime.block_on(async { timeout_at(self.deadline, work).await });
+        result.map_err(|_| late())?.map_err(Error::unavailable)
+    }
+}
+
+impl Servers for Cluster {
+    fn cluster_id(&self) -> u64 {
+        self.id
+    }
+
+    fn route(&mut self, key: &[u8]) -> Result<Route, Error> {
+        self.wait(self.client.locate(key)).map(|(region, leader)| Route { region, leader })
+    }
+
+    fn timestamp(&mut self) -> Result<u64, Error> {
+        self.wait(async { Ok::<_, Error>(self.client.current_timestamp().await) })
+    }
+
+    fn call(&mut self, to: Server, method: &str, request: Vec<u8>) -> Result<Vec<Vec<u8>>, Error> {
+        let store = if let Server::Store(id) = to { Some(id) } else { None };
+        self.wait(self.client.relay(store, method, request))
+    }
+
+    fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
+        let root = match to {
+            Server::Pd => format!("{}/pd/api/v1", self.pd_address),
+            Server::Store(id) => self.status_addresses.get(&id).cloned().unwrap_or_default(),
+        };
+        let url = format!("http://{root}/{path}");
+        let request = match method {
+            Http::Get => self.http.get(url),
+            Http::Post(body) => self.http.post(url).body(body),
+            Http::Delete => self.http.delete(url),
+        };
+        self.wait(async { request.send().await?.text().await })
+    }
+
+    fn pause(&mut self) {
+        std::thread::sleep(PAUSE);
+        self.client.forget_routes();
+    }
+
+    /// A timestamp is unique among the readers and runs that share the cluster.
+    fn new_table(&mut self) -> Result<i64, Error> {
+        self.timestamp().map(u64::cast_signed)
+    }
+
+    fn new_directory(&mut self) -> Result<String, Error> {
+        let scratch = self.scratch.take().map_or_else(Scratch::new, Ok)?;
+        self.scratch.insert(scratch).new_directory()
+    }
+
+    fn files(&mut self, directory: &str, extension: &str) -> Result<Vec<Vec<u8>>, Error> {
+        Scratch::files(directory, extension)
+    }
+}
