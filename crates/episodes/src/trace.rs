@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const MAX_TS: u64 = 999_999_999;
 /// The note on a response from the in-memory engine.
 pub(crate) const IN_MEMORY: &str = "from memory";
+/// The flaw of a flashback that TiDB would have left unfinished.
+pub(crate) const LEFT_CLOSED: &str = "a region reported FlashbackNotPrepared, and stayed closed";
 
 /// Declares an enum whose variants have a name in files and reports.
 macro_rules! named {

@@ -242,6 +242,6 @@ impl Testbed for GatedTestbed<'_> {
         self.clients.reset();
         self.calls.drain(..).filter_map(|gated| gated.sent).for_each(|sent| sent.abort());
         (self.working, self.killed, self.notices) = (BTreeSet::new(), BTreeMap::new(), channel());
-        self.cluster.runtime.clone().block_on(self.cluster.reset(fresh, had_trouble))
+        self.cluster.reset(fresh, had_trouble)
     }
 }

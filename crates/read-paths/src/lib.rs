@@ -28,7 +28,7 @@ mod wire {
 }
 
 pub use diagnostics::{compact, inspect};
-pub use flashback::flash_back;
+pub use flashback::{FlashedBack, abandon_flashbacks, flash_back};
 pub use names::{ReadOption, ReadPath, Via};
 pub use reader::{Query, Reader, Seen};
 pub use scratch::Scratch;

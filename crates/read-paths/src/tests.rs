@@ -199,6 +199,36 @@ fn a_log_backup_ends_at_its_checkpoint() {
 }
 
 #[test]
+fn a_flashback_must_not_leave_a_region_closed() {
+    use crate::wire::FlashbackResponse;
+    use proto::errorpb::{self, FlashbackInProgress, FlashbackNotPrepared};
+    // A get has its region error in the same field.
+    let response = |error| {
+        FlashbackResponse { region_error: Some(error), ..Default::default() }.encode_to_vec()
+    };
+    let [prepared, finished] =
+        ["KvPrepareFlashbackToVersion", "KvFlashbackToVersion"].map(|it| (it, Vec::new()));
+    let flashback_not_prepared = Some(FlashbackNotPrepared::default());
+    let unprepared =
+        (finished.0, response(errorpb::Error { flashback_not_prepared, ..Default::default() }));
+    let flashback_in_progress = Some(FlashbackInProgress::default());
+    let closed =
+        ("KvGet", response(errorpb::Error { flashback_in_progress, ..Default::default() }));
+    let open = ("KvGet", Vec::new());
+    for (repeats, responses, left_closed) in [
+        (true, vec![&prepared, &prepared, &finished, &unprepared], Some(false)),
+        (false, vec![&prepared, &unprepared, &open, &closed, &prepared, &finished], Some(true)),
+        (false, vec![&prepared, &unprepared], None),
+    ] {
+        let responses = responses.into_iter().cloned().collect();
+        let mut servers = Recording { via: Via::KvScan, responses, last_table: 0 };
+        let tables = [Table::new(1, Layout::default(), *b"a")];
+        let result = crate::flash_back(&mut servers, &tables, 1, repeats);
+        assert_eq!(result.ok().map(|it| it.left_closed), left_closed);
+    }
+}
+
+#[test]
 fn damaged_responses_and_files_are_errors_and_never_panics() {
     for recording in Via::ALL.iter().copied().map(Recording::of) {
         let mut errors = 0;

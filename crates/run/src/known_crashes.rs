@@ -160,6 +160,7 @@ mod tests {
             "pd-leveldb-manifest",
             "lookup-lock-panic",
             "scan-mvcc-panic",
+            "flashback-lock-panic",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(

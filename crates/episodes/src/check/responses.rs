@@ -31,7 +31,12 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
         if let Some(flaw) = &response.flaw {
             let (what, sentence) =
                 (flaw.split(':').next().unwrap_or_default(), format!("is wrong: {flaw}"));
-            add(Symptom::WrongRead, what, Subject::of_call(call), sentence);
+            let symptom = if flaw == crate::trace::LEFT_CLOSED {
+                Symptom::UnexpectedError
+            } else {
+                Symptom::WrongRead
+            };
+            add(symptom, what, Subject::of_call(call), sentence);
         }
         let flashed_back = call
             .request

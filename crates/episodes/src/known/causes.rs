@@ -121,7 +121,9 @@ pub(super) fn resolves_two_shared_locks(trace: &Trace) -> Vec<Scope> {
         trace.calls().any(|(_, call)| {
             let batch: BTreeSet<u64> = call.request.transactions.iter().map(|it| it.0).collect();
             let mut keys = BTreeSet::new();
-            locks.iter().any(|(key, start_ts)| batch.contains(start_ts) && !keys.insert(key))
+            let ends =
+                |start_ts| batch.contains(start_ts) || call.request.method == Method::Flashback;
+            locks.iter().any(|(key, start_ts)| ends(start_ts) && !keys.insert(key))
         })
     })
 }

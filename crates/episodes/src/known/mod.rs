@@ -194,6 +194,18 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         scopes: read_paths::looks_up_past_an_error,
     },
     KnownBug {
+        name: "flashback-lock-panic",
+        cause: cause_of("flashback-lock-panic"),
+        symptoms: &[Crash],
+        scopes: read_paths::flashes_back_over_a_stale_lock,
+    },
+    KnownBug {
+        name: "flashback-stays-closed",
+        cause: cause_of("flashback-stays-closed"),
+        symptoms: &[UnexpectedError],
+        scopes: read_paths::flashes_back_over_a_memory_lock,
+    },
+    KnownBug {
         name: "scan-mvcc-panic",
         cause: cause_of("scan-mvcc-panic"),
         symptoms: &[Crash],

@@ -4,7 +4,9 @@ use super::{
     causes::{crash, done, records, transactions},
     scope::Scope,
 };
-use crate::trace::{Call, ClientRecord, End, Flag, KeyOp, Method, Read, Response, Trace, Ts};
+use crate::trace::{
+    Call, ClientRecord, End, Flag, KeyOp, LEFT_CLOSED, Method, Read, Response, Trace, Ts,
+};
 use read_paths::ReadOption::{Cached, CheckTs, ReadCommitted, Reverse};
 
 /// The number of a key's records after which a backward scan seeks.
@@ -32,6 +34,20 @@ pub(super) fn looks_up_past_an_error(trace: &Trace) -> Vec<Scope> {
 pub(super) fn scans_mvcc_of_shared_lock(trace: &Trace) -> Vec<Scope> {
     let message = ("SharedLocks returned from", "mvcc/consistency_check.rs");
     crash(trace, message, || ends_in(trace, Method::Diagnostics))
+}
+
+pub(super) fn flashes_back_over_a_stale_lock(trace: &Trace) -> Vec<Scope> {
+    let message = ("txn record found but not expected", "check_txn_status.rs");
+    crash(trace, message, || ends_in(trace, Method::Flashback))
+}
+
+pub(super) fn flashes_back_over_a_memory_lock(trace: &Trace) -> Vec<Scope> {
+    let locks = done(trace, Method::PessimisticLock);
+    let closed = trace.calls().filter(|(event, call)| {
+        call.response.as_ref().is_some_and(|it| it.flaw.as_deref() == Some(LEFT_CLOSED))
+            && locks.iter().any(|lock| lock.event < *event)
+    });
+    closed.map(|(event, _)| Scope::Response(event, None)).collect()
 }
 
 /// TiKV 8.5 does not show a record's fence, so this looks for the rollback that sets it.

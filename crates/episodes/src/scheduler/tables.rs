@@ -7,10 +7,12 @@ use crate::{
     episode::{Client, Fate, KeyName, Kind, Op, Step},
     path_read::{Moment, PathRead},
     testbed::Trouble,
-    trace::{End, Event, Flag, KeyRequest, Method, Record, Records, Request, Response, Ts},
+    trace::{
+        End, Event, Flag, KeyRequest, LEFT_CLOSED, Method, Record, Records, Request, Response, Ts,
+    },
     wire,
 };
-use read_paths::{Error, Query, ReadOption, Reader, Servers, Via};
+use read_paths::{Error, FlashedBack, Query, ReadOption, Reader, Servers, Via};
 
 /// The reader of an episode's tables.
 #[derive(Debug, Default)]
@@ -138,14 +140,19 @@ impl Scheduler<'_> {
         request.flags.extend(repeats.then_some(Flag::Retry));
         self.call(request, |reader, servers| {
             let tables = reader.tables().to_vec();
-            let (start_ts, commit_ts) = read_paths::flash_back(servers, &tables, version, repeats)?;
+            let FlashedBack { start_ts, commit_ts, left_closed, .. } =
+                read_paths::flash_back(servers, &tables, version, repeats)?;
             // This checks the constant rows, and puts all later commits after the flashback.
             let flaws = tables
                 .iter()
                 .map(|it| reader.read(servers, (it, Via::KvScan), &Query::at(commit_ts)));
             flaws.collect::<Result<Vec<_>, _>>()?;
             let ts = [(Ts::Start, start_ts), (Ts::Commit, commit_ts)].into();
-            Ok(Response { ts, ..Response::default() })
+            Ok(Response {
+                ts,
+                flaw: left_closed.then(|| LEFT_CLOSED.into()),
+                ..Response::default()
+            })
         })
     }
 

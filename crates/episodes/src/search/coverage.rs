@@ -122,6 +122,28 @@ pub(super) fn of_lock_types(trace: &Trace, end: usize) -> impl Iterator<Item = S
     })
 }
 
+/// Each lock that is left, by its type, the request that made it and its transaction's outcome.
+pub(super) fn of_lock_states(trace: &Trace) -> Vec<(KeyName, Situation)> {
+    let mut states = Vec::new();
+    for (key, locks) in locks(trace, usize::MAX) {
+        for (start_ts, (op, _)) in locks {
+            let own = trace.calls().map(|it| it.1).rfind(|it| {
+                it.request.ts(Ts::Start) == start_ts
+                    && it.request.on(key).is_some_and(|it| it.op == op)
+            });
+            let origin = own.map(|Call { request, client, .. }| {
+                (
+                    request.method,
+                    request.has(Flag::Async),
+                    std::mem::discriminant(&trace.clients[*client].end),
+                )
+            });
+            states.push((key, hash((5, op, origin))));
+        }
+    }
+    states
+}
+
 /// The situations in which a step that is no request would find the keys: for each key, what every
 /// transaction has left there, and what is still under way.
 pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situation)> {

@@ -262,6 +262,28 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ..BLANK
     },
     KnownBug {
+        name: "flashback-lock-panic",
+        meaning: "A store panics in a flashback, and the region then stays closed",
+        cause: "A flashback rolls back a lock that a late request left after its transaction \
+                had committed the key",
+        severity: Crash,
+        affected: all_of("tikv"),
+        workaround: Some("Stop all writers and resolve their locks before a flashback"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "flashback-stays-closed",
+        meaning: "A flashback can seem to succeed, but leave a region unchanged and closed",
+        cause: "Its first phase takes a pessimistic lock that is about to leave memory for its \
+                own lock",
+        severity: Stall,
+        affected: all_of("tikv"),
+        workaround: Some("Set pessimistic-txn.in-memory = false before a flashback"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
         name: "scan-mvcc-panic",
         meaning: "A store panics when tikv-ctl inspects a key that has a shared lock",
         cause: "The collector behind ScanMvcc calls unimplemented!() for a shared lock",

@@ -154,6 +154,7 @@ impl Cluster {
             ClusterEvent::Restart(key) => {
                 let store = self.route(&key).await?.leader.store_id;
                 self.target.kill(vec![store]).await.map_err(other)?;
+                self.start_stores().await?;
                 self.recover().await
             }
             ClusterEvent::Hold(point) => {
@@ -175,8 +176,9 @@ impl Cluster {
     }
 
     /// Restores the cluster after an episode.
-    pub(crate) async fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
-        self.end_subscriptions().await;
+    pub(crate) fn reset(&mut self, fresh: &[Key], had_trouble: bool) -> Result<(), Trouble> {
+        let runtime = self.runtime.clone();
+        runtime.block_on(self.end_subscriptions());
         if !self.has_reported_crash.load(Ordering::Relaxed)
             && let Some(crash @ Trouble::Crash(_)) = self.new_exit()
         {
@@ -185,18 +187,24 @@ impl Cluster {
         if had_trouble {
             if let Some(point) = self.held_at.take() {
                 // A store that has crashed has lost it.
-                let _ = self.target.set_failpoint_everywhere(&point, None).await;
+                let _ = runtime.block_on(self.target.set_failpoint_everywhere(&point, None));
             }
-            self.recover().await?;
+            runtime.block_on(self.start_stores())?;
+            let (start, end) = (self.lane(0), self.lane(regions::LANES));
+            if let Some(servers) = self.servers() {
+                let reopened = read_paths::abandon_flashbacks(servers, start, end);
+                runtime.block_on(self.checked(reopened))?;
+            }
+            runtime.block_on(self.recover())?;
         }
         for key in fresh {
-            self.split(key).await?;
+            runtime.block_on(self.split(key))?;
         }
-        self.tidy().await
+        runtime.block_on(self.tidy())
     }
 
-    /// Starts the stores that do not run, and waits until all regions serve.
-    async fn recover(&mut self) -> Result<(), Trouble> {
+    /// Starts the stores that do not run.
+    async fn start_stores(&mut self) -> Result<(), Trouble> {
         let lost = self.target.lost_processes();
         self.exits.note_restart(lost.iter().map(|it| it.store));
         self.has_reported_crash.store(false, Ordering::Relaxed);
@@ -204,7 +212,11 @@ impl Cluster {
         let started = self.target.start(stores).await;
         self.checked(started).await?;
         self.stores.forget(true);
-        self.checked(self.target.await_whole(HEALTHY_WITHIN).await).await?;
+        self.checked(self.target.await_whole(HEALTHY_WITHIN).await).await
+    }
+
+    /// Waits until the lanes serve, on their usual stores.
+    async fn recover(&mut self) -> Result<(), Trouble> {
         self.needs_tidying = true;
         self.await_lanes().await?;
         self.tidy().await

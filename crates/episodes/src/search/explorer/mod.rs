@@ -222,6 +222,8 @@ impl Chooser for Explorer<'_> {
             return Some(step);
         }
         if let Some(step) = self.step_on_tables(state) {
+            // Their turns have a limit of their own.
+            self.steps -= 1;
             return Some(step);
         }
         if choices.iter().all(|(step, _)| matches!(step, Step::Arrive { .. })) {

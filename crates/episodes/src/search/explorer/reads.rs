@@ -31,6 +31,10 @@ impl Explorer<'_> {
     pub(super) fn step_on_tables(&mut self, state: &State) -> Option<Step> {
         let (focus, is_large) = self.style.as_ref().map(|it| (it.focus, it.is_large))?;
         if self.table_steps.is_empty() && self.turns < TURNS_MAX {
+            self.table_steps =
+                self.reads_of_new_lock(&state.trace).into_iter().map(Step::Read).collect();
+        }
+        if self.table_steps.is_empty() && self.turns < TURNS_MAX {
             let any = KeyName::at(self.rng.random_range(0..self.keys));
             let key = self.moment(state, (focus, is_large), 0.2);
             let key = key.or_else(|| self.rng.random_bool(0.04).then_some(any))?;
@@ -41,6 +45,18 @@ impl Explorer<'_> {
             self.table_steps = self.style.as_mut()?.steps(&state.trace, key, self.rng).into();
         }
         self.table_steps.pop_front()
+    }
+
+    /// Every path reads a key whose lock is in a state that none has met.
+    fn reads_of_new_lock(&mut self, trace: &Trace) -> Vec<PathRead> {
+        let new =
+            coverage::of_lock_states(trace).into_iter().find(|it| self.moments.count(it.1) == 0);
+        let Some(((key, state), style)) = new.zip(self.style.as_ref()) else { return Vec::new() };
+        self.moments.add([state]);
+        self.turns += 1;
+        let mut reads = style.sweep(trace, key, Moment::Now, self.rng);
+        reads.retain(|it| !self.has_crashed(trace, Focus::Read(it.via)));
+        reads
     }
 
     /// The reads of an episode that has no locks left.
