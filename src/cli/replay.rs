@@ -67,6 +67,9 @@ pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
     if plan.raft_faults.is_some() {
         return Err(Failure::usage("Raft faults need real processes and cannot be simulated"));
     }
+    if !plan.read_paths.is_empty() {
+        return Err(Failure::usage("read paths need real TiKV and cannot be simulated"));
+    }
     plan.config.target = TargetConfig::Simulated;
     plan.config.workload.client = ClientName::Direct;
     plan.config.workload.client_command = None;

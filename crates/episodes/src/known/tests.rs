@@ -160,6 +160,11 @@ fn no_bug_explains_a_violation_on_another_key() {
         for bug in KNOWN_BUGS {
             let mut recording = Recording::of(bug.name).with_key_e(false);
             recording.0["trace"]["has_ended_before_crash"] = true.into();
+            if bug.name == "flashback-lock-panic" {
+                // It crashed after a commit, whose record an episode that ended would have.
+                recording.0["trace"]["records"]["a"] =
+                    json!([{"op": "Put", "start_ts": 2, "commit_ts": 3, "value": "T1.1"}]);
+            }
             let before = recording.unexplained();
             recording.violate(symptom, "e");
             let (reports, case) = (recording.reports(), format!("{}, {symptom:?}", bug.name));
@@ -313,8 +318,23 @@ fn a_symptom_without_its_cause_is_not_known() {
     let exclusive = exclusive.replace("SharedPessimisticLock", "PessimisticLock");
     assert_eq!(Recording(exclusive.parse().expect("JSON")).unexplained(), [UnexpectedError]);
 
+    let mut unlocked = Recording::of("flashback-stays-closed");
+    call_of(&mut unlocked, "PessimisticLock")["response"] = Value::Null;
+    assert_eq!(unlocked.unexplained(), [UnexpectedError]);
+
+    // Without events these have no symptom. The last four have a test of their own below.
     let is_seen_in_events = |name| {
-        matches!(name, "foreign-rollback" | "repeated-shared-lock" | "shared-lock-on-primary")
+        matches!(
+            name,
+            "foreign-rollback"
+                | "repeated-shared-lock"
+                | "shared-lock-on-primary"
+                | "flashback-stays-closed"
+                | "restored-gc-fence"
+                | "early-log-checkpoint"
+                | "cached-weak-read"
+                | "reverse-check-ts"
+        )
     };
     for bug in KNOWN_BUGS.iter().filter(|bug| !is_seen_in_events(bug.name)) {
         let mut recording = Recording::of(bug.name);

@@ -25,6 +25,7 @@ use tokio::{sync::watch, task::spawn_blocking};
 pub(crate) struct PathReaders {
     clients: Vec<PathClient>,
     read: Operation,
+    _running: watch::Sender<()>,
 }
 
 /// What one client did.
@@ -51,14 +52,25 @@ impl PathReaders {
         let failed = |error: Error| RunError::Loading(format!("cannot use --read-paths: {error}"));
         let table = Table::of_rows(keys)
             .ok_or_else(|| failed(Error::unavailable("--prefix is not ASCII")))?;
-        let (mut cluster, new) = (Cluster::new(stage).await.map_err(failed)?, table.clone());
+        let running = watch::Sender::new(());
+        let (mut cluster, new) =
+            (Cluster::new(stage, &running).await.map_err(failed)?, table.clone());
+        let uses_memory = plan.read_paths.contains(&ReadPath::MemoryEngine);
         let created = spawn_blocking(move || {
+            if uses_memory {
+                cluster.split_after_tables()?;
+            }
             let mut reader = Reader::create(&mut cluster, vec![new.clone()])?;
             // An attached cluster may be an embedded one, which has no coprocessor.
             reader.read(&mut cluster, (&new, Via::Scan), &Query::at(reader.filled_ts()))?;
             Ok(reader)
         });
-        let created = created.await.map_err(Error::unavailable).flatten().map_err(failed)?;
+        let created = created.await.map_err(Error::unavailable).flatten();
+        if created.as_ref().is_err_and(|it| it.to_string().contains("Unimplemented")) {
+            let why = "--read-paths needs real TiKV, and this cluster has no coprocessor";
+            return Err(UnderTestError::Unsuited(why.into()).into());
+        }
+        let created = created.map_err(failed)?;
 
         let stores = support(&stage.cluster.builds());
         // Lookups are known to crash a store (`lookup-lock-panic`).
@@ -73,7 +85,7 @@ impl PathReaders {
             let used = if path == ReadPath::MemoryEngine { ReadPath::Coprocessor } else { path };
             let fits = |via: &Via| via.path() == Some(used) && (has_lookups || *via != Via::Lookup);
             clients.push(PathClient {
-                cluster: Cluster::new(stage).await.map_err(failed)?,
+                cluster: Cluster::new(stage, &running).await.map_err(failed)?,
                 reader: created.concurrent(),
                 table: table.clone(),
                 vias: Via::ALL.iter().copied().filter(fits).collect(),
@@ -89,7 +101,7 @@ impl PathReaders {
         }
         let steps = keys.iter().cloned().map(Step::Read).collect();
         let read = Transaction { mode: Mode::Optimistic, steps, ..Transaction::default() };
-        Ok(Some(Self { clients, read: Operation::Transaction(Box::new(read)) }))
+        Ok(Some(Self { clients, _running: running, read: Operation::Transaction(Box::new(read)) }))
     }
 
     /// Reads until the clients stop, and records the report. Returns what could not be undone.

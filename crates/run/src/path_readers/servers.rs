@@ -8,6 +8,7 @@ use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
 use tokio::{
     runtime::Handle,
+    sync::watch,
     time::{Instant, timeout_at},
 };
 
@@ -19,16 +20,21 @@ pub(super) struct Cluster {
     client: Arc<DirectTransactions>,
     runtime: Handle,
     deadline: Instant,
+    /// Closed when the run is abandoned. A timer would then panic, because the runtime shuts down.
+    is_running: watch::Receiver<()>,
     id: u64,
     /// Only clusters that the tester starts get HTTP requests, and those have no TLS.
     http: reqwest::Client,
-    pd_address: String,
+    target: Arc<UnderTest>,
     status_addresses: BTreeMap<u64, String>,
     scratch: Option<Scratch>,
 }
 
 impl Cluster {
-    pub(super) async fn new(stage: &Stage<'_, UnderTest>) -> Result<Self, Error> {
+    pub(super) async fn new(
+        stage: &Stage<'_, UnderTest>,
+        running: &watch::Sender<()>,
+    ) -> Result<Self, Error> {
         let options = transactional_options(&stage.plan.config, stage.op_timeout());
         let client = DirectTransactions::new(stage.direct_library(), options, Arc::default());
         let stores = stage.cluster.pd().stores().await.map_err(Error::unavailable)?;
@@ -37,9 +43,10 @@ impl Cluster {
             client,
             runtime: Handle::current(),
             deadline: Instant::now() + WITHIN,
+            is_running: running.subscribe(),
             id,
             http: client::http_client(None).build().map_err(Error::unavailable)?,
-            pd_address: stage.cluster.pd_endpoints()[0].clone(),
+            target: Arc::clone(&stage.cluster),
             status_addresses: stores.into_iter().map(|it| (it.id, it.status_address)).collect(),
             scratch: None,
         })
@@ -47,6 +54,20 @@ impl Cluster {
 
     pub(super) fn renew_deadline(&mut self) {
         self.deadline = Instant::now() + WITHIN;
+    }
+
+    /// Keeps all tables out of the last region. A store panics if it lists that one as in memory.
+    pub(super) fn split_after_tables(&mut self) -> Result<(), Error> {
+        loop {
+            let region = self.route(b"t\xff")?.region;
+            if !region.end_key.is_empty() {
+                return Ok(());
+            }
+            // PD rejects the request while an earlier one is running.
+            let _ =
+                self.wait(self.target.pd().split_region(region.id, &[proto::keys::encoded(b"u")]));
+            (0..10).for_each(|_| self.pause());
+        }
     }
 
     /// Lets the query pass a lock, or waits a moment for its transaction.
@@ -69,8 +90,14 @@ impl Cluster {
         if Instant::now() > self.deadline {
             return Err(late());
         }
-        let result = self.runtime.block_on(async { timeout_at(self.deadline, work).await });
-        result.map_err(|_| late())?.map_err(Error::unavailable)
+        let mut is_running = self.is_running.clone();
+        self.runtime.block_on(async {
+            tokio::select! {
+                biased;
+                _ = is_running.changed() => Err(Error::unavailable("the run was abandoned")),
+                result = timeout_at(self.deadline, work) => result.map_err(|_| late())?.map_err(Error::unavailable),
+            }
+        })
     }
 }
 
@@ -94,7 +121,7 @@ impl Servers for Cluster {
 
     fn http(&mut self, to: Server, method: Http, path: &str) -> Result<String, Error> {
         let root = match to {
-            Server::Pd => format!("{}/pd/api/v1", self.pd_address),
+            Server::Pd => format!("{}/pd/api/v1", self.target.pd_endpoints()[0]),
             Server::Store(id) => self.status_addresses.get(&id).cloned().unwrap_or_default(),
         };
         let url = format!("http://{root}/{path}");
