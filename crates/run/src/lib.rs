@@ -36,6 +36,7 @@ mod replica_comparison;
 pub mod scenario;
 pub mod simulate;
 pub mod stage;
+mod table_rows;
 mod timestamps;
 mod transaction_features;
 mod watcher;

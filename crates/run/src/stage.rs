@@ -10,9 +10,9 @@ use crate::{
     clock::Clock,
     counting,
     gc::Collector,
-    path_readers::rows::as_rows,
     reading_again,
     recording::Recording,
+    table_rows::as_rows,
     timestamps, transaction_features,
     workers::{Libraries, Workers},
 };

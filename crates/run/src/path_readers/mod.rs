@@ -4,7 +4,6 @@
 //! What a history cannot express, such as a wrong checksum, goes into the final report.
 
 mod client;
-pub(crate) mod rows;
 mod servers;
 
 use self::{client::PathClient, servers::Cluster};
