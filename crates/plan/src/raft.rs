@@ -56,6 +56,9 @@ pub struct RaftFaults {
     /// True to generate every episode afresh, instead of mutating those with new coverage.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unguided: bool,
+    /// True to generate no steps that hold threads.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub without_holds: bool,
 }
 
 /// One step of an episode. Operations are requests to PD, and the next step does not wait for them.
@@ -97,6 +100,13 @@ pub enum RaftStep {
     Kill(Role),
     /// The same with SIGTERM.
     Stop(Role),
+    /// Holds the threads of one store that reach a failpoint, for six seconds at most. It is skipped
+    /// if the store has a hold already.
+    HoldThreads(String, Role),
+    /// Waits, for two seconds at most, until the latest hold has caught a thread.
+    AwaitHold,
+    /// Ends the episode's holds, as its end does.
+    ReleaseThreads,
 }
 
 /// A store, by its role in the main region at the episode's start.
@@ -188,12 +198,14 @@ pub enum MessageTag {
 
 impl RaftStep {
     fn is_well_formed(&self) -> bool {
-        let is_name = |it: &str| it.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_');
+        let is_name = |it: &str| {
+            (1..=NAME_BYTES_MAX).contains(&it.len())
+                && it.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_')
+        };
         match self {
             Self::Wait(ms) | Self::Burst(ms) => *ms <= WAIT_MS_MAX,
-            Self::Delay(point, ms) => {
-                *ms <= WAIT_MS_MAX && (1..=NAME_BYTES_MAX).contains(&point.len()) && is_name(point)
-            }
+            Self::Delay(point, ms) => *ms <= WAIT_MS_MAX && is_name(point),
+            Self::HoldThreads(point, _) => is_name(point),
             _ => true,
         }
     }
@@ -338,6 +350,7 @@ mod tests {
             (json!(vec![["split"]; 1_001]), "raft-episodes: the list exceeds the limit of 1000"),
             (json!([[{"wait": 4_000_000_000_u32}]]), "times up to 60000 ms"),
             (json!([[{"delay": ["a/../b", 1]}]]), "failpoint names of letters"),
+            (json!([[{"hold-threads": ["a/../b", "leader"]}]]), "failpoint names of letters"),
             (json!([[{"delay": ["a".repeat(201), 1]}]]), "(at most 200)"),
         ] {
             let verdict = json!({"raft-episodes": episodes}).to_string();

@@ -1,7 +1,7 @@
-//! The failpoints of TiKV at which an episode may sleep, by code path.
+//! The failpoints of TiKV at which an episode may sleep or hold threads, by code path.
 //!
 //! In raftstore these are all that apply to any store and region, except those of features that the tester does
-//! not use. A sleep only changes the schedule of threads, and a name that a build lacks does nothing.
+//! not use. Either only changes the schedule of threads, and a name that a build lacks does nothing.
 
 /// A part of raftstore, or a layer above it that must notice a region's changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! Generates episodes. Each is a few operations, with faults that concern those operations.
 //!
-//! Filters and delays mostly name the messages and code paths of the episode's own operations,
+//! Filters, delays and holds mostly name the messages and code paths of the episode's operations,
 //! because others would seldom meet anything. Nothing here refers to a particular bug.
 
 use crate::failpoints::Path;
@@ -15,19 +15,24 @@ const IDLE_MS: u32 = 3_000;
 /// Longer bursts would take the CPU from the other ranges.
 const BURSTS_MS: [u32; 3] = [50, 150, 400];
 const DELAYS_MS: [u32; 4] = [40, 100, 250, 600];
+/// The share of phrases that hold threads, in percent. A hold stalls the other ranges too.
+const HELD: u32 = 25;
 const REPLICAS: [Role; 3] = [Role::Leader, Role::Follower, Role::OtherFollower];
 const ROLES: [Role; 5] =
     [Role::Leader, Role::Follower, Role::Follower, Role::OtherFollower, Role::Spare];
 
-pub(crate) struct Grammar<'a>(pub &'a mut ChaCha8Rng);
+pub(crate) struct Grammar<'a> {
+    pub random: &'a mut ChaCha8Rng,
+    pub has_holds: bool,
+}
 
 impl Grammar<'_> {
     fn one<T: Copy>(&mut self, choices: &[T]) -> T {
-        choices[self.0.random_range(0..choices.len())]
+        choices[self.random.random_range(0..choices.len())]
     }
 
     fn percent(&mut self, percent: u32) -> bool {
-        self.0.random_ratio(percent, 100)
+        self.random.random_ratio(percent, 100)
     }
 
     pub fn episode(&mut self) -> Vec<RaftStep> {
@@ -35,14 +40,52 @@ impl Grammar<'_> {
         if self.percent(10) {
             steps.extend([RaftStep::Idle, RaftStep::Wait(IDLE_MS)]);
         }
-        for _ in 0..self.0.random_range(1..=3) {
+        for _ in 0..self.random.random_range(1..=3) {
             steps.extend(self.phrase());
         }
         steps
     }
 
-    /// An operation with the faults around it.
+    /// Operations with the faults around them.
     pub fn phrase(&mut self) -> Vec<RaftStep> {
+        if self.has_holds && self.percent(HELD) { self.held_phrase() } else { self.plain_phrase() }
+    }
+
+    /// An operation that one store leaves half done, while further operations overtake it.
+    fn held_phrase(&mut self) -> Vec<RaftStep> {
+        let mut operations = self.operations();
+        let first = operations.remove(0);
+        let (tags, paths) = concerns(&first);
+        let path = self.one(paths);
+        let role = match first {
+            _ if self.percent(30) => self.one(&REPLICAS),
+            RaftStep::Move(_, to) if path == Path::Snapshot => to,
+            RaftStep::Move(role, _) | RaftStep::Add(role) | RaftStep::Remove(role) => role,
+            _ => self.one(&REPLICAS),
+        };
+        let mut steps =
+            vec![RaftStep::HoldThreads(self.point(path), role), first, RaftStep::AwaitHold];
+        if operations.is_empty() {
+            operations = self.operations();
+        }
+        // Another range may have caused the hit, and the next operator would cancel this one.
+        steps.extend([RaftStep::Await(self.one(tags)), RaftStep::Wait(self.one(&WAITS_MS[..5]))]);
+        for operation in operations {
+            let (tags, _) = concerns(&operation);
+            steps.extend(self.percent(40).then(|| self.filter(tags)));
+            steps.extend([operation, RaftStep::Wait(self.one(&WAITS_MS[3..]))]);
+        }
+        steps.extend(match self.random.random_range(0..100) {
+            0..10 => Some(RaftStep::Kill(role)),
+            10..40 => Some(RaftStep::Burst(self.one(&BURSTS_MS))),
+            40..60 => Some(RaftStep::Heal),
+            _ => None,
+        });
+        steps.extend([RaftStep::ReleaseThreads, RaftStep::Wait(self.one(&WAITS_MS[..5]))]);
+        steps
+    }
+
+    fn plain_phrase(&mut self) -> Vec<RaftStep> {
         let operations = self.operations();
         let (tags, paths) = concerns(&operations[0]);
         let mut steps = Vec::new();
@@ -68,7 +111,7 @@ impl Grammar<'_> {
                 steps.push(RaftStep::Burst(self.one(&BURSTS_MS)));
             }
         }
-        steps.extend(match self.0.random_range(0..100) {
+        steps.extend(match self.random.random_range(0..100) {
             0..4 => Some(RaftStep::Kill(self.one(&ROLES))),
             4..7 => Some(RaftStep::Stop(self.one(&ROLES))),
             7..25 => Some(self.filter(tags)),
@@ -83,7 +126,7 @@ impl Grammar<'_> {
     /// One operation, or one and its reversal.
     fn operations(&mut self) -> Vec<RaftStep> {
         let (replica, follower) = (self.one(&REPLICAS), self.one(&REPLICAS[1..]));
-        let (first, reversal) = match self.0.random_range(0..12) {
+        let (first, reversal) = match self.random.random_range(0..12) {
             0 | 1 => (RaftStep::Split, RaftStep::MergeIn),
             2 | 3 => (RaftStep::MergeAway, RaftStep::Split),
             4 => (RaftStep::MergeIn, RaftStep::Split),
@@ -98,13 +141,16 @@ impl Grammar<'_> {
     /// A single step of any kind.
     pub fn step(&mut self) -> RaftStep {
         let mut phrase = self.phrase();
-        phrase.swap_remove(self.0.random_range(0..phrase.len()))
+        phrase.swap_remove(self.random.random_range(0..phrase.len()))
     }
 
     fn delay(&mut self, paths: &[Path]) -> RaftStep {
         let path = if self.percent(70) { self.one(paths) } else { self.one(&Path::ALL) };
-        let points: Vec<&str> = path.points().collect();
-        RaftStep::Delay(self.one(&points).to_owned(), self.one(&DELAYS_MS))
+        RaftStep::Delay(self.point(path), self.one(&DELAYS_MS))
+    }
+
+    fn point(&mut self, path: Path) -> String {
+        self.one(&path.points().collect::<Vec<_>>()).to_owned()
     }
 
     fn filter(&mut self, tags: &[MessageTag]) -> RaftStep {
@@ -126,13 +172,13 @@ impl Grammar<'_> {
             Snapshot,
             Tombstone,
         ];
-        filter.messages = match self.0.random_range(0..10) {
+        filter.messages = match self.random.random_range(0..10) {
             0..4 => Vec::new(),
             4..7 => vec![self.one(tags)],
-            _ => common.sample(self.0, 2).copied().collect(),
+            _ => common.sample(self.random, 2).copied().collect(),
         };
         let role = Some(self.one(&ROLES));
-        match self.0.random_range(0..10) {
+        match self.random.random_range(0..10) {
             0..4 => filter.to = role,
             4..6 => filter.from = role,
             6..8 => (filter.from, filter.both_ways) = (role, true),

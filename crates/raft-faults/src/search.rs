@@ -27,7 +27,8 @@ pub struct Search {
 impl Search {
     /// A seed fixes the choices. Timing still decides which episodes are mutated.
     pub fn new(plan: RaftFaults, seed: u64) -> Self {
-        let kept = plan.corpus.clone();
+        let mut kept = plan.corpus.clone();
+        kept.retain(|it| !(plan.without_holds && it.iter().any(is_hold)));
         let corpus = kept.iter().map(|it| (INHERITED_GAIN, it.clone())).collect();
         Self { plan, random: ChaCha8Rng::seed_from_u64(seed), taken: 0, corpus, kept }
     }
@@ -45,7 +46,7 @@ impl Search {
         }
         let is_mutated = self.random.random_ratio(MUTATED, 100);
         let best = self.corpus.iter_mut().max_by_key(|(gain, _)| *gain).filter(|_| is_mutated);
-        let Some((gain, steps)) = best else { return Grammar(&mut self.random).episode() };
+        let Some((gain, steps)) = best else { return self.grammar().episode() };
         *gain /= 2;
         let steps = steps.clone();
         self.mutated(steps)
@@ -61,15 +62,19 @@ impl Search {
         }
     }
 
+    fn grammar(&mut self) -> Grammar<'_> {
+        Grammar { random: &mut self.random, has_holds: !self.plan.without_holds }
+    }
+
     fn mutated(&mut self, mut steps: Vec<RaftStep>) -> Vec<RaftStep> {
         for _ in 0..self.random.random_range(1..=3) {
             let at = self.random.random_range(0..=steps.len());
             let until = steps.len().min(at + 1);
             let (replaced, new) = match self.random.random_range(0..6) {
                 0 => (at..until, Vec::new()),
-                1 | 2 => (at..until, vec![Grammar(&mut self.random).step()]),
-                3 => (at..at, vec![Grammar(&mut self.random).step()]),
-                4 => (at..steps.len(), Grammar(&mut self.random).phrase()),
+                1 | 2 => (at..until, vec![self.grammar().step()]),
+                3 => (at..at, vec![self.grammar().step()]),
+                4 => (at..steps.len(), self.grammar().phrase()),
                 _ => {
                     let other = self.corpus.choose(&mut self.random).map_or(&[][..], |it| &it.1);
                     (at..steps.len(), other[other.len() / 2..].to_vec())
@@ -80,6 +85,10 @@ impl Search {
         steps.truncate(STEPS_MAX);
         steps
     }
+}
+
+fn is_hold(step: &RaftStep) -> bool {
+    matches!(step, RaftStep::HoldThreads(..))
 }
 
 #[cfg(test)]
@@ -111,12 +120,32 @@ mod tests {
     #[test]
     fn an_inherited_episode_is_mutated_and_passed_on_with_the_new_ones() {
         let (mut plan, inherited) = (RaftFaults::default(), vec![RaftStep::Wait(7); 5]);
+        plan.without_holds = true;
         plan.corpus = vec![inherited.clone()];
         let mut search = Search::new(plan, 1);
         assert!((0..20).any(|_| search.episode().contains(&RaftStep::Wait(7))));
         search.learn(vec![RaftStep::Heal], 0);
         search.learn(vec![RaftStep::Split], 1);
         assert_eq!(search.corpus(), [inherited, vec![RaftStep::Split]]);
+    }
+
+    #[test]
+    fn a_generated_hold_is_awaited_and_released() {
+        let mut plan = RaftFaults::default();
+        plan.unguided = true;
+        let steps = episodes(plan, 1).concat();
+        assert!(steps.iter().any(is_hold));
+        for after in steps.split(is_hold).skip(1) {
+            assert_eq!(after[1], RaftStep::AwaitHold);
+            assert!(after.contains(&RaftStep::ReleaseThreads));
+        }
+    }
+
+    #[test]
+    fn a_search_without_holds_neither_generates_nor_inherits_any() {
+        let mut plan = RaftFaults::default();
+        (plan.without_holds, plan.corpus) = (true, episodes(RaftFaults::default(), 1));
+        assert!(!episodes(plan, 1).concat().iter().any(is_hold));
     }
 
     #[test]

@@ -1,12 +1,13 @@
 //! The fault phase of a run with `--raft-faults`: every range runs episodes until the time is over.
 //!
 //! `range` executes the steps and checks its replicas after each episode, `operations` asks PD for
-//! changes, and `suspects` saves the episodes that preceded a failure. A store that crashes is
-//! restarted, so that one bug does not hide the others. Whether all regions serve again in the end
-//! is left to the liveness checks.
+//! changes, `holds` pauses threads, and `suspects` saves the episodes that preceded a failure. A
+//! store that crashes is restarted, so that one bug does not hide the others. Whether all regions
+//! serve again in the end is left to the liveness checks.
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
+mod holds;
 mod operations;
 mod range;
 mod suspects;
@@ -15,6 +16,7 @@ use crate::{
     RunError, course::Course, recording::Recording, watcher::note_ended, workers::Workers,
 };
 use futures::future::join_all;
+use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
 use nemesis::Target;
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
@@ -49,6 +51,7 @@ struct Shared<'a> {
     has_failpoints: bool,
     /// The failpoints that were set. One that is not reached stays for later episodes.
     delayed: Mutex<BTreeSet<String>>,
+    holds: Holds,
     search: Mutex<Search>,
     suspects: Mutex<Suspects>,
     /// Held while a store is restarted. It holds the time before which no step restarts another.
@@ -81,14 +84,18 @@ impl Course<'_> {
             let _ = target.pd().set_store_limit(store, STORE_LIMIT).await;
         }
         target.divert_stores(detours);
+        let has_failpoints = !target.offers().defects && target.has_failpoints().await;
+        let mut faults = faults.clone();
+        faults.without_holds |= !has_failpoints;
         let shared = Shared {
+            holds: Holds::new(Arc::<UnderTest>::clone(target), Arc::clone(&traffic)),
             course: self,
             workers,
             traffic,
             stores: proxies.iter().map(|(store, _)| *store).collect(),
-            has_failpoints: !target.offers().defects && target.has_failpoints().await,
+            has_failpoints,
             delayed: Mutex::default(),
-            search: Mutex::new(Search::new(faults.clone(), plan.config.seed)),
+            search: Mutex::new(Search::new(faults, plan.config.seed)),
             suspects: Mutex::new(Suspects::new(workloads.len())),
             restarts: tokio::sync::Mutex::new(Instant::now()),
             stop: watch::Sender::new(false),
@@ -163,6 +170,7 @@ impl Shared<'_> {
         let range = suspects::region_in(&message).and_then(|region| self.traffic.range_of(region));
         self.report(ObserverFindingKind::Context, "crash", &format!("store-{store} exited"), range);
         let _turn = self.restarts.lock().await;
+        let _unheld = self.holds.exclude(store).await;
         let has_started = self.target().start(vec![store]).await.is_ok();
         locked(&self.suspects).note_restart(store, has_started);
     }

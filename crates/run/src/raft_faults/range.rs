@@ -1,6 +1,6 @@
 //! One key range: its clients, the steps of its episodes, and the check after each.
 
-use super::{Shared, locked};
+use super::{Shared, holds::Hold, locked};
 use crate::{inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
 use futures::future::{join_all, join3};
@@ -84,9 +84,11 @@ impl<'a> Range<'a> {
             for what in RaftEpisode::new(keys, &episode).events() {
                 self.shared.workers.recording.nemesis(what);
             }
+            let mut held = Vec::new();
             for step in episode.iter().take_while(|_| !*stop.borrow()) {
-                self.step(step, &cast).await;
+                self.step(step, &cast, &mut held).await;
             }
+            join_all(held.into_iter().map(Hold::release)).await;
             traffic.heal(self.number);
             self.is_busy.send_replace(false);
             is_intact = self.check().await;
@@ -97,8 +99,8 @@ impl<'a> Range<'a> {
         }
     }
 
-    async fn step(&self, step: &RaftStep, cast: &Cast) {
-        let Shared { traffic, has_failpoints, stop, .. } = self.shared;
+    async fn step(&self, step: &RaftStep, cast: &Cast, held: &mut Vec<Hold>) {
+        let Shared { traffic, has_failpoints, holds, stop, .. } = self.shared;
         match step {
             RaftStep::Filter(filter) => traffic.filter(self.number, filter.clone(), cast.clone()),
             RaftStep::Heal => traffic.heal(self.number),
@@ -115,7 +117,7 @@ impl<'a> Range<'a> {
             RaftStep::Await(tag) => {
                 let _ = timeout(AWAIT_MAX, traffic.await_tag(self.number, *tag)).await;
             }
-            RaftStep::Delay(point, ms) if *has_failpoints => {
+            RaftStep::Delay(point, ms) if *has_failpoints && !holds.uses(point) => {
                 let (target, point) =
                     (Arc::clone(&self.shared.course.stage.cluster), point.clone());
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
@@ -125,7 +127,20 @@ impl<'a> Range<'a> {
                     async move { target.set_failpoint_everywhere(&point, Some(&actions)).await };
                 let _ = timeout(SET_WITHIN, tokio::spawn(set)).await;
             }
-            RaftStep::Delay(..) => {}
+            RaftStep::HoldThreads(point, role) if *has_failpoints => {
+                // A request that timed out could set the point after its release.
+                locked(&self.shared.delayed).insert(point.clone());
+                held.extend(holds.begin(cast.store(*role), point).await);
+            }
+            RaftStep::Delay(..) | RaftStep::HoldThreads(..) => {}
+            RaftStep::AwaitHold => {
+                if let Some(hold) = held.last_mut() {
+                    let _ = timeout(AWAIT_MAX, hold.hit()).await;
+                }
+            }
+            RaftStep::ReleaseThreads => {
+                join_all(held.drain(..).map(Hold::release)).await;
+            }
             RaftStep::Kill(role) => self.restart(cast.store(*role), false).await,
             RaftStep::Stop(role) => self.restart(cast.store(*role), true).await,
             operation => {
@@ -136,13 +151,15 @@ impl<'a> Range<'a> {
     }
 
     async fn restart(&self, store: u64, is_graceful: bool) {
-        let (Shared { traffic, restarts, course, .. }, target) =
+        let (Shared { traffic, restarts, course, holds, .. }, target) =
             (self.shared, self.shared.target());
         let Ok(mut not_before) = restarts.try_lock() else { return };
         if Instant::now() < *not_before || !target.lost_processes().is_empty() {
             return;
         }
         let (name, ended) = if is_graceful {
+            // A shutdown would wait for the held threads. A kill should find them in place.
+            let _unheld = holds.exclude(store).await;
             ("stops", target.stop_gracefully(store).await)
         } else if course.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
             ("power failures", target.cut_power(vec![store]).await.map(drop))
@@ -152,6 +169,7 @@ impl<'a> Range<'a> {
         if ended.is_ok() {
             traffic.count(name);
         }
+        let _unheld = holds.exclude(store).await;
         // A store that does not start is recorded as a crash.
         let _ = target.start(vec![store]).await;
         *not_before = Instant::now() + BETWEEN_RESTARTS;

@@ -2,6 +2,7 @@
 //! finding their hits in its log.
 
 pub mod actions;
+pub mod paused;
 
 use crate::{binaries::blocking, configuration_check};
 use run_directory::plain_file;

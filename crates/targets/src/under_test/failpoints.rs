@@ -5,7 +5,7 @@
 use super::{UnderTest, faults::failed};
 use crate::{
     UnderTestError,
-    failpoints::{FAULT_MARKER, FailpointApi, HitWatch, USER_MARKER, actions},
+    failpoints::{FAULT_MARKER, FailpointApi, HitWatch, USER_MARKER, actions, paused::PauseWatch},
     locks::lock,
 };
 use futures::{
@@ -99,6 +99,48 @@ impl UnderTest {
             }
         };
         join_all(stores.into_iter().map(set)).await.into_iter().collect()
+    }
+
+    /// Makes a store's threads wait at a failpoint until [`Self::release_failpoint`]. Returns a
+    /// future that completes when one does, provided that the store pauses at no other point.
+    /// Returns `None`, and sets nothing, if the store is down or its threads cannot be observed.
+    pub fn pause_at_failpoint<'a>(
+        &'a self,
+        store: StoreId,
+        name: &'a str,
+    ) -> BoxFuture<'a, Option<BoxFuture<'static, ()>>> {
+        async move {
+            let process =
+                self.process_of(store).filter(|it| it.state() == ProcessState::Running)?;
+            let watch = PauseWatch::from_now(process.pid)
+                .await
+                .inspect_err(|error| {
+                    tracing::debug!(%error, "cannot observe the threads of store-{store}");
+                })
+                .ok()?;
+            let api = self.failpoint_api(store).ok()?;
+            // The watch recognises only a point that is new.
+            api.remove(name).await.ok()?;
+            // After an error the point may be set too, so it needs its release.
+            let _ = api.set(name, "pause".into()).await;
+            Some(watch.hit().boxed())
+        }
+        .boxed()
+    }
+
+    /// Releases the threads that wait at a failpoint. A store that does not respond is restarted,
+    /// because the checks would otherwise report the tester's own stall.
+    pub fn release_failpoint<'a>(&'a self, store: StoreId, name: &'a str) -> BoxFuture<'a, ()> {
+        async move {
+            let Some(process) = self.process_of(store) else { return };
+            if let Err(error) = self.remove_from(store, &process, name).await {
+                tracing::warn!(%error, "restarting store-{store} to remove failpoint {name}");
+                // A store that does not start is recorded as a crash.
+                let _ = self.restart(store).await;
+            }
+            lock(&self.failpoints.removed).insert((store, name.to_owned()));
+        }
+        .boxed()
     }
 
     /// Keeps the user's failpoints set in every store until `stop`, then removes them. Returns for
