@@ -161,21 +161,28 @@ pub(super) fn of_moment(state: &State, what: impl Hash) -> Vec<(KeyName, Situati
     left.into_iter().filter(|(_, locks)| !locks.is_empty()).map(situation).collect()
 }
 
-/// For each key that has records at the end, their shape: the two newest versions, whether a
-/// transaction that tried to write the key began at their timestamps, what lies above them, and
-/// roughly their number.
+/// The features of each key's records at the end. One is their shape: the two newest versions, what
+/// lies above them, and roughly their number. Each of those versions adds one if another
+/// transaction that tried to write the key began at its timestamp: how that transaction ended there.
 pub(super) fn of_histories(trace: &Trace) -> Vec<(KeyName, Situation)> {
-    let shape = |(key, records): (&KeyName, &Vec<Record>)| {
-        let of_version = |version: &Record| {
-            let mut writers = trace.clients.iter().filter(|it| it.writes.contains_key(key));
-            let writer = writers.find(|it| it.start_ts == version.commit_ts);
-            (version.op, writer.map(|it| records.iter().any(|own| own.start_ts == it.start_ts)))
-        };
-        let versions: Vec<_> =
-            records.iter().filter(|it| it.is_version()).take(2).map(of_version).collect();
-        Some((*key, hash((4, versions, records.first()?.is_version(), records.len() / 8))))
-    };
-    trace.records.iter().filter_map(shape).collect()
+    let mut features = Vec::new();
+    for (key, records) in trace.records.iter().filter(|it| !it.1.is_empty()) {
+        let versions: Vec<&Record> = records.iter().filter(|it| it.is_version()).take(2).collect();
+        let ops: Vec<_> = versions.iter().map(|it| it.op).collect();
+        features.push((*key, hash((4, ops, records[0].is_version(), records.len() / 8))));
+        for (age, version) in versions.into_iter().enumerate() {
+            let start_ts = version.commit_ts;
+            if trace.clients.iter().any(|it| it.start_ts == start_ts && it.writes.contains_key(key))
+            {
+                let mut requests = trace.calls().filter(|it| it.1.is_ok()).map(|it| &it.1.request);
+                let last = requests.rfind(|it| it.is_about(start_ts) && it.on(*key).is_some());
+                let has_record = records.iter().any(|it| it.start_ts == start_ts);
+                let end = last.filter(|_| !has_record).map(|it| it.method);
+                features.push((*key, hash((6, age, has_record, end))));
+            }
+        }
+    }
+    features
 }
 
 /// The kind of a request: its method and mode, and what it does to its keys.

@@ -16,7 +16,7 @@ use rand::RngExt;
 const TURNS_MAX: u32 = 3;
 /// A history of a key is rare if one in so many episodes has it. Every path then reads it, before
 /// and after its newest version.
-const RARE_ONE_IN: u32 = 100;
+const RARE_ONE_IN: u32 = 400;
 const ANY_HISTORY: Situation = 0;
 
 /// What a step on tables meets. After a crash, the search avoids these situations.
@@ -64,7 +64,7 @@ impl Explorer<'_> {
         let Some(style) = &self.style else { return Vec::new() };
         let mut reads = Vec::new();
         let histories = coverage::of_histories(trace);
-        let rarest = histories.into_iter().min_by_key(|it| self.moments.count(it.1));
+        let rarest = histories.iter().copied().min_by_key(|it| self.moments.count(it.1));
         let Some((key, history)) = rarest else { return reads };
         if self.moments.count(history) <= 1 + self.moments.count(ANY_HISTORY) / RARE_ONE_IN {
             let newest =
@@ -77,7 +77,7 @@ impl Explorer<'_> {
         } else if let Focus::Read(via) = style.focus {
             reads = style.reads(trace, (via, key), self.rng);
         }
-        self.moments.add([history, ANY_HISTORY]);
+        self.moments.add(histories.into_iter().map(|it| it.1).chain([ANY_HISTORY]));
         reads.retain(|it| !self.has_crashed(trace, Focus::Read(it.via)));
         reads.truncate(AFTERWARDS_MAX);
         reads
