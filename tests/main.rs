@@ -22,6 +22,7 @@ mod embedded_cluster;
 mod endings;
 mod every_fault;
 mod excerpt;
+mod experiments;
 mod exploring;
 mod foreign_runs;
 mod fuzz_targets;

@@ -124,7 +124,12 @@ impl Injection {
         how: Disturbing,
         length_ms: u64,
     ) -> Result<Vec<StoreId>, Ended> {
-        let (region, about, disturbance) = self.resolve(how).await?;
+        let (mut region, mut about, mut disturbance) = self.resolve(how).await?;
+        if let Some(aim) = self.aim.take() {
+            let (aimed, scope) = self.take_aim(&aim, None).await?;
+            (region, about, disturbance) = (aimed, scope.stores(), scope.moved(&disturbance));
+            self.scope = Some(scope);
+        }
         self.begin_resolved(&region, about, disturbance, length_ms).await
     }
 
@@ -145,7 +150,12 @@ impl Injection {
             .with(field::REGION, region.id)
             .with(field::STORES, about.iter().map(store).collect::<Vec<_>>())
             .with(field::LENGTH_MS, length_ms);
-        if self.shared.target.hits_shared_disk(&disturbance) {
+        let (scope, target) = (self.scope.take(), std::sync::Arc::clone(&self.shared.target));
+        if let Some(scope) = &scope {
+            begun = scope.describe(&begun);
+        }
+        let moved = scope.iter().flat_map(|it| &it.victims).map(|it| disturbance.at(*it));
+        if moved.chain([disturbance.clone()]).any(|it| target.hits_shared_disk(&it)) {
             begun.set(field::SHARED_DISK, true);
         }
         let mut ended = FaultEvent::new(begun.step.clone());
@@ -153,7 +163,10 @@ impl Injection {
         self.shared.note_disturbed(self.record.fault, &disturbance);
         self.disturbance = Some(disturbance.clone());
         self.begin(begun);
-        let done = self.shared.target.disturb(self.record.fault, disturbance).await;
+        let done = match scope {
+            Some(scope) => target.disturb_within(self.record.fault, disturbance, scope).await,
+            None => target.disturb(self.record.fault, disturbance).await,
+        };
         self.shared.set_impairing(true);
         if let Err(error) = &done {
             ended.set(field::ERROR, error.to_string());

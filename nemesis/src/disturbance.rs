@@ -410,7 +410,10 @@ fn ring(stores: &[StoreId]) -> Vec<(NetworkPlace, NetworkPlace)> {
     cuts
 }
 
-fn both_ways(one: &[NetworkPlace], other: &[NetworkPlace]) -> Vec<(NetworkPlace, NetworkPlace)> {
+pub(crate) fn both_ways(
+    one: &[NetworkPlace],
+    other: &[NetworkPlace],
+) -> Vec<(NetworkPlace, NetworkPlace)> {
     let pairs = one.iter().flat_map(|a| other.iter().flat_map(|b| [(*a, *b), (*b, *a)]));
     pairs.collect()
 }

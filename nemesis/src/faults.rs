@@ -45,7 +45,10 @@ pub enum FaultsError {
 }
 
 fn alike(name: &str) -> String {
-    did_you_mean(name, &Faults::known_names())
+    match name.parse::<crate::AimedFault>() {
+        Err(why) if name.contains('@') => format!(": {why}"),
+        _ => did_you_mean(name, &Faults::known_names()),
+    }
 }
 
 /// Returns ` (did you mean NAME, NAME?)` with the known names nearest to a wrong one: those that
@@ -89,7 +92,7 @@ impl Faults {
     /// Returns the fault that a name leaves out of `mix`.
     pub fn excluded(name: &str) -> Option<&str> {
         let is_fault = |it: &&str| FaultKind::named(it).is_some() || Self::DOMAINS.contains(it);
-        name.strip_prefix("no-").filter(is_fault)
+        name.strip_prefix("no-").filter(|it| !it.contains('@')).filter(is_fault)
     }
 
     /// All names that [`Faults::parse`] knows, apart from exclusions.

@@ -6,6 +6,7 @@
 
 use crate::{
     action::{DiskErrors, PlannedFault},
+    aimed::{AimedFault, Scope},
     disturbance::Disturbance,
     record::{FaultRecord, Hurt, StoreRole},
     shared_state::{CutShort, Down, POLL, SharedState},
@@ -32,9 +33,13 @@ pub(crate) async fn inject(
     shared: Arc<SharedState>,
     fault: usize,
     planned: PlannedFault,
+    aim: Option<AimedFault>,
 ) -> FaultRecord {
+    let what = aim.as_ref().map_or(planned.what, |it| it.sized(planned.what));
     let mut injection = Injection {
-        record: FaultRecord::new(fault, planned.kind.name()),
+        record: FaultRecord::new(fault, aim.as_ref().map_or(planned.kind.name(), AimedFault::name)),
+        aim,
+        scope: None,
         random: ChaCha8Rng::seed_from_u64(planned.draw.into()),
         taken: Vec::new(),
         disturbance: None,
@@ -44,7 +49,7 @@ pub(crate) async fn inject(
         leaders_stay: false,
         shared,
     };
-    let carried_out = injection.act(planned.what).await;
+    let carried_out = injection.act(what).await;
     injection.end(carried_out).await
 }
 
@@ -52,6 +57,9 @@ pub(crate) struct Injection {
     pub(crate) shared: Arc<SharedState>,
     pub(crate) record: FaultRecord,
     pub(crate) random: ChaCha8Rng,
+    /// The user's choice of victims, and those of the disturbance that is about to begin.
+    pub(crate) aim: Option<AimedFault>,
+    pub(crate) scope: Option<Scope>,
     /// The stores that this fault has down now.
     pub(crate) taken: Vec<(StoreId, Down)>,
     /// The current disturbance of this fault.

@@ -37,8 +37,11 @@ macro_rules! fault_kinds {
 pub(crate) use fault_kinds;
 
 impl FaultKind {
-    /// Returns the kind with this name.
+    /// Returns the kind with this name, or the one that injects an aimed fault.
     pub fn named(name: &str) -> Option<Self> {
+        if name.contains('@') {
+            return name.parse().ok().as_ref().map(crate::AimedFault::kind);
+        }
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 

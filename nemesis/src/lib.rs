@@ -13,6 +13,7 @@
 //! judged.
 
 mod action;
+mod aimed;
 mod capability;
 mod compat;
 mod disturb;
@@ -38,6 +39,7 @@ mod spec;
 mod target;
 
 pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
+pub use aimed::{AimedFault, Aims, Scope, Server};
 pub use capability::{Capability, DisksToHurt, Possible};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::{Place, Role};

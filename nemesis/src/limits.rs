@@ -26,7 +26,7 @@ pub struct Limits {
 
 impl Limits {
     /// What a schedule needs on a cluster of this size. `domain` gives the number of stores that
-    /// the `kill-one` at an index of the schedule can kill.
+    /// the fault at an index of the schedule hits, where its kind would hit one.
     pub fn of(
         schedule: &[PlannedFault],
         (stores, replicas): (u32, u32),
@@ -38,9 +38,9 @@ impl Limits {
             if let Action::MaxReplicas { to } = fault.what {
                 voters = voters.max(to);
             }
-            let own = match fault.what {
-                Action::Kill { whom: Whom::One, .. } => domain(index),
-                action => stores_taken(action, stores, voters),
+            let own = match stores_taken(fault.what, stores, voters) {
+                1 => domain(index),
+                count => count,
             };
             // A fault that does not overlap waits for all earlier ones.
             down = if fault.overlaps { down.saturating_add(own) } else { own };

@@ -9,6 +9,7 @@
 
 use crate::{
     action::{Action, PlannedFault},
+    aimed::Aims,
     injection::inject,
     limits::Limits,
     record::FaultRecord,
@@ -97,12 +98,14 @@ pub fn run(
     observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
 ) -> BoxFuture<'_, NemesisReport> {
-    run_within(schedule, None, target, observer, stop)
+    run_within(schedule, Aims::new(), None, target, observer, stop)
 }
 
-/// Like [`run()`]. A fault that would exceed the limits takes fewer stores or none, or ends early.
+/// Like [`run()`], with aimed faults. A fault that would exceed the limits takes fewer stores or
+/// none, or ends early.
 pub fn run_within(
     schedule: &[PlannedFault],
+    aims: Aims,
     limits: Option<Limits>,
     target: Arc<dyn Target>,
     observer: Arc<dyn Observer>,
@@ -118,7 +121,7 @@ pub fn run_within(
             shared.note_initial_replicas().await;
         }
         let mut faults = Faults::new(Arc::clone(&shared));
-        let refused = faults.carry_out(schedule).await;
+        let refused = faults.carry_out(schedule, aims).await;
         faults.finish_all().await;
         let mut records = faults.records;
         for (fault, planned) in schedule.iter().enumerate() {
@@ -147,7 +150,7 @@ impl Faults {
     }
 
     /// Begins fault after fault. Returns the reason that the remaining faults were not begun.
-    async fn carry_out(&mut self, schedule: &[PlannedFault]) -> String {
+    async fn carry_out(&mut self, schedule: &[PlannedFault], mut aims: Aims) -> String {
         let mut origin = Instant::now();
         for (fault, planned) in schedule.iter().enumerate() {
             let begin = Duration::from_millis(planned.begin_ms);
@@ -173,7 +176,8 @@ impl Faults {
                 () = tokio::time::sleep_until(origin + begin) => {}
                 () = self.shared.stop_requested() => return ENDED.into(),
             }
-            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
+            let aim = aims.remove(&fault);
+            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned, aim));
             self.places.insert(task.id(), (fault, planned.kind.name()));
             if planned.required {
                 self.finish_all().await;

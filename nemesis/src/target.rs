@@ -9,6 +9,7 @@
 
 use crate::{
     action::DiskErrors,
+    aimed::{Scope, Server},
     disturbance::{Disturbance, NetworkPlace},
     families::Operation,
     process::ProcessState,
@@ -260,6 +261,16 @@ pub trait Target: Send + Sync {
         Box::pin(async {
             Err(TargetError::Unsupported("inject network, disk, clock or PD faults"))
         })
+    }
+
+    /// The servers that aimed faults can name.
+    fn servers(&self) -> Pending<'_, Vec<Server>> {
+        Box::pin(async { Err(TargetError::Unsupported("aim faults")) })
+    }
+
+    /// Like [`Self::disturb`], for all servers or links of a scope.
+    fn disturb_within(&self, _fault: usize, _what: Disturbance, _scope: Scope) -> Pending<'_, ()> {
+        Box::pin(async { Err(TargetError::Unsupported("aim faults")) })
     }
 
     /// Returns true if a disturbance throttles a disk that other servers use too.

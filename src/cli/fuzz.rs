@@ -146,6 +146,10 @@ impl FuzzArgs {
         }
         if !self.nemesis.is_empty() {
             Faults::parse(&self.nemesis).map_err(Failure::usage)?;
+            if let Some(aimed) = self.nemesis.iter().find(|it| it.contains('@')) {
+                let why = format!("a search draws its own victims: use test for --nemesis {aimed}");
+                return Err(Failure::usage(why));
+            }
             profile.faults.clone_from(&self.nemesis);
         }
         if !self.client.is_empty() {

@@ -25,6 +25,20 @@ pub struct LivenessArgs {
     /// but impaired, as by a hung disk.
     #[arg(long, help_heading = "Liveness", value_name = "TIME", value_parser = parse_ms, hide_short_help = true)]
     failover_max: Option<u64>,
+    /// The least throughput under a fault, such as 80% of that before the first fault
+    ///
+    /// With this, --p99-max or --recovery-max, the run measures a baseline and then holds each
+    /// fault once (docs/experiments.md). Without --recovery-max, a bound applies all the time.
+    #[arg(long, help_heading = "Liveness", value_name = "PERCENT", value_parser = parse_percent, hide_short_help = true, conflicts_with = "rotate_keys")]
+    throughput_min: Option<u8>,
+    /// The bound on p99 latency under a fault, such as 200ms, counted from when a request was due
+    #[arg(long, help_heading = "Liveness", value_name = "TIME", value_parser = parse_ms, hide_short_help = true, conflicts_with = "rotate_keys")]
+    p99_max: Option<u64>,
+    /// The time from a fault's start until throughput and p99 must be within their bounds
+    ///
+    /// Without either bound, throughput must be back to 80%.
+    #[arg(long, help_heading = "Liveness", value_name = "TIME", value_parser = parse_ms, hide_short_help = true, conflicts_with = "rotate_keys")]
+    recovery_max: Option<u64>,
     /// Add regions that no client uses, and turn hibernation on
     #[arg(
         long,
@@ -39,12 +53,19 @@ pub struct LivenessArgs {
     keep_operators: bool,
 }
 
+fn parse_percent(text: &str) -> Result<u8, &'static str> {
+    let percent = text.strip_suffix('%').and_then(|it| it.trim().parse().ok());
+    percent.ok_or("expected a whole percentage, such as 80%")
+}
+
 impl LivenessArgs {
     /// Returns the unchecked settings.
     pub fn config(&self) -> LivenessConfig {
         let mut config = LivenessConfig::default();
         config.checks = self.liveness.map(|switch| switch == Switch::On);
         config.failover_max_ms = self.failover_max;
+        config.throughput_min_percent = self.throughput_min.map(u64::from);
+        (config.p99_max_ms, config.recovery_max_ms) = (self.p99_max, self.recovery_max);
         (config.idle_regions, config.keep_operators) =
             (self.idle_regions.into(), self.keep_operators);
         config

@@ -39,12 +39,16 @@ pub struct TestArgs {
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
     /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
-    /// supports, overlapping.
+    /// supports, overlapping. `ACTION@VICTIM[=SIZE]` aims a fault, as in `kill@leader` or
+    /// `slow-disk@pd-leader=50ms`.
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
     #[arg(value_name = "FAULTS", default_value_if("interleave", "true", "none"))]
     #[arg(default_value_if("raft_faults", "true", "none"))]
     pub nemesis: Vec<String>,
+    /// Spread the stores, PD members and each region's replicas over zones a, b, c and so on
+    #[arg(long, value_name = "N", help_heading = "Faults", hide_short_help = true)]
+    pub zones: Option<u16>,
     /// Drop, hold, reorder and replay Raft messages while regions split, merge and move
     ///
     /// Each of --regions is a key range with its own clients and episodes of faults. Raft's
@@ -211,6 +215,8 @@ impl TestArgs {
             _ if self.client_command.is_some() => ClientName::Command,
             _ if self.workload.is_transactional() => ClientName::Direct,
             _ if self.transport == Transport::Batch || self.raft_faults => ClientName::Direct,
+            // A client that is slow to fail over would be taken for a slow cluster.
+            _ if self.liveness.config().has_service_bounds() => ClientName::Direct,
             ReplicaRead::Leader => ClientName::TikvClient,
             ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => ClientName::Direct,
         });
@@ -242,6 +248,11 @@ impl TestArgs {
         plan.change_feed = self.change_feed;
         plan.boundary_values = self.boundary_values;
         plan.execution = self.execution();
+        plan.zones = self.zones.map_or(0, u32::from);
+        if plan.liveness.has_service_bounds() {
+            plan = plan
+                .into_experiment(self.nemesis_interval, self.pause_ms_max.or(self.pause_ms_min))?;
+        }
         plan.check_change_feed()?;
         plan.check_options()?;
         Ok(plan)

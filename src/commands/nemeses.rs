@@ -1,7 +1,7 @@
 //! `nemeses`: the faults, what each needs, and the targets that offer it.
 
 use crate::failure::Exit;
-use nemesis::{Capability, FaultKind};
+use nemesis::{AimedFault, Capability, FaultKind};
 use plan::{
     can_suffer,
     config::{AttachConfig, BinariesConfig, PlaygroundConfig, TargetConfig},
@@ -43,11 +43,20 @@ fn list(width: usize) -> Vec<String> {
         "Kills a leader's store for good; PD must replace its replicas. Needs a spare store.";
     groups.push(("embedded, binaries".into(), vec![(nemesis::Faults::LOSE_STORE, loss.into())]));
     let host = "Kills all stores and PD members on one host, and restarts them.";
-    let zone = "Kills all stores and PD members in one zone, and restarts them.";
+    let zone = "Kills all stores and PD members in one zone, and restarts them. Also with --zones.";
     let domains = nemesis::Faults::DOMAINS.into_iter().zip([host.into(), zone.into()]);
     groups.push((
         "attach with --tiup-cluster or --topology (docs/hosts.md has more)".into(),
         domains.collect(),
+    ));
+    let action = |(name, sizes): (&str, &[&str])| match sizes {
+        [] => name.to_owned(),
+        _ => format!("{name} ({})", sizes.join(" or ")),
+    };
+    let actions: Vec<_> = AimedFault::actions().map(action).collect();
+    groups.push((
+        "ACTION@VICTIM[=SIZE] aims a fault (docs/experiments.md)".into(),
+        vec![("ACTION (SIZE)", actions.join(", ")), ("VICTIM", AimedFault::VICTIMS.into())],
     ));
     let mut lines = vec![
         "Faults for --nemesis NAME[,NAME…], grouped by the targets that support them".to_owned(),

@@ -106,7 +106,7 @@ impl Testbed {
         });
         plan["schedule"] = planned.collect();
         // The kills then take the scopes in turn.
-        plan["kill-scopes"] = json!([]);
+        plan["aims"] = json!([]);
         fs::write(self.path("plan.json"), plan.to_string()).expect("written");
         self.start_tester("replay plan.json --tiup-cluster testbed")
     }

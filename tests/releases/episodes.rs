@@ -72,8 +72,9 @@ fn old_plans_keep_their_topology() {
             assert_eq!(attach.topology(), Some(topology));
             assert_eq!(json!(plan.schedule), fixture.json(file)["schedule"]);
             // The release's kills took the scopes in turn.
-            let scopes: Vec<_> = plan.kill_scopes().into_values().take(4).collect();
-            assert_eq!(json!(scopes), json!(["host", "zone", "store", "host"]));
+            let aims = &json!(plan)["aims"];
+            let names: Vec<_> = (0..4).map(|at| &aims[at]["fault"]).collect();
+            assert_eq!(json!(names), json!(["kill-host", "kill-zone", "kill-one", "kill-host"]));
             assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
         }
     }

@@ -86,13 +86,18 @@ impl Mounted {
         let begun = Instant::now();
         let answer = act();
         let mut state = self.disk.state();
-        let until = begun + begun.elapsed() + state.condition.held(begun.elapsed());
-        if state.condition.times > 1 {
+        let done = Instant::now();
+        let until = done + state.condition.held(done - begun) + state.delay;
+        let is_slow = |it: &State| it.condition.times > 1 || !it.delay.is_zero();
+        if is_slow(&state) {
             state.counts.slowed += 1;
-            while state.condition.times > 1 && !state.off && Instant::now() < until {
+            while is_slow(&state) && !state.off && Instant::now() < until {
                 let left = until.saturating_duration_since(Instant::now());
                 let waited = self.disk.changed.wait_timeout(state, left);
                 state = waited.map_err(|_| Errno::EIO)?.0;
+            }
+            if is_slow(&state) && !state.off {
+                state.delayed = (state.delayed.0 + 1, state.delayed.1 + done.elapsed());
             }
         }
         answer

@@ -57,6 +57,10 @@ struct State {
     backing: Backing,
     condition: DiskCondition,
     counts: DiskCounts,
+    /// The time added to every operation.
+    delay: Duration,
+    /// The number of operations that were held back to the end, and the time that this took.
+    delayed: (u64, Duration),
     /// The mount that may be used; older ones are of processes that ended.
     mount: u64,
     /// True once the process is killed: nothing waits any more, and nothing is done.
@@ -96,6 +100,8 @@ impl Disk {
             backing: Backing::new(graves.to_owned())?,
             condition: DiskCondition::HEALTHY,
             counts: DiskCounts::default(),
+            delay: Duration::ZERO,
+            delayed: (0, Duration::ZERO),
             mount: 0,
             off: false,
             ill: (0, None),
@@ -160,6 +166,17 @@ impl Disk {
         }
         drop(state);
         self.changed.notify_all();
+    }
+
+    /// Adds this time to every operation from now on.
+    pub fn set_delay(&self, delay: Duration) {
+        self.state().delay = delay;
+        self.changed.notify_all();
+    }
+
+    /// The number of operations that were slowed down so far, and the measured time added to them.
+    pub fn delayed(&self) -> (u64, Duration) {
+        self.state().delayed
     }
 
     /// Lets the kernel forget what it remembers of the files, so that the process's next reads meet

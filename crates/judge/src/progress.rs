@@ -40,6 +40,27 @@ impl Check for LivenessCheck {
         liveness
             .violations
             .retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it), &it.voters));
+        if liveness.service_bounds.is_some() {
+            // A bound is about one fault, so another fault's effect cannot stand in for it.
+            let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
+            for (name, count) in planned.into_iter().flatten() {
+                let seen = facts.judgement.confirmed_faults().filter(|it| it.seen.name == *name);
+                if Some(seen.count() as u64) < count.as_u64() {
+                    liveness.gaps.push(format!(
+                        "the service bounds were not checked: {name} did not take effect as planned"
+                    ));
+                }
+            }
+            for it in liveness.violations.iter_mut().filter(|it| it.check.is_of_service()) {
+                if facts
+                    .judgement
+                    .confirmed_faults()
+                    .all(|fault| fault.seen.begin_ns != it.begin_ns)
+                {
+                    it.doubt.get_or_insert("the fault did not take effect as planned".into());
+                }
+            }
+        }
         let mut findings: Vec<Finding> = liveness.violations.iter().map(finding).collect();
         findings.extend(liveness.no_failover.iter().filter(|_| liveness.is_vacuous).map(vacuous));
         findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(missing));
@@ -53,7 +74,9 @@ impl Check for LivenessCheck {
 }
 
 fn exceeded_ns(violation: &Violation) -> u64 {
-    violation.begin_ns.saturating_add(violation.bound.ms.saturating_mul(1_000_000))
+    // The service can miss its bound at any time up to its recovery.
+    let ms = if violation.check.is_of_service() { violation.length_ms } else { violation.bound.ms };
+    violation.begin_ns.saturating_add(ms.saturating_mul(1_000_000))
 }
 
 fn finding(it: &Violation) -> Finding {

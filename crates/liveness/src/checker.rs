@@ -7,7 +7,9 @@ use crate::{
     impairments::{Impairment, Impairments},
     observation::{Degraded, Observation, Outage, Setup, Wait},
     outages::{Stretch, stretches},
+    pd::Issued,
     result::{FaultTimes, Liveness, Violation},
+    service::{self, Series, faults::Periods},
     starvation::Stall,
     timing::{Bound, Check, seconds},
 };
@@ -35,6 +37,9 @@ pub struct Checker {
     waits: Vec<(Wait, u64)>,
     evictions: Vec<Eviction>,
     results: Results,
+    series: Series,
+    periods: Periods,
+    issued: Issued,
 }
 
 impl Checker {
@@ -43,7 +48,9 @@ impl Checker {
         self.results.observe(event);
         match (event.process, event.what) {
             (Process::Nemesis, WhatRef::FaultInvoke(step)) if self.setup.is_some() => {
-                self.impairments.invoked(step, event.time_ns);
+                let watches_pd = self.setup.as_ref().is_some_and(|it| it.pd_members.is_some());
+                self.impairments.invoked(step, event.time_ns, watches_pd);
+                self.periods.observe(step, event.time_ns);
             }
             (Process::Nemesis, WhatRef::FaultComplete(step)) => {
                 let malformed = |error| format!("event {}: liveness: {error}", event.index);
@@ -56,7 +63,12 @@ impl Checker {
                     Some(Observation::Unchecked(it)) => self.results.unchecked.push(it),
                     Some(Observation::Skipped(it)) => self.results.skipped.push(it),
                     Some(Observation::Evicted(it)) => self.evictions.push(it),
-                    None => self.impairments.completed(step, event.time_ns),
+                    Some(Observation::Service(sample)) => self.series.add(*sample),
+                    None => {
+                        self.impairments.completed(step, event.time_ns);
+                        self.periods.observe(step, event.time_ns);
+                        self.issued.observe(step);
+                    }
                 }
             }
             _ => {}
@@ -68,7 +80,10 @@ impl Checker {
     pub fn finish(mut self) -> Option<Liveness> {
         self.impairments.close();
         let setup = self.setup.as_ref()?;
-        let mut violations: Vec<Violation> = Vec::new();
+        let (periods, bounds) = (self.periods.in_order(), setup.service_bounds);
+        let of_bounds = bounds.map(|it| service::bounds::check(&self.series, &periods, it));
+        let (mut violations, mut gaps) = of_bounds.unwrap_or_default();
+        violations.extend(self.issued.violations(&self.impairments, &self.series, setup));
         let mut abandoned = Vec::new();
         for outage in &self.outages {
             let all = stretches(outage, &self.impairments, setup).into_iter();
@@ -102,21 +117,38 @@ impl Checker {
         let are_all_of_leaders =
             self.impairments.names.values().all(|it| OF_LEADERS.contains(&&**it));
         let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
-        let passed = self.waits.iter().filter(|(wait, _)| wait.missing.is_none());
+        gaps.extend(self.results.gaps(setup, &self.waits, &abandoned));
         Some(Liveness {
             timing: setup.timing.clone(),
             failover_bound: own.unwrap_or_else(|| setup.timing.bound(Check::Failover, false)),
             recovery_bound: setup.timing.bound(Check::Replicas, false),
             served_regions: self.results.served.unwrap_or_default(),
-            passed: passed.map(|(wait, _)| (wait.check, wait.waited_ms)).collect(),
+            passed: self.passed(),
             is_vacuous: no_failover.is_some() && setup.chose_lengths && are_all_of_leaders,
             faults,
             violations,
             no_failover,
-            gaps: self.results.gaps(setup, &self.waits, &abandoned),
+            gaps,
+            service: service::faults::measured(&self.series, &periods, bounds.unwrap_or_default()),
+            service_bounds: bounds,
             skipped: self.results.skipped,
             evictions: self.evictions,
         })
+    }
+
+    /// The checks whose waits all passed, each with their total time.
+    fn passed(&self) -> Vec<(Check, u64)> {
+        let mut all: Vec<(Check, u64)> = Vec::new();
+        for (wait, _) in &self.waits {
+            match all.iter_mut().find(|it| it.0 == wait.check) {
+                Some((_, ms)) => *ms = ms.saturating_add(wait.waited_ms),
+                None => all.push((wait.check, wait.waited_ms)),
+            }
+        }
+        all.retain(|it| {
+            self.waits.iter().all(|(wait, _)| wait.check != it.0 || wait.missing.is_none())
+        });
+        all
     }
 
     fn faults_of_evicted_stores(&self) -> BTreeSet<u64> {

@@ -106,7 +106,9 @@ fn depends_on(check: Check, failed: Check) -> bool {
     match check {
         Timestamps => failed == Service,
         Replicas => matches!(failed, Service | Timestamps),
-        Operators | Busy | Locks => matches!(failed, Service | Timestamps | Replicas),
+        Operators | Busy | Locks | Check::Requests => {
+            matches!(failed, Service | Timestamps | Replicas)
+        }
         SafeTs | Gc => matches!(failed, Service | Timestamps | Replicas | Locks),
         _ => false,
     }

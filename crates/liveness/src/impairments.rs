@@ -26,6 +26,8 @@ pub(crate) enum Effect {
 pub(crate) struct Impairment {
     pub(crate) fault: Option<u64>,
     pub(crate) effect: Effect,
+    /// The members of PD that are down.
+    pub(crate) members: BTreeSet<u32>,
     pub(crate) begin_ns: u64,
     /// `u64::MAX` if it was never healed.
     pub(crate) end_ns: u64,
@@ -53,19 +55,27 @@ impl Impairment {
 }
 
 impl Impairments {
-    pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+    /// Unless the run `watches_pd`, a fault on any of its members affects everything.
+    pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64, watches_pd: bool) {
         let fault = step.get(field::FAULT);
         self.names.extend(fault.zip(step.get(field::NAME)));
         let stores: BTreeSet<u64> = step.stores().iter().filter_map(|store| store.id).collect();
         let is_of_process = step.step.kind() == StepKind::Hurts;
+        let is_link = step.value()["scope"]["link"].is_array();
+        let down = with_members(step).filter(|_| watches_pd && !is_link);
+        let (cut_off, members) = down.unwrap_or_default();
         let effects = match step.step {
+            _ if !members.is_empty() => vec![Effect::Down(cut_off)],
+            _ if step.step.kind() == StepKind::Disturbs && step.get(field::MEMBER).is_some() => {
+                vec![Effect::Everything]
+            }
             // The store may survive the error.
             FaultStep::DiskError => {
                 stores.iter().map(|it| Effect::Degraded([*it].into())).collect()
             }
             _ if is_of_process => stores.iter().map(|it| Effect::Down([*it].into())).collect(),
             FaultStep::StartFreeze => vec![Effect::Down(stores)],
-            FaultStep::StartPartition => {
+            FaultStep::StartPartition if !is_link => {
                 Vec::from_iter(of_partition(&step.get(field::CUTS).unwrap_or_default()))
             }
             FaultStep::StartAbandoning => Vec::new(),
@@ -80,6 +90,7 @@ impl Impairments {
             self.all.push(Impairment {
                 fault,
                 effect,
+                members: members.clone(),
                 begin_ns: at_ns,
                 end_ns: u64::MAX,
                 is_of_process,
@@ -143,12 +154,40 @@ impl Impairments {
         let name = self.name(it).unwrap_or("a fault");
         match &it.effect {
             Effect::Down(stores) | Effect::Degraded(stores) => {
-                let stores: Vec<String> = stores.iter().map(|id| format!("store-{id}")).collect();
+                let stores = stores.iter().map(|id| format!("store-{id}"));
+                let stores: Vec<_> =
+                    stores.chain(it.members.iter().map(|it| format!("pd{it}"))).collect();
                 format!("{name} of {}", stores.join(", "))
             }
             Effect::Everything => name.to_owned(),
         }
     }
+}
+
+/// The stores and members that a step takes down, if it is of some of PD's members. Of a partition
+/// into two sides, that is the side with fewer members.
+fn with_members(step: &FaultEvent) -> Option<(BTreeSet<u64>, BTreeSet<u32>)> {
+    if matches!(step.step, FaultStep::PausePd | FaultStep::KillPd) {
+        let names = step.get(field::MEMBER)?;
+        let members = names.split(", ").map(|it| it.strip_prefix("pd")?.parse().ok());
+        return Some((BTreeSet::new(), members.collect::<Option<_>>()?));
+    }
+    let cuts = step.get(field::CUTS).filter(|_| step.step == FaultStep::StartPartition)?;
+    let Cut(one, other) = *cuts.first()?;
+    let sides = [one, other].map(|from| {
+        let (mut stores, mut members) = (BTreeSet::new(), BTreeSet::new());
+        for Cut(_, to) in cuts.iter().filter(|it| it.0 == from) {
+            match *to {
+                NetworkPlace::Store(id) => stores.insert(id),
+                NetworkPlace::Member(number) => members.insert(number),
+                NetworkPlace::Pd | NetworkPlace::Client => false,
+            };
+        }
+        (stores, members)
+    });
+    let is_clean =
+        sides.iter().map(|it| it.0.len() + it.1.len()).product::<usize>() * 2 == cuts.len();
+    sides.into_iter().min_by_key(|it| it.1.len()).filter(|it| is_clean && !it.1.is_empty())
 }
 
 /// Stores are down if they are cut off both ways from PD and from every other store that the

@@ -4,7 +4,8 @@
 //! write, and each wait after healing. The [`Checker`] reads them with the faults from the history.
 //! `impairments` says which stores were affected when, `outages` how long a region had to serve and
 //! did not, and `timing` derives the bounds. `starvation` says when an exceeded bound proves
-//! nothing, and `gaps` which checks have no result.
+//! nothing, and `gaps` which checks have no result. `pd` checks PD's failover, and `service` the
+//! user's bounds on throughput and latency.
 //!
 //! This crate has no socket, clock or file.
 
@@ -16,7 +17,9 @@ mod impairments;
 mod intervals;
 mod observation;
 mod outages;
+mod pd;
 mod result;
+mod service;
 mod starvation;
 #[cfg(test)]
 mod tests;
@@ -26,4 +29,5 @@ pub use checker::Checker;
 pub use eviction::Eviction;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
+pub use service::{FaultService, Level, Sample, Series, ServiceBounds};
 pub use timing::{Bound, Check, Timing, seconds};

@@ -2,6 +2,7 @@
 
 use crate::{
     eviction::Eviction,
+    service::{Sample, ServiceBounds},
     timing::{Check, Timing},
 };
 use histories::{FaultEvent, What};
@@ -34,6 +35,8 @@ pub enum Observation {
     Skipped(Unchecked),
     /// PD began to evict a store during the run, and still does.
     Evicted(Eviction),
+    /// What the clients got done in about a second.
+    Service(Box<Sample>),
 }
 
 /// What the bounds follow from.
@@ -53,6 +56,12 @@ pub struct Setup {
     /// [`Observation::Served`], and each other one for a [`Wait`]. Earlier releases wrote no list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub required: Option<Vec<Check>>,
+    /// The number of PD's members, if the run keeps asking each for timestamps.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pd_members: Option<u32>,
+    /// The user's bounds on the service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service_bounds: Option<ServiceBounds>,
 }
 
 /// A check that could not be made.
@@ -161,7 +170,14 @@ impl Observation {
 impl Setup {
     /// A setup without the user's own bound.
     pub fn new(timing: Timing) -> Self {
-        Self { timing, failover_max_ms: None, chose_lengths: false, required: None }
+        Self {
+            timing,
+            failover_max_ms: None,
+            chose_lengths: false,
+            required: None,
+            pd_members: None,
+            service_bounds: None,
+        }
     }
 }
 

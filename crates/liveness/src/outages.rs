@@ -27,7 +27,9 @@ impl Stretch {
 pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setup) -> Vec<Stretch> {
     let window = (outage.begin_ns, outage.end_ns);
     let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
-    let matters = |it: &&Impairment| outage.is_merging || voters.iter().any(|id| it.affects(*id));
+    let matters = |it: &&Impairment| {
+        outage.is_merging || !it.members.is_empty() || voters.iter().any(|id| it.affects(*id))
+    };
     let relevant = |window| impairments.during(window).filter(matters);
     let changes = relevant(window).flat_map(|it| [it.begin_ns, it.end_ns]);
     let inside = changes.filter(|at| (window.0..window.1).contains(at));
@@ -90,7 +92,17 @@ fn obligation(
     let is_down = |store: &u64| {
         active.iter().any(|it| matches!(it.effect, Effect::Down(_)) && it.affects(*store))
     };
-    if leaders.clone().any(|it| is_impaired(it) && !is_down(it)) {
+    let has_bad_leader = leaders.clone().any(|it| is_impaired(it) && !is_down(it));
+    if active.iter().any(|it| !it.members.is_empty()) {
+        // Stores and probes may need addresses or timestamps from PD's next leader.
+        let (mut bound, of_pd) =
+            (derived(Check::Service), setup.timing.bound(Check::PdFailover, false));
+        bound.ms += of_pd.ms;
+        bound.derivation =
+            format!("{} PD failover + {}", crate::seconds(of_pd.ms), bound.derivation);
+        (crate::pd::has_majority(active, setup) && !has_bad_leader)
+            .then_some((Check::Service, bound))
+    } else if has_bad_leader {
         own.map(|bound| (Check::Failover, bound))
     } else if leaders.any(is_down) {
         Some((Check::Failover, own.unwrap_or_else(|| derived(Check::Failover))))

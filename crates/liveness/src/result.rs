@@ -3,6 +3,7 @@
 use crate::{
     eviction::Eviction,
     observation::Unchecked,
+    service::{FaultService, ServiceBounds},
     timing::{Bound, Check, Timing, seconds},
 };
 use serde::{Deserialize, Serialize};
@@ -42,6 +43,12 @@ pub struct Liveness {
     /// The stores that PD began to evict during the run, and still did at its end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub evictions: Vec<Eviction>,
+    /// Throughput, latency and memory around each fault.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub service: Vec<FaultService>,
+    /// The user's bounds on them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service_bounds: Option<ServiceBounds>,
 }
 
 /// How the cluster dealt with one fault.
@@ -132,6 +139,9 @@ impl Liveness {
 impl Violation {
     /// The violation in one sentence, with its bound.
     pub fn describe(&self) -> String {
+        if self.check.is_of_service() {
+            return self.sentence.clone();
+        }
         format!("{} (bound {})", self.sentence, seconds(self.bound.ms))
     }
 }

@@ -28,15 +28,8 @@ pub(crate) struct Stall<'a> {
 impl Stall<'_> {
     /// Says why it proves nothing about the cluster.
     pub(crate) fn doubt(&self, seen: &Conditions, impairments: &Impairments) -> Option<String> {
-        if seen.stall_ms > STALL_MS_MAX {
-            return Some(format!("the tester itself stalled for {}", seconds(seen.stall_ms)));
-        }
-        if seen.cpu_percent > CPU_PERCENT_MAX {
-            return Some(format!("tasks waited for a CPU {} % of the time", seen.cpu_percent));
-        }
-        if seen.io_percent > IO_PERCENT_MAX {
-            let percent = seen.io_percent;
-            return Some(format!("all tasks waited for I/O or memory {percent} % of the time"));
+        if let Some(why) = starved(seen) {
+            return Some(why);
         }
         let has_fault = |store: u64, (from, to): (u64, u64)| {
             impairments.during((from.saturating_sub(AFTERMATH_NS), to)).any(|it| it.affects(store))
@@ -68,4 +61,19 @@ impl Stall<'_> {
         let mut voters = outage.voters.iter();
         !outage.is_merging && voters.all(|it| it.iter().filter(is_healthy).count() * 2 > it.len())
     }
+}
+
+/// Says what the tester's machine lacked.
+pub(crate) fn starved(seen: &Conditions) -> Option<String> {
+    if seen.stall_ms > STALL_MS_MAX {
+        return Some(format!("the tester itself stalled for {}", seconds(seen.stall_ms)));
+    }
+    if seen.cpu_percent > CPU_PERCENT_MAX {
+        return Some(format!("tasks waited for a CPU {} % of the time", seen.cpu_percent));
+    }
+    if seen.io_percent > IO_PERCENT_MAX {
+        let percent = seen.io_percent;
+        return Some(format!("all tasks waited for I/O or memory {percent} % of the time"));
+    }
+    None
 }

@@ -1,6 +1,7 @@
 mod deployments;
 mod evidence;
 mod indexes;
+mod service;
 
 use crate::{Check, Checker, Liveness, Observation, Outage, Setup, Timing, Wait};
 use histories::{Event, FaultEvent, Process, What};

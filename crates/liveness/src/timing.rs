@@ -41,6 +41,9 @@ pub struct Timing {
     pub store_down_ms: u64,
     /// The lease of PD's leader.
     pub pd_lease_ms: u64,
+    /// The earliest time at which a PD member stands for election, if PD shows it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pd_election_ms: Option<u64>,
     /// True if the stores did not show their Raft ticks, so that these are TiKV's defaults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_assumed: bool,
@@ -82,6 +85,16 @@ pub enum Check {
     SafeTs,
     /// Every store learns the GC safe point.
     Gc,
+    /// A majority of PD's members issues timestamps again.
+    PdFailover,
+    /// After healing, every single request gets a response.
+    Requests,
+    /// Replicas catch up while clients write.
+    CatchUp,
+    /// Throughput is within the user's bound.
+    Throughput,
+    /// Latency is within the user's bound.
+    Latency,
 }
 
 /// A time limit and its derivation.
@@ -95,6 +108,11 @@ pub struct Bound {
 }
 
 impl Check {
+    /// Returns true if its bound is the user's, and no timer implies one.
+    pub fn is_of_service(self) -> bool {
+        matches!(self, Self::Throughput | Self::Latency)
+    }
+
     /// The name in reports.
     pub fn name(self) -> &'static str {
         match self {
@@ -109,6 +127,11 @@ impl Check {
             Self::Locks => "lock resolution",
             Self::SafeTs => "safe-ts",
             Self::Gc => "GC",
+            Self::PdFailover => "PD failover",
+            Self::Requests => "requests",
+            Self::CatchUp => "catch-up",
+            Self::Throughput => "throughput",
+            Self::Latency => "latency",
         }
     }
 }
@@ -162,6 +185,7 @@ impl Timing {
             peer_down_ms: of_stores("/raftstore/max-peer-down-duration", 600_000),
             store_down_ms: timer(pd, "/schedule/max-store-down-time", 1_800_000),
             pd_lease_ms: number(pd, "/lease").unwrap_or(5).saturating_mul(1_000).min(TIMER_MS_MAX),
+            pd_election_ms: Some(timer(pd, "/election-interval", 0)).filter(|ms| *ms > 0),
             is_assumed: all
                 .iter()
                 .any(|it| it.pointer("/raftstore/raft-base-tick-interval").is_none()),
@@ -206,8 +230,20 @@ impl Timing {
             // A leader transfer that fails blocks writes for one election timeout.
             Check::Isolation => vec![(1, self.election_max_ms, "election timeout")],
             Check::Service => [&failover[..], &[(1, RECONNECT_MS, "to reconnect")]].concat(),
-            Check::Replicas | Check::Operators => [&failover[..], &[heartbeats, catch_up]].concat(),
-            Check::Locks => [&failover[..], &[catch_up]].concat(),
+            Check::Replicas | Check::Operators | Check::CatchUp => {
+                [&failover[..], &[heartbeats, catch_up]].concat()
+            }
+            // A round takes up to two intervals, and the winner extends the old lease by one.
+            Check::PdFailover => vec![
+                (
+                    2 * ELECTION_ROUNDS + 1,
+                    self.pd_election_ms.unwrap_or(3_000),
+                    "PD's election interval",
+                ),
+                (2, self.pd_lease_ms, "PD's lease"),
+            ],
+            Check::Throughput | Check::Latency => Vec::new(),
+            Check::Locks | Check::Requests => [&failover[..], &[catch_up]].concat(),
             Check::Busy => vec![(2, self.store_heartbeat_ms, "store heartbeat"), catch_up],
             Check::SelfRepair => {
                 let down = (1, self.store_down_ms.max(self.peer_down_ms), "until a store is down");

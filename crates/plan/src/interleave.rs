@@ -161,6 +161,12 @@ impl Plan {
             defaults.workload.idle_clients = 0;
             defaults.nemesis.faults.clear();
         }
+        if self.liveness.has_service_bounds() {
+            // These have other defaults then.
+            defaults.workload.client = ClientName::Direct;
+            (defaults.nemesis.interval_ms, defaults.nemesis.pause_ms_max) = (u64::MAX, u64::MAX);
+            defaults.nemesis.pause_ms_min = self.config.nemesis.pause_ms_min;
+        }
         words.extend(self.option_flags());
         words.insert(0, self.config.command_line(&defaults));
         words.join(" ")

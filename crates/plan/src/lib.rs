@@ -10,14 +10,15 @@
 //! from a flag, a plan or go-ycsb's properties. A plan that needs something its target does not
 //! offer is refused before anything starts.
 
+mod aims;
 mod change_feed;
 mod clock_drift;
 pub mod config;
 mod error;
 mod execution;
+mod experiment;
 mod interleave;
 pub mod key_range;
-mod kill_scopes;
 mod limits;
 mod liveness;
 pub mod numbered;
@@ -31,7 +32,6 @@ pub use config::stress;
 pub use error::PlanError;
 pub use execution::{Execution, Unstored};
 pub use interleave::Interleave;
-pub use kill_scopes::KillScope;
 pub use liveness::LivenessConfig;
 pub use nemesis::{Confirmation, FaultKind};
 
@@ -43,8 +43,8 @@ use crate::{
     scenario::{ScenarioConfig, ScenarioName},
 };
 use nemesis::{
-    BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults, PlannedFault,
-    Possible, Requests, ScheduleConfig, schedule,
+    AimedFault, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
+    PlannedFault, Possible, Requests, ScheduleConfig, schedule,
 };
 use run_directory::RunDirectory;
 use schemars::JsonSchema;
@@ -73,10 +73,13 @@ pub struct Plan {
     pub config: Config,
     /// The faults, ordered by start time.
     pub schedule: Vec<PlannedFault>,
-    /// On hosts, the servers that each `kill-one` of the schedule kills; one store if it is not
-    /// listed. Without a list, the kills take the scopes of `config.nemesis.faults` in turn.
+    /// The victims and sizes of the schedule's aimed faults. Without a list, the faults take those
+    /// of `config.nemesis.faults` in turn.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    kill_scopes: Vec<kill_scopes::ScopedKill>,
+    aims: Vec<aims::ListedAim>,
+    /// The number of zones of a cluster that the tester starts.
+    #[serde(default, skip_serializing_if = "liveness::is_default")]
+    pub zones: u32,
     /// The scenario that replaces a schedule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scenario: Option<ScenarioConfig>,
@@ -145,18 +148,7 @@ impl Plan {
 
     fn draw_with(mut config: Config, clock_drift_percent: Option<u32>) -> Result<Self, PlanError> {
         stress::resolve(&mut config)?;
-        let schedule = schedule(&ScheduleConfig {
-            faults: faults(&config)?,
-            replicas: config.cluster.replicas,
-            interval_ms: config.nemesis.interval_ms,
-            pause_ms_min: config.nemesis.pause_ms_min,
-            pause_ms_max: config.nemesis.pause_ms_max,
-            drift_ppm_max: clock_drift::drawn_ppm_max(&config, clock_drift_percent),
-            all_clocks: possible(&config).clocks == BendableClocks::All,
-            requests: requests(&config.workload),
-            duration_ms: config.time_ms,
-            seed: config.seed,
-        });
+        let schedule = schedule(&schedule_config(&config, clock_drift_percent)?);
         if schedule.len() > FAULTS_MAX {
             return Err(PlanError::Config(format!(
                 "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
@@ -169,7 +161,8 @@ impl Plan {
             tool_version: env!("CARGO_PKG_VERSION").into(),
             config,
             schedule,
-            kill_scopes: Vec::new(),
+            aims: Vec::new(),
+            zones: 0,
             scenario: None,
             branch: None,
             interleave: None,
@@ -182,7 +175,7 @@ impl Plan {
             liveness: LivenessConfig::default(),
             execution: Execution::default(),
         };
-        plan.deal_kill_scopes();
+        plan.deal_aims();
         Ok(plan)
     }
 
@@ -193,6 +186,8 @@ impl Plan {
         self.check_clock_drift()?;
         self.check_read_paths()?;
         self.check_transactions()?;
+        self.check_aims()?;
+        self.check_experiment()?;
         self.check_liveness()
     }
 
@@ -202,17 +197,26 @@ impl Plan {
             [(self.change_feed, "--change-feed"), (self.boundary_values, "--boundary-values")];
         let switches = switches.into_iter().filter(|(is_on, _)| *is_on);
         let drift = self.clock_drift_percent.map(|it| format!("--clock-drift {it}"));
-        let switches =
-            switches.map(|(_, flag)| flag.to_owned()).chain(drift).chain(self.read_paths_flag());
+        let zones = (self.zones > 0).then(|| format!("--zones {}", self.zones));
+        let switches = switches
+            .map(|(_, flag)| flag.to_owned())
+            .chain(drift)
+            .chain(zones)
+            .chain(self.read_paths_flag());
         self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
     }
 
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
-        let Self { tool_version, config, schedule, kill_scopes, .. } =
+        let Self { tool_version, config, schedule, aims, .. } =
             Self::draw_with(config, self.clock_drift_percent)?;
         let (scenario, branch) = (None, None);
-        Ok(Self { tool_version, config, schedule, kill_scopes, scenario, branch, ..self.clone() })
+        let mut plan =
+            Self { tool_version, config, schedule, aims, scenario, branch, ..self.clone() };
+        if plan.liveness.has_service_bounds() {
+            plan.hold_faults()?;
+        }
+        Ok(plan)
     }
 
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
@@ -247,7 +251,7 @@ impl Plan {
         let is_edited = || -> Result<bool, PlanError> {
             let drawn = self.redrawn(self.config.clone())?;
             Ok(drawn.schedule != self.schedule
-                || drawn.kill_scopes() != self.kill_scopes()
+                || drawn.aims() != self.aims()
                 || stress::is_edited(&self.config)?)
         };
         let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
@@ -274,7 +278,7 @@ impl Plan {
     ) -> Result<Self, E> {
         self.config = survey(&self.config)?;
         faults(&self.config)?;
-        self.narrow_kill_scopes();
+        self.narrow_aims();
         Ok(self)
     }
 
@@ -285,19 +289,17 @@ impl Plan {
 
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
-        let kinds: BTreeSet<FaultKind> = self.schedule.iter().map(|fault| fault.kind).collect();
-        let scopes: BTreeSet<KillScope> = self.kill_scopes().into_values().collect();
-        let names = kinds
+        let aims = self.aims();
+        let name = |(index, fault): (usize, &PlannedFault)| {
+            (fault.kind, aims.get(&index).map_or(fault.kind.name(), AimedFault::text))
+        };
+        let names: BTreeSet<_> = self.schedule.iter().enumerate().map(name).collect();
+        let names = names
             .into_iter()
-            .flat_map(|kind| match kind {
-                FaultKind::KillOne if !scopes.is_empty() => {
-                    scopes.iter().map(|it| it.fault()).collect()
-                }
-                _ => vec![kind.name()],
-            })
+            .map(|it| it.1)
             .chain(self.loses_store().then_some(Faults::LOSE_STORE));
         self.config.nemesis.faults = names.map(Into::into).collect();
-        self.narrow_kill_scopes();
+        self.narrow_aims();
     }
 
     /// The plan's size in words, for people who compare plans.
@@ -310,8 +312,8 @@ impl Plan {
             };
             return format!("{what}, {}", counted(cluster.stores.into(), "store"));
         }
-        let kinds: BTreeSet<&str> = self.schedule.iter().map(|it| it.kind.name()).collect();
-        let kinds: Vec<&str> = kinds.into_iter().collect();
+        let kinds: Vec<&str> =
+            self.planned().into_keys().filter(|it| *it != Faults::LOSE_STORE).collect();
         let faults = match (&self.scenario, kinds.as_slice()) {
             (Some(scenario), _) => format!("scenario {}", scenario.name.name()),
             (None, []) => match self.raft_faults.as_ref().map(|it| &it.episodes[..]) {
@@ -435,8 +437,11 @@ impl Plan {
     pub fn planned(&self) -> BTreeMap<&'static str, u64> {
         let mut planned =
             BTreeMap::from_iter(self.loses_store().then_some((Faults::LOSE_STORE, 1)));
-        for fault in &self.schedule {
-            *planned.entry(fault.kind.name()).or_default() += 1;
+        let aims = self.aims();
+        for (index, fault) in self.schedule.iter().enumerate() {
+            *planned
+                .entry(aims.get(&index).map_or(fault.kind.name(), AimedFault::name))
+                .or_default() += 1;
         }
         planned
     }
@@ -471,6 +476,32 @@ impl Plan {
         text.push(b'\n');
         Ok(text)
     }
+}
+
+fn schedule_config(
+    config: &Config,
+    clock_drift_percent: Option<u32>,
+) -> Result<ScheduleConfig, PlanError> {
+    let mut faults = faults(config)?;
+    // Aimed faults of one kind each get a turn.
+    for kind in faults.kinds.clone() {
+        let names = aims::names_of(kind, config);
+        if names.iter().any(|it| it.contains('@')) {
+            faults.kinds.extend(vec![kind; names.len() - 1]);
+        }
+    }
+    Ok(ScheduleConfig {
+        faults,
+        replicas: config.cluster.replicas,
+        interval_ms: config.nemesis.interval_ms,
+        pause_ms_min: config.nemesis.pause_ms_min,
+        pause_ms_max: config.nemesis.pause_ms_max,
+        drift_ppm_max: clock_drift::drawn_ppm_max(config, clock_drift_percent),
+        all_clocks: possible(config).clocks == BendableClocks::All,
+        requests: requests(&config.workload),
+        duration_ms: config.time_ms,
+        seed: config.seed,
+    })
 }
 
 fn requests(workload: &WorkloadConfig) -> Requests {
@@ -616,6 +647,14 @@ pub fn fits_cluster<S: AsRef<str>>(
     shape: &ClusterShape,
     names: &[S],
 ) -> Result<(), PlanError> {
+    // Only a plan has zones of its own.
+    let is_named = |domain: &&str| names.iter().any(|it| it.as_ref().trim() == *domain);
+    if let Some(name) =
+        Faults::DOMAINS.into_iter().find(is_named).filter(|_| !target.has_topology())
+    {
+        let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
+        return Err(nemesis::FaultsError::Unsupported { name, what }.into());
+    }
     fit(names, target, &possible_in(target, shape, names)).map(|_| ())
 }
 

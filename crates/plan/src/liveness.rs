@@ -26,12 +26,28 @@ pub struct LivenessConfig {
     /// The longest failover, instead of the bound that the servers' timers give.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failover_max_ms: Option<u64>,
+    /// The least throughput under a fault, in percent of that before the first one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub throughput_min_percent: Option<u64>,
+    /// The bound on the 99th percentile of latency under a fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub p99_max_ms: Option<u64>,
+    /// The time from a fault's start after which those two bounds apply.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recovery_max_ms: Option<u64>,
     /// The number of further regions that no client uses, and that may hibernate.
     #[serde(skip_serializing_if = "is_default")]
     pub idle_regions: u32,
     /// True if operators that do not finish in time are left to PD instead of cancelled.
     #[serde(skip_serializing_if = "is_default")]
     pub keep_operators: bool,
+}
+
+impl LivenessConfig {
+    /// Returns true if throughput, latency or recovery has a bound.
+    pub fn has_service_bounds(&self) -> bool {
+        self.throughput_min_percent.or(self.p99_max_ms).or(self.recovery_max_ms).is_some()
+    }
 }
 
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -47,7 +63,7 @@ impl Plan {
         let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
         self.interleave.is_none()
             && self.scenario.is_none()
-            && it.checks.unwrap_or(is_usual || is_wanted)
+            && it.checks.unwrap_or(is_usual || is_wanted || it.has_service_bounds())
     }
 
     /// Returns true if a store is lost for good before the scheduled faults.
@@ -76,11 +92,14 @@ impl Plan {
     }
 
     pub(crate) fn liveness_flags(&self) -> impl Iterator<Item = String> {
-        let LivenessConfig { checks, failover_max_ms, idle_regions, keep_operators } =
+        let LivenessConfig { checks, failover_max_ms, idle_regions, keep_operators, .. } =
             self.liveness;
         let flags = [
             checks.map(|is_on| format!("--liveness {}", if is_on { "on" } else { "off" })),
             failover_max_ms.map(|ms| format!("--failover-max {}", ms as f64 / 1e3)),
+            self.liveness.throughput_min_percent.map(|it| format!("--throughput-min {it}%")),
+            self.liveness.p99_max_ms.map(|ms| format!("--p99-max {ms}ms")),
+            self.liveness.recovery_max_ms.map(|ms| format!("--recovery-max {}", ms as f64 / 1e3)),
             (idle_regions > 0).then(|| format!("--idle-regions {idle_regions}")),
             keep_operators.then(|| "--keep-operators".into()),
         ];

@@ -106,7 +106,7 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
     if std::mem::take(&mut plan.config.workload.client_retries) {
         plan.config.workload.client = ClientName::TikvClientStock;
     }
-    plan.deal_kill_scopes();
+    plan.deal_aims();
     makes_sense(&plan)?;
     plan.limit_unrequested_drift();
     Ok(plan)
@@ -144,7 +144,6 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
     }
     plan.clocks_fit().map_err(|failure| format!("schedule: {failure}"))?;
     plan.check_options().map_err(|failure| failure.to_string())?;
-    plan.check_kill_scopes()?;
     numbers_are_bounded(plan)?;
     let mut begin_ms_before = 0;
     for (place, fault) in plan.schedule.iter().enumerate() {

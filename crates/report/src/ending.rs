@@ -403,6 +403,14 @@ fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Opti
                 .to_owned(),
         );
     }
+    // Its reasons have their own advice.
+    let has_bounds = details.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
+    if has_bounds
+        && judgement.ended_early.is_none()
+        && details.of_kind(Kind::Vacuous).next().is_none()
+    {
+        return None;
+    }
     let gap = details.of_kind(Kind::MissingEvidence).map(|it| &*it.check).collect::<Vec<_>>();
     if gap.contains(&judge::promises::END_CHECK) {
         return Some("check the complete history, or run the test again".to_owned());

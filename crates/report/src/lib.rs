@@ -24,6 +24,7 @@ mod known;
 mod larger_budget;
 mod observers;
 mod progress;
+mod service;
 mod transactions;
 
 #[expect(deprecated, reason = "their released paths")]

@@ -23,6 +23,14 @@ pub(crate) fn headline(it: &Liveness) -> Option<String> {
 pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow> {
     let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
     let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
+    let also = |it: &Violation| {
+        EndingRow::prose("also", format!("{}: {}", it.check.name(), it.describe()))
+    };
+    if check.is_of_service() {
+        let own = [("missed", sentence), ("bound", &bound.derivation)];
+        let own = own.map(|(label, text)| EndingRow::prose(label, text));
+        return own.into_iter().chain(others.iter().map(also)).collect();
+    }
     let unlisted = if has_raft_faults { "or after Raft faults" } else { "no fault" };
     let mut rows = vec![
         EndingRow::prose(
@@ -37,8 +45,7 @@ pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow>
     ];
     let labels = std::iter::once("reported").chain(std::iter::repeat(""));
     rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
-    let also = |it: &Violation| format!("{}: {}", it.check.name(), it.describe());
-    rows.extend(others.iter().map(|it| EndingRow::prose("also", also(it))));
+    rows.extend(others.iter().map(also));
     rows
 }
 
@@ -79,6 +86,7 @@ pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
     }
     let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
     rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
+    rows.extend(crate::service::rows(it));
     rows
 }
 

@@ -35,6 +35,7 @@ use crate::{
     timestamps::{self, Oracle},
     workers::{Workers, replica_read},
 };
+use ::liveness::ServiceBounds;
 use client::{
     DirectClient, DirectOptions, DirectTransactions, ProgramClient, ProgramOptions, RawKv,
     TikvClient, TikvClientOptions, TimestampClient, TransactionalClient,
@@ -106,6 +107,7 @@ impl Course<'_> {
         interrupt: &Interrupt,
     ) -> Result<Vec<String>, RunError> {
         self.progress.phase("waiting until every region has its replicas", None);
+        self.name_victims().await?;
         self.stage.prepare().await?;
         self.stage.cluster.set_split_keys(self.stage.workload.keys_of_regions());
         self.stage.cluster.read_builds().await;
@@ -222,6 +224,13 @@ impl Course<'_> {
         }
         let mut setup = ::liveness::Setup::new(target.timing().await);
         setup.failover_max_ms = plan.liveness.failover_max_ms;
+        setup.pd_members = plan.affects_pd().then_some(target.pd_endpoints().len() as u32);
+        if plan.liveness.has_service_bounds() {
+            let (bounds, given) =
+                (setup.service_bounds.insert(ServiceBounds::default()), &plan.liveness);
+            bounds.throughput_min_percent = given.throughput_min_percent;
+            (bounds.p99_max_ms, bounds.recovery_max_ms) = (given.p99_max_ms, given.recovery_max_ms);
+        }
         setup.chose_lengths = self.options.free.pause_max;
         setup.required = Some(required_checks(&self.stage, &setup.timing));
         Some(Monitor::begin(&self.stage, recording, setup))
@@ -234,7 +243,7 @@ impl Course<'_> {
         stop_signal: &watch::Receiver<bool>,
     ) -> JoinSet<()> {
         let mut asking = JoinSet::new();
-        if !timestamps::are_hurt(&self.stage.plan.schedule) {
+        if !self.stage.plan.affects_pd() {
             return asking;
         }
         let target = &self.stage.cluster;
@@ -430,7 +439,7 @@ impl Course<'_> {
         let failpoints = self.stage.cluster.keep_failpoints(failpoints, &stop_signal);
         let clients = async {
             let Some(faults) = &self.stage.plan.raft_faults else {
-                workers.work(&stop_signal).await;
+                self.let_work((workers, monitor), &stop_signal).await;
                 return Ok(());
             };
             run_observer.in_force(&["Raft faults"]);
@@ -454,6 +463,18 @@ impl Course<'_> {
         Ok(worked)
     }
 
+    async fn let_work(
+        &self,
+        (workers, monitor): (&Workers, Option<&Monitor<'_, UnderTest>>),
+        stop_signal: &watch::Receiver<bool>,
+    ) {
+        let work = Box::pin(workers.work(stop_signal));
+        match monitor.filter(|_| self.stage.plan.measures_service()) {
+            Some(monitor) => Box::pin(monitor.measure(work, stop_signal.clone())).await,
+            None => work.await,
+        }
+    }
+
     async fn carry_out_schedule(
         &self,
         observer: Arc<dyn Observer>,
@@ -472,10 +493,10 @@ impl Course<'_> {
                 () = interrupt.at_least(Urgency::Early) => {}
             }
         }
-        self.stage.cluster.set_kill_scopes(plan);
         let target: Arc<dyn Target> = self.stage.cluster.clone();
         let (limits, stop) = (self.stage.cluster.limits(plan), stop_signal.clone());
-        let report = nemesis::run_within(&plan.schedule, limits, target, observer, stop).await;
+        let report =
+            nemesis::run_within(&plan.schedule, plan.aims(), limits, target, observer, stop).await;
         Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }
     }
 

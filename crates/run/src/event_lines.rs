@@ -91,7 +91,9 @@ fn operation(invoked: &FaultEvent) -> Option<String> {
 fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<String> {
     let affected = if affected.is_empty() { "PD" } else { affected };
     let region = invoked.get(field::REGION);
+    let aimed = crate::aimed_lines::sentence(invoked);
     let said = match invoked.step {
+        _ if aimed.is_some() => aimed?,
         FaultStep::Pause => format!("paused {}", hurt(invoked)),
         FaultStep::Kill => format!("killed {}", hurt(invoked)),
         FaultStep::DiskError => {

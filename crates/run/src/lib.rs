@@ -5,6 +5,7 @@
 //! troubles. In every case the target is terminated at the end, after paused stores have been
 //! resumed. It knows no overall verdict, no report, no page and no flag.
 
+mod aimed_lines;
 pub mod audience;
 mod change_feed;
 pub mod clock;
@@ -34,11 +35,13 @@ pub mod recording;
 mod recording_cost;
 mod replica_comparison;
 pub mod scenario;
+mod service_meter;
 pub mod simulate;
 pub mod stage;
 mod table_rows;
 mod timestamps;
 mod transaction_features;
+mod victims;
 mod watcher;
 mod workers;
 

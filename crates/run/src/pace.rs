@@ -60,11 +60,14 @@ pub async fn paced(
     if !target.offers().defects {
         let NemesisConfig { interval_ms, pause_ms_min, pause_ms_max, .. } = paced.config.nemesis;
         let [interval, min, max] = [interval_ms, pause_ms_min, pause_ms_max].map(seconds);
-        progress
-            .line(&format!("{}: pauses of {min} to {max}, {interval} apart", timing.describe()));
+        let lengths = if min == max {
+            format!("faults of {max}")
+        } else {
+            format!("pauses of {min} to {max}")
+        };
+        progress.line(&format!("{}: {lengths}, {interval} apart", timing.describe()));
     }
-    let crash = fatal_hang(&paced, &timing).map(|why| format!("warning: {why}"));
-    for warning in warning(&paced, &timing).into_iter().chain(crash) {
+    if let Some(warning) = warning(&paced, &timing) {
         progress.line(&warning);
     }
     Ok((paced != *plan).then_some(paced))

@@ -48,6 +48,8 @@ pub struct Recording {
     measurement: Mutex<Measurement>,
     /// Measurements since the last look of a live page; kept only if there is a page.
     since_look: OnceLock<Mutex<Measurement>>,
+    /// The service since its last sample, while it is measured.
+    service: Mutex<Option<::liveness::Sample>>,
     /// The listeners.
     listeners: OnceLock<Vec<Weak<dyn Listener>>>,
     /// The keys of the last acknowledged writes, the newest last.
@@ -81,6 +83,7 @@ impl Recording {
             open_writes: Mutex::default(),
             measurement: Mutex::default(),
             since_look: OnceLock::new(),
+            service: Mutex::default(),
             listeners: OnceLock::new(),
             fresh_keys: Mutex::default(),
             written_keys: Mutex::default(),
@@ -263,6 +266,10 @@ impl Recording {
 
     fn lock(&self) -> std::sync::MutexGuard<'_, Measurement> {
         self.measurement.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn service(&self) -> std::sync::MutexGuard<'_, Option<::liveness::Sample>> {
+        self.service.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn fresh_id(&self) -> ClientId {

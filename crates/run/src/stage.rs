@@ -13,7 +13,7 @@ use crate::{
     reading_again,
     recording::Recording,
     table_rows::as_rows,
-    timestamps, transaction_features,
+    transaction_features,
     workers::{Libraries, Workers},
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
@@ -342,10 +342,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let config = &self.plan.config;
         for (field, is_promised) in [
             (promises::END_FIELD, true),
-            (
-                promises::TIMESTAMPS_FIELD,
-                timestamps::are_hurt(&self.plan.schedule) && self.plan.interleave.is_none(),
-            ),
+            (promises::TIMESTAMPS_FIELD, self.plan.affects_pd() && self.plan.interleave.is_none()),
             (promises::RECOVERY_FIELD, config.target == TargetConfig::Simulated),
         ] {
             header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));

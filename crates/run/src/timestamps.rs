@@ -11,7 +11,6 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, GivenTimestamp},
 };
-use nemesis::PlannedFault;
 use std::time::Duration;
 use tokio::{
     sync::watch,
@@ -22,11 +21,6 @@ use tokio::{
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time between two lines in the history.
 const NOTED_EVERY: Duration = Duration::from_secs(1);
-
-/// Returns true if faults of this schedule may confuse timestamps.
-pub fn are_hurt(schedule: &[PlannedFault]) -> bool {
-    schedule.iter().any(|fault| fault.kind.hurts_timestamps())
-}
 
 /// The source of timestamps.
 pub enum Oracle {

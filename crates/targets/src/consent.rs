@@ -8,10 +8,12 @@ pub use crate::compat::ask;
 
 use crate::{
     UnderTestError,
-    hosts::{self, DomainSizes, Hosts},
+    attached::AttachedCluster,
+    cluster_processes::ClusterProcesses,
+    hosts::{self, Hosts},
     impact::{Impact, replica_change},
 };
-use nemesis::FaultKind;
+use nemesis::{FaultKind, NetworkPlace, Server};
 use plan::{
     Plan, PlanError,
     config::{AttachConfig, TargetConfig},
@@ -32,9 +34,9 @@ pub fn obtain_for_parts(
 ) -> Result<Plan, UnderTestError> {
     let mut agreed = plan.clone();
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(agreed) };
-    let (mut impact, domains) = (Impact::default(), domain_sizes(plan, attach)?);
+    let (mut impact, servers) = (Impact::default(), victims(plan, attach)?);
     for part in parts {
-        impact.add(&part?, domains);
+        impact.add(&part?, &servers);
     }
     impact.kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
     sentences(plan, attach, &impact).iter().for_each(terminal::result);
@@ -46,13 +48,26 @@ pub fn obtain_for_parts(
     Ok(agreed)
 }
 
-fn domain_sizes(plan: &Plan, attach: &AttachConfig) -> Result<DomainSizes, UnderTestError> {
-    if attach.topology().is_none() || plan.kill_scopes().is_empty() {
-        return Ok(DomainSizes::default());
+/// Returns the cluster's servers, and rejects an aimed fault whose victim is not among them.
+fn victims(plan: &Plan, attach: &AttachConfig) -> Result<Vec<Server>, UnderTestError> {
+    let aims = plan.aims();
+    if aims.is_empty() {
+        return Ok(Vec::new());
     }
     let security = super::security(&plan.config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
-    Ok(runtime.block_on(Hosts::find(attach, security.as_ref()))?.domain_sizes())
+    let servers = if attach.topology().is_some() {
+        runtime.block_on(Hosts::find(attach, security.as_ref()))?.victims()
+    } else {
+        let stores = runtime.block_on(AttachedCluster::find(attach, security.as_ref()))?.stores();
+        stores.into_keys().map(|id| Server::new(NetworkPlace::Store(id))).collect()
+    };
+    for aim in aims.values() {
+        aim.check(&servers).map_err(|why| {
+            PlanError::Config(format!("nemesis {} cannot be used here: {why}", aim.text()))
+        })?;
+    }
+    Ok(servers)
 }
 
 /// Announces the faults of `target-check`, and asks for confirmation.

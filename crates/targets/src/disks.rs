@@ -84,6 +84,8 @@ struct InForce {
     what: Disturbance,
     place: NetworkPlace,
     before: DiskCounts,
+    /// The time that it adds to each operation, and what the disk had measured before.
+    delay: Option<(Duration, (u64, Duration))>,
     /// True once the disk is healed, while its store is still to be started.
     is_over: bool,
 }
@@ -124,11 +126,35 @@ impl Disks {
             _ => return false,
         };
         let Some(disk) = self.disk(place) else { return false };
-        let it = InForce { what: what.clone(), place, before: disk.counts(), is_over: false };
+        let it = InForce {
+            what: what.clone(),
+            place,
+            before: disk.counts(),
+            delay: None,
+            is_over: false,
+        };
         let mut in_force = lock(&self.in_force);
         in_force.insert(fault, it);
         self.apply(&in_force, place);
         true
+    }
+
+    /// Makes a slow disk add a fixed time to each operation.
+    pub(crate) fn delay(&self, fault: usize, delay: Duration) {
+        let mut in_force = lock(&self.in_force);
+        let Some(it) = in_force.get_mut(&fault) else { return };
+        let place = it.place;
+        it.delay = self.disk(place).map(|disk| (delay, disk.delayed()));
+        self.apply(&in_force, place);
+    }
+
+    /// The store whose disk a fault slows down or blocks.
+    pub(crate) fn stalled_store(&self, fault: usize) -> Option<StoreId> {
+        match lock(&self.in_force).get(&fault)?.what {
+            Disturbance::HungDisk { place: NetworkPlace::Store(store) }
+            | Disturbance::SlowDisk { place: NetworkPlace::Store(store), .. } => Some(store),
+            _ => None,
+        }
     }
 
     /// Forgets a disturbance that was ended, once its store runs.
@@ -156,7 +182,14 @@ impl Disks {
             _ => (now.refused - it.before.refused, "failed with ENOSPC".to_owned()),
         };
         let operations = if count == 1 { "operation" } else { "operations" };
-        let touched = (count > 0).then(|| format!("{count} {operations} {description}"));
+        let touched = match it.delay {
+            Some((delay, before)) => {
+                let (count, total) = self.disk(it.place)?.delayed();
+                let total = total.saturating_sub(before.1);
+                crate::measured_delay::confirmed(operations, count - before.0, total, delay)
+            }
+            None => (count > 0).then(|| format!("{count} {operations} {description}")),
+        };
         let (mut to_revive, mut to_restart) = (None, None);
         match it.what {
             Disturbance::DiskFull { store } if count > 0 => to_revive = Some(store),
@@ -172,7 +205,9 @@ impl Disks {
     fn apply(&self, in_force: &BTreeMap<usize, InForce>, place: NetworkPlace) {
         let Some(disk) = self.disk(place) else { return };
         let mut sum = DiskCondition::HEALTHY;
-        for it in in_force.values().filter(|it| it.place == place && !it.is_over) {
+        let active = in_force.values().filter(|it| it.place == place && !it.is_over);
+        disk.set_delay(active.clone().filter_map(|it| Some(it.delay?.0)).max().unwrap_or_default());
+        for it in active {
             match it.what {
                 Disturbance::SlowDisk { times, .. } => sum.times = sum.times.max(times),
                 Disturbance::HungDisk { .. } => sum.hung = true,

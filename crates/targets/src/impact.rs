@@ -1,8 +1,7 @@
 //! What plans will do to an attached cluster, summed up for the user's consent.
 
-use crate::hosts::DomainSizes;
 use liveness::seconds;
-use nemesis::{Action, FaultKind, Faults, Limits};
+use nemesis::{Action, AimedFault, FaultKind, Faults, Limits, Server};
 use plan::Plan;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,15 +19,15 @@ pub(crate) struct Impact {
     pub(crate) limits: Limits,
     pub(crate) kinds: BTreeSet<FaultKind>,
     /// The number of faults under each name of `--nemesis`.
-    counts: BTreeMap<&'static str, usize>,
+    counts: BTreeMap<String, usize>,
     /// The values that `max-replicas` gets.
     replicas: BTreeSet<u32>,
 }
 
 impl Impact {
-    pub(crate) fn add(&mut self, plan: &Plan, domains: DomainSizes) {
-        let (scopes, shape) = (plan.kill_scopes(), &plan.config.cluster);
-        let domain = |index| scopes.get(&index).map_or(1, |scope| domains.of(*scope));
+    pub(crate) fn add(&mut self, plan: &Plan, servers: &[Server]) {
+        let (aims, shape) = (plan.aims(), &plan.config.cluster);
+        let domain = |index| aims.get(&index).and_then(|it| it.check(servers).ok()).unwrap_or(1);
         let mut limits = Limits::of(&plan.schedule, (shape.stores, shape.replicas), &domain);
         if spares_a_store(plan) {
             limits.stores_killed = limits.stores_killed.min(shape.stores.saturating_sub(1));
@@ -36,8 +35,8 @@ impl Impact {
         self.limits = self.limits.union(limits);
         for (index, fault) in plan.schedule.iter().enumerate() {
             self.kinds.insert(fault.kind);
-            let name = scopes.get(&index).map_or(fault.kind.name(), |scope| scope.fault());
-            *self.counts.entry(name).or_default() += 1;
+            let name = aims.get(&index).map_or(fault.kind.name(), AimedFault::text);
+            *self.counts.entry(name.into()).or_default() += 1;
             if let Action::MaxReplicas { to } = fault.what {
                 self.replicas.insert(to);
             }
@@ -102,7 +101,12 @@ mod tests {
         let mut config = Config { target, time_ms: 900_000, seed: 1, ..Config::default() };
         config.nemesis.faults = faults.split(',').map(String::from).collect();
         let (plan, mut impact) = (Plan::draw(config).expect("a plan"), Impact::default());
-        impact.add(&plan, DomainSizes { host: 2, zone: 6 });
+        let store = |id| {
+            let mut store = Server::new(nemesis::NetworkPlace::Store(id));
+            (store.host, store.zone) = (Some((id % 3).to_string()), Some("a".into()));
+            store
+        };
+        impact.add(&plan, &[1, 2, 3, 4, 5, 6].map(store));
         let lines = impact.sentences(&plan);
         assert!(lines.iter().all(|it| it.chars().count() <= 100), "{lines:#?}");
         (impact.limits, lines.join("\n"))
@@ -110,7 +114,9 @@ mod tests {
 
     #[test]
     fn kills_of_hosts_and_zones_count_all_their_stores() {
-        for (fault, stores) in [("kill-one", 1), ("kill-host", 2), ("kill-zone", 6)] {
+        for (fault, stores) in
+            [("kill-one", 1), ("kill-host", 2), ("kill-zone", 6), ("pause@host-1", 2)]
+        {
             let (limits, text) = announced(fault);
             assert_eq!(limits.stores_killed, stores);
             assert!(text.contains(&format!("  {fault} ×")), "{text}");

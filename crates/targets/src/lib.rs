@@ -30,6 +30,7 @@ pub mod listening;
 pub mod local_cluster;
 pub mod locks;
 pub mod means;
+mod measured_delay;
 mod network;
 pub mod observe;
 pub mod observed_cluster;

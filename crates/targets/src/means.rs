@@ -68,7 +68,8 @@ pub fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
 /// The disks for the faults of a configuration on this machine. Without FUSE root still has slow
 /// disks or full ones, if no other fault of disks is named. Everything else is refused.
 pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
-    let names = |kind: FaultKind| config.nemesis.faults.iter().any(|it| it == kind.name());
+    let names =
+        |kind: FaultKind| config.nemesis.faults.iter().any(|it| FaultKind::named(it) == Some(kind));
     let mode = config.cluster.disk_faults;
     let is_needed = match mode {
         DiskMode::Off => false,

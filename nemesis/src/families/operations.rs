@@ -164,7 +164,10 @@ impl Injection {
 
     /// Executes an operation on every store in turn, with this time between two stores.
     async fn roll(&mut self, operation: Operation, between_ms: u64) -> Result<(), Ended> {
-        let mut stores = self.store_ids().await?;
+        let mut stores = match self.aim.take() {
+            Some(aim) => self.take_aim(&aim, None).await?.1.stores(),
+            None => self.store_ids().await?,
+        };
         stores.shuffle(&mut self.random);
         let mut obstacle = None;
         for store in stores {

@@ -172,14 +172,26 @@ impl Injection {
         whom: Whom,
         length_ms: u64,
     ) -> Result<(), Ended> {
-        let (region, mut stores) = self.take(how, whom).await?;
-        let pd = match (how, whom) {
-            (Down::Killed, Whom::One) => self.take_domain(&mut stores),
-            _ => None,
+        let (region, stores, pd) = if let Some(aim) = self.aim.take() {
+            let (region, scope) = self.take_aim(&aim, Some(how)).await?;
+            let stores = scope.stores();
+            self.scope = scope.of_pd();
+            (region, stores, self.scope.as_ref().map(|it| it.victims[0]))
+        } else {
+            let (region, mut stores) = self.take(how, whom).await?;
+            let pd = match (how, whom) {
+                (Down::Killed, Whom::One) => self.take_domain(&mut stores),
+                _ => None,
+            };
+            (region, stores, pd)
         };
         self.hurt(how, &region, &stores, length_ms).await?;
         if let Some(pd) = pd {
-            self.begin_resolved(&region, Vec::new(), Disturbance::PdKilled(pd), length_ms).await?;
+            let what = match how {
+                Down::Paused => Disturbance::PdPaused(pd),
+                _ => Disturbance::PdKilled(pd),
+            };
+            self.begin_resolved(&region, Vec::new(), what, length_ms).await?;
         }
         self.hold(length_ms).await
     }

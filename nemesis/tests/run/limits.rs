@@ -21,7 +21,14 @@ fn overlapping(fault: PlannedFault) -> PlannedFault {
 async fn run(fake: Fake, faults: &[PlannedFault], limits: Limits) -> (Vec<FaultRecord>, usize) {
     let (fake, (_switch, stop)) = (Arc::new(fake), watch::channel(false));
     let notes = Arc::new(Notes::new());
-    let mut run = nemesis::run_within(faults, Some(limits), Arc::clone(&fake) as _, notes, stop);
+    let mut run = nemesis::run_within(
+        faults,
+        nemesis::Aims::new(),
+        Some(limits),
+        Arc::clone(&fake) as _,
+        notes,
+        stop,
+    );
     let mut most = 0;
     loop {
         tokio::select! {

@@ -38,12 +38,16 @@ const NOT_SEARCHED: [(&str, &str); 16] = [
 ];
 
 /// The fields of a plan, outside `config`, that the probes of the sweep never vary.
-const NOT_SWEPT: [(&str, &str); 9] = [
+const NOT_SWEPT: [(&str, &str); 13] = [
     ("/$schema", "describes the file"),
     ("/branch", "only `when` branches a simulation"),
     ("/clock-drift-percent", "more drift than leases tolerate fails a correct cluster"),
     ("/format", "describes the file"),
-    ("/kill-scopes", "needs hosts, and the sweep starts its clusters here"),
+    ("/aims", "a search draws its victims"),
+    ("/zones", "only aimed faults use them"),
+    ("/liveness/throughput-min-percent", "the user's own criterion"),
+    ("/liveness/p99-max-ms", "the user's own criterion"),
+    ("/liveness/recovery-max-ms", "the user's own criterion"),
     ("/liveness/failover-max-ms", "only the user may replace the bound that the timers give"),
     ("/scenario", "has a command of its own"),
     ("/tool-version", "describes the file"),

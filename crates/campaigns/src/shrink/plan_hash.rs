@@ -17,7 +17,7 @@ pub enum PlanText {
     Current,
     /// The plan as the first release wrote it, with `client-retries` after `client`.
     WithClientRetries,
-    /// The plan as f8bc7652 wrote it, with the topology in `ssh`, and no `kill-scopes`.
+    /// The plan as f8bc7652 wrote it, with the topology in `ssh`, and no `aims`.
     WithTopologyInSsh,
 }
 
@@ -53,7 +53,7 @@ impl PlanText {
 
 fn with_topology_in_ssh(plan: &Plan) -> Result<String, CampaignError> {
     let mut file = serde_json::to_value(plan)?;
-    file.as_object_mut().map(|it| it.shift_remove("kill-scopes"));
+    file.as_object_mut().map(|it| it.shift_remove("aims"));
     if let (TargetConfig::Attach(attach), Value::Object(target)) =
         (&plan.config.target, &mut file["config"]["target"])
         && let Some(source) = attach.topology()

@@ -11,6 +11,7 @@ use proto::pdpb::{
 };
 use std::future::Future;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use tokio::sync::Mutex;
 
@@ -24,6 +25,9 @@ pub(crate) struct Pd {
     timeout: Duration,
     connector: Arc<dyn Connector>,
     leader: Mutex<Option<Leader>>,
+    /// The number of members asked so far. They take turns, since one that is cut off from the
+    /// others may keep naming a former leader.
+    asked: AtomicUsize,
 }
 
 #[derive(Debug, Clone)]
@@ -38,7 +42,7 @@ impl Pd {
         timeout: Duration,
         connector: Arc<dyn Connector>,
     ) -> Self {
-        Self { endpoints, timeout, connector, leader: Mutex::new(None) }
+        Self { endpoints, timeout, connector, leader: Mutex::new(None), asked: AtomicUsize::new(0) }
     }
 
     /// The region that holds a key.
@@ -177,7 +181,9 @@ impl Pd {
         let mut last = no_route("no PD address was given");
         // Each address gets its share of the time, so that a dead one does not use up all of it.
         let share = self.timeout / (self.endpoints.len() as u32 + 1);
-        for endpoint in &self.endpoints {
+        for _ in &self.endpoints {
+            let turn = self.asked.fetch_add(1, Ordering::Relaxed);
+            let endpoint = &self.endpoints[turn % self.endpoints.len()];
             match tokio::time::timeout(share, self.connect_through(endpoint, share)).await {
                 Ok(Ok(found)) => {
                     *leader = Some(found.clone());

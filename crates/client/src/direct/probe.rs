@@ -29,6 +29,8 @@ pub enum Probe {
     Write(u64),
     /// A read on the leader.
     Read,
+    /// A read on any replica, which asks its leader for the read index.
+    FollowerRead,
     /// A read at this timestamp that needs the replica's safe-ts to have reached it.
     StaleRead(u64),
     /// A read of a region that does not exist, to which any running store responds.
@@ -59,6 +61,8 @@ pub struct ProbedRegion {
 pub struct ProbeFailure {
     /// The error, in one line.
     pub message: String,
+    /// True if the replica responded, with a region error.
+    pub is_response: bool,
     /// The store that the replica named as the leader.
     pub leader: Option<u64>,
     /// True if the region is being merged.
@@ -102,6 +106,7 @@ impl ProbedRegion {
             it.start_key <= self.routed && (it.end_key.is_empty() || self.routed < it.end_key)
         });
         ProbeFailure {
+            is_response: true,
             leader: error.not_leader.and_then(|it| it.leader).map(|peer| peer.store_id),
             is_merging: error.proposal_in_merging_mode.is_some() || error.message.contains("merg"),
             safe_ts: error.data_is_not_ready.map(|it| it.safe_ts),
@@ -182,6 +187,7 @@ impl DirectClient {
                 region_id: if probe == Probe::Control { 0 } else { region.id() },
                 region_epoch: region.region.region_epoch,
                 peer: peer.or(Some(metapb::Peer { store_id: store, ..Default::default() })),
+                replica_read: probe == Probe::FollowerRead,
                 stale_read: matches!(probe, Probe::StaleRead(_)),
                 api_version: self.options.api_version.into(),
                 ..Context::default()

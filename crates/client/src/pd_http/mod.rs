@@ -263,6 +263,11 @@ impl PdHttp {
         self.post("config", &json!({ name: value })).await
     }
 
+    /// Gives a store a label.
+    pub async fn label_store(&self, store: u64, key: &str, value: &str) -> Result<(), PdHttpError> {
+        self.post(&format!("store/{store}/label"), &json!({ key: value })).await
+    }
+
     /// Moves PD's timestamps forward to this one.
     pub async fn reset_ts(&self, timestamp: u64) -> Result<(), PdHttpError> {
         self.post("admin/reset-ts", &json!({ "tso": timestamp.to_string() })).await

@@ -63,10 +63,13 @@ fn add_liveness(whole: &mut Option<Liveness>, part: &Liveness, shift: Shift) {
     for times in &mut sum.faults {
         (times.fault, times.begin_ns) = (times.fault + shift.faults, times.begin_ns + shift.ns);
     }
+    sum.service.iter_mut().for_each(|it| it.fault += shift.faults);
     sum.violations.iter_mut().for_each(|it| it.begin_ns += shift.ns);
     if let Some(earlier) = whole.take() {
         sum.faults.splice(..0, earlier.faults);
         sum.faults.truncate(FAULTS_MAX);
+        sum.service.splice(..0, earlier.service);
+        sum.service.truncate(FAULTS_MAX);
         sum.violations.extend(earlier.violations);
         sum.violations.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
         sum.violations.truncate(REASONS_MAX);

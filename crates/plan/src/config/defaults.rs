@@ -38,7 +38,8 @@ pub fn default_name(workload: WorkloadName, faults: &[String]) -> String {
     if faults.is_empty() {
         format!("{workload}-none")
     } else {
-        format!("{workload}-{}", faults.join("-"))
+        let is_of_aim = |it: char| !it.is_ascii_alphanumeric() && it != '.';
+        format!("{workload}-{}", faults.join("-").replace('%', "").replace(is_of_aim, "-"))
     }
 }
 

@@ -146,7 +146,9 @@ pub(crate) fn fit<S: AsRef<str>>(
         )));
     }
     if !target.has_topology() {
-        let domain = |name| Faults::DOMAINS.into_iter().find(|it| *it == name);
+        let is_possible = |name| name == Faults::KILL_ZONE && target.is_started_here();
+        let domain =
+            |name| Faults::DOMAINS.into_iter().find(|it| *it == name && !is_possible(name));
         if let Some(name) = names.find_map(domain) {
             let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
             return Err(FaultsError::Unsupported { name, what }.into());

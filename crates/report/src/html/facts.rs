@@ -122,6 +122,8 @@ pub struct Facts {
     pub header: Header,
     /// Every completed operation.
     pub done: Thinned,
+    /// The samples of the service.
+    pub service: liveness::Series,
     /// Operations that never completed.
     pub never_completed: u64,
     /// The wanted operations, by the index of the event that invoked them.
@@ -181,6 +183,7 @@ impl Facts {
 
     fn observe(&mut self, event: EventRef<'_>, wanted: &BTreeSet<u64>) {
         self.end_ns = self.end_ns.max(event.time_ns);
+        self.service.observe(event);
         match (event.process, event.what) {
             (Process::Client(client), WhatRef::Invoke(operation)) => {
                 self.open.insert(client, (operation.name(), event.time_ns, event.index));

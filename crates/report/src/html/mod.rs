@@ -106,7 +106,11 @@ fn page(
     data["keys"] = violations::whole_keys(&causes, &facts).into();
     let errors = errors::by_kind(&run.history());
     let title = title(run);
-    let repeat = Plan::read(&run.plan()).ok().and_then(|plan| plan.command_line().ok());
+    let repeat = Plan::read(&run.plan()).ok().and_then(|plan| {
+        let has_episodes = plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty());
+        if has_episodes { plan.repeated_by(Path::new("plan.json")) } else { plan.command_line() }
+            .ok()
+    });
     let body = body::body(&body::PageContent {
         title: &title,
         judgement,
@@ -140,6 +144,7 @@ impl Shown {
         drawn.extend(Chances::read(run).as_ref().map(panels::chances));
         drawn.push(panels::throughput(facts));
         drawn.push(panels::latency(facts));
+        drawn.extend(panels::service(&facts.service));
         let (processes, idle) = panels::processes(facts, &stores);
         let (of_cluster, unchanged) = cluster_panels::panels(&samples);
         drawn.extend(processes);

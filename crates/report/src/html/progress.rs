@@ -1,8 +1,10 @@
 //! The times to failover and to full recovery of each fault, plotted below their bounds.
 
-use liveness::{Bound, FaultTimes, Liveness, seconds};
+use liveness::{Bound, FaultService, FaultTimes, Liveness, seconds};
 use maud::{Markup, html};
+use pages::parts::{self, TableColumn};
 
+const ROWS_MAX: usize = 200;
 const WIDTH: f64 = 900.0;
 const HEIGHT: f64 = 150.0;
 /// The room for the labels of the axes.
@@ -22,6 +24,22 @@ pub fn html(it: &Liveness, ended_ns: u64) -> Markup {
         h2 { "Failover and recovery" }
         p.dim { "One dot for each fault, at the time when it began. Timers: " (it.timing.describe()) "." }
         @for plot in plots.into_iter().flatten() { div.sequence tabindex="0" { (plot) } }
+    } (service(&it.service)) }
+}
+
+fn service(faults: &[FaultService]) -> Markup {
+    let columns = ["Fault", "Successes per second", "p99 latency", "Peak memory (MiB)"]
+        .map(TableColumn::Prose);
+    let row = |it: &FaultService| {
+        [format!("{} {}", it.fault, it.name)]
+            .into_iter()
+            .chain(crate::service::cells(it))
+            .collect::<Vec<_>>()
+    };
+    html! { @if !faults.is_empty() {
+        h2 { "Service before, during and after each fault" }
+        (parts::cards("Service", &columns, faults.iter().take(ROWS_MAX).map(row)))
+        @if faults.len() > ROWS_MAX { p { (faults.len() - ROWS_MAX) " more are in verdict.json." } }
     } }
 }
 

@@ -25,6 +25,7 @@ pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> 
         (Check::Timestamps, true),
         (Check::Replicas, true),
         (Check::Operators, true),
+        (Check::Requests, true),
         // On a shared cluster, other applications may keep a store busy.
         (Check::Busy, stage.cluster.shared_range().is_none()),
         (Check::Locks, is_transactional),
@@ -39,6 +40,8 @@ impl Monitor<'_, UnderTest> {
     pub(crate) async fn await_background(&self, stage: &Stage<'_, UnderTest>) {
         let required = locked(&self.setup).required.clone().unwrap_or_default();
         self.await_operators().await;
+        let regions = locked(&self.regions).clone();
+        self.await_responses(&regions).await;
         if required.contains(&Check::Busy) {
             let busy = || async {
                 let stores = self.cluster.pd().busy_stores().await.map_err(from_pd)?;

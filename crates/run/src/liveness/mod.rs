@@ -3,12 +3,15 @@
 //! `prober` times each region's outages while faults are active, `waits` and `background` await
 //! what must happen by itself after healing, `machine` gathers evidence of starvation, and
 //! `lost_store` is the fault that is never healed. Between faults nothing is sent, so that regions
-//! can be idle.
+//! can be idle. `requests` looks for single requests that hang, and `service` samples the clients.
 
 mod background;
 mod lost_store;
 mod machine;
 mod prober;
+mod repairs;
+mod requests;
+mod service;
 mod waits;
 
 pub(crate) use background::required_checks;
@@ -46,6 +49,8 @@ pub(crate) struct Monitor<'a, C> {
     recording: Arc<Recording>,
     setup: Mutex<Setup>,
     mode: KeyMode,
+    /// Replica reads can crash some releases, so an attached cluster gets them only on request.
+    reads_followers: bool,
     /// The workload's keys, and those of the idle regions.
     range: (Key, Key),
     idle_range: Option<(Key, Key)>,
@@ -78,6 +83,8 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
             recording: Arc::clone(recording),
             setup: Mutex::new(setup.clone()),
             mode: if is_transactional { KeyMode::Transactional } else { KeyMode::Raw },
+            reads_followers: config.target.is_ours()
+                || config.workload.replica_read != plan::config::ReplicaRead::Leader,
             range: (range.start.into_bytes(), range.end.into_bytes()),
             idle_range: stage.plan.idle_range(),
             regions: Mutex::default(),

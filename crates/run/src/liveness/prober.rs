@@ -5,7 +5,7 @@
 
 use super::{Activity, Monitor, locked, waits::from_pd};
 use crate::stage::ClusterUnderTest;
-use ::liveness::{Check, Degraded, Observation, Outage};
+use ::liveness::{Check, Observation, Outage};
 use client::direct::{Probe, ProbeFailure, ProbedRegion};
 use futures::{
     FutureExt, StreamExt,
@@ -27,9 +27,7 @@ const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// The most regions of the workload in one round, and the number of idle ones for each fault.
 const ROUND_MAX: usize = 16;
 const IDLE_PER_FAULT: usize = 4;
-/// PD learns of a lagging replica within this time after healing, if at all.
-const AFTERMATH: Duration = Duration::from_secs(3);
-const PD_EVERY: Duration = Duration::from_millis(400);
+pub(super) const PD_EVERY: Duration = Duration::from_millis(400);
 
 /// An outage in progress.
 struct Attempts {
@@ -129,6 +127,7 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
     /// Has every region serve a write and a read.
     async fn sweep(&self, idle: Vec<ProbedRegion>) -> bool {
         let idle = self.find_all_regions().await.unwrap_or(idle);
+        self.observe_idle(&idle).await;
         let all = [locked(&self.regions).clone(), idle].concat();
         let served = join_all((0..).zip(all).map(|(turn, region)| async move {
             sleep(Duration::from_millis(20) * turn).await;
@@ -247,36 +246,6 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             };
             locked(attempts).outage.pd = said;
             sleep(PD_EVERY * self.machine.overdue_count().div_ceil(8).max(1) as u32).await;
-        }
-    }
-
-    /// After each healing, times how long PD shows the cluster as unhealthy.
-    pub(crate) async fn time_repairs(&self) {
-        let (mut activity, mut heals) = (self.activity.subscribe(), 0);
-        while let Ok(seen) =
-            activity.wait_for(|it| it.heals > heals || it.is_over).await.map(|it| *it)
-        {
-            let (healed, mut degraded) = (Instant::now(), None::<Degraded>);
-            heals = seen.heals;
-            while degraded.is_some() || healed.elapsed() < AFTERMATH {
-                let at_ns = self.recording.now_ns();
-                let is_whole = self.cluster.missing().await.is_none();
-                let is_over = activity.borrow().is_over;
-                if !is_whole && !is_over {
-                    degraded.get_or_insert_with(|| {
-                        let mut new = Degraded::default();
-                        new.begin_ns = at_ns;
-                        new
-                    });
-                } else if let Some(mut degraded) = degraded.take() {
-                    degraded.end_ns = at_ns;
-                    self.record(&Observation::Degraded(degraded));
-                }
-                if is_over {
-                    return;
-                }
-                sleep(PD_EVERY).await;
-            }
         }
     }
 }

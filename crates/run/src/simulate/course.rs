@@ -140,7 +140,7 @@ impl SimulatedCourse<'_> {
         };
         let simulation = self.stage.cluster.simulation();
         let polling = async {
-            if timestamps::are_hurt(&self.stage.plan.schedule) {
+            if self.stage.plan.affects_pd() {
                 let ask = |member| {
                     let oracle = Oracle::Simulated(simulation.clone(), member);
                     timestamps::ask(&workers.recording, stop_signal.clone(), oracle)

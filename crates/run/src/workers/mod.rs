@@ -7,7 +7,10 @@
 //! such clients still send to an old leader after others have moved on, and wait until it answers
 //! again.
 
-use crate::recording::{Client, Recording};
+use crate::{
+    recording::{Client, Recording},
+    service_meter::Stopwatch,
+};
 use client::{RawKv, ReadFrom};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
@@ -213,6 +216,7 @@ impl Workers {
         let lone = self.libraries.lone.as_ref().filter(|_| worker == 0);
         let library = lone.unwrap_or(&self.libraries.busy).as_ref();
         let mut pace = self.rate.map(|rate| Pace::new(rate, self.busy_clients, worker));
+        let mut stopwatch = Stopwatch::new(&self.recording, pace.as_ref().map(|it| it.every));
         let mut period_ends = Instant::now() + LULL_PERIOD;
         while !*stop.borrow() {
             if !*is_busy.borrow() {
@@ -229,19 +233,20 @@ impl Workers {
                 period_ends += LULL_PERIOD;
                 continue;
             }
-            if let Some(pace) = &mut pace {
-                pace.wait().await;
-            }
+            let late = if let Some(pace) = &mut pace { pace.wait().await } else { Duration::ZERO };
+            stopwatch.send(late);
             let next = generator.next(client.id());
             let (operation, outcome) =
                 request(&mut client, library, None, next, self.op_timeout).await;
             if let Outcome::Ok(answer) = &outcome {
+                stopwatch.stop(true);
                 generator.observe(&operation, answer);
             }
             if !matches!(outcome, Outcome::Ok(_)) {
                 tokio::time::sleep(AFTER_FAILURE).await;
             }
         }
+        stopwatch.stop(false);
     }
 
     /// Waits while no write is acknowledged, and a moment more after that. By then the new leader
@@ -351,9 +356,12 @@ impl Pace {
         Self { next: Instant::now() + every.mul_f64(f64::from(worker) / f64::from(workers)), every }
     }
 
-    async fn wait(&mut self) {
+    /// Waits for the next turn, and returns how long ago that was.
+    async fn wait(&mut self) -> Duration {
         tokio::time::sleep_until(self.next).await;
+        let late = self.next.elapsed();
         self.next = (self.next + self.every).max(Instant::now());
+        late
     }
 }
 

@@ -133,6 +133,15 @@ impl Hosts {
     ) -> Result<(), UnderTestError> {
         let is_mix = faults.iter().any(|name| name == "mix");
         let mut excluded: Vec<(String, Vec<&str>)> = Vec::new();
+        for aim in faults.iter().filter_map(|it| it.parse::<nemesis::AimedFault>().ok()) {
+            let mut kinds = aim.kind_on_pd().into_iter().chain([aim.kind()]);
+            kinds.try_for_each(|it| self.allows(it.name())).map_err(|why| {
+                UnderTestError::NoMeans(format!(
+                    "nemesis {} cannot be used here: {why}",
+                    aim.text()
+                ))
+            })?;
+        }
         for name in Faults::known_names() {
             let Err(why) = self.allows(name) else { continue };
             if faults.iter().any(|it| it == name) {

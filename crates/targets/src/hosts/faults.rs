@@ -72,8 +72,8 @@ impl Hosts {
                 expect(server, server.pause()?, ProcessState::Paused)
             }
             Disturbance::PdKilled(place) => {
-                let kill = |it: &&Server| expect(it, it.kill()?, ProcessState::Gone);
-                in_parallel(&self.killed_members(fault, *place)?, kill).into_iter().collect()
+                let server = self.server(*place)?;
+                expect(server, server.kill()?, ProcessState::Gone)
             }
             Disturbance::SlowDisk { place, times } => {
                 throttle(self.server(*place)?, "iops", crate::groups::per_s(*times))
@@ -98,14 +98,10 @@ impl Hosts {
                 was_paused.then(|| format!("{} on {} was paused", server.name, server.host()))
             }
             Disturbance::PdKilled(place) => {
-                let members = self.killed_members(fault, *place)?;
-                let down = members.iter().filter(|it| it.state() == ProcessState::Gone);
-                let down: Vec<_> =
-                    down.map(|it| format!("{} on {} was down", it.name, it.host())).collect();
-                in_parallel(&members, |it| self.start(it))
-                    .into_iter()
-                    .try_for_each(|it| it.map(drop))?;
-                (!down.is_empty()).then(|| down.join(", "))
+                let server = self.server(*place)?;
+                let was_down = server.state() == ProcessState::Gone;
+                self.start(server)?;
+                was_down.then(|| format!("{} on {} was down", server.name, server.host()))
             }
             Disturbance::SlowDisk { place, times } => {
                 let limit = format!("limited to {} IOPS", crate::groups::per_s(*times));
@@ -117,7 +113,6 @@ impl Hosts {
             _ => self.unfilter(fault, &what)?,
         };
         lock(&self.active).remove(&fault);
-        lock(&self.domains).remove(&fault);
         Ok(effect)
     }
 
@@ -137,12 +132,6 @@ impl Hosts {
             }
         }
         Ok(state)
-    }
-
-    /// The chosen member, or all members of the host or zone that the fault takes down.
-    fn killed_members(&self, fault: usize, chosen: NetworkPlace) -> Result<Vec<&Server>, String> {
-        let places = lock(&self.domains).get(&fault).cloned().unwrap_or_else(|| vec![chosen]);
-        places.into_iter().map(|place| self.server(place)).collect()
     }
 
     /// A server's cgroup if the rules need it, and its rules.

@@ -24,7 +24,6 @@ mod zones;
 pub(crate) use cluster::HostCluster;
 pub(crate) use describe::consent;
 pub use describe::{HostCheck, check};
-pub(crate) use domains::DomainSizes;
 pub(crate) use server::Server;
 pub(crate) use servers::Hosts;
 

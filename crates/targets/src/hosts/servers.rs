@@ -2,7 +2,6 @@
 
 use super::{in_parallel, rules::covers, server::Server};
 use nemesis::{Disturbance, NetworkPlace, StoreId};
-use plan::KillScope;
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
@@ -15,16 +14,11 @@ pub struct Hosts {
     pub(crate) servers: Vec<Server>,
     /// The disturbance of each fault; `None` if it was rejected.
     pub(super) active: Mutex<BTreeMap<usize, Option<Disturbance>>>,
-    /// The PD members of the host or zone that each fault takes down.
-    pub(super) domains: Mutex<BTreeMap<usize, Vec<NetworkPlace>>>,
-    /// The scope of each fault that kills one store.
-    pub(super) scopes: Mutex<BTreeMap<usize, KillScope>>,
 }
 
 impl Hosts {
     pub(super) fn of(servers: Vec<Server>) -> Self {
-        let (active, domains, scopes) = Default::default();
-        Self { servers, active, domains, scopes }
+        Self { servers, active: Mutex::default() }
     }
 
     pub(crate) fn server(&self, place: NetworkPlace) -> Result<&Server, String> {

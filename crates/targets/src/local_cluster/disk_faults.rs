@@ -105,6 +105,17 @@ impl LocalCluster {
         if self.ended_on_its_disk(id) { self.restart(id) } else { Ok(()) }
     }
 
+    /// Restarts a store that gave up on its stalled disk, and returns true if it had. Its process
+    /// may still exist, because threads that waited for the disk could not exit.
+    pub(crate) fn restart_after_stall(&mut self, id: u64) -> Result<bool, UnderTestError> {
+        let has_given_up = self.chosen(&[id]).any(|slot| slot.gave_up_on_disk());
+        if has_given_up {
+            self.restart(id)?;
+        }
+        self.chosen(&[id]).for_each(|slot| slot.incarnation.disk_stalls = slot.disk_stalls());
+        Ok(has_given_up)
+    }
+
     /// Waits for the end of stores. Returns true if all have ended in time.
     fn await_ended(&mut self, ids: &[u64], within: Duration) -> bool {
         let until = Instant::now() + within;

@@ -38,6 +38,8 @@ pub struct Incarnation {
     pub outlived_fault: bool,
     /// The number of errors that its disk had injected at the last look.
     disk_errors: u64,
+    /// The number of operations that its disk had stalled when it started, or was last healed.
+    pub disk_stalls: u64,
     /// The time when it was last seen to meet an injected error.
     met_error: Option<Instant>,
     /// The number of consecutive starts so far that failed without a record.
@@ -50,8 +52,13 @@ impl Slot {
         let (log, disk_errors) = (IncarnationLog::from_now(&self.log), self.disk_errors());
         let silent_failures =
             if self.incarnation.has_served { 0 } else { self.incarnation.silent_failures };
-        self.incarnation =
-            Incarnation { log, disk_errors, silent_failures, ..Incarnation::default() };
+        self.incarnation = Incarnation {
+            log,
+            disk_errors,
+            silent_failures,
+            disk_stalls: self.disk_stalls(),
+            ..Incarnation::default()
+        };
     }
 
     /// Notes the injected errors that the process met since the last call.
@@ -61,6 +68,17 @@ impl Slot {
             self.incarnation.met_error = Some(Instant::now());
         }
         self.incarnation.disk_errors = disk_errors;
+    }
+
+    /// Returns true if the store chose to exit, as TiKV does, on a disk that a fault has stalled.
+    pub fn gave_up_on_disk(&self) -> bool {
+        let message = || self.incarnation.log.record().and_then(|(record, _)| record.message);
+        self.disk_stalls() > self.incarnation.disk_stalls
+            && message().is_some_and(|it| it.contains("fail-fast:"))
+    }
+
+    pub fn disk_stalls(&self) -> u64 {
+        self.disk.as_ref().map_or(0, |disk| disk.counts().hung + disk.counts().slowed)
     }
 
     /// Notes that the process exited though the tester did not kill it.
@@ -124,7 +142,7 @@ impl Slot {
         }
         let since_injected_error = met_error.map(|at| at.elapsed());
         let circumstances = Circumstances { signal, at_start: !has_served, since_injected_error };
-        let Some(exit) = log.diagnose(circumstances) else {
+        let Some(exit) = log.diagnose(circumstances).filter(|_| !self.gave_up_on_disk()) else {
             self.ended = Some(ENDED_ON_ITS_DISK.into());
             return;
         };

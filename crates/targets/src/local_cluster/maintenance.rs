@@ -20,6 +20,13 @@ impl LocalCluster {
         self.stores.len().saturating_sub(self.launcher.shape.stores as usize)
     }
 
+    /// The ids of the stores, in the order of their numbers.
+    pub(crate) fn stores_as_started(&self) -> Vec<u64> {
+        let mut ids: Vec<u64> = self.stores.keys().copied().collect();
+        ids.sort_by_key(|id| self.stores[id].number);
+        ids
+    }
+
     /// Kills a store for good, and removes its data. Its logs stay.
     pub(crate) fn retire_store(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.kill(&[id], &[])?;

@@ -2,15 +2,23 @@
 //!
 //! In: a fault's disturbance, and its end. Out: the condition of each way under all disturbances in
 //! force (cuts add up, the worst weather wins), and the effect in words. As in the simulation, all
-//! messages are delayed, and those between stores are lost or slow.
+//! messages are delayed, and those between stores are lost or slow. An aimed fault instead affects
+//! what its victims send.
 
 use super::{
-    CLIENT, Network, ProcessNumber, is_pd,
+    CLIENT, CLIENTS, Network, ProcessNumber, is_pd,
     way::{Condition, Counts, NOTICED},
 };
 use crate::locks::lock;
-use nemesis::{Disturbance, NetworkPlace};
-use std::{collections::BTreeMap, io};
+use nemesis::{Disturbance, NetworkPlace, Scope};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io,
+    time::{Duration, Instant},
+};
+
+/// A sender and a receiver.
+type Pair = (ProcessNumber, ProcessNumber);
 
 /// The longest delay of a message divided by the shortest, as in the simulation.
 const DELAY_SPREAD: u64 = 10;
@@ -23,13 +31,51 @@ const WAYS_SHOWN_MAX: usize = 4;
 #[derive(Debug)]
 pub(super) struct InForce {
     what: Disturbance,
+    scope: Option<Scope>,
+    began: Instant,
     /// The counts of every way before it began.
     before: BTreeMap<(ProcessNumber, ProcessNumber), Counts>,
+}
+
+impl InForce {
+    /// The worse of this disturbance and a condition.
+    fn added_to(&self, mut sum: Condition) -> Condition {
+        match self.what {
+            Disturbance::Cut(_) => sum.cut = true,
+            Disturbance::Delay { ms_max } => {
+                let ms_min = if self.scope.is_some() { ms_max } else { ms_max / DELAY_SPREAD };
+                sum.delay_ms = (sum.delay_ms.0.max(ms_min), sum.delay_ms.1.max(ms_max));
+            }
+            Disturbance::Lose { lost_per_mille, twice_per_mille, late_per_mille, late_ms_max } => {
+                let resets = twice_per_mille * 1_000 / RESETS_AMONG_TWICE;
+                sum.lost_per_mille = sum.lost_per_mille.max(lost_per_mille);
+                sum.reset_per_million = sum.reset_per_million.max(resets);
+                sum.late_per_mille = sum.late_per_mille.max(late_per_mille);
+                sum.late_ms_max = sum.late_ms_max.max(late_ms_max);
+            }
+            Disturbance::SlowNetwork { kib_per_s } => {
+                let rate = kib_per_s << 10;
+                sum.bytes_per_s = Some(sum.bytes_per_s.map_or(rate, |it| it.min(rate)));
+            }
+            _ => {}
+        }
+        sum
+    }
 }
 
 impl Network {
     /// Begins a fault's disturbance. Returns false if it is none that this network can suffer.
     pub fn disturb(&self, fault: usize, what: &Disturbance) -> io::Result<bool> {
+        self.disturb_within(fault, what, None)
+    }
+
+    /// Like [`Self::disturb`], only on the links of a scope.
+    pub(crate) fn disturb_within(
+        &self,
+        fault: usize,
+        what: &Disturbance,
+        scope: Option<Scope>,
+    ) -> io::Result<bool> {
         let suffers = match what {
             Disturbance::Cut(_) | Disturbance::Lose { .. } | Disturbance::SlowNetwork { .. } => {
                 true
@@ -38,7 +84,12 @@ impl Network {
             _ => false,
         };
         if suffers {
-            let it = InForce { what: what.clone(), before: self.counts()? };
+            let it = InForce {
+                what: what.clone(),
+                scope,
+                began: Instant::now(),
+                before: self.counts()?,
+            };
             let mut in_force = lock(&self.in_force);
             in_force.insert(fault, it);
             self.apply(&in_force)?;
@@ -71,52 +122,17 @@ impl Network {
 
     /// Sets every way to the sum of the disturbances in force.
     fn apply(&self, in_force: &BTreeMap<usize, InForce>) -> io::Result<()> {
-        let mut weather = Condition::default();
-        let mut cuts = Vec::new();
-        for it in in_force.values() {
-            match &it.what {
-                Disturbance::Cut(ways) => {
-                    cuts.extend(ways.iter().flat_map(|(from, to)| self.ways(*from, *to)));
-                }
-                Disturbance::Delay { ms_max } => {
-                    let (shortest, longest) = weather.delay_ms;
-                    weather.delay_ms = (shortest.max(ms_max / DELAY_SPREAD), longest.max(*ms_max));
-                }
-                Disturbance::Lose {
-                    lost_per_mille,
-                    twice_per_mille,
-                    late_per_mille,
-                    late_ms_max,
-                } => {
-                    let resets = twice_per_mille * 1_000 / RESETS_AMONG_TWICE;
-                    weather.lost_per_mille = weather.lost_per_mille.max(*lost_per_mille);
-                    weather.reset_per_million = weather.reset_per_million.max(resets);
-                    weather.late_per_mille = weather.late_per_mille.max(*late_per_mille);
-                    weather.late_ms_max = weather.late_ms_max.max(*late_ms_max);
-                }
-                Disturbance::SlowNetwork { kib_per_s } => {
-                    let rate = kib_per_s << 10;
-                    weather.bytes_per_s = Some(weather.bytes_per_s.map_or(rate, |it| it.min(rate)));
-                }
-                _ => {}
-            }
+        let affected: Vec<_> = in_force.values().map(|it| (it, self.affected(it))).collect();
+        let condition = |way: Pair| {
+            let active = affected.iter().filter(|it| it.1.contains(&way));
+            active.fold(Condition::default(), |sum, (it, _)| it.added_to(sum))
+        };
+        let stores: Vec<_> = lock(&self.stores).values().map(|it| (CLIENT, *it)).collect();
+        let clients = self.processes().into_iter().map(|it| (CLIENTS, it));
+        for way in clients.chain(stores).flat_map(|(client, it)| [(client, it), (it, client)]) {
+            self.ways.between(way.0, way.1).set(condition(way));
         }
-        let stores: Vec<ProcessNumber> = lock(&self.stores).values().copied().collect();
-        for way in stores.into_iter().flat_map(|store| [(CLIENT, store), (store, CLIENT)]) {
-            let cut = cuts.contains(&way);
-            self.ways.between(way.0, way.1).set(Condition { cut, ..Condition::default() });
-        }
-        let numbers = self.processes();
-        let mut ways = BTreeMap::new();
-        for from in &numbers {
-            for to in numbers.iter().filter(|to| *to != from) {
-                let between_stores = !is_pd(*from) && !is_pd(*to);
-                let delayed = Condition { delay_ms: weather.delay_ms, ..Condition::default() };
-                let weather = if between_stores { weather } else { delayed };
-                let cut = cuts.contains(&(*from, *to));
-                ways.insert((*from, *to), Condition { cut, ..weather });
-            }
-        }
+        let ways: BTreeMap<_, _> = self.pairs().into_iter().map(|it| (it, condition(it))).collect();
         if let Some(switch) = &self.switch {
             return switch.set(&ways);
         }
@@ -124,6 +140,31 @@ impl Network {
             self.ways.between(from, to).set(condition);
         }
         Ok(())
+    }
+
+    /// The ways between all processes.
+    fn pairs(&self) -> BTreeSet<Pair> {
+        let all = self.processes();
+        let pairs = all.iter().flat_map(|from| all.iter().map(|to| (*from, *to)));
+        pairs.filter(|(from, to)| from != to).collect()
+    }
+
+    /// The ways that a disturbance affects.
+    fn affected(&self, it: &InForce) -> BTreeSet<Pair> {
+        let victims = it.scope.iter().filter(|it| it.reaches_clients).flat_map(|it| &it.victims);
+        let to_clients = victims.flat_map(|it| self.numbers(*it)).map(|it| (it, CLIENTS));
+        match (&it.what, &it.scope) {
+            (Disturbance::Cut(cuts), _) => {
+                let clients = to_clients.flat_map(|(from, to)| [(from, to), (to, from)]);
+                cuts.iter().flat_map(|(from, to)| self.ways(*from, *to)).chain(clients).collect()
+            }
+            (_, Some(Scope { victims, others, .. })) => {
+                let sent = |from| others.iter().flat_map(move |to| self.ways(from, *to));
+                victims.iter().copied().flat_map(sent).chain(to_clients).collect()
+            }
+            (Disturbance::Delay { .. }, None) => self.pairs(),
+            _ => self.pairs().into_iter().filter(|it| !is_pd(it.0) && !is_pd(it.1)).collect(),
+        }
     }
 
     /// The ways between the processes at two places.
@@ -143,17 +184,18 @@ impl Network {
         let since = |pair: &(ProcessNumber, ProcessNumber), count: fn(&Counts) -> u64| {
             now.get(pair).map_or(0, |now| count(now) - count(&before(pair)))
         };
+        let affected = self.affected(it);
         let all =
-            |count: fn(&Counts) -> u64| now.keys().map(|pair| since(pair, count)).sum::<u64>();
+            |count: fn(&Counts) -> u64| affected.iter().map(|pair| since(pair, count)).sum::<u64>();
         Ok(match &it.what {
             Disturbance::Cut(ways) => {
-                let (mut bytes, mut connections, mut met) = (0, 0, Vec::new());
+                let (bytes, connections) = (all(|it| it.held_bytes), all(|it| it.held_connections));
+                let mut met = Vec::new();
                 for (from, to) in ways {
                     let pairs = self.ways(*from, *to);
                     let all = |count| pairs.iter().map(|pair| since(pair, count)).sum::<u64>();
                     let held = all(|counts: &Counts| counts.held_bytes);
                     let called = all(|counts: &Counts| counts.held_connections);
-                    (bytes, connections) = (bytes + held, connections + called);
                     if held + called > 0 {
                         met.push(format!("{from} to {to}"));
                     }
@@ -171,6 +213,19 @@ impl Network {
                     let did = if drops { "dropped" } else { "held back" };
                     format!("{did} {held}: {}{more}", met.join(", "))
                 })
+            }
+            Disturbance::Delay { ms_max } if it.scope.is_some() => {
+                let total = Duration::from_micros(all(|counts| counts.waited_us));
+                let (count, wanted) =
+                    (all(|counts| counts.delivered), Duration::from_millis(*ms_max));
+                crate::measured_delay::confirmed("messages", count, total, wanted)
+            }
+            Disturbance::SlowNetwork { .. } if it.scope.is_some() && self.switch.is_none() => {
+                let most =
+                    affected.iter().map(|it| since(it, |counts| counts.delivered_bytes)).max();
+                let rate = most.unwrap_or(0) as f64 / 1_024.0 / it.began.elapsed().as_secs_f64();
+                (all(|counts| counts.slowed_bytes) > 0)
+                    .then(|| format!("the busiest link carried {rate:.1} KiB/s"))
             }
             Disturbance::Delay { ms_max } => {
                 let delayed = all(|counts| counts.delayed);

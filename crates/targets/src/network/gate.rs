@@ -4,7 +4,7 @@
 //! A process that cannot be reached resets the connection.
 
 use super::{
-    ProcessNumber, Ways,
+    CLIENTS, ProcessNumber, Ways,
     callers::{Caller, Callers},
     is_pd,
     way::{Reset, Way, carry},
@@ -23,7 +23,7 @@ use tokio::{
     time::sleep,
 };
 
-/// The room for bytes of a client on their way, in each direction.
+/// The room for bytes that a process sends to itself, in each direction.
 const CLIENT_BYTES: usize = 64 << 10;
 /// The wait after a connection that could not be accepted, for want of descriptors.
 const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
@@ -108,7 +108,11 @@ async fn connect(mut stream: TcpStream, from: SocketAddr, serve: &Serve) {
             let (ways, own) = (&serve.ways, serve.number);
             Some((ways.between(number, own), ways.between(own, number)))
         }
-        Caller::Process(_) | Caller::Client => None,
+        Caller::Process(_) => None,
+        Caller::Client => {
+            let (ways, own) = (&serve.ways, serve.number);
+            Some((ways.between(CLIENTS, own), ways.between(own, CLIENTS)))
+        }
     };
     if let Some((there, back)) = &pair {
         handshake(there, back).await;
@@ -119,7 +123,7 @@ async fn connect(mut stream: TcpStream, from: SocketAddr, serve: &Serve) {
     }
     let is_between_stores = pair.is_some()
         && !is_pd(serve.number)
-        && !matches!(caller, Caller::Process(it) if is_pd(it));
+        && matches!(caller, Caller::Process(it) if !is_pd(it));
     let mut detours = serve.detours.clone();
     let detour = detours.borrow_and_update().get(&serve.to).copied().filter(|_| is_between_stores);
     let Ok(mut target) = TcpStream::connect(detour.unwrap_or(serve.to)).await else {

@@ -18,7 +18,7 @@
 //! byte. The other way, an address of its own for each pair, needs PD's answers rewritten for each
 //! asker: HTTP/2 and protobuf parsed and written on the way, for every version of PD, with each
 //! process told of other addresses than people see. A socket that belongs to none of the processes
-//! is a client's, and clients are never disturbed, but for one.
+//! is a client's. Only aimed faults disturb those connections.
 //!
 //! **One client can be cut off** (`client`). It opens its connections through this network, on
 //! every kind of target, so it needs no gate.
@@ -76,6 +76,9 @@ pub type ProcessNumber = u32;
 
 /// The number of the client that can be cut off.
 const CLIENT: ProcessNumber = ProcessNumber::MAX;
+
+/// The number of all clients that call a gate.
+const CLIENTS: ProcessNumber = CLIENT / 2;
 
 /// The number of a member of PD, counted from 1.
 pub fn of_pd(member: u32) -> ProcessNumber {

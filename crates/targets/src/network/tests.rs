@@ -229,3 +229,18 @@ fn a_slow_network_had_an_effect_only_if_bytes_waited_for_a_while() {
     let touched = two.end(1).expect("an effect");
     assert_eq!(touched, "200 bytes waited 10 ms or longer at 4 KiB/s at most");
 }
+
+#[test]
+fn clients_are_cut_off_only_from_an_isolated_store() {
+    let (two, mut scope) = (Two::new(), nemesis::Scope::default());
+    let (mut here, mut there) = two.connected();
+    for (victim, arrives) in [(11, true), (12, false)] {
+        (scope.victims, scope.reaches_clients) = (vec![NetworkPlace::Store(victim)], true);
+        let cut = Disturbance::Cut(Vec::new());
+        two.network.disturb_within(0, &cut, Some(scope.clone())).expect("applied");
+        here.write_all(b"get").expect("written");
+        assert_eq!(receive(&mut there, if arrives { SOON } else { NOW }).is_some(), arrives);
+        two.end(0);
+    }
+    assert_eq!(receive(&mut there, SOON).as_deref(), Some("get"));
+}

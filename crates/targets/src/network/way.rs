@@ -76,6 +76,11 @@ pub(super) struct Counts {
     pub resets: u64,
     /// The number of bytes that a slow network held back for [`NOTICED`] or longer, or dropped.
     pub slowed_bytes: u64,
+    /// The number of pieces that were delivered after a wait, their bytes, and the time that they
+    /// waited.
+    pub delivered: u64,
+    pub delivered_bytes: u64,
+    pub waited_us: u64,
 }
 
 /// One direction between two processes.
@@ -90,6 +95,9 @@ pub(super) struct Way {
     late: AtomicU64,
     resets: AtomicU64,
     slowed_bytes: AtomicU64,
+    delivered: AtomicU64,
+    delivered_bytes: AtomicU64,
+    waited_us: AtomicU64,
 }
 
 impl Default for Way {
@@ -105,6 +113,9 @@ impl Default for Way {
             late: zero(),
             resets: zero(),
             slowed_bytes: zero(),
+            delivered: zero(),
+            delivered_bytes: zero(),
+            waited_us: zero(),
         }
     }
 }
@@ -139,6 +150,9 @@ impl Way {
             late: self.late.load(Relaxed),
             resets: self.resets.load(Relaxed),
             slowed_bytes: self.slowed_bytes.load(Relaxed),
+            delivered: self.delivered.load(Relaxed),
+            delivered_bytes: self.delivered_bytes.load(Relaxed),
+            waited_us: self.waited_us.load(Relaxed),
         }
     }
 }
@@ -159,6 +173,7 @@ impl Reset {
 
 /// Some bytes on their way; none = the end of the stream.
 struct Piece {
+    arrived: Instant,
     due: Instant,
     bytes: Vec<u8>,
     /// The connection is reset once this has arrived.
@@ -240,6 +255,9 @@ pub(super) async fn carry<R: AsyncRead + Unpin, W: AsyncWrite + Unpin>(
                     let _ = to.shutdown().await;
                     return None;
                 }
+                way.delivered.fetch_add(1, Relaxed);
+                way.delivered_bytes.fetch_add(piece.bytes.len() as u64, Relaxed);
+                way.waited_us.fetch_add(piece.arrived.elapsed().as_micros() as u64, Relaxed);
                 if to.write_all(&piece.bytes).await.is_err() {
                     return None;
                 }
@@ -341,6 +359,11 @@ impl Line<'_> {
         }
         self.last_due = due.max(self.last_due);
         self.bytes += bytes.len();
-        self.pieces.push_back(Piece { due: self.last_due, bytes: bytes.to_vec(), last });
+        self.pieces.push_back(Piece {
+            arrived: now,
+            due: self.last_due,
+            bytes: bytes.to_vec(),
+            last,
+        });
     }
 }

@@ -32,7 +32,7 @@ impl UnderTest {
         self.attachment.as_ref()?;
         plan.execution.limits.or_else(|| {
             let mut impact = Impact::default();
-            impact.add(plan, self.hosts.as_ref().map(|it| it.domain_sizes()).unwrap_or_default());
+            impact.add(plan, &lock(&self.servers));
             Some(impact.limits)
         })
     }

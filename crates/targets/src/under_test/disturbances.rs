@@ -5,7 +5,7 @@
 //! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
 //! would keep PD from being started.
 
-use super::{UnderTest, faults::failed, full_disks::UsageLog, hosts::on};
+use super::{UnderTest, aims::NEXT_VICTIM, faults::failed, full_disks::UsageLog, hosts::on};
 use crate::{
     cluster_processes::ClusterProcesses, disks::EndedDisturbance, hosts::Hosts, locks::lock,
 };
@@ -29,7 +29,9 @@ const TURN_PATIENCE: Duration = Duration::from_mins(2);
 pub(super) struct Disturbances {
     down: Mutex<BTreeMap<usize, PdDown>>,
     /// The fault that lets the disk of a PD hang, or has a PD on a host down.
-    hung: Mutex<BTreeMap<usize, OwnedRwLockWriteGuard<()>>>,
+    hung: Mutex<BTreeMap<usize, Option<OwnedRwLockWriteGuard<()>>>>,
+    /// The servers of each aimed fault.
+    pub(super) victims: Mutex<BTreeMap<usize, Vec<NetworkPlace>>>,
     /// The faults that have filled a disk.
     pub(super) full: Mutex<BTreeMap<usize, UsageLog>>,
     turns: Arc<RwLock<()>>,
@@ -42,7 +44,7 @@ struct PdDown {
     killed: bool,
     /// The process in words.
     name: String,
-    _turn: OwnedRwLockWriteGuard<()>,
+    _turn: Option<OwnedRwLockWriteGuard<()>>,
 }
 
 impl Disturbances {
@@ -62,6 +64,14 @@ impl Disturbances {
         let turn = timeout(TURN_PATIENCE, Arc::clone(&self.turns).write_owned()).await;
         turn.map_err(|_| failed("stores were still starting, and they need PD"))
     }
+
+    /// Like [`Self::turn`]. A fault's further victims share the turn of its first.
+    async fn turn_of(
+        &self,
+        fault: usize,
+    ) -> Result<Option<OwnedRwLockWriteGuard<()>>, TargetError> {
+        if fault < NEXT_VICTIM { self.turn().await.map(Some) } else { Ok(None) }
+    }
 }
 
 impl UnderTest {
@@ -72,7 +82,7 @@ impl UnderTest {
     ) -> Result<(), TargetError> {
         if let Some(hosts) = self.hosts.as_ref().filter(|_| Hosts::injects(&what)) {
             if what.hurts_pd() {
-                let turn = self.disturbances.turn().await?;
+                let turn = self.disturbances.turn_of(fault).await?;
                 lock(&self.disturbances.hung).insert(fault, turn);
             }
             return on(hosts, move |hosts| hosts.disturb(fault, &what)).await;
@@ -108,7 +118,7 @@ impl UnderTest {
                 return Ok(());
             }
             Disturbance::HungDisk { .. } if what.hurts_pd() => {
-                let turn = self.disturbances.turn().await?;
+                let turn = self.disturbances.turn_of(fault).await?;
                 self.disturb_disk_or_network(fault, &what).await?;
                 lock(&self.disturbances.hung).insert(fault, turn);
                 return Ok(());
@@ -122,7 +132,7 @@ impl UnderTest {
             }
             of_network => return self.disturb_disk_or_network(fault, &of_network).await,
         };
-        let turn = self.disturbances.turn().await?;
+        let turn = self.disturbances.turn_of(fault).await?;
         let member = if let NetworkPlace::Member(member) = place { member } else { 1 };
         let name = place.to_string();
         let process = lock(&self.pd_processes).get(member as usize - 1).cloned().flatten();
@@ -187,6 +197,15 @@ impl UnderTest {
         Ok(touched.map(|touched| touched + again))
     }
 
+    /// Restarts a real store that exited because a fault stalled its disk. Returns true if it did.
+    async fn restart_after_stall(&self, fault: usize) -> Result<bool, TargetError> {
+        let Some(store) = self.disks.stalled_store(fault).filter(|_| !self.offers.defects) else {
+            return Ok(false);
+        };
+        let _pd_runs = self.disturbances.with_pd().await?;
+        self.on_local(move |cluster| cluster.restart_after_stall(store)).await
+    }
+
     /// Adds to the effect of a fault which of several PDs leads now.
     async fn with_leader(&self, touched: Option<String>) -> Option<String> {
         let several = lock(&self.pd_processes).len() > 1;
@@ -225,7 +244,11 @@ impl UnderTest {
             }
             if let Some(restored) = self.disks.end(fault) {
                 let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
-                let touched = self.revive(restored).await?;
+                let mut touched = self.revive(restored).await?;
+                if self.restart_after_stall(fault).await? {
+                    let exit = "the store exited on purpose and was restarted";
+                    touched = touched.map(|it| format!("{it}; {exit}"));
+                }
                 let touched = self.end_low_space(fault, touched).await?;
                 self.disks.forget(fault);
                 return Ok(if of_pd { self.with_leader(touched).await } else { touched });

@@ -12,9 +12,9 @@ use client::pd_http::{PdHttpError, PdRegion};
 use disk::Lost;
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, FailureDomain, Operation, PausedProcesses, Pds, Pending,
-    ProcessIdentity, ProcessState, Region, RegionId, SeenProcess, Signalled, Store, StoreId,
-    Target, TargetError,
+    Capabilities, DiskErrors, Disturbance, Operation, PausedProcesses, Pds, Pending,
+    ProcessIdentity, ProcessState, Region, RegionId, Scope, SeenProcess, Server, Signalled, Store,
+    StoreId, Target, TargetError,
 };
 use std::{
     sync::{
@@ -139,8 +139,8 @@ impl Target for UnderTest {
         }
     }
 
-    fn failure_domain(&self, fault: usize, store: StoreId) -> Option<FailureDomain> {
-        self.hosts.as_ref()?.failure_domain(fault, store)
+    fn servers(&self) -> Pending<'_, Vec<Server>> {
+        Box::pin(async { Ok(lock(&self.servers).clone()) })
     }
 
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
@@ -290,6 +290,10 @@ impl Target for UnderTest {
         Box::pin(self.begin_disturbance(fault, what))
     }
 
+    fn disturb_within(&self, fault: usize, what: Disturbance, scope: Scope) -> Pending<'_, ()> {
+        Box::pin(self.begin_aimed(fault, what, scope))
+    }
+
     fn hits_shared_disk(&self, what: &Disturbance) -> bool {
         self.hosts.as_ref().is_some_and(|hosts| hosts.hits_shared_disk(what))
     }
@@ -303,7 +307,7 @@ impl Target for UnderTest {
     }
 
     fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
-        Box::pin(self.end_disturbance(fault))
+        Box::pin(self.end_aimed(fault))
     }
 
     fn resume_all_now(&self) {

@@ -43,13 +43,6 @@ pub(super) fn last_seen(hosts: &Hosts) -> Vec<ProcessSeen> {
 }
 
 impl UnderTest {
-    /// Tells the hosts which kills of a plan take down a whole host or zone.
-    pub fn set_kill_scopes(&self, plan: &plan::Plan) {
-        if let Some(hosts) = &self.hosts {
-            hosts.set_kill_scopes(plan.kill_scopes());
-        }
-    }
-
     /// The PID of a store on its host.
     pub(super) fn pid_on_host(&self, store: StoreId) -> Option<u32> {
         self.hosts.as_ref()?.server(NetworkPlace::Store(store)).ok()?.pid()

@@ -5,6 +5,7 @@
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`ClusterProcesses`).
 
+mod aims;
 mod attachment;
 mod disturbances;
 mod failpoints;
@@ -84,6 +85,8 @@ pub struct UnderTest {
     pd_processes: Mutex<Vec<Option<ProcessIdentity>>>,
     /// The hosts on which faults are injected, if a topology names them.
     hosts: Option<Arc<Hosts>>,
+    /// The servers that aimed faults can name.
+    servers: Mutex<Vec<nemesis::Server>>,
     disturbances: Disturbances,
     failpoints: failpoints::Failpoints,
     operations: operations::Operations,
@@ -381,6 +384,7 @@ impl UnderTest {
             places: Arc::new(Mutex::new(places)),
             pd_processes,
             hosts: None,
+            servers: Mutex::default(),
             disturbances: Disturbances::default(),
             failpoints: failpoints::Failpoints::default(),
             operations: operations::Operations::default(),

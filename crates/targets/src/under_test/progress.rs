@@ -23,17 +23,39 @@ impl UnderTest {
         if self.offers.defects {
             // An embedded PD needs no report from a leader.
             timing.peer_down_ms = 0;
+            timing.pd_election_ms = timing.pd_election_ms.max(Some(timing.election_min_ms));
         }
         timing
     }
 
     /// The GC safe point of each store that shows it.
     pub async fn safe_points(&self) -> BTreeMap<StoreId, f64> {
+        self.gauge(SAFE_POINT).await
+    }
+
+    async fn gauge(&self, name: &str) -> BTreeMap<StoreId, f64> {
         let read = |(store, page): (StoreId, String)| {
-            Some((store, page.lines().find_map(|it| it.strip_prefix(SAFE_POINT))?.parse().ok()?))
+            Some((store, page.lines().find_map(|it| it.strip_prefix(name))?.parse().ok()?))
         };
         let pages = status_pages::read(&self.pd, self.security(), "metrics").await;
         pages.into_iter().filter_map(read).collect()
+    }
+
+    /// Each store's resident memory in MiB. That of an attached store costs a page of metrics, and
+    /// is read only if `may_ask`.
+    pub async fn memory_mib(&self, may_ask: bool) -> BTreeMap<StoreId, u64> {
+        if self.attachment.is_none() {
+            let resident = |(store, place): (&StoreId, &super::StorePlace)| {
+                let process = procfs::process::Process::new(place.process.as_ref()?.pid as i32);
+                Some((*store, (process.ok()?.statm().ok()?.resident * procfs::page_size()) >> 20))
+            };
+            return crate::locks::lock(&self.places).iter().filter_map(resident).collect();
+        }
+        if !may_ask {
+            return BTreeMap::new();
+        }
+        let bytes = self.gauge("process_resident_memory_bytes ").await.into_iter();
+        bytes.map(|(store, bytes)| (store, bytes as u64 >> 20)).collect()
     }
 
     /// Decides whether operators that do not finish in time are left to PD.

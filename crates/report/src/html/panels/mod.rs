@@ -8,11 +8,13 @@
 mod faults;
 mod operations;
 mod processes;
+mod service;
 mod units;
 mod violations;
 
 pub use faults::{bands, faults};
 pub use operations::{latency, throughput};
 pub use processes::processes;
+pub use service::service;
 pub use units::seconds;
 pub use violations::{chances, key_counts, marks};

@@ -1,0 +1,169 @@
+//! Measures the service before, during and after each fault, and the time until it was back.
+
+use super::{
+    ServiceBounds,
+    series::{Level, Series, start_ns},
+};
+use crate::checker::NS_PER_MS;
+use histories::{FaultEvent, fault::field};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, ops::Range};
+
+/// The slices over which throughput and p99 are compared with a bound: five seconds.
+pub(super) const WINDOW: u32 = 10;
+/// Clients connect and caches fill in this time, so it is no part of the baseline.
+const WARM_UP_NS: u64 = 2_000_000_000;
+/// Without a bound, p99 is back at this many times its baseline, or at `USUAL_P99_US`.
+const P99_TIMES: u64 = 3;
+const USUAL_P99_US: u64 = 100_000;
+
+/// The service around one fault.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct FaultService {
+    /// The fault's index in the plan.
+    pub fault: u64,
+    /// Its name.
+    pub name: String,
+    /// The service since the previous fault.
+    pub before: Level,
+    /// The service from its start until it was healed or the next fault began.
+    pub during: Level,
+    /// The service from then until the next fault.
+    pub after: Level,
+    /// The time from its start until throughput stayed within its bound; `None` if it did not
+    /// before the next fault.
+    pub throughput_back_ms: Option<u64>,
+    /// The same for p99.
+    pub p99_back_ms: Option<u64>,
+    /// Each store's peak of resident memory before, during and after it.
+    pub memory_mib: BTreeMap<u64, [Option<u64>; 3]>,
+}
+
+/// A fault in time.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Period {
+    pub fault: u64,
+    pub name: String,
+    /// When the earlier faults had ended, when it began and ended, and when the next one began.
+    pub calm_ns: u64,
+    pub begin_ns: u64,
+    pub end_ns: u64,
+    pub next_ns: u64,
+}
+
+/// Collects the times of faults, including those that impair no server.
+#[derive(Debug, Default)]
+pub(crate) struct Periods(BTreeMap<u64, Period>);
+
+impl Periods {
+    pub(crate) fn observe(&mut self, step: &FaultEvent, at_ns: u64) {
+        let Some(fault) = step.get(field::FAULT) else { return };
+        let it =
+            self.0.entry(fault).or_insert(Period { fault, begin_ns: at_ns, ..Period::default() });
+        it.end_ns = at_ns.max(it.end_ns);
+        if let Some(name) = step.get(field::NAME) {
+            it.name = name;
+        }
+    }
+
+    pub(crate) fn in_order(&self) -> Vec<Period> {
+        let (mut all, mut calm_ns) = (self.0.values().cloned().collect::<Vec<_>>(), 0);
+        all.sort_by_key(|it| it.begin_ns);
+        for at in 0..all.len() {
+            all[at].next_ns = all.get(at + 1).map_or(u64::MAX, |next| next.begin_ns);
+            (all[at].calm_ns, calm_ns) = (calm_ns, calm_ns.max(all[at].end_ns));
+        }
+        all
+    }
+}
+
+/// What a window must achieve.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Goal {
+    PerSecond(f64),
+    P99Us(u64),
+}
+
+impl Goal {
+    pub(super) fn is_missed(self, level: Level) -> bool {
+        match self {
+            Self::PerSecond(least) => level.per_s() < least,
+            // Latencies are rounded down.
+            Self::P99Us(most) => level.p99_us >= most,
+        }
+    }
+
+    /// The windows among some slices that miss it.
+    pub(super) fn misses(self, series: &Series, all: Range<u32>) -> Vec<Range<u32>> {
+        let length = WINDOW.min(all.len() as u32);
+        let windows = (all.start..=all.end - length).map(|from| from..from + length);
+        windows.filter(|it| self.is_missed(series.level(it.clone()))).collect()
+    }
+
+    /// The first slice from which every window meets it; `None` if the last window does not.
+    pub(super) fn met_from(self, series: &Series, all: Range<u32>) -> Option<u32> {
+        let Some(last) = self.misses(series, all.clone()).pop() else { return Some(all.start) };
+        let is_met = |at: &u32| !self.is_missed(series.level(*at..*at + 1));
+        if all.len() <= WINDOW as usize {
+            return all.rev().take_while(is_met).last();
+        }
+        // A window meets a goal even with the end of an outage in it.
+        (last.start + 1..all.end).find(is_met).filter(|_| last.end < all.end)
+    }
+}
+
+/// The slices before the first fault, without the warm-up if that leaves any.
+pub(super) fn baseline(series: &Series, first: &Period) -> Range<u32> {
+    let warm = series.within((series.covered().0.saturating_add(WARM_UP_NS), first.begin_ns));
+    if warm.is_empty() { series.within((0, first.begin_ns)) } else { warm }
+}
+
+/// The goals of throughput and of latency.
+pub(super) fn goals(usual: Level, bounds: ServiceBounds) -> [Goal; 2] {
+    let p99_us = bounds.p99_max_ms.map(|ms| ms.saturating_mul(1_000));
+    [
+        Goal::PerSecond(usual.per_s() * bounds.throughput_percent() as f64 / 100.0),
+        Goal::P99Us(p99_us.unwrap_or((usual.p99_us * P99_TIMES).max(USUAL_P99_US))),
+    ]
+}
+
+pub(crate) fn measured(
+    series: &Series,
+    all: &[Period],
+    bounds: ServiceBounds,
+) -> Vec<FaultService> {
+    let Some(first) = all.first() else { return Vec::new() };
+    let usual = series.level(baseline(series, first));
+    let measure = |it: &Period| {
+        let slices = Some(series.within((it.begin_ns, it.next_ns))).filter(|it| !it.is_empty())?;
+        let end_ns = it.end_ns.min(it.next_ns);
+        let phases = [(it.calm_ns, it.begin_ns), (it.begin_ns, end_ns), (end_ns, it.next_ns)];
+        let [before, during, after] = phases.map(|phase| series.level(series.within(phase)));
+        let [throughput_back_ms, p99_back_ms] = goals(usual, bounds).map(|goal| {
+            let back = goal.met_from(series, slices.clone())?;
+            let ms = start_ns(back).saturating_sub(it.begin_ns) / NS_PER_MS;
+            Some(if back == slices.start { 0 } else { ms })
+        });
+        let mut memory_mib = BTreeMap::<_, [_; 3]>::new();
+        for (at, phase) in phases.into_iter().enumerate() {
+            for (store, seen) in series.memory_mib(phase) {
+                memory_mib.entry(store).or_default()[at] = seen.iter().map(|it| it.1).max();
+            }
+        }
+        let (fault, name) = (it.fault, it.name.clone());
+        let before = if fault == first.fault { usual } else { before };
+        Some(FaultService {
+            fault,
+            name,
+            before,
+            during,
+            after,
+            throughput_back_ms,
+            p99_back_ms,
+            memory_mib,
+        })
+    };
+    all.iter().filter(|_| usual.successes > 0).filter_map(measure).collect()
+}

@@ -1,0 +1,14 @@
+//! Throughput, latency and memory around each fault, and the user's bounds on them.
+//!
+//! `sample` is what a run records, `series` adds the samples up, `faults` measures each fault, and
+//! `bounds` decides.
+
+pub(crate) mod bounds;
+pub(crate) mod faults;
+mod sample;
+pub(crate) mod series;
+
+pub use bounds::ServiceBounds;
+pub use faults::FaultService;
+pub use sample::Sample;
+pub use series::{Level, Series};

@@ -1,0 +1,146 @@
+//! The schedule of a run with service bounds: a baseline, then each fault in the given order, held
+//! for one length, with a rest after it.
+
+use crate::{Plan, PlanError, aims::ListedAim, config::TargetConfig};
+use nemesis::{Action, AimedFault, FAULTS_MAX, Faults, ScheduleConfig};
+
+/// A fault lasts at least this long after recovery is due.
+const RECOVERED_MS: u64 = 10_000;
+/// A rest that is long enough for a baseline.
+const REST_MS_ADVISED: u64 = 15_000;
+const BOUND_MS_MAX: u64 = 3_600_000;
+
+impl Plan {
+    /// Replaces the schedule. Without a given rest or length, every fault runs once and lasts twice
+    /// as long as a rest.
+    pub fn into_experiment(
+        mut self,
+        rest_ms: Option<u64>,
+        length_ms: Option<u64>,
+    ) -> Result<Self, PlanError> {
+        self.check_experiment()?;
+        let (time_ms, count) = (self.config.time_ms, self.config.nemesis.faults.len() as u64);
+        let rest = rest_ms.unwrap_or(match length_ms {
+            Some(ms) => time_ms.saturating_sub(count * ms) / (count + 1),
+            None => time_ms / (3 * count + 1),
+        });
+        let length = length_ms.unwrap_or(time_ms.saturating_sub((count + 1) * rest) / count);
+        let recovery_ms = self.liveness.recovery_max_ms.unwrap_or(0);
+        // Recovery must be due while the fault lasts, unless the user chose a shorter fault.
+        let least = length_ms.unwrap_or(recovery_ms + RECOVERED_MS);
+        if length < least || count * (length + rest) + rest > time_ms {
+            let rest = rest_ms.unwrap_or(least.div_ceil(2).max(REST_MS_ADVISED));
+            let length = length_ms.or(rest_ms.and(Some(least))).unwrap_or(2 * rest);
+            let needed_s = (count * (length + rest) + rest).div_ceil(1_000);
+            return Err(PlanError::Config(format!(
+                "--time is too short for a baseline and {} s of each fault: use --time {needed_s} or more",
+                least.div_ceil(1_000)
+            )));
+        }
+        let nemesis = &mut self.config.nemesis;
+        (nemesis.interval_ms, nemesis.pause_ms_min, nemesis.pause_ms_max) = (rest, length, length);
+        (self.execution.free_interval, self.execution.free_pause_max) = (false, false);
+        self.redrawn(self.config.clone())
+    }
+
+    /// Repeats the named faults for as long as one and its rest fit.
+    pub(crate) fn hold_faults(&mut self) -> Result<(), PlanError> {
+        let drawn = crate::schedule_config(&self.config, self.clock_drift_percent)?;
+        let (rest_ms, length_ms) = (drawn.interval_ms, drawn.pause_ms_max);
+        let count = drawn.duration_ms.saturating_sub(rest_ms) / (length_ms + rest_ms).max(1);
+        (self.schedule, self.aims) = Default::default();
+        let names = self.config.nemesis.faults.iter().map(|it| it.trim()).cycle();
+        for (turn, name) in (0..count).zip(names).take(FAULTS_MAX) {
+            let alone = ScheduleConfig {
+                faults: Faults::parse(&[name])?,
+                pause_ms_min: length_ms,
+                duration_ms: 2 * (length_ms + rest_ms),
+                seed: drawn.seed.wrapping_add(turn),
+                ..drawn.clone()
+            };
+            let Some(mut fault) = nemesis::schedule(&alone).first().copied() else { continue };
+            fault.begin_ms = rest_ms + turn * (length_ms + rest_ms);
+            if let Action::Operate { length_ms, .. } = &mut fault.what {
+                // It is the pause between two stores, whose restarts need time too.
+                *length_ms /= 2 * u64::from(self.config.cluster.stores.max(1));
+            }
+            fault.what = name.parse().map_or(fault.what, |it: AimedFault| it.sized(fault.what));
+            self.aims.push(ListedAim { draw: fault.draw, fault: name.into() });
+            self.schedule.push(fault);
+        }
+        Ok(())
+    }
+
+    /// Returns true if the run measures throughput and latency around its faults.
+    pub fn measures_service(&self) -> bool {
+        let target = &self.config.target;
+        self.checks_liveness()
+            && !self.schedule.is_empty()
+            && *target != TargetConfig::Simulated
+            && !target.needs_idle_regions()
+    }
+
+    /// Rejects service bounds that the run could not check.
+    pub(crate) fn check_experiment(&self) -> Result<(), PlanError> {
+        let (it, faults) = (&self.liveness, &self.config.nemesis.faults);
+        let mut times = it.p99_max_ms.into_iter().chain(it.recovery_max_ms);
+        let why = match () {
+            () if !it.has_service_bounds() => return Ok(()),
+            () if it.throughput_min_percent.is_some_and(|it| !(1..=99).contains(&it)) => {
+                return Err(PlanError::Config("--throughput-min must be 1% to 99%".into()));
+            }
+            () if times.any(|ms| !(1..=BOUND_MS_MAX).contains(&ms)) => {
+                "times above 0 and of at most an hour"
+            }
+            () if faults.is_empty()
+                || self.loses_store()
+                || faults.iter().any(|it| it == "mix") =>
+            {
+                "faults that take turns and heal, such as --nemesis kill@leader"
+            }
+            () if !self.measures_service() => {
+                "a fault, the liveness checks, real processes and no --stress that pauses clients"
+            }
+            () => return Ok(()),
+        };
+        Err(PlanError::Config(format!("--throughput-min, --p99-max and --recovery-max need {why}")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Plan, config::Config};
+    use std::path::Path;
+
+    fn experiment(time_s: u64, rest: Option<u64>, length: Option<u64>) -> Result<Plan, String> {
+        let mut config = Config { time_ms: time_s * 1_000, ..Config::default() };
+        config.nemesis.faults = vec!["delay@store-2=50ms".into(), "kill-one".into()];
+        let mut plan = Plan::draw(config).expect("a plan");
+        plan.liveness.recovery_max_ms = Some(30_000);
+        plan.into_experiment(rest, length).map_err(|it| it.to_string())
+    }
+
+    fn seconds(plan: &Plan) -> Vec<(u64, u64)> {
+        plan.schedule
+            .iter()
+            .map(|it| (it.begin_ms / 1_000, it.what.expected_ms() / 1_000))
+            .collect()
+    }
+
+    #[test]
+    fn each_fault_is_held_in_order_after_a_baseline() {
+        let plan = experiment(140, None, None).expect("fits");
+        assert_eq!(seconds(&plan), [(20, 40), (80, 40)]);
+        assert_eq!(plan.aims()[&0].text(), "delay@store-2=50ms");
+        let again = plan.repeated_by(Path::new("plan.json")).expect("a command");
+        assert!(again.starts_with("jepsen-tikv test") && again.contains("--recovery-max 30"));
+        assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
+        let repeated = experiment(140, Some(30_000), Some(5_000)).expect("fits");
+        assert_eq!(seconds(&repeated), [(30, 5), (65, 5), (100, 5)]);
+    }
+
+    #[test]
+    fn a_run_in_which_healing_would_meet_the_bound_is_rejected_with_a_time_that_fits() {
+        assert!(experiment(139, None, None).expect_err("short").contains("--time 140 "));
+    }
+}

@@ -1,0 +1,89 @@
+use super::{victims::Roles, *};
+use crate::{NetworkPlace, Region};
+
+/// Three members and six stores in three zones.
+fn servers() -> Vec<Server> {
+    let places = (1..=3).map(NetworkPlace::Member).chain((1..=6).map(NetworkPlace::Store));
+    let zones = ["a", "b", "zone-c"].into_iter().cycle();
+    places
+        .zip(zones)
+        .map(|(it, zone)| Server { zone: Some(zone.into()), ..Server::new(it) })
+        .collect()
+}
+
+fn aimed(text: &str) -> AimedFault {
+    text.parse().expect(text)
+}
+
+#[test]
+fn a_victim_stands_for_the_servers_that_have_its_role_or_name() {
+    let region = Region { leader: Some(2), voters: vec![1, 2, 6], ..Region::default() };
+    let (all, roles) = (servers(), Roles { region: &region, pd_leader: Some(3) });
+    for (text, expected) in [
+        ("kill@leader", "store-2"),
+        ("kill@follower", "store-1 | store-6"),
+        ("kill@store", "store-1 | store-2 | store-6"),
+        ("kill@store-4", "store-4"),
+        ("kill@pd", "pd1 pd2 pd3"),
+        ("kill@pd-leader", "pd3"),
+        ("kill@pd-follower", "pd1 | pd2"),
+        ("kill@pd2", "pd2"),
+        ("kill@zone-a", "pd1 store-1 store-4"),
+        ("freeze@zone-c", "store-3 store-6"),
+        ("partition@store/leader", "store-1 | store-6"),
+    ] {
+        let names = |it: &[&Server]| it.iter().map(|it| it.place.to_string()).collect::<Vec<_>>();
+        let choices = aimed(text).choices(&all, Some(&roles));
+        let found: Vec<_> = choices.iter().map(|it| names(&it.0).join(" ")).collect();
+        assert_eq!(found.join(" | "), expected, "{text}");
+    }
+    assert_eq!(aimed("kill-zone").check(&all), Ok(2));
+}
+
+#[test]
+fn what_cannot_work_is_rejected_with_what_can() {
+    for (text, expected) in [
+        ("melt@leader", "the actions are pause, kill,"),
+        ("kill@boss", "the victims are leader,"),
+        ("kill@zone-\u{1b}", "the victims are leader,"),
+        ("kill@leader/pd", "on a link are partition, delay, loss, slow-network"),
+        ("freeze@pd-leader", "on PD are pause, kill, partition"),
+        ("kill@leader=5s", "takes no size"),
+        ("delay@leader=50", "such as 50ms"),
+        ("slow-disk@leader=5%", "such as 50ms or 10x"),
+        ("delay@leader=-5ms", "1ms to 60s"),
+        ("loss@leader=100%", "1% to 99%"),
+        ("kill@store-7", "has store-1, store-2"),
+        ("kill@zone-d", "has zone-a, zone-b"),
+        ("kill@host", "--topology"),
+        ("partition@leader/leader", "the other end"),
+        ("partition@zone-a/store-4", "the other end"),
+    ] {
+        let error = text.parse().and_then(|it: AimedFault| it.check(&servers())).expect_err(text);
+        assert!(error.contains(expected), "{text}: {error}");
+    }
+}
+
+#[test]
+fn every_example_of_a_size_changes_its_action() {
+    for (action, sizes) in AimedFault::actions() {
+        for aim in sizes.iter().map(|size| aimed(&format!("{action}@leader={size}"))) {
+            let config = crate::ScheduleConfig {
+                faults: Faults::parse(&[aim.text()]).expect("known"),
+                replicas: 3,
+                interval_ms: 1_000,
+                pause_ms_min: 1_000,
+                pause_ms_max: 9_000,
+                drift_ppm_max: 0,
+                all_clocks: true,
+                requests: crate::Requests::default(),
+                duration_ms: 60_000,
+                seed: 1,
+            };
+            assert!(
+                crate::schedule(&config).iter().any(|it| aim.sized(it.what) != it.what),
+                "{aim:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! From the names of victims to servers. Pure.
+
+use super::{AimedFault, actions::Reach};
+use crate::{NetworkPlace, Region, StoreId};
+use std::{collections::BTreeSet, str::FromStr};
+
+/// A store or PD member, with what victims are named by.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Server {
+    /// The server.
+    pub place: NetworkPlace,
+    /// The N of `store-N` or `pd-N`.
+    pub number: u64,
+    /// Its host, unless the tester started it.
+    pub host: Option<String>,
+    /// Its zone.
+    pub zone: Option<String>,
+}
+
+impl Server {
+    /// A server without a host or zone.
+    pub fn new(place: NetworkPlace) -> Self {
+        let number = match place {
+            NetworkPlace::Store(id) => id,
+            NetworkPlace::Member(number) => number.into(),
+            NetworkPlace::Pd | NetworkPlace::Client => 1,
+        };
+        Self { place, number, host: None, zone: None }
+    }
+
+    /// Its id, if it is a store.
+    pub fn store(&self) -> Option<StoreId> {
+        if let NetworkPlace::Store(id) = self.place { Some(id) } else { None }
+    }
+}
+
+/// A victim. Without a number or name, it is a voter of the fault's region, or its host or zone.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Who {
+    Leader,
+    Follower,
+    Store(Option<u64>),
+    Stores,
+    Pd,
+    PdLeader,
+    PdFollower,
+    Member(u64),
+    Host(Option<String>),
+    Zone(Option<String>),
+}
+
+/// Servers that are hit together.
+pub(super) type Group<'a> = Vec<&'a Server>;
+
+/// The roles when a fault begins.
+pub(super) struct Roles<'a> {
+    pub region: &'a Region,
+    pub pd_leader: Option<u64>,
+}
+
+impl FromStr for Who {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let unknown = || format!("the victims are {}", AimedFault::VICTIMS);
+        let number = |it: &str| it.parse().map_err(|_| unknown());
+        Ok(match super::split(text, '-') {
+            _ if !text.chars().all(|it| it.is_ascii_graphic()) => return Err(unknown()),
+            ("leader", None) => Self::Leader,
+            ("follower", None) => Self::Follower,
+            ("stores", None) => Self::Stores,
+            ("store", id) => Self::Store(id.map(number).transpose()?),
+            ("pd", None) => Self::Pd,
+            ("pd", Some("leader")) => Self::PdLeader,
+            ("pd", Some("follower")) => Self::PdFollower,
+            ("pd", Some(member)) => Self::Member(number(member)?),
+            ("host", name) => Self::Host(name.map(String::from)),
+            ("zone", name) => Self::Zone(name.map(String::from)),
+            _ => Self::Member(number(text.strip_prefix("pd").unwrap_or_default())?),
+        })
+    }
+}
+
+impl Who {
+    pub(super) fn is_pd(&self) -> bool {
+        matches!(self, Self::Pd | Self::PdLeader | Self::PdFollower | Self::Member(_))
+    }
+
+    pub(super) fn is_domain(&self) -> bool {
+        matches!(self, Self::Host(_) | Self::Zone(_))
+    }
+
+    /// The host or zone of a server, if this names one.
+    pub(super) fn domain_of(&self, server: &Server) -> Option<String> {
+        match self {
+            Self::Host(_) => Some(format!("host {}", server.host.as_ref()?)),
+            Self::Zone(_) => Some(format!("zone {}", server.zone.as_ref()?)),
+            _ => None,
+        }
+    }
+
+    /// The groups that it stands for under these roles, or under any.
+    fn groups<'a>(&self, all: &'a [Server], roles: Option<&Roles<'_>>) -> Vec<Group<'a>> {
+        let members = all.iter().filter(|it| it.store().is_none()).count();
+        let is_named = |it: &&Server| {
+            let has = |role: &dyn Fn(&Roles<'_>) -> bool| roles.is_none_or(role);
+            let votes = it.store().is_some_and(|id| has(&|now| now.region.voters.contains(&id)));
+            match self {
+                Self::Host(Some(name)) => it.host.as_ref() == Some(name),
+                Self::Zone(Some(name)) => it
+                    .zone
+                    .as_ref()
+                    .is_some_and(|zone| zone == name || zone.strip_prefix("zone-") == Some(name)),
+                _ if self.is_pd() == it.store().is_some() => false,
+                Self::Host(None) | Self::Zone(None) => votes && self.domain_of(it).is_some(),
+                Self::Stores | Self::Pd => true,
+                Self::Store(None) => votes,
+                Self::Store(Some(number)) | Self::Member(number) => it.number == *number,
+                Self::Leader => has(&|now| now.region.leader == it.store()),
+                Self::Follower => votes && has(&|now| now.region.leader != it.store()),
+                Self::PdLeader => has(&|now| now.pd_leader == Some(it.number)),
+                Self::PdFollower => {
+                    members > 1 && has(&|now| now.pd_leader.is_some_and(|its| its != it.number))
+                }
+            }
+        };
+        let group = |named: &Server| {
+            let belongs = |it: &&Server| match self {
+                Self::Stores | Self::Pd => is_named(it),
+                Self::Host(_) | Self::Zone(_) => self.domain_of(it) == self.domain_of(named),
+                _ => it.place == named.place,
+            };
+            all.iter().filter(belongs).collect()
+        };
+        let mut groups: Vec<Group<'a>> = all.iter().filter(is_named).map(group).collect();
+        groups.sort_by_key(|it| it[0].place);
+        groups.dedup();
+        groups
+    }
+
+    /// Says what the cluster has instead.
+    fn lacking(&self, all: &[Server]) -> String {
+        let name = |it: &Server| match self {
+            Self::Host(_) | Self::Zone(_) => Some(self.domain_of(it)?.replacen(' ', "-", 1)),
+            _ if self.is_pd() => it.store().is_none().then(|| format!("pd-{}", it.number)),
+            _ => it.store().map(|_| format!("store-{}", it.number)),
+        };
+        let names = Vec::from_iter(all.iter().filter_map(name).collect::<BTreeSet<_>>());
+        match self {
+            Self::Zone(_) if names.is_empty() => {
+                "the cluster has no zones: use --zones 3, or --topology with zone labels".into()
+            }
+            _ if names.is_empty() => "this victim needs --tiup-cluster or --topology".into(),
+            _ if self.is_pd() && names.len() == 1 => "PD has only one member: use --pd 3".into(),
+            _ => format!("the cluster has {}", names.join(", ")),
+        }
+    }
+}
+
+impl AimedFault {
+    /// Returns the most stores that it hits. The error says why these servers have no such victim.
+    pub fn check(&self, all: &[Server]) -> Result<u32, String> {
+        let mut ends = self.peer.iter().chain([&self.victim]);
+        if let Some(absent) = ends.find(|it| it.groups(all, None).is_empty()) {
+            return Err(absent.lacking(all));
+        }
+        let is_loop = matches!(self.victim, Who::Leader | Who::PdLeader)
+            && self.peer.as_ref() == Some(&self.victim);
+        let stores = |group: Group<'_>| group.iter().filter_map(|it| it.store()).count() as u32;
+        let most = self.choices(all, None).into_iter().map(|it| stores(it.0)).max();
+        let why = match self.verb.reach {
+            Reach::Servers => "the victim has no store",
+            _ => "the other end has no server that is not a victim too",
+        };
+        most.filter(|_| !is_loop).ok_or_else(|| why.into())
+    }
+
+    /// Each possible group of victims, with the servers at the other end of their links.
+    pub(super) fn choices<'a>(
+        &self,
+        all: &'a [Server],
+        roles: Option<&Roles<'_>>,
+    ) -> Vec<(Group<'a>, Group<'a>)> {
+        let ends = self.peer.as_ref().map(|it| it.groups(all, roles));
+        let ends = ends.unwrap_or_else(|| vec![all.iter().collect()]);
+        let mut choices = Vec::new();
+        for mut victims in self.victim.groups(all, roles) {
+            victims.retain(|it| it.store().is_some() || self.verb.on_pd.is_some());
+            for mut others in ends.iter().filter(|_| !victims.is_empty()).cloned() {
+                others.retain(|it| !victims.contains(it));
+                if self.verb.reach == Reach::Servers || !others.is_empty() {
+                    choices.push((victims.clone(), others));
+                }
+            }
+        }
+        choices
+    }
+}
