@@ -125,7 +125,7 @@ impl Injection {
         length_ms: u64,
     ) -> Result<Vec<StoreId>, Ended> {
         let (mut region, mut about, mut disturbance) = self.resolve(how).await?;
-        if let Some(aim) = self.aim.take() {
+        if let Some(aim) = self.aim.clone() {
             let (aimed, scope) = self.take_aim(&aim, None).await?;
             (region, about, disturbance) = (aimed, scope.stores(), scope.moved(&disturbance));
             self.scope = Some(scope);
@@ -148,7 +148,7 @@ impl Injection {
         let mut begun = disturbance
             .beginning()
             .with(field::REGION, region.id)
-            .with(field::STORES, about.iter().map(store).collect::<Vec<_>>())
+            .with(field::STORES, self.with_true_roles(region, about.iter().map(store)))
             .with(field::LENGTH_MS, length_ms);
         let (scope, target) = (self.scope.take(), std::sync::Arc::clone(&self.shared.target));
         if let Some(scope) = &scope {

@@ -20,7 +20,7 @@ pub struct Faults {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub enum FaultsError {
     /// No fault has this name.
-    #[error("unknown nemesis {0:?}{alike}; `jepsen-tikv nemeses` lists them all", alike = alike(.0))]
+    #[error("{}", unknown(.0))]
     Unknown(String),
     /// The cluster is too small for the fault.
     #[error("nemesis {name} needs {needs}, but the cluster has {there}; {instead}")]
@@ -44,10 +44,13 @@ pub enum FaultsError {
     },
 }
 
-fn alike(name: &str) -> String {
+fn unknown(name: &str) -> String {
     match name.parse::<crate::AimedFault>() {
-        Err(why) if name.contains('@') => format!(": {why}"),
-        _ => did_you_mean(name, &Faults::known_names()),
+        Err(why) if name.contains('@') => format!("nemesis {name:?}: {why}"),
+        _ => format!(
+            "unknown nemesis {name:?}{}; `jepsen-tikv nemeses` lists them all",
+            did_you_mean(name, &Faults::known_names())
+        ),
     }
 }
 

@@ -148,7 +148,8 @@ impl Injection {
                 state: None,
             }
         }));
-        let whom = self.record.hurt[place..].iter().map(Hurt::to_whom).collect::<Vec<_>>();
+        let whom =
+            self.with_true_roles(region, self.record.hurt[place..].iter().map(Hurt::to_whom));
         let (step, _) = how.steps();
         let begun = FaultEvent::new(step.clone())
             .with(field::REGION, region.id)
@@ -260,8 +261,16 @@ impl Injection {
     /// Notes how the regions changed since the fault began. A PD that this fault has down need not
     /// answer.
     pub(crate) async fn compare(&mut self) {
-        let without_pd = self.disturbance.as_ref().is_some_and(Disturbance::hurts_pd);
-        let Ok(regions) = self.shared.in_time(self.shared.target.regions()).await else { return };
+        let aims_at_pd = self.aim.as_ref().is_some_and(|it| it.kind_on_pd().is_some());
+        let without_pd = aims_at_pd || self.disturbance.as_ref().is_some_and(Disturbance::hurts_pd);
+        let asked = self.shared.in_time(self.shared.target.regions());
+        // Waiting for a member that is down would prolong the fault.
+        let regions = if aims_at_pd {
+            tokio::time::timeout(POLL * 5, asked).await.unwrap_or(Err(CutShort))
+        } else {
+            asked.await
+        };
+        let Ok(regions) = regions else { return };
         match regions {
             Ok(after) => self.record.compare(&self.before, &after),
             Err(_) if without_pd => {}

@@ -103,9 +103,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             Way::Elsewhere("tests/attach runs it on a cluster without raw keys")
         }
         "test" if given("--read-paths") => Way::Elsewhere("tests/real_tikv runs it on real TiKV"),
-        "test" if given("--recovery-max") => {
- Way::Elsewhere("a baseline cannot be shortened; tests/experiments.rs checks recorded runs")
- }
+        "test" if given("--recovery-max") => Way::Elsewhere(
+            "a baseline cannot be shortened; tests/experiments.rs checks recorded runs",
+        ),
         "test" if given("--ssh") => Way::Elsewhere("tests/targets.rs tests a host behind ssh"),
         "test" if given("--kill-command") => {
             Way::Elsewhere("tests/left_behind.rs tests commands that kill")

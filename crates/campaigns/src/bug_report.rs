@@ -174,6 +174,12 @@ pub(crate) fn text(
             &report::ending_with(judgement, details, &RunContext::default(), form),
         ));
     }
+    if !plan.read_paths.is_empty() {
+        parts.push(
+            "\nTiDB and BR were not run: the tester sent the requests that they would send.\n"
+                .into(),
+        );
+    }
     for it in findings {
         let heading = format!(
             "Finding {}: {} ({})",

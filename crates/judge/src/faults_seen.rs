@@ -73,6 +73,9 @@ pub struct FaultSeen {
     /// True if the fault changed the number of replicas, and nothing else.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub only_replicas: bool,
+    /// The number of voters among its stores, if some had no role in the region.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    voters_hit: Option<u64>,
     /// The effects so far, each once; they become `effects` at the end.
     #[serde(skip)]
     seen: BTreeSet<String>,
@@ -112,7 +115,7 @@ impl FaultSeen {
     pub fn leaves_majority(&self) -> Option<bool> {
         let hurts = |step: &&StoreFaultStep| step.f.kind() == StepKind::Hurts;
         let voters = self.voters.filter(|_| self.steps.iter().filter(hurts).count() == 1)?;
-        let left = voters.saturating_sub(self.stores.len() as u64);
+        let left = voters.saturating_sub(self.voters_hit.unwrap_or(self.stores.len() as u64));
         Some(left * 2 > voters)
     }
 
@@ -262,6 +265,11 @@ impl FaultSeen {
         }
         let leader = step.stores().iter().any(|store| store.role == Some(StoreRole::Leader));
         self.hit_leader |= leader;
+        if let Some(voters) = step.get(field::VOTERS)
+            && step.stores().iter().any(|it| it.role.is_none())
+        {
+            self.voters_hit = Some(ids(step).filter(|id| voters.contains(id)).count() as u64);
+        }
         let stores = ids(step).collect();
         self.steps.push(StoreFaultStep { at_ns, f: step.step.clone(), stores, leader });
     }

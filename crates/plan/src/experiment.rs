@@ -6,8 +6,9 @@ use nemesis::{Action, AimedFault, FAULTS_MAX, Faults, ScheduleConfig};
 
 /// A fault lasts at least this long after recovery is due.
 const RECOVERED_MS: u64 = 10_000;
-/// A rest that is long enough for a baseline.
-const REST_MS_ADVISED: u64 = 15_000;
+/// The least that gives a baseline.
+const REST_MS_MIN: u64 = 13_000;
+const RATE_MIN: u64 = 20;
 const BOUND_MS_MAX: u64 = 3_600_000;
 
 impl Plan {
@@ -26,10 +27,26 @@ impl Plan {
         });
         let length = length_ms.unwrap_or(time_ms.saturating_sub((count + 1) * rest) / count);
         let recovery_ms = self.liveness.recovery_max_ms.unwrap_or(0);
+        if rest_ms.is_some_and(|ms| ms < REST_MS_MIN)
+            || self.config.workload.rate.is_some_and(|it| it < RATE_MIN)
+        {
+            return Err(PlanError::Config(format!(
+                "a baseline needs at least --nemesis-interval {} and --rate {RATE_MIN}",
+                REST_MS_MIN / 1_000
+            )));
+        }
+        let watched_ms = recovery_ms + RECOVERED_MS;
         // Recovery must be due while the fault lasts, unless the user chose a shorter fault.
-        let least = length_ms.unwrap_or(recovery_ms + RECOVERED_MS);
-        if length < least || count * (length + rest) + rest > time_ms {
-            let rest = rest_ms.unwrap_or(least.div_ceil(2).max(REST_MS_ADVISED));
+        let least = length_ms.unwrap_or(watched_ms);
+        let least_rest = watched_ms.saturating_sub(least).max(REST_MS_MIN);
+        if rest_ms.is_some_and(|ms| ms < least_rest) {
+            return Err(PlanError::Config(format!(
+                "--recovery-max needs a longer fault, or --nemesis-interval {} or more",
+                least_rest.div_ceil(1_000)
+            )));
+        }
+        if length < least || rest < least_rest || count * (length + rest) + rest > time_ms {
+            let rest = rest_ms.unwrap_or(least.div_ceil(2).max(least_rest));
             let length = length_ms.or(rest_ms.and(Some(least))).unwrap_or(2 * rest);
             let needed_s = (count * (length + rest) + rest).div_ceil(1_000);
             return Err(PlanError::Config(format!(
@@ -135,12 +152,14 @@ mod tests {
         let again = plan.repeated_by(Path::new("plan.json")).expect("a command");
         assert!(again.starts_with("jepsen-tikv test") && again.contains("--recovery-max 30"));
         assert_eq!(Plan::parse(&plan.to_json().expect("JSON")), Ok(plan));
-        let repeated = experiment(140, Some(30_000), Some(5_000)).expect("fits");
-        assert_eq!(seconds(&repeated), [(30, 5), (65, 5), (100, 5)]);
+        let repeated = experiment(140, Some(35_000), Some(5_000)).expect("fits");
+        assert_eq!(seconds(&repeated), [(35, 5), (75, 5)]);
     }
 
     #[test]
     fn a_run_in_which_healing_would_meet_the_bound_is_rejected_with_a_time_that_fits() {
         assert!(experiment(139, None, None).expect_err("short").contains("--time 140 "));
+        assert!(experiment(900, Some(5_000), None).expect_err("short").contains("baseline"));
+        assert!(experiment(60, None, Some(5_000)).expect_err("short").contains("--time 115 "));
     }
 }

@@ -355,7 +355,17 @@ impl Plan {
 
     /// Warnings for the user before the start, in sentences.
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        let mut warnings = faults(&self.config)?.warnings(&possible(&self.config));
+        let (mut faults, planned) = (faults(&self.config)?, self.planned());
+        // A kind says nothing about the victims of an aimed fault.
+        faults
+            .kinds
+            .retain(|kind| aims::names_of(*kind, &self.config).iter().any(|it| !it.contains('@')));
+        let mut warnings = faults.warnings(&possible(&self.config));
+        let names = self.config.nemesis.faults.iter().map(|it| it.trim());
+        let left_out = names.filter(|it| it.contains('@') && !planned.contains_key(it));
+        warnings.extend(
+            left_out.map(|it| format!("--time leaves no room for {it}, so it is not tested")),
+        );
         if matches!(&self.config.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }

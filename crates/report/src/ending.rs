@@ -178,9 +178,7 @@ fn rows(
         _ => summary(judgement),
     };
     rows.extend(labelled("faults", faults).filter(|_| details.raft_faults.is_none()));
-    rows.extend(
-        liveness.into_iter().flat_map(|it| progress::times(it, !judgement.versions.is_empty())),
-    );
+    rows.extend(liveness.into_iter().flat_map(|it| progress::times(it, judgement)));
     rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
     rows.push(EndingRow::prose("clients", clients(judgement)));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {

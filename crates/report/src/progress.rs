@@ -57,7 +57,8 @@ pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
 }
 
 /// The measured times.
-pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
+pub(crate) fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRow> {
+    let is_real = !judgement.versions.is_empty();
     let row = |label, spread: Spread, noun, bound: &Bound| {
         let [median, worst, bound] = [spread.median_ms, spread.worst_ms, bound.ms].map(seconds);
         let text = format!(
@@ -66,14 +67,14 @@ pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
         );
         EndingRow::prose(label, text)
     };
+    // This recovery is not that of `--recovery-max`.
+    let label = if it.service_bounds.is_some() { "catch-up" } else { "recovery" };
     let mut rows =
         Vec::from_iter(is_real.then(|| EndingRow::prose("timers", it.timing.describe())));
     rows.extend(
         it.failover().map(|spread| row("failover", spread, "election", &it.failover_bound)),
     );
-    rows.extend(
-        it.recovery().map(|spread| row("recovery", spread, "healed fault", &it.recovery_bound)),
-    );
+    rows.extend(it.recovery().map(|spread| row(label, spread, "healed fault", &it.recovery_bound)));
     let passed = it.passed.iter().map(|(check, ms)| match (check, ms) {
         (liveness::Check::Busy, ..1_000) => "no busy store".to_owned(),
         (_, ..1_000) => check.name().to_owned(),
@@ -86,7 +87,7 @@ pub(crate) fn times(it: &Liveness, is_real: bool) -> Vec<EndingRow> {
     }
     let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
     rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
-    rows.extend(crate::service::rows(it));
+    rows.extend(crate::service::rows(it, judgement));
     rows
 }
 

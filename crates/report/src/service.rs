@@ -4,13 +4,14 @@ use crate::{
     figures::count,
     frame::{EndingRow, JOINT},
 };
+use judge::Judgement;
 use liveness::{FaultService, Level, Liveness, seconds};
 
 /// The summary of a run with bounds shows this many faults.
 const SHOWN_MAX: usize = 6;
 
 /// The faults of a run with bounds. Of another run, the one that took longest to recover from.
-pub(crate) fn rows(it: &Liveness) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Liveness, judgement: &Judgement) -> Vec<EndingRow> {
     let mut shown = Vec::from_iter(&it.service);
     shown
         .sort_by_key(|it| (std::cmp::Reverse(it.throughput_back_ms.unwrap_or(u64::MAX)), it.fault));
@@ -27,6 +28,10 @@ pub(crate) fn rows(it: &Liveness) -> Vec<EndingRow> {
             EndingRow::prose("", format!("p99 {p99}")),
         ]);
         rows.extend((!memory.is_empty()).then(|| EndingRow::prose("", format!("MiB {memory}"))));
+        let seen = judgement.faults.iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
+        let effects =
+            seen.filter(|_| it.service_bounds.is_some()).map(|it| it.effects_shown().join("; "));
+        rows.extend(effects.filter(|it| !it.is_empty()).map(|it| EndingRow::prose("effect", it)));
     }
     let met = it.service_bounds.filter(|_| it.violations.is_empty() && it.gaps.is_empty());
     rows.extend(met.map(|it| EndingRow::prose("met", it.describe())));
@@ -42,6 +47,9 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
         let levels = [it.before, it.during, it.after];
         let back = match back_ms {
             Some(0) => "held".into(),
+            Some(ms) if ms + 1_000 >= it.during.length_ms && it.during.length_ms > 1_000 => {
+                format!("back after {}, once healed", seconds(ms))
+            }
             Some(ms) => format!("back after {}", seconds(ms)),
             None => "not back".into(),
         };

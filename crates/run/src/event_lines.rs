@@ -375,6 +375,7 @@ fn hurt(invoked: &FaultEvent) -> String {
         (Some(leader), _) => {
             format!("{} (store-{leader} is the leader of region {region})", names(invoked))
         }
+        (None, _) if stores.iter().any(|it| it.role.is_none()) => names(invoked),
         (None, 1) => format!("{} (follower of region {region})", names(invoked)),
         (None, _) => format!("{} (followers of region {region})", names(invoked)),
     }

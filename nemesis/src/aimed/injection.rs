@@ -12,7 +12,10 @@ use crate::{
     select::choose,
     shared_state::Down,
 };
-use histories::{FaultEvent, fault::field};
+use histories::{
+    FaultEvent,
+    fault::field::{self, StoreSaid},
+};
 use rand::seq::IndexedRandom;
 use serde_json::json;
 use std::time::Duration;
@@ -126,6 +129,18 @@ impl AimedFault {
 }
 
 impl Injection {
+    /// An aimed fault can hit stores without a voter of its region, which then have no role.
+    pub(crate) fn with_true_roles(
+        &self,
+        region: &Region,
+        stores: impl Iterator<Item = StoreSaid>,
+    ) -> Vec<StoreSaid> {
+        let has_role = |id| self.aim.is_none() || region.voters.contains(&id);
+        stores
+            .map(|it| StoreSaid { role: it.role.filter(|_| it.id.is_some_and(has_role)), ..it })
+            .collect()
+    }
+
     /// Chooses a region and the victims. With `how`, it takes those stores that are not yet down.
     pub(crate) async fn take_aim(
         &mut self,

@@ -171,7 +171,7 @@ impl AimedFault {
         let most = self.choices(all, None).into_iter().map(|it| stores(it.0)).max();
         let why = match self.verb.reach {
             Reach::Servers => "the victim has no store",
-            _ => "the other end has no server that is not a victim too",
+            _ => "a link needs other servers at the other end, as in store-1/stores",
         };
         most.filter(|_| !is_loop).ok_or_else(|| why.into())
     }

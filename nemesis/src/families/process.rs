@@ -172,7 +172,7 @@ impl Injection {
         whom: Whom,
         length_ms: u64,
     ) -> Result<(), Ended> {
-        let (region, stores, pd) = if let Some(aim) = self.aim.take() {
+        let (region, stores, pd) = if let Some(aim) = self.aim.clone() {
             let (region, scope) = self.take_aim(&aim, Some(how)).await?;
             let stores = scope.stores();
             self.scope = scope.of_pd();

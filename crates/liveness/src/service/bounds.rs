@@ -85,10 +85,7 @@ pub(crate) fn check(
     let (mut violations, mut gaps) = (Vec::new(), Vec::new());
     for fault in faults {
         if it.due(fault).len() < WINDOW as usize || series.covered().1 < fault.end_ns {
-            gaps.push(gap(format!(
-                "{} was watched for too short a time; raise --time",
-                fault.name
-            )));
+            gaps.push(gap(format!("{} was watched for too short a time", fault.name)));
         }
         if it.due(fault).len() >= WINDOW as usize {
             violations.extend(it.goals().filter_map(|goal| it.violation(fault, goal)));
@@ -165,7 +162,13 @@ impl Experiment<'_> {
         let until_ns = start_ns(back.unwrap_or(all.end));
         let length_ms = until_ns.saturating_sub(fault.begin_ns) / NS_PER_MS;
         let (worst, length) = (self.worst(goal, &missed)?, seconds(length_ms));
-        let outcome = if back.is_some() { "back only" } else { "still not back" };
+        let outcome = match back {
+            Some(back) if start_ns(back + 2) >= fault.end_ns => {
+                "back only once the fault was healed,"
+            }
+            Some(_) => "back only",
+            None => "still not back",
+        };
         // Starvation explains it if it delayed the recovery, or coincided with every miss.
         let of_each: Option<Vec<_>> = missed.iter().map(|it| self.doubt(goal, times(it))).collect();
         let overall =

@@ -135,7 +135,10 @@ pub(crate) fn measured(
     bounds: ServiceBounds,
 ) -> Vec<FaultService> {
     let Some(first) = all.first() else { return Vec::new() };
-    let usual = series.level(baseline(series, first));
+    let initial = series.level(baseline(series, first));
+    // A run without bounds may begin its first fault at once.
+    let usual =
+        if initial.successes > 0 { initial } else { series.level(series.within((0, u64::MAX))) };
     let measure = |it: &Period| {
         let slices = Some(series.within((it.begin_ns, it.next_ns))).filter(|it| !it.is_empty())?;
         let end_ns = it.end_ns.min(it.next_ns);
@@ -153,7 +156,7 @@ pub(crate) fn measured(
             }
         }
         let (fault, name) = (it.fault, it.name.clone());
-        let before = if fault == first.fault { usual } else { before };
+        let before = if fault == first.fault { initial } else { before };
         Some(FaultService {
             fault,
             name,

@@ -53,7 +53,7 @@ fn each_bound_is_met_missed_or_undecided_as_the_evidence_says() {
             Some((0, 0, 10)),
             "pause@leader: throughput fell to 0 %, and was back only after 11 s",
         ),
-        (recovery, 60..64, Some((10, 5, 10)), "back only after 44 s"),
+        (recovery, 60..64, Some((10, 5, 10)), "was healed, after 44 s"),
         (recovery, 20..80, Some((70, 5, 10)), "70 %, and was still not back after 60 s"),
         (recovery, 20..60, Some((100, 900, 10)), "met"),
         (throughput, 20..60, Some((60, 5, 10)), "met"),

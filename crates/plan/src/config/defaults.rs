@@ -39,7 +39,11 @@ pub fn default_name(workload: WorkloadName, faults: &[String]) -> String {
         format!("{workload}-none")
     } else {
         let is_of_aim = |it: char| !it.is_ascii_alphanumeric() && it != '.';
-        format!("{workload}-{}", faults.join("-").replace('%', "").replace(is_of_aim, "-"))
+        let mut names = faults.join("-").replace('%', "").replace(is_of_aim, "-");
+        if faults.iter().any(|it| it.contains('@')) {
+            names.truncate(60);
+        }
+        format!("{workload}-{names}")
     }
 }
 

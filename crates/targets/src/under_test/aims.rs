@@ -119,6 +119,13 @@ impl UnderTest {
         let ended = join_all(numbers.map(|number| self.end_disturbance(number))).await;
         let effects: Vec<_> = ended.into_iter().collect::<Result<_, _>>()?;
         lock(&self.disturbances.victims).remove(&fault);
-        Ok(effects.into_iter().collect::<Option<Vec<_>>>().map(|it| it.join("; ")))
+        let named = effects.into_iter().enumerate().map(|(at, effect)| {
+            let (effect, victim) = (effect?, victims.get(at).map(ToString::to_string));
+            Some(match victim.filter(|it| victims.len() > 1 && !effect.starts_with(it)) {
+                Some(victim) => format!("on {victim} {effect}"),
+                None => effect,
+            })
+        });
+        Ok(named.collect::<Option<Vec<_>>>().map(|it| it.join("; ")))
     }
 }

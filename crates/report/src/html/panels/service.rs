@@ -24,7 +24,7 @@ pub fn service(series: &Series) -> Vec<Value> {
     let memory: Vec<_> =
         series.memory_mib((0, u64::MAX)).into_iter().zip(0..).map(of_store).collect();
     let mut panels = vec![
-        json!({ "id": "successes", "title": "Successes per second", "reach": reach,
+        json!({ "id": "successes", "title": "Successes per second of the busy clients", "reach": reach,
             "series": line("successes", |it| Some(it.per_s())) }),
         json!({ "id": "p99", "title": "p99 latency, from when a request was due", "unit": "ms", "log": true, "reach": reach,
             "series": line("p99", |it| (it.p99_us > 0).then_some(it.p99_us as f64 / 1e3)) }),
