@@ -24,7 +24,7 @@ inputs:
     description: Further flags of `jepsen-tikv nightly`, separated by blanks
     default: ""
   out:
-    description: The folder of the nights. Keep its failing-plans, raft-corpus.json and summaries in a cache, and the next night goes on from them
+    description: The folder of the nights. Keep its failing-plans and summaries in a cache, and the next night goes on from them
     default: nights
   artifact:
     description: The name of the artifact with results and failing runs

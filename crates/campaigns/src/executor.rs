@@ -1,18 +1,17 @@
 //! The loop of `fuzz`, `nightly` and `self-test`.
 //!
 //! A [`Campaign`] yields labelled tasks and records their results. The executor owns the jobs, the
-//! cluster that each job reuses, the time limit of a run, the corpus of Raft episodes, and interrupts.
+//! cluster that each job reuses, the time limit of a run, and interrupts.
 
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts, RunResult, held::HeldCluster},
-    corpus::Corpus,
 };
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::{
     panic::resume_unwind,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::{
         Mutex, PoisonError,
         atomic::{AtomicBool, Ordering::Relaxed},
@@ -58,8 +57,6 @@ pub(crate) struct Executor<'a> {
     pub jobs: usize,
     /// True if plans without episodes end at their first violation, even if they do not ask for it.
     pub fail_fast: bool,
-    /// The folder that keeps the corpus.
-    pub home: &'a Path,
 }
 
 impl Executor<'_> {
@@ -105,11 +102,7 @@ impl Executor<'_> {
                 (plan, RunDirectory::create(folder, &plan.config.name)?, own_output)
             }
         };
-        let corpus = Corpus::of(self.home);
-        let plan = corpus.added_to(plan);
-        let result = self.attempts.execute(&plan, Some(held), run, output, *time_max)?;
-        corpus.take_from(&result.attempt.run);
-        Ok(result)
+        self.attempts.execute(plan, Some(held), run, output, *time_max)
     }
 
     fn command<L>(

@@ -10,7 +10,6 @@ pub mod bisect;
 pub mod bug_report;
 mod command_end;
 mod compat;
-mod corpus;
 pub mod coverage;
 mod error;
 mod executor;

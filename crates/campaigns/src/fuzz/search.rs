@@ -138,7 +138,7 @@ pub(super) fn run<S: Source>(
     };
     // A run on real TiKV is too dear to continue after a violation.
     let (jobs, fail_fast) = (jobs as usize, search.is_real());
-    Executor { attempts, jobs, fail_fast, home: runs_dir }.run(&mut search)?;
+    Executor { attempts, jobs, fail_fast }.run(&mut search)?;
     search.conclude()
 }
 

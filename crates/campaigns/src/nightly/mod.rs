@@ -127,8 +127,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let progress = Progress::new();
     let mut night = Night::new(steps, journal, matrix, read, &progress)?;
     // Each plan says whether it fails fast.
-    let ended =
-        Executor { attempts, jobs: 1, fail_fast: false, home: nights.path() }.run(&mut night);
+    let ended = Executor { attempts, jobs: 1, fail_fast: false }.run(&mut night);
     progress.finish();
     ended?;
     night.conclude(&nights, args.github_annotations)

@@ -145,8 +145,7 @@ pub fn command(options: &SelfTest) -> Result<CommandEnd, CampaignError> {
     table::remove(&options.runs_dir);
     let waiting = tasks.into_iter().enumerate().collect();
     let mut tasks = Tasks { options, seed, waiting, rows: BTreeMap::new() };
-    Executor { attempts, jobs: options.jobs, fail_fast: false, home: &options.runs_dir }
-        .run(&mut tasks)?;
+    Executor { attempts, jobs: options.jobs, fail_fast: false }.run(&mut tasks)?;
     let rows: Vec<TaskRow> = tasks.rows.into_values().collect();
     table::print(&rows);
     if attempts.are_interrupted() {

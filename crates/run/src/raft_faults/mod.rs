@@ -87,6 +87,8 @@ impl Course<'_> {
         let has_failpoints = !target.offers().defects && target.has_failpoints().await;
         let mut faults = faults.clone();
         faults.without_holds |= !has_failpoints;
+        // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.
+        faults.unguided |= faults.corpus.is_empty();
         let shared = Shared {
             holds: Holds::new(Arc::<UnderTest>::clone(target), Arc::clone(&traffic)),
             course: self,
@@ -121,10 +123,6 @@ impl Course<'_> {
         shared.restart_crashed().await;
         target.divert_stores(BTreeMap::new());
         shared.record_report(&workers.recording);
-        let corpus = locked(&shared.search).corpus().to_vec();
-        if !corpus.is_empty() {
-            suspects::save_episodes(plan, corpus, &self.run.raft_corpus());
-        }
         Ok(())
     }
 }

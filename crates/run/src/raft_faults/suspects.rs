@@ -70,7 +70,7 @@ impl Suspects {
 }
 
 /// Writes the plan that repeats these episodes. A failure is only printed.
-pub(super) fn save_episodes(plan: &Plan, episodes: Vec<Vec<RaftStep>>, path: &Path) {
+fn save_episodes(plan: &Plan, episodes: Vec<Vec<RaftStep>>, path: &Path) {
     let saved = plan.with_raft_episodes(episodes).to_json().map_err(crate::RunError::from);
     terminal::complain(saved.and_then(|json| Ok(write_whole(path, &json)?)));
 }
