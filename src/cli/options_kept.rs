@@ -90,6 +90,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--network proxy", "", InFile),
     ("--op-timeout 700ms", "", InFile),
     ("--operations get=3,put=2,cas=1", "--workload register", InFile),
+    ("--p99-max 200ms", "", InFile),
     ("--pause-ms-max 9000", "", InFile),
     ("--pause-ms-min 5", "", InFile),
     ("--pd 3", "", InFile),
@@ -104,6 +105,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--read lease", "", InFile),
     ("--read-paths backup", INTERLEAVED, InFile),
     ("--read-staleness 1500ms", BANK, InFile),
+    ("--recovery-max 10s", "", InFile),
     ("--region-max-keys 90", "", InFile),
     ("--region-split-size 1MB", REAL, InFile),
     ("--regions 3", "", InFile),
@@ -120,6 +122,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--stores 7", "", InFile),
     ("--stress", REAL, InFile),
     (REAL, "", InFile),
+    ("--throughput-min 80%", "", InFile),
     ("--tikv-config DIR/tikv.toml", REAL, InFile),
     ("--tikv-server /bin/true", REAL, InFile),
     ("--time 30", "", InFile),
@@ -134,6 +137,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--value-bytes 32", "", InFile),
     ("--version", "", Like("--tikv-server")),
     ("--workload register", "", InFile),
+    ("--zones 3", "", InFile),
 ];
 
 /// The words of a row of [`SAMPLES`], with its flag and without.
