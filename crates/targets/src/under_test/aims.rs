@@ -47,8 +47,10 @@ impl UnderTest {
     }
 
     async fn make_zones(&self, zones: &BTreeMap<StoreId, String>) -> Result<(), UnderTestError> {
-        // The embedded PD knows no labels.
-        if !self.offers.defects {
+        if self.offers.defects {
+            // The embedded PD knows no labels, so its balancing would undo the spread.
+            self.pd.set_setting("region-schedule-limit", &0.into()).await?;
+        } else {
             for (store, zone) in zones {
                 self.pd.label_store(*store, "zone", zone).await?;
             }
@@ -67,7 +69,8 @@ impl UnderTest {
 
     /// Asks for one move in each region that needs one. Returns true if none does.
     async fn spread(&self, zones: &BTreeMap<StoreId, String>) -> Result<bool, PdHttpError> {
-        let mut is_spread = true;
+        // It may have begun a move before its balancing was stopped.
+        let mut is_spread = !self.offers.defects || self.pd.operators().await?.is_empty();
         for region in self.pd.regions().await? {
             let voters = region.voter_stores();
             let mates =
