@@ -5,7 +5,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{Config, DiskMode, NetworkMode, TargetConfig},
+    config::{Config, DiskMode, NetworkMode},
 };
 use nemesis::{AimedFault, Aims, FaultKind, Faults, NetworkPlace, Server};
 use schemars::JsonSchema;
@@ -119,7 +119,7 @@ impl Plan {
             }
         }
         for aim in nemesis.faults.iter().filter_map(|it| it.trim().parse::<AimedFault>().ok()) {
-            let is_attached = matches!(target, TargetConfig::Attach(_));
+            let is_attached = target.capabilities().shared;
             let absent = || aim.check(&self.own_servers()).err().filter(|_| !is_attached);
             if let Some(why) = self.obstacle(&aim).map(String::from).or_else(absent) {
                 return reject(format!("nemesis {} cannot be used here: {why}", aim.text()));
@@ -131,11 +131,11 @@ impl Plan {
     /// What keeps an aimed fault from working where its kind does.
     fn obstacle(&self, aim: &AimedFault) -> Option<&'static str> {
         let Config { target, cluster, nemesis, .. } = &self.config;
-        let clients_use_proxy = matches!(target, TargetConfig::Binaries(_))
-            && cluster.network != NetworkMode::Namespaces;
+        let clients_use_proxy =
+            target.capabilities().proxied_clients && cluster.network != NetworkMode::Namespaces;
         let has_fuse = target.is_started_here() && cluster.disk_faults != DiskMode::System;
         Some(match aim.kind() {
-            _ if *target == TargetConfig::Simulated => "a simulation has only the named faults",
+            _ if target.capabilities().virtual_time => "a simulation has only the named faults",
             _ if aim.text().contains('@') && nemesis.faults.iter().any(|it| it == "mix") => {
                 "mix chooses its own victims: list the faults instead"
             }

@@ -2,7 +2,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ApiVersion, Config, TargetConfig},
+    config::{ApiVersion, Config},
 };
 
 /// The check of a stall counts resolved timestamps, and an episode waits for one.
@@ -12,42 +12,40 @@ impl Plan {
     /// Returns true if the workload's keys are split off into regions of their own, so that the
     /// change feed meets no other application's rows or locks.
     pub fn confines_change_feed(&self) -> bool {
-        self.change_feed && matches!(self.config.target, TargetConfig::Attach(_))
+        self.change_feed && self.config.target.capabilities().shared
     }
 
     /// Rejects a change feed that does not fit the rest of the plan, or that lacks permission.
     pub fn check_change_feed(&self) -> Result<(), PlanError> {
-        match &self.config.target {
-            TargetConfig::Attach(attach) if self.change_feed && !attach.allow_faults => {
-                Err(PlanError::Config(
-                    "--change-feed splits regions, and can crash a store that has a bug: \
-                     pass --allow-faults to confirm"
-                        .into(),
-                ))
-            }
-            _ => self.check_change_feed_fits(),
+        if self.change_feed && !self.config.target.allows_faults() {
+            return Err(PlanError::Config(
+                "--change-feed splits regions, and can crash a store that has a bug: \
+                 pass --allow-faults to confirm"
+                    .into(),
+            ));
         }
+        self.check_change_feed_fits()
     }
 
     /// The same without the permission, which a file never has.
     pub(crate) fn check_change_feed_fits(&self) -> Result<(), PlanError> {
         let Config { target, cluster, workload, .. } = &self.config;
         let is_v1 = cluster.api_version == ApiVersion::V1;
-        let why = match target {
-            _ if !self.change_feed => return Ok(()),
-            TargetConfig::Embedded | TargetConfig::Simulated => {
+        let why = match () {
+            () if !self.change_feed => return Ok(()),
+            () if !target.capabilities().real_tikv => {
                 "needs real TiKV: use --target binaries, playground or attach"
             }
-            _ if is_v1 && !workload.name.is_transactional() => {
+            () if is_v1 && !workload.name.is_transactional() => {
                 "needs a transactional workload, or --api-version 2 for a raw one"
             }
             // TiKV takes such keys for raw ones.
-            _ if is_v1 && workload.prefix.starts_with('r') => {
+            () if is_v1 && workload.prefix.starts_with('r') => {
                 "needs a --prefix that does not begin with r"
             }
-            _ if workload.transactions.gc => "needs the old versions: omit --gc",
-            _ if workload.lie.is_some() => "does not pass the proxy of --lie: omit one of them",
-            _ => return Ok(()),
+            () if workload.transactions.gc => "needs the old versions: omit --gc",
+            () if workload.lie.is_some() => "does not pass the proxy of --lie: omit one of them",
+            () => return Ok(()),
         };
         Err(PlanError::Config(format!("--change-feed {why}")))
     }
@@ -56,12 +54,11 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{AttachConfig, WorkloadName};
+    use crate::{config::WorkloadName, fixtures::attached_with_permissions};
 
     #[test]
     fn an_attached_plan_is_readable_and_needs_permission_again() {
-        let attach = AttachConfig { allow_faults: true, ..AttachConfig::local("127.0.0.1:1") };
-        let mut config = Config { target: TargetConfig::Attach(attach), ..Config::default() };
+        let mut config = Config { target: attached_with_permissions(), ..Config::default() };
         (config.workload.name, config.workload.prefix) =
             (WorkloadName::TxnRegister, "test/".into());
         config.nemesis.faults.clear();

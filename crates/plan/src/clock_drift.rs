@@ -13,7 +13,7 @@
 
 use crate::{
     FaultKind, Plan, PlanError,
-    config::{Config, ServerSetting, Servers, TargetConfig, bounds},
+    config::{Config, ServerSetting, Servers, bounds},
     times::parse_ms,
 };
 use cluster_settings::read_mode::ReadMode;
@@ -62,7 +62,7 @@ impl Plan {
     /// Cuts the drift of real stores to what leases tolerate, unless the plan asks for more. Released
     /// plans have up to 20 %, which never reached the lease and would now fail a correct cluster.
     pub(crate) fn limit_unrequested_drift(&mut self) {
-        let is_real = matches!(self.config.target, TargetConfig::Binaries(_));
+        let is_real = self.config.target.capabilities().controls_tikv();
         let most =
             self.exceeded_drift_ppm().filter(|_| is_real && self.clock_drift_percent.is_none());
         let Some(most) = most.map(u32::cast_signed) else { return };
@@ -99,9 +99,7 @@ impl Plan {
 pub(crate) fn drawn_ppm_max(config: &Config, percent: Option<u32>) -> u32 {
     match (percent, tolerated_ppm(config)) {
         (Some(percent), _) => percent * PPM_PER_PERCENT,
-        (None, Some(ppm)) if matches!(config.target, TargetConfig::Binaries(_)) => {
-            ppm.min(REAL_PPM)
-        }
+        (None, Some(ppm)) if config.target.capabilities().controls_tikv() => ppm.min(REAL_PPM),
         (None, ppm) => ppm.unwrap_or(WITHOUT_LEASES_PPM),
     }
 }
@@ -121,7 +119,7 @@ fn shortened_lease_ms(config: &Config) -> u64 {
 
 /// The largest safe drift of all stores at once; `None` if no read depends on a lease.
 fn tolerated_ppm(config: &Config) -> Option<u32> {
-    if matches!(config.target, TargetConfig::Binaries(_)) {
+    if config.target.capabilities().server_settings {
         return Some(margin_ppm(config).unwrap_or(0).max(HARDWARE_PPM));
     }
     let timing = config.cluster.profile.timing();
@@ -160,11 +158,10 @@ fn value(config: &Config, servers: Servers, key: &str) -> Option<toml::Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::BinariesConfig;
+    use crate::fixtures::binaries;
 
     fn plan(fault: &str, settings: &str) -> Plan {
-        let settings = settings.split_whitespace().map(|it| it.parse().expect(it)).collect();
-        let target = TargetConfig::Binaries(BinariesConfig { settings, ..Default::default() });
+        let target = binaries(&settings.split_whitespace().collect::<Vec<_>>(), None);
         let mut config = Config { target, time_ms: 600_000, ..Config::default() };
         config.nemesis.faults = vec![fault.into()];
         Plan::draw(config).expect("a plan")

@@ -3,7 +3,7 @@
 //! A file may be somebody else's, so it grants no permission and opens no port. A subprocess gets
 //! the file and, from its parent, the [`Unstored`] rest. Together they are the parent's [`Plan`].
 
-use crate::{Plan, PlanError, config::TargetConfig};
+use crate::{Plan, PlanError};
 use serde::{Deserialize, Serialize};
 use std::{
     net::SocketAddr,
@@ -67,12 +67,12 @@ impl Plan {
     /// Returns what [`Self::to_json`] leaves out.
     pub fn unstored(&self) -> Unstored {
         let target = &self.config.target;
-        let attach = if let TargetConfig::Attach(attach) = target { Some(attach) } else { None };
+        let (allow_faults, allow_mixed_apis) = target.granted();
         Unstored {
             execution: self.execution,
             upgrade_to: target.upgrade_to().map(Path::to_owned),
-            allow_faults: attach.is_some_and(|it| it.allow_faults),
-            allow_mixed_apis: attach.is_some_and(|it| it.allow_mixed_apis),
+            allow_faults,
+            allow_mixed_apis,
         }
     }
 
@@ -80,13 +80,8 @@ impl Plan {
     pub fn read_whole(path: &Path, unstored: Unstored) -> Result<Self, PlanError> {
         let Unstored { execution, upgrade_to, allow_faults, allow_mixed_apis } = unstored;
         let mut plan = Self { execution, ..Self::read(path)? };
-        match &mut plan.config.target {
-            TargetConfig::Binaries(binaries) => binaries.upgrade_to = upgrade_to,
-            TargetConfig::Attach(attach) => {
-                (attach.allow_faults, attach.allow_mixed_apis) = (allow_faults, allow_mixed_apis);
-            }
-            TargetConfig::Embedded | TargetConfig::Simulated | TargetConfig::Playground(_) => {}
-        }
+        plan.config.target.set_upgrade_to(upgrade_to);
+        plan.config.target.grant((allow_faults, allow_mixed_apis));
         Ok(plan)
     }
 

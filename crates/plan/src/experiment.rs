@@ -1,7 +1,7 @@
 //! The schedule of a run with service bounds: a baseline, then each fault in the given order, held
 //! for one length, with a rest after it.
 
-use crate::{Plan, PlanError, aims::ListedAim, config::TargetConfig};
+use crate::{Plan, PlanError, aims::ListedAim};
 use nemesis::{Action, AimedFault, FAULTS_MAX, Faults, ScheduleConfig};
 
 /// A fault lasts at least this long after recovery is due.
@@ -93,7 +93,7 @@ impl Plan {
         let target = &self.config.target;
         self.checks_liveness()
             && !self.schedule.is_empty()
-            && *target != TargetConfig::Simulated
+            && !target.capabilities().virtual_time
             && !target.needs_idle_regions()
     }
 

@@ -2,7 +2,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ClientName, Config, ReplicaRead, TargetConfig, TransactionConfig, Transport},
+    config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport},
 };
 use episodes::Episode;
 use run_directory::RunDirectory;
@@ -73,7 +73,7 @@ impl Plan {
     /// Rejects interleavings and options that do not fit the rest of the plan.
     pub fn check_transactions(&self) -> Result<(), PlanError> {
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
-        let is_embedded = matches!(target, TargetConfig::Embedded | TargetConfig::Simulated);
+        let is_embedded = !target.capabilities().real_tikv;
         let refuse = |why: String| Err(PlanError::Config(why));
         if let Some(option) = self.txn_options.iter().find(|it| is_embedded && !it.is_embedded()) {
             return refuse(format!(
@@ -95,7 +95,7 @@ impl Plan {
             };
         };
         let unfit = match () {
-            () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => {
+            () if !target.capabilities().own_processes => {
                 "moves PD's clock and restarts stores: use --target binaries or embedded"
             }
             () if !nemesis.faults.is_empty()

@@ -17,6 +17,8 @@ pub mod config;
 mod error;
 mod execution;
 mod experiment;
+#[cfg(test)]
+mod fixtures;
 mod interleave;
 pub mod key_range;
 mod limits;
@@ -366,7 +368,7 @@ impl Plan {
         warnings.extend(
             left_out.map(|it| format!("--time leaves no room for {it}, so it is not tested")),
         );
-        if matches!(&self.config.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
+        if self.config.target.capabilities().build_lacks_failpoints() {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }
         warnings.extend(self.clock_drift_warning());
@@ -431,8 +433,8 @@ impl Plan {
     pub fn cluster_needed(&self) -> (TargetConfig, ClusterShape) {
         let Config { mut target, cluster, .. } = self.started();
         // Each run sets and removes its own failpoints.
-        if let TargetConfig::Binaries(binaries) = &mut target {
-            binaries.failpoints.clear();
+        if let Some(failpoints) = target.failpoints_mut() {
+            failpoints.clear();
         }
         // Each run splits its own keys.
         (target, ClusterShape { regions: 1, ..cluster })
@@ -576,9 +578,9 @@ fn possible_in<S: AsRef<str>>(
         processor,
         freezer,
         memory,
-        binaries: matches!(target, TargetConfig::Binaries(_)),
-        failpoints: matches!(target, TargetConfig::Binaries(it) if !it.lacks_failpoints),
-        second_binary: matches!(target, TargetConfig::Binaries(it) if it.upgrades),
+        binaries: target.capabilities().controls_tikv(),
+        failpoints: target.capabilities().failpoints,
+        second_binary: target.capabilities().upgrades,
         stores,
         replicas,
         pds,
@@ -638,7 +640,7 @@ pub fn fits_clients_or_is_named(
 /// for transactions, because that would change the plans that saved seeds stand for.
 pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfig) -> bool {
     let is_transactional = workload.name.is_transactional();
-    let is_direct = workload.client == ClientName::Direct || *target == TargetConfig::Simulated;
+    let is_direct = workload.client == ClientName::Direct || target.capabilities().virtual_time;
     let requires = |capability| names_fault_requiring(&[fault], capability);
     !(requires(Capability::ClientProxy) && is_transactional
         || requires(Capability::DirectTransactions) && !(is_transactional && is_direct)

@@ -1,9 +1,6 @@
 //! A plan's settings for the liveness checks, and the conditions in which stalls happen.
 
-use crate::{
-    Plan, PlanError,
-    config::{Config, TargetConfig},
-};
+use crate::{Plan, PlanError, config::Config};
 use histories::Key;
 use nemesis::Faults;
 use schemars::JsonSchema;
@@ -59,7 +56,7 @@ impl Plan {
     pub fn checks_liveness(&self) -> bool {
         let (target, it) = (&self.config.target, &self.liveness);
         // A simulation has its own check of recovery, and a failpoint can delay anything.
-        let is_usual = *target != TargetConfig::Simulated && target.failpoints().is_empty();
+        let is_usual = !target.capabilities().virtual_time && target.failpoints().is_empty();
         let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
         self.interleave.is_none()
             && self.scenario.is_none()
@@ -109,8 +106,8 @@ impl Plan {
     /// Rejects settings of liveness that do not fit the rest of the plan.
     pub fn check_liveness(&self) -> Result<(), PlanError> {
         let (Config { target, cluster, .. }, it) = (&self.config, &self.liveness);
-        let is_local = matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_));
-        let is_shared = matches!(target, TargetConfig::Attach(_));
+        let is_local = target.capabilities().own_processes;
+        let is_shared = target.capabilities().shared;
         let why = match () {
             () if it.failover_max_ms.is_some_and(|ms| !(1..=FAILOVER_MS_MAX).contains(&ms)) => {
                 "--failover-max must be above 0 and at most 24 hours"

@@ -2,7 +2,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{Config, NetworkMode, TargetConfig, WorkloadName},
+    config::{Config, NetworkMode, WorkloadName},
     limits::AtMost,
     stress::{Need, is_set_by_user},
 };
@@ -53,7 +53,7 @@ pub struct RaftFaults {
     /// Episodes of earlier runs that reached new coverage. A search mutates them like its own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub corpus: Vec<Vec<RaftStep>>,
-    /// True to generate every episode afresh, instead of mutating those with new coverage.
+    /// True to mutate no episodes even with a `corpus`. Without one, a run never mutates them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unguided: bool,
     /// True to generate no steps that hold threads.
@@ -263,7 +263,7 @@ impl Plan {
         let Config { target, cluster, workload, nemesis, .. } = &self.config;
         let has_faults = !nemesis.faults.is_empty() || !self.schedule.is_empty();
         let why = match () {
-            () if !matches!(target, TargetConfig::Embedded | TargetConfig::Binaries(_)) => {
+            () if !target.capabilities().own_processes => {
                 "needs a proxy between the stores: use --target binaries or embedded"
             }
             () if !matches!(cluster.network, NetworkMode::Auto | NetworkMode::Proxy) => {
@@ -300,7 +300,6 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::BinariesConfig;
     use cluster_settings::profile::Profile;
     use serde_json::json;
 
@@ -315,9 +314,7 @@ mod tests {
             let mut config = Config::default();
             config.nemesis.faults.clear();
             let mut plan = Plan::draw(config).expect("a plan").with_raft_episodes(Vec::new());
-            let settings = vec![setting.parse().expect("a setting")];
-            plan.config.target =
-                TargetConfig::Binaries(BinariesConfig { settings, ..BinariesConfig::default() });
+            plan.config.target = crate::fixtures::binaries(&[setting], None);
             plan.config.cluster.profile = profile;
             plan.check_raft_faults().expect(setting);
             let started = plan.started().target;

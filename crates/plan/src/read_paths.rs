@@ -2,7 +2,7 @@
 
 use crate::{
     Plan, PlanError,
-    config::{ApiVersion, ClientName, Config, TargetConfig, WorkloadName},
+    config::{ApiVersion, ClientName, Config, WorkloadName},
 };
 pub use read_paths::ReadPath;
 use script::{Feature, Support};
@@ -34,10 +34,10 @@ impl Plan {
         use WorkloadName::{Bank, Counter, TxnRegister};
         let Config { target, cluster, workload, .. } = &self.config;
         let has = |path| self.read_paths.contains(&path);
-        let is_attached = matches!(target, TargetConfig::Attach(_));
+        let is_attached = target.capabilities().shared;
         let unfit = match () {
             () if self.read_paths.is_empty() => return Ok(()),
-            () if !is_attached && !matches!(target, TargetConfig::Binaries(_)) => {
+            () if !is_attached && !target.capabilities().server_settings => {
                 "needs real TiKV: use --target binaries or attach"
             }
             () if is_attached && self.read_paths != [ReadPath::Coprocessor].into() => {
@@ -70,9 +70,12 @@ impl Plan {
 
     /// The paths that its target and its kind of run can have.
     pub fn all_read_paths(&self) -> impl Iterator<Item = ReadPath> {
-        ReadPath::ALL.iter().copied().filter(|path| match self.config.target {
-            TargetConfig::Attach(_) => *path == ReadPath::Coprocessor,
-            _ => *path != ReadPath::Flashback || self.interleave.is_some(),
+        ReadPath::ALL.iter().copied().filter(|path| {
+            if self.config.target.capabilities().shared {
+                *path == ReadPath::Coprocessor
+            } else {
+                *path != ReadPath::Flashback || self.interleave.is_some()
+            }
         })
     }
 
@@ -108,7 +111,10 @@ fn begins_table(prefix: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{AttachConfig, BinariesConfig};
+    use crate::{
+        config::TargetConfig,
+        fixtures::{attached, binaries},
+    };
 
     fn plan(target: TargetConfig, prefix: &str) -> Plan {
         let mut plan = Plan::draw(Config::default()).expect("a plan");
@@ -125,7 +131,7 @@ mod tests {
         for (prefix, fits) in
             [(ATTACHED_TABLE, true), ("t1", true), ("a/", false), ("test-of-ours/", false)]
         {
-            let mut plan = plan(TargetConfig::Attach(AttachConfig::local("127.0.0.1:1")), prefix);
+            let mut plan = plan(attached(), prefix);
             assert_eq!(plan.check_read_paths().is_ok(), fits, "{prefix}");
             assert!(plan.row_prefix().expect("a table").starts_with(prefix));
             plan.read_paths.insert(ReadPath::Backup);
@@ -136,7 +142,7 @@ mod tests {
     #[test]
     fn any_prefix_gives_a_table_on_a_cluster_of_our_own() {
         for (prefix, rows) in [("", "t00000000_rrow:"), ("____000002/", "t_000002/_rrow:")] {
-            let mut plan = plan(TargetConfig::Binaries(BinariesConfig::default()), prefix);
+            let mut plan = plan(binaries(&[], None), prefix);
             plan.check_read_paths().expect("all that fit");
             assert_eq!(plan.row_prefix().as_deref(), Some(rows));
             plan.read_paths.insert(ReadPath::Flashback);

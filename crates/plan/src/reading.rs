@@ -7,7 +7,7 @@
 use super::{FORMAT, Plan, VERSION, faults, fits, possible};
 use crate::{
     PlanError,
-    config::{ClientName, TargetConfig, bounds::WEEK_MS},
+    config::{ClientName, bounds::WEEK_MS},
 };
 use histories::json_numbers::quoted_as_written;
 use nemesis::{Action, FAULTS_MAX};
@@ -99,7 +99,8 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
         .map_err(|error| format!("{}: {}", error.path(), error.inner()))
         .map_err(|error| quoted_as_written(&error, text))?;
     reader.end().map_err(|error| error.to_string())?;
-    if matches!(plan.config.target, TargetConfig::Embedded | TargetConfig::Simulated) {
+    let target = serde_json::to_value(&plan.config.target).map_err(|error| error.to_string())?;
+    if target.as_object().is_some_and(|fields| fields.keys().eq(["kind"])) {
         no_stray_field_of_target(text)?;
     }
     plan.schema = None;

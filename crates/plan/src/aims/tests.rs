@@ -1,5 +1,5 @@
 use super::*;
-use crate::config::{AttachConfig, TopologySource};
+use crate::config::{AttachConfig, TargetConfig, TopologySource};
 use serde_json::json;
 
 fn on(target: TargetConfig, faults: &str) -> Plan {

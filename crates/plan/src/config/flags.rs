@@ -3,13 +3,13 @@
 //! In: a configuration, and the one without any flags. Out: a command line as a person would type
 //! it, which gives the same configuration again (tests in `src/cli` hold both to it).
 
-use super::{ATTACHED_PREFIX, Config, NemesisConfig, TargetConfig, TransactionConfig};
+use super::{ATTACHED_PREFIX, Config, NemesisConfig, TransactionConfig};
 pub use terminal::shell::shell_word;
 
 impl Config {
     /// The command line that repeats this run, without flags at their defaults.
     pub fn command_line(&self, defaults: &Self) -> String {
-        let command = if self.target == TargetConfig::Simulated { "simulate" } else { "test" };
+        let command = if self.target.capabilities().virtual_time { "simulate" } else { "test" };
         format!("jepsen-tikv {command} {}", self.flags(defaults).join(" "))
     }
 
@@ -76,8 +76,7 @@ impl Config {
         flag("read-staleness", staleness(mine), staleness(default));
         let features: Vec<_> = mine.features.iter().map(value_name).collect();
         flag("txn-features", features.join(","), String::new());
-        let prefix =
-            if matches!(self.target, TargetConfig::Attach(_)) { ATTACHED_PREFIX } else { "" };
+        let prefix = if self.target.capabilities().shared { ATTACHED_PREFIX } else { "" };
         flag("prefix", work.prefix.clone(), prefix.to_owned());
         flag("concurrency", work.concurrency.to_string(), other.concurrency.to_string());
         flag("idle-clients", work.idle_clients.to_string(), other.idle_clients.to_string());

@@ -5,6 +5,7 @@
 //! nothing of the run itself.
 
 pub mod bounds;
+mod capabilities;
 mod defaults;
 mod defects;
 mod failpoints;
@@ -18,6 +19,7 @@ mod transactions;
 mod transport;
 mod workloads;
 
+pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
 pub use failpoints::{FailpointAction, OwnFailpoint};
@@ -461,7 +463,7 @@ impl Config {
                 self.target.name()
             )));
         }
-        let is_simulated = self.target == TargetConfig::Simulated;
+        let is_simulated = self.target.capabilities().virtual_time;
         let controls_pd = self.target.is_started_here() || self.target.has_topology();
         if self.cluster.pds > 1 && !controls_pd && !is_simulated {
             return Err(PlanError::Config(format!(
@@ -575,7 +577,7 @@ impl Config {
                     .into(),
             );
         }
-        if workload.has_ttl() && matches!(self.target, TargetConfig::Attach(_)) {
+        if workload.has_ttl() && self.target.capabilities().shared {
             return refuse(
                 "--operations put-ttl needs a single clock to check expiry: --target attach may span several machines"
                     .into(),

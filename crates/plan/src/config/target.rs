@@ -206,28 +206,27 @@ impl AttachConfig {
 impl TargetConfig {
     /// The progress text while the target is prepared.
     pub fn beginning(&self) -> &'static str {
-        match self {
-            Self::Attach(_) => "attaching to the cluster",
-            _ => "starting the cluster",
-        }
+        if self.capabilities().shared { "attaching to the cluster" } else { "starting the cluster" }
     }
 
     /// The progress text while the target is terminated.
     pub fn ending(&self) -> &'static str {
-        match self {
-            Self::Attach(_) => "detaching from the cluster",
-            _ => "terminating the cluster",
+        if self.capabilities().shared {
+            "detaching from the cluster"
+        } else {
+            "terminating the cluster"
         }
     }
 
     /// Returns true if the run itself starts every process of the target.
     pub fn is_started_here(&self) -> bool {
-        matches!(self, Self::Embedded | Self::Binaries(_))
+        self.capabilities().own_processes
     }
 
     /// Returns true if the run starts the cluster, and may start another one.
     pub fn is_ours(&self) -> bool {
-        !matches!(self, Self::Attach(_) | Self::Simulated)
+        let it = self.capabilities();
+        !it.shared && !it.virtual_time
     }
 
     /// The target's name on the command line.
@@ -256,34 +255,26 @@ impl TargetConfig {
             groups: true,
             simulated: false,
         };
-        match self {
-            Self::Embedded => Offers { faults: all, defects: true },
-            Self::Simulated => {
-                let faults = nemesis::Capabilities { simulated: true, ..all };
-                Offers { faults, defects: true }
-            }
+        let faults = match self {
+            Self::Embedded => all,
+            Self::Simulated => nemesis::Capabilities { simulated: true, ..all },
             Self::Binaries(_) => {
-                let faults =
-                    nemesis::Capabilities { clocks: BendableClocks::WallClocksOfStores, ..all };
-                Offers { faults, defects: false }
+                nemesis::Capabilities { clocks: BendableClocks::WallClocksOfStores, ..all }
             }
             // A store that tiup started could be started again only by tiup.
-            Self::Playground(_) => {
-                let faults = nemesis::Capabilities {
-                    kill: false,
-                    pd: false,
-                    network: false,
-                    clocks: BendableClocks::None,
-                    disks: false,
-                    processor: false,
-                    groups: false,
-                    ..all
-                };
-                Offers { faults, defects: false }
-            }
+            Self::Playground(_) => nemesis::Capabilities {
+                kill: false,
+                pd: false,
+                network: false,
+                clocks: BendableClocks::None,
+                disks: false,
+                processor: false,
+                groups: false,
+                ..all
+            },
             Self::Attach(attach) => {
                 let (found, has_hosts) = (attach.found.as_ref(), self.has_topology());
-                let faults = nemesis::Capabilities {
+                nemesis::Capabilities {
                     pause: found.is_none_or(|found| found.pause),
                     kill: has_hosts
                         || attach.kill_command.is_some() && attach.start_command.is_some(),
@@ -296,10 +287,10 @@ impl TargetConfig {
                     processor: false,
                     groups: false,
                     simulated: false,
-                };
-                Offers { faults, defects: false }
+                }
             }
-        }
+        };
+        Offers { faults, defects: self.capabilities().defects }
     }
 
     /// The target's place and origin, for people: "embedded cluster", "attached cluster at …".
@@ -358,9 +349,82 @@ impl TargetConfig {
         if let Self::Binaries(binaries) = self { binaries.upgrade_to.as_deref() } else { None }
     }
 
+    /// Names the second `tikv-server`, on a target that can have one.
+    pub(crate) fn set_upgrade_to(&mut self, program: Option<PathBuf>) {
+        if let Self::Binaries(binaries) = self {
+            binaries.upgrade_to = program;
+        }
+    }
+
     /// Returns the user's failpoints.
     pub fn failpoints(&self) -> &[OwnFailpoint] {
         if let Self::Binaries(binaries) = self { &binaries.failpoints } else { &[] }
+    }
+
+    /// Returns the settings for editing; `None` if the target takes none.
+    pub fn settings_mut(&mut self) -> Option<&mut Vec<ServerSetting>> {
+        if let Self::Binaries(binaries) = self { Some(&mut binaries.settings) } else { None }
+    }
+
+    /// Returns the failpoints for editing; `None` if the plan cannot have any.
+    pub fn failpoints_mut(&mut self) -> Option<&mut Vec<OwnFailpoint>> {
+        if let Self::Binaries(binaries) = self { Some(&mut binaries.failpoints) } else { None }
+    }
+
+    /// Returns the `tikv-server` that the run starts, if the plan names one.
+    pub fn tikv_server(&self) -> Option<&Path> {
+        if let Self::Binaries(binaries) = self { Some(&binaries.tikv_server) } else { None }
+    }
+
+    /// Returns the size above which TiKV splits a region, if the plan sets it.
+    pub(super) fn region_split_size(&self) -> Option<&str> {
+        match self {
+            Self::Binaries(it) => it.region_split_size.as_deref(),
+            Self::Playground(it) => it.region_split_size.as_deref(),
+            Self::Embedded | Self::Simulated | Self::Attach(_) => None,
+        }
+    }
+
+    /// Returns true if faults need no permission on this target, or have it.
+    pub fn allows_faults(&self) -> bool {
+        !matches!(self, Self::Attach(it) if !it.allow_faults)
+    }
+
+    /// Removes the permissions that the command line gave, as storing the target does.
+    pub fn revoke_permissions(&mut self) {
+        self.grant((false, false));
+    }
+
+    /// Returns whether the command line allowed faults, and mixed APIs.
+    pub(crate) fn granted(&self) -> (bool, bool) {
+        if let Self::Attach(it) = self {
+            (it.allow_faults, it.allow_mixed_apis)
+        } else {
+            (false, false)
+        }
+    }
+
+    /// Sets what [`Self::granted`] returns, on a target that needs permissions.
+    pub(crate) fn grant(&mut self, granted: (bool, bool)) {
+        if let Self::Attach(it) = self {
+            (it.allow_faults, it.allow_mixed_apis) = granted;
+        }
+    }
+
+    /// Returns true if this target has every means of access that `other` has: ssh, a topology,
+    /// certificates and the user's commands.
+    pub fn has_access_of(&self, other: &Self) -> bool {
+        let access = |target: &Self| match target {
+            Self::Attach(it) => [
+                !it.ssh.is_empty(),
+                it.topology().is_some(),
+                it.security.is_some(),
+                it.kill_command.is_some(),
+                it.start_command.is_some(),
+            ],
+            _ => [false; 5],
+        };
+        access(self).into_iter().zip(access(other)).all(|(has, is_needed)| has || !is_needed)
     }
 
     /// Rejects a setting for a store that the cluster does not have.
@@ -423,9 +487,8 @@ impl TargetConfig {
 
     /// The flags of the permissions that were given.
     fn permissions(&self) -> Vec<String> {
-        let Self::Attach(it) = self else { return Vec::new() };
-        let flags =
-            [("--allow-faults", it.allow_faults), ("--allow-mixed-apis", it.allow_mixed_apis)];
+        let (faults, mixed_apis) = self.granted();
+        let flags = [("--allow-faults", faults), ("--allow-mixed-apis", mixed_apis)];
         flags.into_iter().filter(|(_, given)| *given).map(|(flag, _)| flag.to_owned()).collect()
     }
 
@@ -444,17 +507,11 @@ impl TargetConfig {
         }
         let names = self.names().into_iter();
         flags.extend(names.map(|(name, value)| format!("--{name} {}", shell_word(&value))));
-        let size = match self {
-            Self::Embedded | Self::Simulated => None,
-            Self::Binaries(it) => it.region_split_size.as_ref(),
-            Self::Playground(it) => it.region_split_size.as_ref(),
-            Self::Attach(it) => {
-                flags.extend(self.permissions());
-                flags.extend(it.keep_keys.then(|| "--keep-keys".to_owned()));
-                None
-            }
-        };
-        flags.extend(size.map(|size| format!("--region-split-size {size}")));
+        flags.extend(self.permissions());
+        if matches!(self, Self::Attach(it) if it.keep_keys) {
+            flags.push("--keep-keys".to_owned());
+        }
+        flags.extend(self.region_split_size().map(|size| format!("--region-split-size {size}")));
         let settings = self.settings().iter().map(|it| shell_word(&it.to_string()));
         flags.extend(settings.map(|setting| format!("--set {setting}")));
         let failpoints = self.failpoints().iter().map(|it| shell_word(&it.to_string()));
@@ -474,13 +531,11 @@ fn check_plain(flag: &str, value: &str, example: &str) -> Result<(), PlanError> 
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use crate::fixtures::{attached, attached_with_permissions};
 
     #[test]
     fn permissions_are_passed_on_as_flags_and_never_through_a_file() {
-        let plain = AttachConfig::local("127.0.0.1:1");
-        let allowed = AttachConfig { allow_faults: true, allow_mixed_apis: true, ..plain.clone() };
-        let target = TargetConfig::Attach(allowed);
+        let mut target = attached_with_permissions();
         let mut file = serde_json::to_value(&target).expect("JSON");
         for name in ["allow-faults", "allow-mixed-apis"] {
             let flag = format!("--{name}");
@@ -488,6 +543,9 @@ mod tests {
             assert!(file.get(name).is_none(), "{file}");
             file[name] = true.into();
         }
-        assert_eq!(TargetConfig::deserialize(file).expect("a target"), TargetConfig::Attach(plain));
+        assert_eq!(serde_json::from_value(file).ok(), Some(attached()));
+        assert!(target.allows_faults() && !attached().allows_faults());
+        target.revoke_permissions();
+        assert_eq!(target, attached());
     }
 }

@@ -108,7 +108,7 @@ impl TransactionConfig {
 
     /// Returns what keeps a feature from taking effect, and the remedy.
     fn obstacle(&self, feature: TransactionFeature, target: &TargetConfig) -> Option<&'static str> {
-        let is_embedded = matches!(target, TargetConfig::Embedded | TargetConfig::Simulated);
+        let is_embedded = !target.capabilities().real_tikv;
         match feature {
             TransactionFeature::FairLocking if is_embedded => {
                 Some("the embedded cluster has no fair-locking: use it with real TiKV")
@@ -152,36 +152,37 @@ impl WorkloadConfig {
         let is_direct = self.client == ClientName::Direct;
         // A program reports in its handshake what it supports.
         let may_have_all_steps = is_direct || self.client == ClientName::Command;
-        let instead = match target {
-            TargetConfig::Attach(_) if transactions.gc => {
+        let capabilities = target.capabilities();
+        let instead = match () {
+            () if capabilities.shared && transactions.gc => {
                 "--gc moves the safe point of the whole cluster, so it is not allowed on an attached one"
             }
-            TargetConfig::Embedded | TargetConfig::Simulated if transactions.gc => {
+            () if !capabilities.real_tikv && transactions.gc => {
                 "the embedded cluster has no GC: use --gc with --target binaries"
             }
-            TargetConfig::Attach(_)
-                if self.transactions.read_staleness_ms > ATTACHED_STALENESS_MS_MAX =>
+            () if capabilities.shared
+                && self.transactions.read_staleness_ms > ATTACHED_STALENESS_MS_MAX =>
             {
                 "an attached cluster's GC may remove old versions: use --read-staleness up to 60"
             }
-            _ if self.client == ClientName::TikvClientStock => {
+            () if self.client == ClientName::TikvClientStock => {
                 "only --client tikv-client and direct, and --client-command, support them: use one of these clients"
             }
-            _ if self.transactions.read_staleness_ms > 0 && !may_have_all_steps => {
+            () if self.transactions.read_staleness_ms > 0 && !may_have_all_steps => {
                 "tikv-client has no stale reads for --read-staleness: use --client direct"
             }
-            _ if self.lie.is_some() => "--lie applies only to raw operations: omit it",
-            _ if self.name.spec().needs_direct_client && !may_have_all_steps => {
+            () if self.lie.is_some() => "--lie applies only to raw operations: omit it",
+            () if self.name.spec().needs_direct_client && !may_have_all_steps => {
                 "only --client direct and --client-command support all of their steps"
             }
-            _ if !transactions.features.is_empty() && !is_direct => {
+            () if !transactions.features.is_empty() && !is_direct => {
                 "--txn-features needs --client direct"
             }
-            _ if self.atomic != AtomicMode::Off => {
+            () if self.atomic != AtomicMode::Off => {
                 "--atomic applies only to raw operations: omit it"
             }
-            _ if self.transactions.length_max == 0 => "--max-txn-length is 0: use 1 or more",
-            _ => match obstacle {
+            () if self.transactions.length_max == 0 => "--max-txn-length is 0: use 1 or more",
+            () => match obstacle {
                 Some(obstacle) => obstacle,
                 None => return self.name.check_keys(self.keys),
             },

@@ -33,7 +33,7 @@ impl WorkloadConfig {
             Transport::Batch if self.client != ClientName::Direct => {
                 "needs --client direct: other clients choose their own transport"
             }
-            Transport::Batch if *target == TargetConfig::Simulated => {
+            Transport::Batch if target.capabilities().virtual_time => {
                 "cannot be simulated, because a simulation has no gRPC streams: use jepsen-tikv test"
             }
             Transport::Unary | Transport::Batch => return Ok(()),

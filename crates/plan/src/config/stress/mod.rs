@@ -91,6 +91,18 @@ impl TargetConfig {
         if let Self::Binaries(binaries) = self { binaries.stress.as_ref() } else { None }
     }
 
+    /// Returns the stress settings for editing, if the plan has any.
+    pub fn stress_mut(&mut self) -> Option<&mut Stress> {
+        if let Self::Binaries(binaries) = self { binaries.stress.as_mut() } else { None }
+    }
+
+    /// Turns `--stress` off.
+    pub fn remove_stress(&mut self) {
+        if let Self::Binaries(binaries) = self {
+            binaries.stress = None;
+        }
+    }
+
     /// Returns the groups that `--stress` drew.
     pub fn stress_groups(&self) -> &[DrawnGroup] {
         if let Self::Binaries(binaries) = self { binaries.stress_groups() } else { &[] }
@@ -108,8 +120,7 @@ pub(crate) fn resolve(config: &mut Config) -> Result<(), PlanError> {
         return Ok(());
     }
     let groups = draw(config)?;
-    if let TargetConfig::Binaries(BinariesConfig { stress: Some(stress), .. }) = &mut config.target
-    {
+    if let Some(stress) = config.target.stress_mut() {
         stress.groups = Some(groups);
     }
     Ok(())
@@ -197,7 +208,8 @@ impl Need {
             Self::Gc => workload.transactions.gc,
             Self::NoTtl => !config.cluster.has_ttl(),
             Self::DefaultRegionSize => {
-                matches!(&config.target, TargetConfig::Binaries(it) if it.region_split_size.is_none())
+                config.target.capabilities().server_settings
+                    && config.target.region_split_size().is_none()
             }
             Self::KeysAtMost(keys) => workload.keys <= keys,
             Self::DataKib(least, below) => {

@@ -4,15 +4,12 @@ use super::*;
 use crate::{
     Plan,
     config::{ApiVersion, WorkloadName},
+    fixtures::binaries,
 };
 use std::{collections::BTreeSet, path::Path};
 
 fn config(seed: u64, settings: &[&str]) -> Config {
-    let target = TargetConfig::Binaries(BinariesConfig {
-        settings: settings.iter().map(|it| it.parse().expect("a setting")).collect(),
-        stress: Some(Stress::default()),
-        ..BinariesConfig::default()
-    });
+    let target = binaries(settings, Some(Stress::default()));
     Config { seed, target, ..Config::default() }
 }
 
@@ -59,10 +56,9 @@ fn groups_are_drawn_only_where_they_are_legal() {
     assert_eq!(lost(&slow), ["hibernation", "lease", "stale-peers"]);
 
     let mut old = config(0, &[]);
-    if let TargetConfig::Binaries(binaries) = &mut old.target {
-        let tikv_version = Version::printed("TiKV \nRelease Version:   8.1.2-beta.1\n");
-        binaries.stress = Some(Stress { tikv_version, groups: None });
-    }
+    old.target.stress_mut().expect("stress").tikv_version =
+        Version::printed("TiKV \nRelease Version:   8.1.2-beta.1\n");
+
     assert_eq!(lost(&old), ["snapshot-ingestion"]);
 
     let mut bank = config(0, &[]);

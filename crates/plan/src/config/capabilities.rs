@@ -1,0 +1,71 @@
+//! What each kind of target can do.
+//!
+//! In: a [`TargetConfig`]. Out: its [`TargetCapabilities`], which other code consults instead of
+//! the kind. The faults that a target supports are in [`Offers`](super::Offers).
+
+use super::TargetConfig;
+
+/// What a run may rely on, and do, on a target.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are the columns of a table")]
+pub struct TargetCapabilities {
+    /// It runs in virtual time: deterministically, and without processes or sockets.
+    pub virtual_time: bool,
+    /// It exists before the run, which did not configure it, and other applications may use it.
+    pub shared: bool,
+    /// Its servers are real TiKV and PD, with the whole protocol.
+    pub real_tikv: bool,
+    /// The run itself starts each process, so it can restart it and put a proxy before it.
+    pub own_processes: bool,
+    /// Its clients can be routed through the proxy, and so be cut off from chosen servers.
+    pub proxied_clients: bool,
+    /// Its servers take TiKV's and PD's settings from the plan.
+    pub server_settings: bool,
+    /// Its stores take failpoints from the plan.
+    pub failpoints: bool,
+    /// Its stores can be restarted from a second binary.
+    pub upgrades: bool,
+    /// Its stores can have defects.
+    pub defects: bool,
+}
+
+impl TargetConfig {
+    /// Returns what the target can do.
+    pub fn capabilities(&self) -> TargetCapabilities {
+        let none = TargetCapabilities::default();
+        match self {
+            Self::Embedded => TargetCapabilities { own_processes: true, defects: true, ..none },
+            Self::Simulated => TargetCapabilities { virtual_time: true, defects: true, ..none },
+            Self::Binaries(it) => TargetCapabilities {
+                real_tikv: true,
+                own_processes: true,
+                proxied_clients: true,
+                server_settings: true,
+                failpoints: !it.lacks_failpoints,
+                upgrades: it.upgrades,
+                ..none
+            },
+            Self::Playground(_) => TargetCapabilities { real_tikv: true, ..none },
+            Self::Attach(_) => TargetCapabilities { real_tikv: true, shared: true, ..none },
+        }
+    }
+}
+
+impl TargetCapabilities {
+    /// Returns true if the servers are real and the run controls their processes.
+    pub fn controls_tikv(self) -> bool {
+        self.real_tikv && self.own_processes
+    }
+
+    /// Returns true if the servers are real and serve only this run, so that their logs and
+    /// metrics describe it.
+    pub fn has_dedicated_tikv(self) -> bool {
+        self.real_tikv && !self.shared
+    }
+
+    /// Returns true if only the build of TiKV keeps the run from using failpoints.
+    pub fn build_lacks_failpoints(self) -> bool {
+        self.controls_tikv() && !self.failpoints
+    }
+}
