@@ -45,7 +45,7 @@ impl BisectArgs {
         let (mut plan, mut versions) = (Plan::named(&self.run)?, self.versions()?);
         let original_target = plan.config.target.clone();
         // Only the versions say what is started.
-        if plan.config.target != TargetConfig::Simulated {
+        if !plan.config.target.capabilities().virtual_time {
             plan.config.target = TargetConfig::Embedded;
         }
         NamedArgs::of_client(self.client_command.clone()).name_in(&mut plan)?;

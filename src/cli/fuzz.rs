@@ -110,7 +110,7 @@ impl FuzzArgs {
 
     /// Returns true for the sweep, and false if plans are drawn at random instead.
     pub fn is_sweep(&self, fuzzing: &Fuzzing) -> Result<bool, Failure> {
-        if matches!(fuzzing.space.target, TargetConfig::Binaries(_)) && !self.is_narrowed() {
+        if fuzzing.space.target.capabilities().controls_tikv() && !self.is_narrowed() {
             return Ok(true);
         }
         if self.jobs.is_some() || !self.probe.is_empty() {
@@ -140,7 +140,7 @@ impl FuzzArgs {
         let config = self.shared(&profile)?;
         // A running cluster takes either raw or transactional keys, and tikv-client's transactions
         // have known bugs.
-        let is_attached = matches!(config.target, TargetConfig::Attach(_));
+        let is_attached = config.target.capabilities().shared;
         if self.profile.is_none() && self.client.is_empty() && !is_attached {
             profile = FuzzProfile::broad();
         }
@@ -158,8 +158,8 @@ impl FuzzArgs {
         if let Some(time_max) = self.time_max {
             profile.time_ms = (profile.time_ms.0.min(time_max), time_max);
         }
-        if let TargetConfig::Attach(attach) = &config.target {
-            if !attach.allow_faults {
+        if is_attached {
+            if !config.target.allows_faults() {
                 return Err(Failure::usage(
                     "fuzz repeatedly injects faults into the attached cluster: pass \
                      --allow-faults to confirm",
@@ -199,7 +199,7 @@ impl FuzzArgs {
         let read = self.read(&config).or(Space::read_needed_by(&config.cluster.defects));
         config.cluster.read = read.unwrap_or_default();
         config.check()?;
-        if matches!(config.target, TargetConfig::Attach(_)) {
+        if config.target.capabilities().shared {
             // The cluster must suit each API that plans may use.
             let uses =
                 |it: bool| profile.workloads.iter().any(|name| name.is_transactional() == it);
@@ -216,6 +216,6 @@ impl FuzzArgs {
 
     /// Returns the read mode; `None` = drawn. It can be chosen only for the embedded cluster.
     fn read(&self, config: &Config) -> Option<ReadMode> {
-        self.read.or_else(|| (!config.target.offers().defects).then(ReadMode::default))
+        self.read.or_else(|| config.target.capabilities().real_tikv.then(ReadMode::default))
     }
 }

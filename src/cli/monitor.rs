@@ -4,8 +4,7 @@ use super::{parse_ms, target::TargetArgs};
 use crate::failure::{Exit, Failure};
 use clap::{Args, ValueEnum};
 use plan::config::{
-    ApiVersion, ClientName, ClusterShape, Config, NemesisConfig, TargetConfig, WorkloadConfig,
-    WorkloadName,
+    ApiVersion, ClientName, ClusterShape, Config, NemesisConfig, WorkloadConfig, WorkloadName,
 };
 use std::{net::SocketAddr, path::PathBuf};
 
@@ -59,7 +58,7 @@ impl MonitorArgs {
     /// Returns the checked configuration of a part.
     pub fn config(&self) -> Result<Config, Failure> {
         let target = self.target.target()?;
-        if !matches!(target, TargetConfig::Attach(_)) {
+        if !target.capabilities().shared {
             return Err(Failure::usage(
                 "monitor needs a running cluster: pass --target attach --pd HOST:PORT",
             ));

@@ -7,7 +7,7 @@ use super::{
 use crate::failure::{Exit, Failure};
 use campaigns::self_test::SelfTest;
 use clap::Args;
-use plan::config::{TargetConfig, defect_named};
+use plan::config::defect_named;
 use std::{path::PathBuf, thread::available_parallelism};
 
 /// The flags of `self-test`.
@@ -39,8 +39,8 @@ impl SelfTestArgs {
     /// Returns the self-test; an unknown defect is an error.
     pub fn self_test(&self) -> Result<SelfTest, Failure> {
         let target = self.target.target()?;
-        let is_embedded = target == TargetConfig::Embedded;
-        if !is_embedded && (!self.only.is_empty() || self.quick) {
+        let has_defects = target.capabilities().defects;
+        if !has_defects && (!self.only.is_empty() || self.quick) {
             return Err(Failure::usage(
                 "--only and --quick choose defects, which only the embedded cluster has: leave them out with --target",
             ));
@@ -48,11 +48,11 @@ impl SelfTestArgs {
         // They are quoted as for a shell.
         let words = target.flags().into_iter().flat_map(|it| shlex::split(&it).unwrap_or_default());
         Ok(SelfTest {
-            target: if is_embedded { Vec::new() } else { words.collect() },
+            target: if has_defects { Vec::new() } else { words.collect() },
             only: self.only.iter().map(|name| defect_named(name)).collect::<Result<_, _>>()?,
             quick: self.quick,
             seed: self.seed,
-            jobs: if matches!(target, TargetConfig::Attach(_)) { 1 } else { self.jobs() },
+            jobs: if target.capabilities().shared { 1 } else { self.jobs() },
             runs_dir: self.runs_dir.clone(),
         })
     }

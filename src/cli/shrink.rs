@@ -4,7 +4,7 @@ use super::{named::NamedArgs, parse_ms, replay::simulated};
 use crate::failure::{Exit, Failure};
 use campaigns::shrink::Shrinking;
 use clap::Args;
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use std::{path::PathBuf, time::Duration};
 
 /// The default attempts per step on real processes, which fail only now and then.
@@ -49,7 +49,7 @@ impl ShrinkArgs {
         Ok(Shrinking {
             run: self.run.clone(),
             attempts_per_step: self
-                .attempts_per_step(plan.config.target == TargetConfig::Simulated),
+                .attempts_per_step(plan.config.target.capabilities().virtual_time),
             plan,
             time: self.for_ms.map(Duration::from_millis),
             times: self.times,

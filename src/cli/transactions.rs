@@ -111,7 +111,7 @@ impl TransactionArgs {
     /// Returns the unchecked options of the protocol.
     pub fn options(&self, target: &TargetConfig, interleaves: bool) -> Options {
         let is_named = |name: &str| self.txn_options.iter().any(|it| it == name);
-        let is_real = !matches!(target, TargetConfig::Embedded | TargetConfig::Simulated);
+        let is_real = target.capabilities().real_tikv;
         let is_in_all = |it: &TransactionOption| {
             (is_real || it.is_embedded()) && (interleaves || *it != TransactionOption::ClientGo)
         };

@@ -4,7 +4,7 @@ use super::named::NamedArgs;
 use crate::failure::{Exit, Failure};
 use campaigns::when::Search;
 use clap::Args;
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use std::path::PathBuf;
 
 /// The default number of runs for each moment in virtual time.
@@ -38,7 +38,7 @@ impl WhenArgs {
     pub fn search(&self) -> Result<Search, Failure> {
         let mut plan = Plan::named(&self.run)?;
         self.named.name_in(&mut plan)?;
-        let is_simulated = plan.config.target == TargetConfig::Simulated;
+        let is_simulated = plan.config.target.capabilities().virtual_time;
         let usual = if is_simulated { IN_VIRTUAL_TIME } else { ON_PROCESSES };
         Ok(Search {
             run: self.run.clone(),

@@ -105,11 +105,11 @@ enum User {
 /// Returns what a fault needs on a target, for a user.
 fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
     let signals = kind.requires(Capability::Pause) && !kind.kills();
-    match target {
+    match target.capabilities() {
         _ if can_suffer(target, kind.name()).is_err() => "–",
-        TargetConfig::Binaries(_) if kind.requires(Capability::Failpoints) => "failpoints",
-        TargetConfig::Binaries(_) if kind.requires(Capability::SecondBinary) => "upgrade",
-        TargetConfig::Embedded | TargetConfig::Binaries(_) => match user {
+        it if it.controls_tikv() && kind.requires(Capability::Failpoints) => "failpoints",
+        it if it.controls_tikv() && kind.requires(Capability::SecondBinary) => "upgrade",
+        it if it.own_processes => match user {
             User::Other if kind.hurts_disks() => "userns",
             User::Other if kind.needs_groups() => "scope",
             // Without FUSE root still has one of these.
@@ -120,8 +120,8 @@ fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
             _ => "yes",
         },
         // Processes that somebody else started belong to that user.
-        TargetConfig::Playground(_) | TargetConfig::Attach(_) if signals => "own",
-        TargetConfig::Attach(_) if kind.kills() => "command",
+        it if !it.virtual_time && signals => "own",
+        it if it.shared && kind.kills() => "command",
         _ => "yes",
     }
 }

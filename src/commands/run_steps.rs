@@ -5,7 +5,7 @@ use crate::{
     watch::{audience::Watching, ended_page::EndedPage, tui::Tui},
 };
 use campaigns::attempts::RunOptions;
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use run::{
     Purpose, Run, RunSettings, audience::Nobody, interrupt::SignalListener, open_files, simulate,
 };
@@ -63,7 +63,7 @@ fn quits_at_once(sentence: String) -> Result<SignalListener, Failure> {
 }
 
 fn is_simulated(plan: &Plan) -> bool {
-    plan.config.target == TargetConfig::Simulated
+    plan.config.target.capabilities().virtual_time
 }
 
 /// Writes the history of a run in virtual time. Returns the faults that could not be healed, in

@@ -130,8 +130,7 @@ fn towards(followed: &mut Option<Failure>, validity: Validity, findings: &[Findi
 fn of_version(plan: &Plan, version: &Version) -> Result<Plan, CampaignError> {
     let mut plan = plan.clone();
     // A plan in virtual time stays there: the logic of the embedded cluster is the same.
-    if !(plan.config.target == TargetConfig::Simulated && version.target == TargetConfig::Embedded)
-    {
+    if !plan.config.target.capabilities().virtual_time || version.target.capabilities().real_tikv {
         plan.config.target = version.target.clone();
     }
     plan.config.cluster.defects.clone_from(&version.defects);

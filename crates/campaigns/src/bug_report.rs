@@ -12,7 +12,7 @@ use findings::{known, known_names};
 use judge::{Assessment, Details, Judgement};
 use plan::{
     Plan,
-    config::{ApiVersion, Config, TargetConfig},
+    config::{ApiVersion, Config},
 };
 use report::{Form, RunContext};
 use run_directory::{
@@ -41,8 +41,7 @@ pub(crate) fn path(run: &RunDirectory) -> PathBuf {
 pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     // The plan in the directory has the key prefix that the run used.
     let plan = Plan::read(&run.plan())?;
-    let is_real =
-        matches!(plan.config.target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
+    let is_real = plan.config.target.capabilities().has_dedicated_tikv();
     let has_failed = |it: &Assessment| is_real && it.failure().is_some();
     let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
     Ok(write_whole(&path(run), text(&plan, &judged, &judged.details, &log_lines(run)).as_bytes())?)

@@ -19,7 +19,7 @@ use checker::Validity;
 use findings::{Failure, Finding};
 use histories::Shard;
 use judge::{Assessment, RunVerdict};
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use run::interrupt;
 use run_directory::{RunDirectory, shown};
 use std::{collections::BTreeSet, fmt::Write as _, io::BufRead, path::Path};
@@ -37,7 +37,7 @@ pub fn many(
     let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
     let plan = &consent::obtain(plan)?;
     heal::before_a_run()?;
-    let virtual_time = plan.config.target == TargetConfig::Simulated;
+    let virtual_time = plan.config.target.capabilities().virtual_time;
     terminal::result(format_args!(
         "{}; target: {}; {}",
         runs(times),

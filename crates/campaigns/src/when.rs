@@ -12,7 +12,7 @@ use judge::{
     Assessment, Judgement, RunVerdict,
     chances::{Chances, Moment, Way},
 };
-use plan::{Branch, Plan, config::TargetConfig};
+use plan::{Branch, Plan};
 use run_directory::RunDirectory;
 use std::{
     path::PathBuf,
@@ -57,9 +57,10 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
             search.run.display()
         )));
     };
-    let way = match search.plan.config.target {
-        TargetConfig::Simulated => Way::Branches,
-        _ => Way::ShorterRuns,
+    let way = if search.plan.config.target.capabilities().virtual_time {
+        Way::Branches
+    } else {
+        Way::ShorterRuns
     };
     if way == Way::ShorterRuns {
         consent::obtain(&search.plan)?;

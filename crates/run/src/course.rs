@@ -51,7 +51,7 @@ use judge::{
 };
 use nemesis::{NemesisReport, Observer, Target};
 use plan::{
-    config::{AtomicMode, ClientName, Config, TargetConfig, Transport},
+    config::{AtomicMode, ClientName, Config, Transport},
     scenario::ScenarioConfig,
 };
 use run_directory::RunDirectory;
@@ -290,7 +290,7 @@ impl Course<'_> {
         let within =
             if target.lost().is_none() && serves { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
         self.stage.count(recording, one_more_is_put, within).await;
-        if is_read_again && self.stage.plan.config.target != TargetConfig::Embedded {
+        if is_read_again && self.stage.plan.config.target.capabilities().real_tikv {
             self.progress.phase("saving MVCC records", None);
             let (client, keys) = (self.stage.direct_library(), recording.written_keys());
             mvcc_dump::save(&client, keys, &self.run.mvcc()).await;
@@ -570,8 +570,8 @@ impl ClusterUnderTest for UnderTest {
     }
 
     fn whole_within(&self, config: &Config) -> Duration {
-        match (&config.target, config.cluster.profile) {
-            (TargetConfig::Embedded, Profile::Fast) => WHOLE_WITHIN,
+        match config.cluster.profile {
+            Profile::Fast if !config.target.capabilities().real_tikv => WHOLE_WITHIN,
             _ => WHOLE_WITHIN * TIKV_SLOWER,
         }
     }

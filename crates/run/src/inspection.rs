@@ -36,14 +36,12 @@ impl<'a> Inspection<'a> {
     /// Begins to count. Returns `None` for the embedded cluster, and for an attached one without a
     /// topology.
     pub async fn begin(stage: &'a Stage<'a, UnderTest>) -> Option<Self> {
-        match stage.plan.config.target {
-            TargetConfig::Binaries(_) | TargetConfig::Playground(_) => {
-                let activity = Some(ActivityCounter::begin(stage.cluster.pd()).await);
-                Some(Self { stage, activity })
-            }
-            ref target if target.has_topology() => Some(Self { stage, activity: None }),
-            TargetConfig::Embedded | TargetConfig::Simulated | TargetConfig::Attach(_) => None,
+        let target = &stage.plan.config.target;
+        if target.capabilities().has_dedicated_tikv() {
+            let activity = Some(ActivityCounter::begin(stage.cluster.pd()).await);
+            return Some(Self { stage, activity });
         }
+        target.has_topology().then_some(Self { stage, activity: None })
     }
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
@@ -103,7 +101,7 @@ impl<'a> Inspection<'a> {
 /// Returns true if a run of this plan ends with a comparison of its replicas.
 pub(crate) fn compares_replicas(plan: &Plan) -> bool {
     let (target, shape) = (&plan.config.target, &plan.config.cluster);
-    let is_own = matches!(target, TargetConfig::Binaries(_) | TargetConfig::Playground(_));
+    let is_own = target.capabilities().has_dedicated_tikv();
     (is_own || target.has_topology())
         && plan.interleave.is_none()
         && shape.stores.min(shape.replicas) > 1

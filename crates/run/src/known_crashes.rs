@@ -8,7 +8,7 @@ use client::pd_http::ServerBuild;
 use findings::known::{self, KnownBug};
 use plan::{
     Plan,
-    config::{ReplicaRead, TargetConfig, TransactionFeature, WorkloadName},
+    config::{ReplicaRead, TransactionFeature, WorkloadName},
 };
 use script::{Options, TransactionOption};
 use targets::{UnderTestError, under_test::UnderTest};
@@ -117,7 +117,7 @@ fn active(
     plan: &Plan,
     builds: &[ServerBuild],
 ) -> impl Iterator<Item = (&'static Trigger, &'static KnownBug<'static>)> {
-    let is_attached = matches!(plan.config.target, TargetConfig::Attach(_));
+    let is_attached = plan.config.target.capabilities().shared;
     let versions: Vec<_> =
         builds.iter().map(|it| (it.component.to_owned(), it.version.clone())).collect();
     TRIGGERS
@@ -135,13 +135,14 @@ fn locks_without_writing(plan: &Plan) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fixtures;
     use TransactionOption::{AsyncCommit, Pipelined, SharedLocks};
-    use plan::config::{AttachConfig, BinariesConfig, Config};
+    use plan::config::Config;
     use std::collections::BTreeSet;
 
     fn attached(workload: WorkloadName) -> Plan {
         let mut plan = Plan::draw(Config::default()).expect("a plan");
-        plan.config.target = TargetConfig::Attach(AttachConfig::local("127.0.0.1:1"));
+        plan.config.target = fixtures::attached();
         plan.config.workload.name = workload;
         plan
     }
@@ -186,7 +187,7 @@ mod tests {
         }
         plan.change_feed = true;
         check(&plan, &stores("8.5.7")).expect_err("no option is left");
-        plan.config.target = TargetConfig::Binaries(BinariesConfig::default());
+        plan.config.target = fixtures::binaries();
         assert_eq!(safe_options(&plan, &stores("8.5.7")), plan.txn_options);
     }
 

@@ -15,6 +15,8 @@ pub mod course;
 mod error;
 mod event_lines;
 mod fail_fast;
+#[cfg(test)]
+mod fixtures;
 mod gc;
 mod inspection;
 mod interleaving;

@@ -157,7 +157,7 @@ fn warning(plan: &Plan, timing: &Timing) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::{AttachConfig, Config, TargetConfig};
+    use plan::config::Config;
 
     const ALL: Free = Free { interval: true, pause_max: true };
 
@@ -203,7 +203,7 @@ mod tests {
 
         config.nemesis.pause_ms_max = 90_000;
         let mut given = fitted(&Plan::draw(config).unwrap(), Free::default(), &timing).unwrap();
-        given.config.target = TargetConfig::Attach(AttachConfig::local("127.0.0.1:1"));
+        given.config.target = crate::fixtures::attached();
         let error = fitted(&given, Free::default(), &timing).unwrap_err().to_string();
         assert!(error.contains("--pause-ms-max 25000"), "{error}");
         assert!(fitted(&given, Free::default(), &defaults_of_tikv()).is_ok());

@@ -22,7 +22,7 @@ use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
 use judge::promises;
 use plan::{
     Plan,
-    config::{ClientName, Config, ReplicaRead, TargetConfig, Transport, value_name},
+    config::{ClientName, Config, ReplicaRead, Transport, value_name},
     key_range::CountedRange,
 };
 use std::{path::Path, sync::Arc, time::Duration};
@@ -107,8 +107,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Waits until the cluster is whole, and splits it as the plan says.
     pub async fn prepare(&self) -> Result<(), RunError> {
         let regions = self.plan.config.cluster.regions;
-        let within = match (&self.plan.config.target, self.plan.config.cluster.profile) {
-            (TargetConfig::Binaries(_), Profile::Fast) => OWN_CLUSTER_READY_WITHIN,
+        let within = match self.plan.config.cluster.profile {
+            Profile::Fast if self.plan.config.target.capabilities().server_settings => {
+                OWN_CLUSTER_READY_WITHIN
+            }
             _ => self.whole_within(),
         };
         self.cluster.await_whole(within).await?;
@@ -250,10 +252,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Real TiKV is loaded in batches. A client program need not have them.
     fn load_batch(&self) -> usize {
         let Config { target, workload, .. } = &self.plan.config;
-        let is_real = matches!(
-            target,
-            TargetConfig::Binaries(_) | TargetConfig::Playground(_) | TargetConfig::Attach(_)
-        );
+        let is_real = target.capabilities().real_tikv;
         let has_batches = matches!(workload.client, ClientName::Direct | ClientName::TikvClient);
         if !is_real || !has_batches || workload.lie.is_some() || self.workload.is_transactional() {
             return 1;
@@ -326,7 +325,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let counted =
             |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
         // The profile does not describe a cluster that somebody else configured.
-        let is_shared = matches!(self.plan.config.target, TargetConfig::Attach(_));
+        let is_shared = self.plan.config.target.capabilities().shared;
         let target = format!(
             "{} of {}, {}{}{}{}{}",
             self.cluster.kind(&self.plan.config),
@@ -343,7 +342,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         for (field, is_promised) in [
             (promises::END_FIELD, true),
             (promises::TIMESTAMPS_FIELD, self.plan.affects_pd() && self.plan.interleave.is_none()),
-            (promises::RECOVERY_FIELD, config.target == TargetConfig::Simulated),
+            (promises::RECOVERY_FIELD, config.target.capabilities().virtual_time),
         ] {
             header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
         }

@@ -123,7 +123,7 @@ impl Workload {
     /// scans may go on to the end of all keys. There the crate as shipped fails.
     #[must_use]
     pub fn on(mut self, target: &TargetConfig) -> Self {
-        let is_own = !matches!(target, TargetConfig::Attach(_));
+        let is_own = !target.capabilities().shared;
         self.has_wide_scans = is_own && self.config.client == ClientName::TikvClientStock;
         self
     }

@@ -112,14 +112,14 @@ impl Shown {
 mod tests {
     use super::*;
     use judge::coverage::ServerEvent;
-    use plan::config::TargetConfig;
 
     fn shown(cells: &[(&str, u64)]) -> Shown {
         let cells = cells.iter().map(|(cell, met)| ((*cell).to_owned().into(), *met)).collect();
         let server_events = [("split".into(), [(ServerEvent::Split, 3)].into())].into();
         let sometimes = [(Sometimes::OldRoute, 2)].into();
         let runs = TargetCoverage { runs: 3, cells, sometimes, server_events };
-        let possible = possible(&TargetConfig::Simulated).collect();
+        let [.., simulated] = crate::commands::nemeses::targets();
+        let possible = possible(&simulated).collect();
         Shown { targets: "3 simulated".into(), runs, possible }
     }
 

@@ -20,7 +20,7 @@ use children::{ChildEnd, Children};
 use findings::{Failure, Finding};
 use held::HeldCluster;
 use judge::{Assessment, Judging};
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use run::{
     RunError,
     interrupt::{Interrupt, SignalListener, Urgency},
@@ -121,7 +121,7 @@ impl Attempts {
         time_max: Duration,
     ) -> Result<RunResult, CampaignError> {
         let target = &plan.config.target;
-        if *target == TargetConfig::Simulated {
+        if target.capabilities().virtual_time {
             write_whole(&run.plan(), &plan.to_json()?)?;
             return Ok(RunResult { attempt: self.simulate(plan, run)?, ended: None, output });
         }

@@ -73,7 +73,7 @@ mod tests {
     fn a_run_reaches_only_what_can_exist() {
         let runs_dir = tempfile::tempdir().expect("a directory");
         let mut config = Config { seed: 5, time_ms: 30_000, ..Config::default() };
-        config.target = TargetConfig::Simulated;
+        config.target = crate::fuzz::fixtures::simulated().target;
         config.nemesis.faults = vec!["mix".into()];
         (config.nemesis.interval_ms, config.nemesis.pause_ms_max) = (500, 2_000);
         let workload = &mut config.workload;
@@ -84,7 +84,7 @@ mod tests {
         let attempts = Attempts::new().expect("can be made");
         let attempt = attempts.run_apart(&plan, runs_dir.path()).expect("carried out");
         let reached = attempt.judged.expect("judged").judgement.coverage;
-        let possible: BTreeSet<CoverageCell> = possible(&TargetConfig::Simulated).collect();
+        let possible: BTreeSet<CoverageCell> = possible(&plan.config.target).collect();
         let strange: Vec<_> =
             reached.cells.keys().filter(|cell| !possible.contains(*cell)).collect();
         assert!(strange.is_empty(), "{strange:#?}");

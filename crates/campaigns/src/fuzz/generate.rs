@@ -151,7 +151,7 @@ fn workloads(space: &Space) -> impl Strategy<Value = WorkloadConfig> + use<> {
     };
     // Virtual time has no sockets, and tikv-client brings its own. Of transactions the crate loses
     // writes when regions split, so it makes them only where a profile names it.
-    let is_simulated = space.target == TargetConfig::Simulated;
+    let is_simulated = space.target.capabilities().virtual_time;
     let is_named = !space.profile.libraries.is_empty();
     let prefix = space.prefix.clone();
     // On few keys operations meet. On many, a lost write is not overwritten before it is read.
@@ -216,7 +216,7 @@ fn transactions() -> impl Strategy<Value = TransactionConfig> + use<> {
 fn api_versions(space: &Space) -> impl Strategy<Value = ApiVersion> + use<> {
     match space.api_version {
         Some(version) => Just(version).boxed(),
-        None if matches!(space.target, TargetConfig::Attach(_)) => Just(ApiVersion::V1).boxed(),
+        None if space.target.capabilities().shared => Just(ApiVersion::V1).boxed(),
         None => prop_oneof![7 => Just(ApiVersion::V1), 1 => Just(ApiVersion::V2)].boxed(),
     }
 }
@@ -240,7 +240,7 @@ fn may_occur(space: &Space, name: &str) -> bool {
 pub fn offered(space: &Space) -> Vec<FaultKind> {
     let allowed = &space.profile.faults;
     // Real disks are hurt only where somebody asks for it: that needs FUSE.
-    let simulated = space.target == TargetConfig::Simulated;
+    let simulated = space.target.capabilities().virtual_time;
     let is_offered = |kind: &FaultKind| {
         // The same goes for faults of real binaries only, which saved seeds do not know.
         let is_opt_in = kind.hurts_disks() || kind.requires(Capability::Binaries);
@@ -349,7 +349,7 @@ fn configurations(
         let needs_pds = |kind: &FaultKind| {
             kind.needs_pds() && nemesis.faults.iter().any(|name| name == kind.name())
         };
-        if target == TargetConfig::Simulated && FaultKind::ALL.iter().any(needs_pds) {
+        if target.capabilities().virtual_time && FaultKind::ALL.iter().any(needs_pds) {
             cluster.pds = 3;
         }
         cluster.enable_ttl = workload.has_ttl();
@@ -382,18 +382,12 @@ fn those_that_fit(names: &[String], target: &TargetConfig, cluster: &ClusterShap
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::config::AttachConfig;
+    use crate::fuzz::fixtures::{self, embedded, simulated};
     use std::collections::BTreeSet;
-
-    fn space(target: TargetConfig) -> Space {
-        let (prefix, defects, read) = (String::new(), Vec::new(), None);
-        Space { target, prefix, defects, read, api_version: None, profile: FuzzProfile::default() }
-    }
 
     #[test]
     fn a_seed_gives_one_plan_and_every_plan_can_be_run() {
-        for target in [TargetConfig::Embedded, TargetConfig::Simulated] {
-            let space = space(target);
+        for space in [embedded(), simulated()] {
             for seed in 0..200 {
                 let first = plan(seed, &space, None).expect("usable");
                 assert_eq!(first, plan(seed, &space, None).expect("usable"));
@@ -405,8 +399,7 @@ mod tests {
 
     #[test]
     fn stale_reads_and_the_second_api_are_drawn_now_and_then_where_they_can_be() {
-        let count = |target: TargetConfig, libraries: &[ClientName]| {
-            let mut space = space(target);
+        let count = |mut space: Space, libraries: &[ClientName]| {
             space.profile.workloads = vec![WorkloadName::Append, WorkloadName::Register];
             space.profile.libraries = libraries.to_vec();
             let plans = (0..200).map(|seed| plan(seed, &space, None).expect("usable").config);
@@ -416,18 +409,18 @@ mod tests {
             let stale = stale.into_iter().filter(|staleness_ms| *staleness_ms > 0).count();
             (stale, v2.into_iter().filter(|version| *version == ApiVersion::V2).count())
         };
-        for target in [TargetConfig::Embedded, TargetConfig::Simulated] {
-            let (stale, v2) = count(target, &[]);
+        for space in [embedded(), simulated()] {
+            let (stale, v2) = count(space, &[]);
             assert!((1..40).contains(&stale) && (10..50).contains(&v2), "{stale} {v2}");
         }
-        let mut unnamed = space(TargetConfig::Embedded);
+        let mut unnamed = embedded();
         unnamed.profile.workloads = vec![WorkloadName::Append];
         let mut drawn = (0..50).map(|seed| plan(seed, &unnamed, None).expect("usable"));
         assert!(drawn.all(|it| it.config.workload.client == ClientName::Direct));
-        let of_the_crate = count(TargetConfig::Embedded, &[ClientName::TikvClient]);
+        let of_the_crate = count(embedded(), &[ClientName::TikvClient]);
         assert!(of_the_crate.0 == 0 && of_the_crate.1 > 0, "the crate has no stale reads");
         // A cluster that runs already has its API, and takes no transactions.
-        let mut attached = space(TargetConfig::Attach(AttachConfig::local("127.0.0.1:2379")));
+        let mut attached = fixtures::attached();
         let drawn = |space: &Space, seed| plan(seed, space, None).expect("usable").config.cluster;
         assert!((0..50).all(|seed| drawn(&attached, seed).api_version == ApiVersion::V1));
         attached.api_version = Some(ApiVersion::V2);
@@ -436,9 +429,8 @@ mod tests {
 
     #[test]
     fn combinations_of_faults_and_operations_differ_from_plan_to_plan() {
-        let plans: Vec<Plan> = (0..100)
-            .map(|seed| plan(seed, &space(TargetConfig::Simulated), None).expect("usable"))
-            .collect();
+        let plans: Vec<Plan> =
+            (0..100).map(|seed| plan(seed, &simulated(), None).expect("usable")).collect();
         let faults: BTreeSet<_> = plans.iter().map(|it| &it.config.nemesis.faults).collect();
         let operations: BTreeSet<String> = plans
             .iter()
@@ -451,7 +443,7 @@ mod tests {
 
     #[test]
     fn a_profile_with_deletes_of_ranges_has_no_cas() {
-        let mut space = space(TargetConfig::Simulated);
+        let mut space = simulated();
         space.profile.operations = [OperationName::Get, OperationName::Put].into();
         space.profile.operations.extend([OperationName::Cas, OperationName::DeleteRange]);
         let plans: Vec<Plan> =
@@ -465,7 +457,7 @@ mod tests {
 
     #[test]
     fn a_profile_is_kept_to() {
-        let mut space = space(TargetConfig::Embedded);
+        let mut space = embedded();
         space.profile.stores = (3, 4);
         space.profile.faults = vec!["kill-one".into(), "replicas".into()];
         space.profile.operations = vec![OperationName::Get, OperationName::Cas];

@@ -23,7 +23,7 @@ use crate::{CampaignError, coverage::TargetCoverage};
 use judge::Judgement;
 use plan::{
     Branch, Plan,
-    config::{ClusterShape, NetworkMode, TargetConfig},
+    config::{ClusterShape, NetworkMode},
 };
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -221,7 +221,7 @@ impl Guide {
         };
         let (first, other) = (parent(), &parent().plan);
         let mut child = first.plan.clone();
-        let is_virtual = child.config.target == TargetConfig::Simulated;
+        let is_virtual = child.config.target.capabilities().virtual_time;
         let fork_us = first.reached_us.filter(|_| is_virtual && child.branch.is_none());
         if let Some(at_us) = fork_us.filter(|_| random.random_bool(FORKED)) {
             child.branch = Some(Branch { at_us, seed });
@@ -256,13 +256,10 @@ impl Guide {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fuzz::FuzzProfile;
-
-    fn space() -> Space {
-        let (prefix, defects, read) = (String::new(), Vec::new(), None);
-        let (target, profile) = (TargetConfig::Simulated, FuzzProfile::default());
-        Space { target, prefix, defects, read, api_version: None, profile }
-    }
+    use crate::fuzz::{
+        FuzzProfile,
+        fixtures::{embedded, simulated},
+    };
 
     /// The first plans of a guided fuzzing.
     fn first(space: &Space, seed: u64, count: u64) -> Vec<Plan> {
@@ -273,7 +270,7 @@ mod tests {
     #[test]
     fn every_fault_of_several_steps_comes_in_the_first_row() {
         for seed in 0..10 {
-            let plans = first(&space(), seed, IN_A_ROW);
+            let plans = first(&simulated(), seed, IN_A_ROW);
             for name in [
                 "pause-overlap",
                 "kill-leader-last",
@@ -288,13 +285,14 @@ mod tests {
 
     #[test]
     fn the_seed_decides_the_plans_and_the_defect_does_not() {
-        let defective = Space { defects: vec!["vote-twice".parse().expect("a defect")], ..space() };
+        let defective =
+            Space { defects: vec!["vote-twice".parse().expect("a defect")], ..simulated() };
         let mut plans = first(&defective, 1, 30);
         for plan in &mut plans {
             plan.config.cluster.defects.clear();
         }
-        assert_eq!(plans, first(&space(), 1, 30));
-        assert_ne!(plans, first(&space(), 2, 30));
+        assert_eq!(plans, first(&simulated(), 1, 30));
+        assert_ne!(plans, first(&simulated(), 2, 30));
     }
 
     #[test]
@@ -311,8 +309,8 @@ mod tests {
         ];
         for text in profiles {
             let profile = FuzzProfile::parse(text).expect("a profile");
-            for target in [TargetConfig::Simulated, TargetConfig::Embedded] {
-                let space = Space { target, profile: profile.clone(), ..space() };
+            for space in [simulated(), embedded()] {
+                let space = Space { profile: profile.clone(), ..space };
                 for plan in first(&space, 1, 2 * IN_A_ROW) {
                     assert_eq!(plan.check(), Ok(()), "{text}");
                     assert!(!plan.schedule.is_empty(), "{text}");
@@ -332,7 +330,7 @@ mod tests {
 
     #[test]
     fn fresh_plans_of_a_row_share_a_real_cluster() {
-        let mut space = Space { target: TargetConfig::Embedded, ..space() };
+        let mut space = embedded();
         space.profile.faults = ["partition-one", "kill-followers", "split"].map(Into::into).into();
         let plans = first(&space, 1, IN_A_ROW);
         assert!(plans.iter().all(|plan| plan.cluster_needed() == plans[0].cluster_needed()));

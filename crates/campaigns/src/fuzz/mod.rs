@@ -7,6 +7,8 @@
 
 mod comparison;
 mod edge;
+#[cfg(test)]
+pub(crate) mod fixtures;
 mod generate;
 mod guide;
 #[cfg(test)]
@@ -32,7 +34,6 @@ use crate::CampaignError;
 use guide::Plans;
 use histories::Shard;
 use judge::RunVerdict;
-use plan::config::TargetConfig;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::{path::PathBuf, time::Duration};
@@ -62,7 +63,7 @@ pub struct Fuzzing {
 
 /// Runs random or guided plans.
 pub fn command(fuzzing: &Fuzzing) -> Result<RunVerdict, CampaignError> {
-    let is_real = matches!(fuzzing.space.target, TargetConfig::Binaries(_));
+    let is_real = fuzzing.space.target.capabilities().controls_tikv();
     let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
     search::run(fuzzing, 1, tolerated, |earlier| {
         let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());

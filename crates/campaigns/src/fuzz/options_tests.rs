@@ -1,10 +1,10 @@
 //! Every option of a plan is either searched or excluded with a reason, so that a new option cannot
 //! be left out of the search by accident. The options are read from the plan's JSON Schema.
 
-use super::{FuzzProfile, Space, generate, planned};
+use super::{FuzzProfile, Space, fixtures, generate, planned};
 use plan::{
     Plan,
-    config::{BinariesConfig, OperationName, ReplicaRead, TargetConfig, WorkloadName},
+    config::{BinariesConfig, OperationName, ReplicaRead, WorkloadName},
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -70,14 +70,8 @@ fn drawn() -> Vec<Value> {
         ],
         ..FuzzProfile::default()
     };
-    let spaces = [TargetConfig::Embedded, TargetConfig::Simulated].map(|target| Space {
-        target,
-        prefix: String::new(),
-        defects: Vec::new(),
-        read: None,
-        api_version: None,
-        profile: profile.clone(),
-    });
+    let spaces = [fixtures::embedded(), fixtures::simulated()]
+        .map(|space| Space { profile: profile.clone(), ..space });
     let plans = spaces.iter().flat_map(|space| (0..100).map(|it| generate::plan(it, space, None)));
     let mut configs: Vec<Value> = Vec::new();
     for config in plans.map(|plan| plan.expect("a plan").config) {
@@ -111,14 +105,7 @@ fn every_option_is_searched_or_excluded_with_a_reason() {
 fn every_option_of_the_plan_itself_is_swept_or_excluded_with_a_reason() {
     let schema: Value =
         serde_json::from_str(&Plan::json_schema().expect("a schema")).expect("JSON");
-    let space = Space {
-        target: TargetConfig::Binaries(BinariesConfig::default()),
-        prefix: String::new(),
-        defects: Vec::new(),
-        read: None,
-        api_version: None,
-        profile: FuzzProfile::default(),
-    };
+    let space = fixtures::real(BinariesConfig::default());
     let probes = planned(1, &space, 0).expect("a sweep").into_iter();
     let plans: Vec<Value> = probes.filter_map(|it| Some(json!(it.plan.ok()?))).collect();
     let mut constant = BTreeSet::new();

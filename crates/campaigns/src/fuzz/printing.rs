@@ -8,7 +8,6 @@ use super::{
 use crate::{CampaignError, attempts::Attempt, plural::counted, seed_shards::SeedRecord};
 use findings::Severity;
 use judge::{Judgement, Judging};
-use plan::config::TargetConfig;
 use report::{Form, Output, RunContext, conclude_with, wrapped};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
@@ -101,7 +100,7 @@ pub fn failure(
     after: Duration,
 ) -> Result<(), CampaignError> {
     let (Candidate { label, seed, plan }, run) = (candidate, &attempt.run);
-    if plan.config.target == TargetConfig::Simulated {
+    if plan.config.target.capabilities().virtual_time {
         let repeat = plan.repeated_by(&run.plan())?;
         conclude_with(
             run,

@@ -14,7 +14,6 @@ use crate::{
     journal::{Format, Journal, Kind},
     plural::counted,
 };
-use plan::config::TargetConfig;
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, marker::PhantomData, path::Path};
@@ -108,10 +107,7 @@ fn meanings(space: &Space) -> [Space; 2] {
 /// Returns a space as the file stores it: permissions are not stored.
 fn remembered(space: &Space) -> Space {
     let mut space = space.clone();
-    if let TargetConfig::Attach(attach) = &mut space.target {
-        attach.allow_faults = false;
-        attach.allow_mixed_apis = false;
-    }
+    space.target.revoke_permissions();
     space
 }
 
@@ -119,13 +115,13 @@ fn remembered(space: &Space) -> Space {
 mod tests {
     use super::*;
     use crate::fuzz::FuzzProfile;
+    use crate::fuzz::fixtures::simulated;
 
     const HEADER: &str = r#"{"format":"jepsen-tikv fuzz regressions","version":2}"#;
 
     fn space(defects: &[&str]) -> Space {
         let defects = defects.iter().map(|it| it.parse().expect("a defect")).collect();
-        let (target, prefix, read) = (TargetConfig::Simulated, String::new(), None);
-        Space { target, prefix, defects, read, api_version: None, profile: FuzzProfile::default() }
+        Space { defects, ..simulated() }
     }
 
     impl Regressions {

@@ -20,8 +20,8 @@ use nemesis::{Action, FAULTS_MAX, FaultKind, Layer, PlannedFault};
 use plan::{
     Plan,
     config::{
-        ClientName, ClusterShape, Config, Distribution, NemesisConfig, TargetConfig,
-        TransactionMode, WorkloadName,
+        ClientName, ClusterShape, Config, Distribution, NemesisConfig, TransactionMode,
+        WorkloadName,
     },
 };
 use rand::RngExt;
@@ -108,7 +108,7 @@ impl Rounds {
         }
         // Real runs take seconds to load and to count, so they are longer.
         let (least_ms, most_ms) = space.profile.time_ms;
-        let least_ms = if space.target == TargetConfig::Simulated {
+        let least_ms = if space.target.capabilities().virtual_time {
             least_ms
         } else {
             least_ms.midpoint(most_ms)

@@ -14,7 +14,7 @@ use crate::{
 use checker::Validity;
 use findings::{Standing, known_names, standing};
 use judge::{Judgement, RunVerdict};
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use run::interrupt;
 use run_directory::shown;
 use std::{
@@ -206,7 +206,7 @@ impl<S: Source> Campaign for Search<'_, S> {
 
 impl<S: Source> Search<'_, S> {
     fn is_real(&self) -> bool {
-        matches!(self.fuzzing.space.target, TargetConfig::Binaries(_))
+        self.fuzzing.space.target.capabilities().controls_tikv()
     }
 
     /// Returns the time that the next plan may take, or `None` if the search is over.

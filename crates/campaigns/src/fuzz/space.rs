@@ -242,10 +242,11 @@ impl FuzzProfile {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fuzz::fixtures::embedded;
 
     fn refused(text: &str) -> String {
         match FuzzProfile::parse(text) {
-            Ok(profile) => profile.check(&TargetConfig::Embedded).expect_err(text),
+            Ok(profile) => profile.check(&embedded().target).expect_err(text),
             Err(reason) => reason,
         }
     }
@@ -254,7 +255,7 @@ mod tests {
     fn a_profile_narrows_what_it_names() {
         let profile =
             FuzzProfile::parse("stores = [3, 4]\nfaults = [\"kill-one\"]").expect("reads");
-        profile.check(&TargetConfig::Embedded).expect("usable");
+        profile.check(&embedded().target).expect("usable");
         assert_eq!((profile.stores, profile.faults.len()), ((3, 4), 1));
         assert_eq!(profile.clients, FuzzProfile::default().clients);
         assert_eq!(FuzzProfile::parse("stores = 3").expect("reads").stores, (3, 3));

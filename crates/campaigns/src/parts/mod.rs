@@ -19,10 +19,7 @@ mod tally;
 use crate::{CampaignError, coverage};
 use checker::Validity;
 use judge::{Assessment, Judging, RunVerdict};
-use plan::{
-    Plan,
-    config::{Config, TargetConfig},
-};
+use plan::{Plan, config::Config};
 use run::{
     HISTORY_SEGMENT_MIB, Purpose, RunSettings,
     audience::Nobody,
@@ -69,7 +66,7 @@ pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
             "--rotate-keys uses new keys for each part, and their regions are never merged: omit --regions".into(),
         ));
     }
-    if config.target == TargetConfig::Simulated {
+    if config.target.capabilities().virtual_time {
         return Err(CampaignError::Settings("--rotate-keys needs real processes: omit it".into()));
     }
     if config.workload.prefix.is_empty() {

@@ -18,7 +18,7 @@ use checker::Validity;
 use findings::Failure;
 use journal::ShrinkJournal;
 use judge::{Judging, RunVerdict, counterexamples};
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use report::{Output, conclude_with};
 use run::interrupt;
 use run_directory::{shown, shown_path, write_whole};
@@ -59,7 +59,7 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let folder = folder(&args.run)?;
     // The link `latest` will point to another run later.
     let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;
-    let virtual_time = plan.config.target == TargetConfig::Simulated;
+    let virtual_time = plan.config.target.capabilities().virtual_time;
     let runs_dir = if virtual_time { folder.join("attempts") } else { args.runs_dir.clone() };
     heal::before_a_run()?;
     let attempts = Attempts::new()?;
@@ -152,7 +152,7 @@ fn wanted(
     if let Some(shown) = replay::failure_of(&args.run) {
         return Ok(shown);
     }
-    let virtual_time = plan.config.target == TargetConfig::Simulated;
+    let virtual_time = plan.config.target.capabilities().virtual_time;
     // In virtual time every attempt is the same.
     let most = if virtual_time { 1 } else { times };
     for number in 0..most {

@@ -14,7 +14,7 @@ use crate::{
     replay::{Rate, runs},
 };
 use checker::Validity;
-use plan::{Plan, config::TargetConfig};
+use plan::Plan;
 use std::{
     path::PathBuf,
     time::{Duration, Instant},
@@ -232,7 +232,7 @@ fn is_often(failed: u32, attempts: u32, of_whole: Option<(u32, u32)>) -> bool {
 
 /// Returns the plan of the attempt with this number.
 fn nth(candidate: &Plan, number: u32) -> Plan {
-    if candidate.config.target == TargetConfig::Simulated {
+    if candidate.config.target.capabilities().virtual_time {
         seeded(candidate, candidate.config.seed.wrapping_add(number.into()))
     } else {
         candidate.clone()

@@ -17,7 +17,7 @@ const ADVANCE_MS_MAX: u64 = 60_000;
 pub(crate) fn required_checks(stage: &Stage<'_, UnderTest>, timing: &Timing) -> Vec<Check> {
     let is_transactional = stage.workload.is_transactional();
     // Embedded stores have no safe-ts, and do not show their safe point.
-    let has_mvcc = is_transactional && !stage.cluster.offers().defects;
+    let has_mvcc = is_transactional && stage.plan.config.target.capabilities().real_tikv;
     let collects = stage.plan.config.workload.transactions.gc;
     let checks = [
         (Check::SelfRepair, stage.plan.loses_store()),

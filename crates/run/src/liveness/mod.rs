@@ -89,7 +89,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
             idle_range: stage.plan.idle_range(),
             regions: Mutex::default(),
             serial: AtomicU64::new(1),
-            machine: Machine::new(config.target != plan::config::TargetConfig::Simulated),
+            machine: Machine::new(!config.target.capabilities().virtual_time),
             activity: watch::Sender::default(),
         };
         monitor.record(&Observation::Setup(setup));

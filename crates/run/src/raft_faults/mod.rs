@@ -84,7 +84,8 @@ impl Course<'_> {
             let _ = target.pd().set_store_limit(store, STORE_LIMIT).await;
         }
         target.divert_stores(detours);
-        let has_failpoints = !target.offers().defects && target.has_failpoints().await;
+        let has_failpoints =
+            plan.config.target.capabilities().real_tikv && target.has_failpoints().await;
         let mut faults = faults.clone();
         faults.without_holds |= !has_failpoints;
         // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.

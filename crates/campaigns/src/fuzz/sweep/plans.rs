@@ -13,8 +13,8 @@ use plan::{
     Interleave, Plan, PlanError, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
-        OperationName, OperationWeights, ReplicaRead, TargetConfig, TransactionConfig,
-        TransactionMode, Transport, WorkloadConfig,
+        OperationName, OperationWeights, ReplicaRead, TransactionConfig, TransactionMode,
+        Transport, WorkloadConfig,
     },
     fits_clients, fits_cluster,
     raft::RaftFaults,
@@ -175,15 +175,19 @@ impl Step {
         // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
         config.workload.prefix += &"_".repeat((self.seed % 8) as usize);
         let malformed = |why: String| CampaignError::Unexpected(format!("a probe is wrong: {why}"));
-        if let TargetConfig::Binaries(binaries) = &mut config.target {
+        if let Some(all) = config.target.settings_mut() {
             // They come first, so that the user's settings win.
             let settings = self.setup.settings.iter().map(|it| it.parse());
             let settings: Result<Vec<_>, _> = settings.collect();
-            binaries.settings.splice(0..0, settings.map_err(|why| malformed(format!("{why}")))?);
-            for delay in load.delays.iter().filter(|_| !binaries.lacks_failpoints) {
+            all.splice(0..0, settings.map_err(|why| malformed(format!("{why}")))?);
+        }
+        if config.target.capabilities().failpoints
+            && let Some(failpoints) = config.target.failpoints_mut()
+        {
+            for delay in load.delays {
                 let delay: plan::config::OwnFailpoint = delay.parse().map_err(malformed)?;
-                if binaries.failpoints.iter().all(|own| own.name != delay.name) {
-                    binaries.failpoints.push(delay);
+                if failpoints.iter().all(|own| own.name != delay.name) {
+                    failpoints.push(delay);
                 }
             }
         }
@@ -191,8 +195,8 @@ impl Step {
             return Ok(config);
         }
         let groups = self.stress_groups(&config)?;
-        if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.stress.get_or_insert_default().groups = Some(groups);
+        if let Some(stress) = config.target.stress_mut() {
+            stress.groups = Some(groups);
         }
         Ok(config)
     }
@@ -211,8 +215,8 @@ impl Step {
         };
         config.seed = seed;
         config.nemesis.faults.clear();
-        if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.stress.get_or_insert_default().groups = None;
+        if let Some(stress) = config.target.stress_mut() {
+            stress.groups = None;
         }
         Ok(Plan::draw(config)?.config.target.stress_groups().to_vec())
     }
@@ -225,19 +229,18 @@ impl Step {
         plan.raft_faults = self.probe.load.raft_faults.then(RaftFaults::default);
         plan.boundary_values = !self.probe.load.is_interleaved;
         // Without a change feed this probe would only repeat another.
-        let is_real = matches!(plan.config.target, TargetConfig::Binaries(_));
+        let is_real = plan.config.target.capabilities().controls_tikv();
         plan.change_feed =
             self.probe.load.change_feed && (is_real || self.probe.load.is_interleaved);
         // Raw keys have a change feed only under API v2, which the user may have ruled out.
         plan.change_feed &= plan.config.workload.name.is_transactional()
             || plan.config.cluster.api_version == ApiVersion::V2;
         plan.check_change_feed()?;
-        if let TargetConfig::Binaries(binaries) = &plan.config.target
+        if let Some(tikv_server) = plan.config.target.tikv_server()
             && self.probe.load.read_paths
         {
             // An older build would reject the settings of a path that it lacks.
-            let version =
-                tikv_version(&binaries.tikv_server).map(|it| format!("{}.{}.{}", it.0, it.1, it.2));
+            let version = tikv_version(tikv_server).map(|it| format!("{}.{}.{}", it.0, it.1, it.2));
             let stores = Support::of(version.as_deref().map(|it| ("tikv", it)));
             let is_there = |path: &ReadPath| read_paths::lacking(*path, &stores).is_none();
             plan.read_paths = plan.all_read_paths().filter(is_there).collect();

@@ -7,7 +7,7 @@ use super::{
 use crate::{attempts::Attempt, fuzz::Space};
 use checker::Validity;
 use nemesis::FaultKind;
-use plan::{Plan, can_suffer, config::TargetConfig};
+use plan::{Plan, can_suffer};
 use report::{Form, wrapped};
 use run_directory::{shown_path, write_whole};
 use std::{
@@ -135,7 +135,7 @@ impl Summary {
         let (undecided, not_run) = rest.partition(|name| self.undecided.contains(name));
         add("probes not run", not_run);
         add("probes without a verdict", undecided);
-        if matches!(&space.target, TargetConfig::Binaries(it) if it.lacks_failpoints) {
+        if space.target.capabilities().build_lacks_failpoints() {
             let all = FIRST_PASS.iter().flat_map(|round| round.probes);
             let delayed = all.filter(|it| it.load.is_generated() || !it.load.delays.is_empty());
             let names = delayed.map(|it| it.name).filter(|name| self.decided.contains(name));

@@ -3,29 +3,19 @@ use super::{
     probes::FIRST_PASS,
     summary::Summary,
 };
-use crate::{
-    bug_report,
-    fuzz::{FuzzProfile, Space},
-};
+use crate::{bug_report, fuzz::Space};
 use judge::Judgement;
 use nemesis::{Action, FaultKind};
 use plan::{
     Plan, can_suffer,
-    config::{ApiVersion, BinariesConfig, TargetConfig, WorkloadName},
+    config::{ApiVersion, BinariesConfig, WorkloadName},
     stress::{GROUPS, Stress},
 };
 use std::{collections::BTreeSet, time::Duration};
 
 fn space(binaries: BinariesConfig) -> Space {
     let stress = Some(Stress { tikv_version: None, groups: Some(Vec::new()) });
-    Space {
-        target: TargetConfig::Binaries(BinariesConfig { stress, ..binaries }),
-        prefix: String::new(),
-        defects: Vec::new(),
-        read: None,
-        api_version: None,
-        profile: FuzzProfile::default(),
-    }
+    crate::fuzz::fixtures::real(BinariesConfig { stress, ..binaries })
 }
 
 fn plan_of(step: &Step, space: &Space) -> Plan {

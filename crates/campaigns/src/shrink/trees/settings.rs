@@ -1,20 +1,15 @@
 //! Plans with fewer server settings or failpoints.
 
-use plan::{
-    Plan,
-    config::{BinariesConfig, TargetConfig},
-};
+use plan::{Plan, config::TargetConfig};
 use std::ops::Range;
 
 /// Returns the plan without some of its stress groups, then without some of the user's settings and
 /// failpoints. A group goes as a whole: its settings may be legal only together.
 pub fn fewer(plan: &Plan) -> Vec<Plan> {
     let target = &plan.config.target;
-    let without = |remove: fn(&mut BinariesConfig, Range<usize>), run| {
+    let without = |remove: fn(&mut TargetConfig, Range<usize>), run| {
         let mut simpler = plan.clone();
-        if let TargetConfig::Binaries(binaries) = &mut simpler.config.target {
-            remove(binaries, run);
-        }
+        remove(&mut simpler.config.target, run);
         simpler
     };
     let groups = runs(target.stress_groups().len()).map(|run| without(remove_groups, run));
@@ -31,31 +26,39 @@ pub(super) fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-fn remove_settings(binaries: &mut BinariesConfig, run: Range<usize>) {
-    binaries.settings.drain(run);
+fn remove_settings(target: &mut TargetConfig, run: Range<usize>) {
+    if let Some(settings) = target.settings_mut() {
+        settings.drain(run);
+    }
 }
 
-fn remove_failpoints(binaries: &mut BinariesConfig, run: Range<usize>) {
-    binaries.failpoints.drain(run);
+fn remove_failpoints(target: &mut TargetConfig, run: Range<usize>) {
+    if let Some(failpoints) = target.failpoints_mut() {
+        failpoints.drain(run);
+    }
 }
 
-fn remove_groups(binaries: &mut BinariesConfig, run: Range<usize>) {
-    if let Some(groups) = binaries.stress.as_mut().and_then(|it| it.groups.as_mut()) {
+fn remove_groups(target: &mut TargetConfig, run: Range<usize>) {
+    if let Some(groups) = target.stress_mut().and_then(|it| it.groups.as_mut()) {
         groups.drain(run);
     }
-    if binaries.stress_groups().is_empty() {
-        binaries.stress = None;
+    if target.stress_groups().is_empty() {
+        target.remove_stress();
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::{config::Config, stress::Stress};
+    use crate::fuzz::{Space, fixtures};
+    use plan::{
+        config::{BinariesConfig, Config},
+        stress::Stress,
+    };
 
     #[test]
     fn repeated_shrinking_leaves_the_settings_that_a_failure_needs() {
-        let target = TargetConfig::Binaries(BinariesConfig {
+        let Space { target, .. } = fixtures::real(BinariesConfig {
             settings: (0..7).map(|it| format!("k{it}=1").parse().expect("a setting")).collect(),
             failpoints: ["a=panic", "b=yield"].map(|it| it.parse().expect("valid")).into(),
             stress: Some(Stress::default()),
