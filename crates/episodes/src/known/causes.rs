@@ -208,16 +208,41 @@ pub(super) fn reads_flushed_lock(trace: &Trace) -> Vec<Scope> {
 
 pub(super) fn checks_in_async_commit(trace: &Trace) -> Vec<Scope> {
     let prewrites = trace.calls().filter(|(_, call)| call.request.has(Flag::Async));
-    let is_unchecked = |call: &Call| {
-        let (request, mut all) = (&call.request, trace.records.values().flatten());
-        request.keys.iter().any(|it| it.op == Some(KeyOp::CheckNotExists))
-            && !call.is_ok()
-            && all.any(|it| it.start_ts == request.ts(Ts::Start) && it.commit_ts > it.start_ts)
+    let failed = prewrites.clone().filter(|(_, call)| {
+        call.request.keys.iter().any(|it| it.op == Some(KeyOp::CheckNotExists)) && !call.is_ok()
+    });
+    let is_committed = |start_ts: &u64| {
+        let mut all = trace.records.values().flatten();
+        all.any(|it| it.start_ts == *start_ts && it.commit_ts > it.start_ts)
     };
-    let unchecked = prewrites.clone().filter(|(_, call)| is_unchecked(call));
-    let unchecked: BTreeSet<u64> = unchecked.map(|(_, it)| it.request.ts(Ts::Start)).collect();
+    let unchecked = failed.clone().map(|(_, it)| it.request.ts(Ts::Start));
+    let committed: BTreeSet<u64> = unchecked.filter(is_committed).collect();
     let causes = prewrites.map(|(event, call)| (call.request.ts(Ts::Start), event));
-    transactions(trace, causes.filter(|(start_ts, _)| unchecked.contains(start_ts)))
+    let mut scopes =
+        transactions(trace, causes.filter(|(start_ts, _)| committed.contains(start_ts)));
+    scopes.extend(failed.flat_map(|(event, check)| commits_after_cleanup(trace, event, check)));
+    scopes
+}
+
+/// The responses to resolvers that decided to commit, but came after the rollback with which the
+/// client followed its failed check.
+fn commits_after_cleanup(trace: &Trace, checked_at: usize, check: &Call) -> Vec<Scope> {
+    let (start_ts, returns) = (check.request.ts(Ts::Start), trace.returns());
+    let mut cleanup = done(trace, Method::BatchRollback);
+    cleanup.retain(|it| it.start_ts == start_ts && it.event > checked_at);
+    let too_late = trace.calls().filter(|(event, call)| {
+        let request = &call.request;
+        let removed_its_lock = |it: &Done<'_>| {
+            it.event < returns[*event]
+                && (request.keys.is_empty() || request.on(it.key.key).is_some())
+        };
+        request.method == Method::ResolveLock
+            && request.is_about(start_ts)
+            && decision(call, start_ts).is_some_and(|commit_ts| commit_ts != 0)
+            && call.errors().map(|it| &*it.name).eq(["TxnLockNotFound"])
+            && cleanup.iter().any(removed_its_lock)
+    });
+    too_late.map(|(event, _)| Scope::Response(event, None)).collect()
 }
 
 pub(super) fn repeats_shared_lock(trace: &Trace) -> Vec<Scope> {

@@ -430,3 +430,35 @@ fn the_same_wrong_rows_through_another_path_are_a_new_finding() {
         assert_eq!(recording.unexplained(), [WrongRead], "{bug}");
     }
 }
+
+#[test]
+fn a_failed_check_explains_only_the_commit_that_its_rollback_overtook() {
+    let recorded = || Recording::of("unchecked-async-commit-rolled-back");
+    let known = (UnexpectedError.name().into(), Some("unchecked-async-commit".into()));
+    assert_eq!(recorded().reports(), [known]);
+
+    let (check, rollback, resolve) = (6, 8, 10);
+    for (event, place, value) in [
+        (check, "/request/keys/0/op", json!("Put")),
+        (check, "/request/flags", json!([])),
+        (check, "/request/ts/start_ts", json!(LATE)),
+        (check, "/response", json!({})),
+        (rollback, "/request/keys/0/key", json!("a")),
+        (rollback, "/request/ts/start_ts", json!(LATE)),
+        (resolve, "/request/ts/start_ts", json!(1)),
+        (resolve, "/request/ts/commit_ts", json!(0)),
+        (resolve, "/response/errors/0/name", json!("Abort")),
+    ] {
+        let mut recording = recorded();
+        *recording.0["trace"]["events"][event]["call"].pointer_mut(place).expect(place) = value;
+        assert!(recording.unexplained().contains(&UnexpectedError), "{event}{place}");
+    }
+
+    let mut lost_lock = recorded();
+    lost_lock.0["trace"]["events"].as_array_mut().expect("events").swap(rollback, resolve);
+    assert!(lost_lock.unexplained().contains(&UnexpectedError));
+
+    let mut later = recorded();
+    later.violate(UnexpectedError, "b");
+    assert_eq!(later.unexplained(), [UnexpectedError]);
+}
