@@ -71,3 +71,72 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
         Ok(count)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{simulate, workers::Workers};
+    use ::liveness::{Checker, Liveness, Setup, Timing};
+    use cluster::simulation::Simulation;
+    use histories::{Recorder, RecorderOptions};
+    use plan::{
+        Plan,
+        config::{ClientName, Config},
+    };
+
+    /// Checks a simulated cluster after a fault on a follower. Also returns that follower's store.
+    async fn checked(fault: fn(&Simulation, &[u64])) -> (Liveness, u64) {
+        let mut config = Config::default();
+        config.workload.client = ClientName::Direct;
+        let plan = Plan::draw(config).expect("a plan");
+        let (stage, folder) = (simulate::stage(&plan, ""), tempfile::tempdir().expect("a folder"));
+        let (simulation, path) = (stage.cluster.simulation(), folder.path().join("history.jsonl"));
+        let mut follower = 0;
+        let course = async |workers: &Workers, _: &Recorder| {
+            let mut setup = Setup::new(Timing::read(&[], &serde_json::Value::Null));
+            setup.timing.is_assumed = false;
+            setup.required = Some(vec![Check::Requests]);
+            let monitor = Monitor::begin(&stage, &workers.recording, setup);
+            let range = (&monitor.range.0[..], &monitor.range.1[..]);
+            let regions =
+                monitor.client.probed_regions(monitor.mode, range).await.expect("regions");
+            let leader = regions[0].leader.expect("a leader");
+            follower =
+                regions[0].stores().into_iter().rfind(|it| *it != leader).expect("a follower");
+            fault(simulation, &[follower]);
+            monitor.await_responses(&regions[..1]).await;
+            Ok(Vec::new())
+        };
+        let run = async {
+            stage.prepare().await.expect("a healthy cluster");
+            stage.record(&path, RecorderOptions::default(), course).await.expect("a history");
+        };
+        tokio::select! {
+            biased;
+            () = run => {}
+            () = simulation.run() => panic!("the simulation ended"),
+        }
+        let mut checker = Checker::default();
+        for event in histories::jsonl::open(&path).expect("a history") {
+            checker.observe(event.expect("an event").borrowed()).expect("well-formed");
+        }
+        (checker.finish().expect("a result"), follower)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_store_that_hangs_is_a_violation_although_its_region_serves() {
+        let (result, store) = checked(Simulation::pause).await;
+        let [violation] = &result.violations[..] else { panic!("{result:?}") };
+        assert_eq!((violation.check, &violation.doubt), (Check::Requests, &None));
+        let hung = format!("on store-{store} has no response");
+        assert!(violation.sentence.contains(&hung), "{violation:?}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_store_that_responds_or_refuses_the_connection_does_not_hang() {
+        for (result, _) in [checked(|_, _| ()).await, checked(Simulation::kill).await] {
+            assert!(result.violations.is_empty(), "{result:?}");
+            assert!(result.passed.iter().any(|it| it.0 == Check::Requests), "{result:?}");
+        }
+    }
+}

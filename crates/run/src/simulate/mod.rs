@@ -41,10 +41,8 @@ pub fn record(
         .build()
         .map_err(RunError::System)?;
     runtime.block_on(async {
-        let simulation = Simulation::new(config(plan));
-        let workload = Workload::of_plan(plan);
-        let cluster = Arc::new(SimulatedTarget::new(simulation.clone(), &workload));
-        let stage = Stage { plan, plan_hash: &plan_hash, workload, cluster };
+        let stage = stage(plan, &plan_hash);
+        let simulation = stage.cluster.simulation().clone();
         let course = SimulatedCourse { stage, interrupt };
         tokio::select! {
             // Always in this order: a random choice would make two runs differ.
@@ -54,6 +52,14 @@ pub fn record(
             () = simulation.run() => Err(RunError::SimulationOver),
         }
     })
+}
+
+/// Creates the plan's cluster, whose time passes only while its simulation runs.
+pub(crate) fn stage<'a>(plan: &'a Plan, plan_hash: &'a str) -> Stage<'a, SimulatedTarget> {
+    let simulation = Simulation::new(config(plan));
+    let workload = Workload::of_plan(plan);
+    let cluster = Arc::new(SimulatedTarget::new(simulation, &workload));
+    Stage { plan, plan_hash, workload, cluster }
 }
 
 fn config(plan: &Plan) -> SimulationConfig {
