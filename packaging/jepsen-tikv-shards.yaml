@@ -1,4 +1,4 @@
-# A night on ten machines of a Kubernetes cluster, a shard each; docs/many-machines.md explains it.
+# A nightly run on ten machines of a Kubernetes cluster, a shard each; docs/many-machines.md explains it.
 #   kubectl create -f jepsen-tikv-shards.yaml
 # Put the image of the Dockerfile and a claim that all pods may write to (ReadWriteMany) in place of the names here.
 apiVersion: batch/v1
@@ -7,29 +7,43 @@ metadata:
   generateName: jepsen-tikv-night-
 spec:
   completionMode: Indexed
+  # Change these two and the N of --shard I/N together.
   completions: 10
   parallelism: 10
-  # A night that ended invalid is no pod that failed: it is not run again, and the merge tells its verdict.
+  # A failed shard neither stops the others nor runs again, which would hide its results. An evicted one resumes.
   backoffLimitPerIndex: 0
-  maxFailedIndexes: 10
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{type: DisruptionTarget, status: "True"}]
   template:
     spec:
       restartPolicy: Never
-      # Somebody has to reap the processes of a store that was killed.
+      automountServiceAccountToken: false
+      # The pause container reaps the processes of a store that was killed.
       shareProcessNamespace: true
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         fsGroup: 1000
+        # Otherwise each new pod changes the modes of the files that other shards are using.
+        fsGroupChangePolicy: OnRootMismatch
       containers:
         - name: shard
           image: jepsen-tikv:latest
+          # The default for :latest always pulls, which fails for an image that was loaded onto the nodes.
+          imagePullPolicy: IfNotPresent
           command: [sh, -c]
           args:
             - |
-              exec jepsen-tikv nightly --budget 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX"
+              trap 'kill $!; wait; exit 143' TERM
+              jepsen-tikv nightly --budget 1h --seed "$SEED" --shard "$((JOB_COMPLETION_INDEX + 1))/10" --out "/nights/$SEED/$JOB_COMPLETION_INDEX" &
+              wait $!
+              code=$?
+              # Codes up to 3 are verdicts, which the merge reports.
+              [ $code -le 3 ] || exit $code
           env:
-            # Another number for each night.
+            # Another number for each nightly run.
             - name: SEED
               value: "7"
           resources:
