@@ -22,7 +22,8 @@ pub struct NightlyArgs {
     /// cluster]
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Total time limit, including the self-test (seconds, or with a unit: 10m, 6h) [default: 1h]
+    /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
+    /// 6h) [default: 1h]
     #[arg(long, value_name = "TIME", value_parser = parse_ms, visible_alias = "time-limit")]
     pub budget: Option<u64>,
     /// Random seed of the order and of every run [default: random, and printed]

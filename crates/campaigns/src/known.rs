@@ -38,7 +38,7 @@ pub struct KnownIssue {
 }
 
 /// The beginning of the labels of runs that show a known issue.
-const LABEL: &str = "known.";
+pub const LABEL: &str = "known.";
 /// The kinds of the findings that `finding` can name.
 const OF_OPERATIONS: [Kind; 4] =
     [Kind::PhantomValue, Kind::FailedWriteObserved, Kind::OldValue, Kind::LostUpdate];

@@ -144,9 +144,12 @@ impl NightJournal {
         Ok(())
     }
 
-    /// Returns the used part of the budget, milliseconds.
+    /// Returns the used part of the budget, milliseconds. A shard's self-test does not count:
+    /// dividing a budget among more shards would otherwise leave time for nothing else.
     pub fn used_ms(&self) -> u64 {
-        (self.rows.iter().map(|row| row.seconds).sum::<f64>() * 1000.0) as u64
+        let is_whole = self.header.shard.is_whole();
+        let counted = self.rows.iter().filter(|row| is_whole || row.kind != StepReason::SelfTest);
+        (counted.map(|row| row.seconds).sum::<f64>() * 1000.0) as u64
     }
 }
 
@@ -209,6 +212,17 @@ mod tests {
         assert_eq!(again.rows.len(), 2);
         assert!(again.interrupted.is_empty() && again.over.is_some());
         assert_eq!(cells_that_ended(&path), ["a", "b"]);
+    }
+
+    #[test]
+    fn the_budget_of_a_shard_starts_after_its_self_test() {
+        for (shard, used_ms) in [("1/1", 3_000), ("1/2", 1_500)] {
+            let mut header = NightHeader::now(7, NightSettings::default());
+            header.shard = shard.parse().expect("a shard");
+            let mut journal = NightJournal::empty(Path::new("unused"), header).expect("a journal");
+            journal.rows = vec![NightRow { kind: StepReason::SelfTest, ..row("test") }, row("a")];
+            assert_eq!(journal.used_ms(), used_ms, "{shard}");
+        }
     }
 
     #[test]

@@ -11,10 +11,7 @@
 use super::settings::NightSettings;
 use crate::{CampaignError, executor::Work};
 use histories::Shard;
-use plan::{
-    Plan,
-    config::{AttachConfig, Config, TargetConfig},
-};
+use plan::{Plan, config::Config};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -79,20 +76,46 @@ pub struct Matrix {
     tried: Tried,
     /// True if earlier nights do not change the order.
     is_fixed: bool,
+    /// Each probe's place in its sweep, by label. Impossible probes have places too, so that
+    /// machines with different privileges agree on the shards.
+    probe_places: BTreeMap<String, u64>,
 }
 
 /// The number of times that each cell ran in earlier nights, by label.
 pub type Tried = BTreeMap<String, u64>;
 
 impl Matrix {
-    pub(super) fn in_fixed_order() -> Self {
-        Self { is_fixed: true, ..Self::default() }
+    /// Returns a sweep in a fixed order. `None` is a probe that this machine cannot run.
+    pub(super) fn of_probes(
+        probes: impl Iterator<Item = Option<Cell>>,
+        impossible: Vec<(String, String)>,
+    ) -> Self {
+        let mut matrix = Self { impossible, is_fixed: true, ..Self::default() };
+        for (place, probe) in (0_u64..).zip(probes) {
+            let Some(cell) = probe else { continue };
+            matrix.probe_places.insert(cell.label.clone(), place);
+            matrix.cells.push(cell);
+        }
+        matrix
+    }
+
+    /// Returns for each cell the place that determines its shard.
+    fn shard_places(&self) -> Vec<u64> {
+        let cells = (0_u64..).zip(&self.cells);
+        cells.map(|(at, cell)| self.probe_places.get(&cell.label).copied().unwrap_or(at)).collect()
+    }
+
+    /// Returns the labels of the cells that none of these shards keeps.
+    pub(super) fn labels_outside(&self, shards: &[Shard]) -> Vec<String> {
+        let cells = self.cells.iter().zip(self.shard_places());
+        let outside = cells.filter(|(_, place)| !shards.iter().any(|it| it.has_place(*place)));
+        outside.map(|(cell, _)| cell.label.clone()).collect()
     }
 
     /// Keeps the cells of a shard. The order that the seed draws decides, not earlier nights, which
     /// other machines may not know.
     pub fn keep(&mut self, shard: Shard) {
-        let mut place = 0..;
+        let mut place = self.shard_places().into_iter();
         self.cells.retain(|_| place.next().is_some_and(|place| shard.has_place(place)));
     }
 
@@ -324,7 +347,7 @@ pub fn replay_flags(
     read: ReadPlan<'_>,
 ) -> Option<Vec<String>> {
     let mut named = Vec::new();
-    if !matches!(config.target, TargetConfig::Embedded | TargetConfig::Simulated) {
+    if config.target.capabilities().real_tikv {
         let of_settings = settings.targets.iter().filter_map(|target| {
             let plan = |more: &str| {
                 read(&words(&format!("test --nemesis none --target {target} {more}")).ok()?).ok()
@@ -333,20 +356,7 @@ pub fn replay_flags(
             Some(plan("").or_else(|| plan("--workload bank"))?.config.target)
         });
         let mut alike = of_settings.filter(|it| it.name() == config.target.name());
-        let ours = alike.next()?;
-        if let (TargetConfig::Attach(planned), TargetConfig::Attach(ours)) = (&config.target, &ours)
-        {
-            let has = |it: &AttachConfig| {
-                let commands = [it.kill_command.is_some(), it.start_command.is_some()];
-                [!it.ssh.is_empty(), it.topology().is_some(), it.security.is_some()]
-                    .into_iter()
-                    .chain(commands)
-            };
-            if has(planned).zip(has(ours)).any(|(planned, ours)| planned && !ours) {
-                return None;
-            }
-        }
-        named = ours.named_words();
+        named = alike.next().filter(|ours| ours.has_access_of(&config.target))?.named_words();
     }
     if let Some(command) = &config.workload.client_command {
         let has_it = |text: &String| words(text).is_ok_and(|words| words.contains(command));

@@ -11,6 +11,7 @@ use super::{
     failing_plans::FailingPlans,
     folders,
     journal::NightJournal,
+    left_out::LeftOut,
     matrix::{self, Matrix, ReadPlan},
     night::publish,
     nights::{JOURNAL, Nights},
@@ -59,6 +60,14 @@ impl MergeOptions {
 struct ShardNight {
     folder: PathBuf,
     journal: NightJournal,
+}
+
+impl ShardNight {
+    /// Returns the summary if the shard finished. That of an interrupted one lists no runs as left.
+    fn summary(&self) -> Option<Summary> {
+        let (shard, over) = (self.journal.header.shard, self.journal.over.as_ref()?);
+        Summary::read(&self.folder).filter(|it| it.shard == shard && it.over.as_ref() == Some(over))
+    }
 }
 
 /// Merges the shards of a night, or those of `fuzz` or `simulate`.
@@ -122,6 +131,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
             adopt(row, &shard.folder, &night, &failing);
         }
     }
+    let left_out = LeftOut::of(shards.iter().filter_map(ShardNight::summary).collect(), &matrix);
     matrix.least_tried_first(journal.header.seed, &nights.tried_before(&night));
     let journals: Vec<&NightJournal> = shards.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
@@ -131,8 +141,7 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
         journal.ended(row)?;
     }
     journal.is_over()?;
-    let is_left = |label: &String| journal.rows.iter().all(|row| row.label != *label);
-    let not_run = matrix.cells.iter().map(|cell| cell.label.clone()).filter(is_left).collect();
+    let not_run = left_out.apply(&journal.rows, &mut matrix);
     let summary = Summary::of(&journal, &matrix, not_run, &nights.all(), args.exit_codes);
     publish(&summary, &night, args.github_annotations)?;
     Ok(summary.end(args.exit_codes))

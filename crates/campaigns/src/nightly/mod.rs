@@ -15,6 +15,7 @@ pub(crate) mod fuzzed;
 pub(crate) mod journal;
 mod junit;
 mod known;
+mod left_out;
 mod markdown;
 pub mod matrix;
 mod merge;

@@ -116,7 +116,9 @@ impl<'a> Night<'a> {
         progress: &'a Progress,
     ) -> Result<Self, CampaignError> {
         let (settings, seed) = (&journal.header.settings, journal.header.seed);
-        if settings.budget.ms < SHORT_BUDGET_MS && journal.rows.is_empty() {
+        if !journal.header.shard.is_whole() && journal.rows.is_empty() {
+            progress.line("the time limit starts after the self-test, which takes several minutes");
+        } else if settings.budget.ms < SHORT_BUDGET_MS && journal.rows.is_empty() {
             progress.line(
                 "the self-test takes several minutes and may use up the time limit; \
                  `fuzz --for` has no self-test",
@@ -284,7 +286,7 @@ fn under_way(label: &str, (ran, all): (usize, usize)) -> String {
 /// Returns the sentence about a budget that the steps before the matrix used up.
 fn no_cell_ran(budget_ms: u64, needed_ms: u64) -> String {
     format!(
-        "no new test will run: the self-test and earlier failures use up the budget of {} s; \
+        "no new test will run: too little is left of the budget of {} s; \
          pass --time-limit {}s or more",
         budget_ms / 1000,
         needed_ms.div_ceil(1000)

@@ -164,7 +164,7 @@ impl Summary {
     }
 
     /// Reads the summary of a night, if it has one of this version.
-    fn read(night: &Path) -> Option<Self> {
+    pub fn read(night: &Path) -> Option<Self> {
         let summary: Self = plain_file::json(&night.join(FILE), SMALL_BYTES_MAX).ok()?;
         (summary.format == FORMAT && summary.version == VERSION).then_some(summary)
     }
@@ -189,7 +189,8 @@ impl Summary {
     /// Returns how much of the matrix was run, if the budget had no room for some of it.
     pub fn cells_ran(&self) -> Option<String> {
         let ran = self.rows.iter().filter(|row| row.kind == StepReason::Matrix).count();
-        let left = self.not_run.iter().filter(|label| !is_again(label)).count();
+        let is_cell = |label: &str| !is_again(label) && !label.starts_with(crate::known::LABEL);
+        let left = self.not_run.iter().filter(|label| is_cell(label)).count();
         (left > 0).then(|| format!("{ran} of {} tests ran", ran + left))
     }
 
@@ -404,7 +405,7 @@ pub mod tests {
             summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
         night.not_run = vec!["b".into(), "again.c-7".into(), "d".into()];
         assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 tests ran"));
-        night.not_run = vec!["again.c-7".into()];
+        night.not_run = vec!["again.c-7".into(), format!("{}e", crate::known::LABEL)];
         assert_eq!(night.cells_ran(), None);
     }
 

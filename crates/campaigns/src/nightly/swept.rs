@@ -8,7 +8,7 @@ use crate::{
     CampaignError,
     fuzz::{FuzzProfile, Space, planned},
 };
-use plan::{Plan, config::TargetConfig, stress::Stress};
+use plan::{Plan, stress::Stress};
 
 /// The random rounds after the first pass. They last about five hours on one target.
 const RANDOM_ROUNDS: u64 = 120;
@@ -57,7 +57,7 @@ pub fn of(
     seed: u64,
     read: ReadPlan<'_>,
 ) -> Result<Matrix, CampaignError> {
-    let (mut matrix, mut cells) = (Matrix::in_fixed_order(), Vec::new());
+    let (mut impossible, mut cells) = (Vec::new(), Vec::new());
     for (number, target) in (0..).zip(&settings.targets) {
         let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
         flags.extend(words(target)?);
@@ -65,8 +65,8 @@ pub fn of(
             CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
         })?;
         // Each round draws its own stress, and each probe has chosen its times.
-        if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.stress = binaries.stress.as_ref().map(|_| Stress::default());
+        if let Some(stress) = config.target.stress_mut() {
+            *stress = Stress::default();
         }
         (execution.free_interval, execution.free_pause_max) = (false, false);
         let api_version = flags.iter().any(|it| it.starts_with("--api-version"));
@@ -81,23 +81,25 @@ pub fn of(
         let name = short_name(space.target.name(), number, settings.targets.len());
         for probe in planned(seed.wrapping_add(number), &space, RANDOM_ROUNDS)? {
             let label = label(&[("probe", &probe.name), ("target", &name)]);
-            match probe.plan {
+            let cell = match probe.plan {
                 Ok(mut plan) => {
                     plan.execution = execution;
                     plan.execution.fail_fast |= settings.fails_fast(&plan);
                     let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
                     let (arguments, place) = (Vec::new(), Vec::new());
-                    cells
-                        .push((probe.round, Cell { label, arguments, seed, plan, time_ms, place }));
+                    Some(Cell { label, arguments, seed, plan, time_ms, place })
                 }
-                Err(reason) if !probe.is_random => matrix.impossible.push((label, reason)),
-                Err(_) => {}
-            }
+                Err(reason) if !probe.is_random => {
+                    impossible.push((label, reason));
+                    None
+                }
+                Err(_) => None,
+            };
+            cells.push((probe.round, cell));
         }
     }
     cells.sort_by_key(|(round, _)| *round);
-    matrix.cells = cells.into_iter().map(|(_, cell)| cell).collect();
-    Ok(matrix)
+    Ok(Matrix::of_probes(cells.into_iter().map(|(_, cell)| cell), impossible))
 }
 
 /// Names a target by its kind, and by its place in the settings if there are several.
