@@ -303,7 +303,7 @@ async fn start(
 }
 
 fn is_real(plan: &Plan) -> bool {
-    plan.config.target.capabilities().controls_tikv()
+    plan.config.target.capabilities().real_tikv
 }
 
 /// Ends a cluster and removes its data. Its logs go to the run that needs them, if there is one.
