@@ -64,6 +64,7 @@ jobs:
           name: shard-${{ matrix.shard }}
           path: |
             nights/latest/journal.jsonl
+            nights/latest/summary.json
             nights/latest/coverage.json
             nights/latest/failing
             nights/latest/runs/**/plan.json
