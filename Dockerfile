@@ -14,11 +14,11 @@ RUN --mount=type=cache,target=/usr/local/cargo/registry \
     && install -D target/release/jepsen-tikv LICENSE -t /out \
     && strip /out/jepsen-tikv
 
-FROM debian:bookworm-slim
-# ssh reaches the stores of an attached cluster that are on other hosts. Any user may write to /work and to the notes of
-# what must be undone in /state.
+FROM debian:trixie-slim
+# ssh reaches the stores of an attached cluster that are on other hosts, and the other packages serve --kubernetes. Any
+# user may write to /work and to the notes of what must be undone in /state.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends openssh-client \
+    && apt-get install -y --no-install-recommends openssh-client kubectl nftables iproute2 \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --create-home tester \
     && install -d -m 1777 /work /state

@@ -23,11 +23,11 @@ use targets::survey::surveyed;
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run::open_files::allow_all();
-    let ended = cli::parse().and_then(|cli| {
+    let ended = cli::parse().and_then(|mut cli| {
         if !cli.command.logs_by_itself() {
             logging::begin(&cli.verbosity);
         }
-        dispatch(cli.command)
+        commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
     });
     match ended {
         // Nobody reads "valid" in an empty file.

@@ -35,6 +35,7 @@ mod import_meanings;
 mod import_reports;
 mod imports;
 mod interleavings;
+mod kubernetes;
 mod left_behind;
 mod lies;
 mod liveness;

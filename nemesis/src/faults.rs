@@ -86,6 +86,10 @@ impl Faults {
     pub const KILL_ZONE: &str = "kill-zone";
     /// The faults that kill a [`FailureDomain`](crate::FailureDomain).
     pub const DOMAINS: [&str; 2] = [Self::KILL_HOST, Self::KILL_ZONE];
+    /// `kill-one` by deleting the store's pod.
+    pub const DELETE_POD: &str = "delete-pod";
+    /// The names that stand for an aimed `kill-one`.
+    pub const SHORTHANDS: &[&str] = &[Self::KILL_HOST, Self::KILL_ZONE, Self::DELETE_POD];
 
     /// Returns the name that leaves a fault out of `mix`.
     pub fn exclusion(name: &str) -> String {
@@ -94,14 +98,14 @@ impl Faults {
 
     /// Returns the fault that a name leaves out of `mix`.
     pub fn excluded(name: &str) -> Option<&str> {
-        let is_fault = |it: &&str| FaultKind::named(it).is_some() || Self::DOMAINS.contains(it);
+        let is_fault = |it: &&str| FaultKind::named(it).is_some() || Self::SHORTHANDS.contains(it);
         name.strip_prefix("no-").filter(|it| !it.contains('@')).filter(is_fault)
     }
 
     /// All names that [`Faults::parse`] knows, apart from exclusions.
     pub fn known_names() -> Vec<&'static str> {
         let kinds = FaultKind::ALL.into_iter().map(FaultKind::name);
-        let others = Self::DOMAINS.into_iter().chain([Self::LOSE_STORE, "mix"]);
+        let others = Self::SHORTHANDS.iter().copied().chain([Self::LOSE_STORE, "mix"]);
         std::iter::once("none").chain(kinds).chain(others).collect()
     }
 
@@ -118,7 +122,7 @@ impl Faults {
                     faults.kinds.extend(FaultKind::ALL.into_iter().filter(is_kept));
                     faults.overlap = true;
                 }
-                None if Self::DOMAINS.contains(&name) => faults.kinds.push(FaultKind::KillOne),
+                None if Self::SHORTHANDS.contains(&name) => faults.kinds.push(FaultKind::KillOne),
                 None if Self::excluded(name).is_some() => {}
                 None if name == "none" || name == Self::LOSE_STORE => {}
                 None => return Err(FaultsError::Unknown(name.to_owned())),

@@ -164,6 +164,9 @@ impl Injection {
         let target = &self.shared.target;
         let done = match how {
             Down::Paused => target.pause(stores.to_vec()).await,
+            Down::Killed if self.aim.as_ref().is_some_and(crate::AimedFault::deletes_pods) => {
+                target.delete_pods(stores.to_vec()).await
+            }
             Down::Killed => target.kill(stores.to_vec()).await,
             Down::DiskFailed => {
                 target.fail_disks(stores.to_vec(), self.disk_errors).await.map(&mut noted)

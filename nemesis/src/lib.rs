@@ -35,6 +35,7 @@ mod run;
 mod schedule;
 mod select;
 mod shared_state;
+pub mod shell;
 mod spec;
 mod target;
 

@@ -6,23 +6,15 @@
 //! side needs nothing but `/proc`, `sh` and `kill`. No password is ever asked for (`BatchMode`),
 //! and every call is bounded in time. Knows nothing of stores.
 
-#![expect(clippy::disallowed_types, reason = "only real runs use ssh")]
-
-use crate::process::{ProcessIdentity, ProcessState, Stat, state_of};
-use serde::{Deserialize, Serialize};
-use std::{
-    fmt,
-    io::{Read, Write},
-    process::{Command, Stdio},
-    sync::mpsc,
-    time::{Duration, Instant},
+use crate::{
+    process::{ProcessIdentity, ProcessState, Stat, state_of},
+    shell,
 };
+use serde::{Deserialize, Serialize};
+use std::{fmt, process::Command, time::Duration};
 
 /// The longest time that one `ssh` may take.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// The longest time to connect, in seconds.
-const CONNECT_SECONDS: u32 = 5;
-const POLL: Duration = Duration::from_millis(2);
 
 /// A host that is reached by ssh.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -124,67 +116,11 @@ impl RemoteHost {
 
     /// Runs a script on the host with these arguments and returns its output.
     fn run(&self, script: &str, arguments: &[String]) -> Result<String, String> {
-        let failed = |reason: String| format!("ssh {self}: {reason}");
-        let (program, options) =
-            self.ssh.split_first().ok_or_else(|| failed("no program".into()))?;
-        let mut child = Command::new(program)
-            .args(options)
-            .args(["-o", "BatchMode=yes", "-o", &format!("ConnectTimeout={CONNECT_SECONDS}")])
-            .args(["--", &self.destination, "sh", "-s", "--"])
-            .args(arguments)
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .map_err(|error| failed(format!("cannot start {program}: {error}")))?;
-        if let Some(mut stdin) = child.stdin.take() {
-            // A process that has ended already says why on its standard error.
-            let _ = stdin.write_all(script.as_bytes());
-        }
-        // The output is read while the script runs: more than a pipe holds would block it for good.
-        let (said, complaint) =
-            (PipeOutput::of(child.stdout.take()), PipeOutput::of(child.stderr.take()));
-        let deadline = Instant::now() + PATIENCE;
-        let status = loop {
-            match child.try_wait() {
-                Ok(Some(status)) => break status,
-                Ok(None) if Instant::now() < deadline => std::thread::sleep(POLL),
-                Ok(None) | Err(_) => {
-                    let _ = child.kill();
-                    let _ = child.wait();
-                    return Err(failed(format!("no response within {} s", PATIENCE.as_secs())));
-                }
-            }
-        };
-        if status.success() {
-            return said.within(PATIENCE).ok_or_else(|| failed("its output did not end".into()));
-        }
-        let complaint = complaint.within(POLL * 10).unwrap_or_default();
-        let last = complaint.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("it failed");
-        Err(failed(last.trim().to_owned()))
-    }
-}
-
-/// The output of a process, read by a thread of its own until the process ends.
-struct PipeOutput(mpsc::Receiver<String>);
-
-impl PipeOutput {
-    #[expect(clippy::disallowed_methods, reason = "only real runs use ssh")]
-    fn of(pipe: Option<impl Read + Send + 'static>) -> Self {
-        let (sender, receiver) = mpsc::channel();
-        std::thread::spawn(move || {
-            let mut text = Vec::new();
-            // Output that cannot be read counts as empty.
-            let _ = pipe.map(|mut pipe| pipe.read_to_end(&mut text));
-            let _ = sender.send(String::from_utf8_lossy(&text).into_owned());
-        });
-        Self(receiver)
-    }
-
-    /// Returns the whole output if it ends in time: a connection that ssh shares may keep the pipe
-    /// open.
-    fn within(self, patience: Duration) -> Option<String> {
-        self.0.recv_timeout(patience).ok()
+        let mut command =
+            shell::command(&shell::ssh(&self.ssh, &self.destination), &["sh", "-s", "--"]);
+        command.args(arguments);
+        let output = shell::output(command, script.as_bytes(), PATIENCE);
+        Ok(String::from_utf8_lossy(&output.map_err(|why| format!("ssh {self}: {why}"))?).into())
     }
 }
 

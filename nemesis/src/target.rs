@@ -178,6 +178,11 @@ pub trait Target: Send + Sync {
     /// Kills stores (SIGKILL) and waits until each is gone.
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
 
+    /// Ends stores by deleting their pods. [`Self::start`] then waits for the new ones.
+    fn delete_pods(&self, _stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        Box::pin(async { Err(TargetError::Unsupported("delete pods")) })
+    }
+
     /// The servers that a fault kills together with one store; `None` = only that store.
     fn failure_domain(&self, _fault: usize, _store: StoreId) -> Option<FailureDomain> {
         None

@@ -9,4 +9,7 @@ pub struct HealArgs {
     /// Only clean up runs and clusters under this directory [default: all of this user's]
     #[arg(value_name = "DIR")]
     pub directory: Option<PathBuf>,
+    /// A cluster on Kubernetes to clean up instead
+    #[command(flatten)]
+    pub cluster: super::kubernetes::KubernetesArgs,
 }

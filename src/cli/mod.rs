@@ -18,6 +18,7 @@ mod export;
 mod fuzz;
 mod heal;
 mod help;
+pub mod kubernetes;
 mod liveness;
 mod minimize;
 mod monitor;
@@ -280,9 +281,12 @@ pub fn parse() -> Result<Cli, Failure> {
     match &cli.config {
         // The file of `nightly` has settings of a night, not flags.
         Some(_) if matches!(cli.command, Command::Nightly(_)) => Ok(cli),
-        Some(path) => defaults::with_file(defaults::command, path, |command| {
-            parse_with(command, std::env::args_os())
-        }),
+        Some(path) => {
+            let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
+            defaults::with_file(defaults::command, moved.as_ref().unwrap_or(path), |command| {
+                parse_with(command, std::env::args_os())
+            })
+        }
         None => Ok(cli),
     }
 }

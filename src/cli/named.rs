@@ -6,6 +6,7 @@
 //! Starts nothing, and contacts nobody.
 
 use super::{
+    kubernetes::KubernetesArgs,
     target::{on_path, program, second_binary, servers},
     topology::TopologyArgs,
 };
@@ -86,6 +87,11 @@ pub struct NamedArgs {
 type Missing = Vec<String>;
 
 impl NamedArgs {
+    /// Returns the flags for Kubernetes, and whether faults are allowed.
+    pub fn kubernetes(&self) -> (&KubernetesArgs, bool) {
+        (&self.hosts.pods, self.allow_faults)
+    }
+
     /// The flags of a command that only asks for the clients' program.
     pub fn of_client(client_command: Option<String>) -> Self {
         Self { client_command, ssh_command: "ssh".to_owned(), ..Self::default() }

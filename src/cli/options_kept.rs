@@ -24,7 +24,7 @@ enum Kept {
     InExecution,
     /// It is not about one plan, and a nightly run rejects it.
     OnlyByTest,
-    /// It needs tiup, and sets the same fields as this flag.
+    /// It needs tiup or Kubernetes, and sets the same fields as this flag.
     Like(&'static str),
 }
 
@@ -126,6 +126,8 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--tikv-config DIR/tikv.toml", REAL, InFile),
     ("--tikv-server /bin/true", REAL, InFile),
     ("--time 30", "", InFile),
+    ("--image", "", Like("--topology")),
+    ("--kubernetes", "", Like("--topology")),
     ("--tiup-cluster", "", Like("--topology")),
     ("--topology DIR/a.yaml", "--target attach --topology DIR/b.yaml", InFile),
     ("--transport batch", "", InFile),

@@ -1,6 +1,8 @@
 //! The flags that name the cluster under test, which several commands share.
 
-use super::{server_settings::ServerSettingsArgs, topology::TopologyArgs};
+use super::{
+    kubernetes::KubernetesArgs, server_settings::ServerSettingsArgs, topology::TopologyArgs,
+};
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
 use plan::config::{
@@ -112,6 +114,14 @@ pub struct TargetArgs {
 }
 
 impl TargetArgs {
+    /// Returns the flags for Kubernetes, and whether faults are allowed.
+    pub fn kubernetes(&self) -> Result<(&KubernetesArgs, bool), Failure> {
+        if self.hosts.pods.kubernetes.is_some() {
+            self.refuse_foreign_flags()?;
+        }
+        Ok((&self.hosts.pods, self.allow_faults))
+    }
+
     /// Returns the target. Flags of another kind of target are refused, so that none is silently
     /// ignored.
     pub fn target(&self) -> Result<TargetConfig, Failure> {

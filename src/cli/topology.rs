@@ -1,5 +1,6 @@
 //! The flags that name the topology of an attached cluster.
 
+use super::kubernetes::KubernetesArgs;
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use plan::config::{AttachConfig, TopologySource};
@@ -7,6 +8,9 @@ use std::path::PathBuf;
 
 /// The flags that name a topology (docs/hosts.md).
 #[derive(Debug, Default, Args)]
+#[command(group = clap::ArgGroup::new("in_pod").arg("kubernetes").conflicts_with_all([
+    "tiup_cluster", "topology", "pd", "ssh", "kill_command", "start_command", "ca", "cert", "key",
+]))]
 pub struct TopologyArgs {
     /// attach: take PD, hosts, ssh key and TLS from this cluster of `tiup cluster`, and inject
     /// faults on its hosts
@@ -17,13 +21,16 @@ pub struct TopologyArgs {
     #[arg(long, value_name = "FILE", hide_short_help = true)]
     #[arg(conflicts_with_all = ["pd", "ssh", "kill_command", "start_command"])]
     topology: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) pods: KubernetesArgs,
 }
 
 impl TopologyArgs {
     /// Returns the flag that was given.
     pub fn given(&self) -> Option<&'static str> {
         let of_tiup = self.tiup_cluster.as_ref().map(|_| "--tiup-cluster");
-        of_tiup.or(self.topology.as_ref().map(|_| "--topology"))
+        let of_pods = self.pods.kubernetes.as_ref().map(|_| "--kubernetes");
+        of_tiup.or(of_pods).or(self.topology.as_ref().map(|_| "--topology"))
     }
 
     /// Reads the topology into a target, if one was given.
@@ -33,7 +40,12 @@ impl TopologyArgs {
             (None, Some(file)) => {
                 TopologySource::File(std::path::absolute(file).map_err(Failure::usage)?)
             }
-            (None, None) => return Ok(()),
+            (None, None) => {
+                let KubernetesArgs { kubernetes: Some(cluster), image } = self.pods.clone() else {
+                    return Ok(());
+                };
+                TopologySource::Kubernetes { cluster, image }
+            }
         };
         targets::hosts::apply_topology(attach, &source).map_err(|error| {
             Failure::new(if error.exceeds_limit() { Exit::Malformed } else { Exit::Usage }, error)

@@ -10,6 +10,7 @@ pub mod coverage;
 pub mod defects;
 pub mod doctor;
 pub mod export;
+pub mod in_pod;
 pub mod internal_client;
 pub mod internal_run;
 pub mod minimize;

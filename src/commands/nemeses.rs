@@ -49,6 +49,11 @@ fn list(width: usize) -> Vec<String> {
         "attach with --tiup-cluster or --topology (docs/hosts.md has more)".into(),
         domains.collect(),
     ));
+    let deletion = "Deletes one store's pod, and waits for the new one.".to_owned();
+    groups.push((
+        "attach with --kubernetes (docs/kubernetes.md has more)".into(),
+        vec![(nemesis::Faults::DELETE_POD, deletion)],
+    ));
     let action = |(name, sizes): (&str, &[&str])| match sizes {
         [] => name.to_owned(),
         _ => format!("{name} ({})", sizes.join(" or ")),

@@ -96,6 +96,9 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
         _ => {}
     }
     let way = match subcommand {
+        _ if given("--kubernetes") => {
+            Way::Elsewhere("tests/kubernetes runs it with a mock kubectl")
+        }
         _ if given("--tiup-cluster") || given("--topology") => {
             Way::Elsewhere("tests/hosts runs it on hosts made of namespaces")
         }

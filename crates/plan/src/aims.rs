@@ -27,9 +27,14 @@ pub(crate) fn names_of(kind: FaultKind, config: &Config) -> Vec<&str> {
     let named = config.nemesis.faults.iter().map(|it| it.trim());
     let has = |name: &str| named.clone().any(|it| it == name);
     let is_mixed = |name| has("mix") && !has(&Faults::exclusion(name));
-    let domains = Faults::DOMAINS.into_iter().filter(|it| {
-        kind == FaultKind::KillOne && (has(it) || config.target.has_topology() && is_mixed(it))
-    });
+    let is_possible = |name| match name {
+        Faults::DELETE_POD => config.target.has_pods(),
+        _ => config.target.has_topology(),
+    };
+    let domains = Faults::SHORTHANDS
+        .iter()
+        .copied()
+        .filter(|it| kind == FaultKind::KillOne && (has(it) || is_possible(*it) && is_mixed(*it)));
     let aimed = named.clone().filter(|it| it.contains('@') && FaultKind::named(it) == Some(kind));
     domains.chain(aimed).chain(Some(kind.name()).filter(|it| has(it) || is_mixed(it))).collect()
 }
@@ -134,22 +139,20 @@ impl Plan {
         let clients_use_proxy =
             target.capabilities().proxied_clients && cluster.network != NetworkMode::Namespaces;
         let has_fuse = target.is_started_here() && cluster.disk_faults != DiskMode::System;
-        Some(match aim.kind() {
-            _ if target.capabilities().virtual_time => "a simulation has only the named faults",
-            _ if aim.text().contains('@') && nemesis.faults.iter().any(|it| it == "mix") => {
-                "mix chooses its own victims: list the faults instead"
-            }
-            _ if aim.cuts_clients() && !clients_use_proxy => {
-                "cutting clients off needs --target binaries and --network proxy: use partition"
-            }
-            _ if aim.disk_delay_ms().is_some() && !has_fuse => {
-                "a delay needs FUSE under a cluster that the tester starts: use a factor such as 10x"
-            }
-            FaultKind::LoseMessages | FaultKind::SlowNetwork if target.has_topology() => {
-                "the actions on hosts are pause, kill, partition, slow-disk and hung-disk"
-            }
-            _ => return None,
-        })
+        let is_mixed = aim.text().contains('@') && nemesis.faults.iter().any(|it| it == "mix");
+        let obstacles = [
+            (target.capabilities().virtual_time, "a simulation has only the named faults"),
+            (is_mixed, "mix chooses its own victims: list the faults instead"),
+            (
+                aim.cuts_clients() && !clients_use_proxy,
+                "cutting clients off needs --target binaries and --network proxy: use partition",
+            ),
+            (
+                aim.disk_delay_ms().is_some() && !has_fuse,
+                "a delay needs FUSE under a cluster that the tester starts: use a factor such as 10x",
+            ),
+        ];
+        obstacles.into_iter().find_map(|(applies, why)| applies.then_some(why))
     }
 }
 

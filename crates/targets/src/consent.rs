@@ -7,13 +7,11 @@
 pub use crate::compat::ask;
 
 use crate::{
-    UnderTestError,
-    attached::AttachedCluster,
-    cluster_processes::ClusterProcesses,
-    hosts::{self, Hosts},
+    UnderTestError, hosts,
     impact::{Impact, replica_change},
+    running::RunningCluster,
 };
-use nemesis::{FaultKind, NetworkPlace, Server};
+use nemesis::{FaultKind, Server};
 use plan::{
     Plan, PlanError,
     config::{AttachConfig, TargetConfig},
@@ -39,6 +37,7 @@ pub fn obtain_for_parts(
         impact.add(&part?, &servers);
     }
     impact.kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
+    hosts::reject_outage(attach, impact.limits.fault_ms)?;
     sentences(plan, attach, &impact).iter().for_each(terminal::result);
     hosts::consent(attach, &Vec::from_iter(impact.kinds))?.iter().for_each(terminal::result);
     if plan.is_destructive() && !attach.allow_faults {
@@ -56,12 +55,7 @@ fn victims(plan: &Plan, attach: &AttachConfig) -> Result<Vec<Server>, UnderTestE
     }
     let security = super::security(&plan.config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
-    let servers = if attach.topology().is_some() {
-        runtime.block_on(Hosts::find(attach, security.as_ref()))?.victims()
-    } else {
-        let stores = runtime.block_on(AttachedCluster::find(attach, security.as_ref()))?.stores();
-        stores.into_keys().map(|id| Server::new(NetworkPlace::Store(id))).collect()
-    };
+    let servers = runtime.block_on(RunningCluster::find(attach, security.as_ref()))?.victims();
     for aim in aims.values() {
         aim.check(&servers).map_err(|why| {
             PlanError::Config(format!("nemesis {} cannot be used here: {why}", aim.text()))

@@ -5,12 +5,12 @@
 //! healed first; otherwise nothing is changed.
 
 use super::{
-    attached::AttachedCluster, clocks::refuse_without_library, groups::refuse_without_groups,
-    means::mode_here, network::refuse_without_namespaces,
+    clocks::refuse_without_library, groups::refuse_without_groups, means::mode_here,
+    network::refuse_without_namespaces,
 };
 use crate::{
-    ClusterProcesses, UnderTestError, failpoints,
-    hosts::Hosts,
+    UnderTestError, failpoints,
+    running::RunningCluster,
     shared::{SharedCluster, key_mode},
 };
 use client::PdHttp;
@@ -43,19 +43,10 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
     let attach = attach.clone();
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
     let surveyed: Result<Config, UnderTestError> = runtime.block_on(async move {
-        let (endpoints, stores, unknown) = if attach.topology().is_some() {
-            let hosts = Hosts::find(&attach, security.as_ref()).await?;
-            hosts.restrict(&config.target, &mut config.nemesis.faults)?;
-            let pds = hosts.members().count();
-            config.cluster.pds = pds as u32;
-            (hosts.pd_endpoints(), hosts.servers.len() - pds, Vec::new())
-        } else {
-            let cluster = AttachedCluster::find(&attach, security.as_ref()).await?;
-            (cluster.pd_endpoints(), cluster.stores().len(), cluster.unknown)
-        };
+        let cluster = RunningCluster::find(&attach, security.as_ref()).await?;
+        let (endpoints, why_not) = (cluster.pd_endpoints(), cluster.fit(&mut config)?);
         let pd = PdHttp::of_members(&endpoints, PD_PATIENCE, security.as_ref())?;
         let rules = pd.placement_rules().await?;
-        config.cluster.stores = stores as u32;
         let (start, end) = Workload::prefix_range_of_regions(&config);
         config.cluster.replicas = match pd.first_regions(&start, Some(&end), 1).await?.first() {
             Some(region) => pd.voters_wanted(region.id).await?,
@@ -69,8 +60,8 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
         }
         refuse_taken_prefix(&config, &shared).await?;
         let found = Found {
-            pause: unknown.is_empty(),
-            why_not: unknown.first().cloned(),
+            pause: why_not.is_none(),
+            why_not,
             max_replicas: rules.iter().all(client::pd_http::PlacementRule::is_default),
         };
         let mut attach = attach;

@@ -67,6 +67,7 @@ pub(super) const ACTIONS: &[Verb] = &[
     verb("flip-bit", Kind::FlipBit, None, &[]),
     verb("clock-jump", Kind::ClockJump, None, &["-5s"]),
     verb("clock-skew", Kind::ClockSkew, None, &[]),
+    verb(crate::Faults::DELETE_POD, Kind::KillOne, Some(Kind::KillPd), &[]),
 ];
 
 pub(super) fn names(fits: impl Fn(&Verb) -> bool) -> String {

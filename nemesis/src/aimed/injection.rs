@@ -35,6 +35,8 @@ pub struct Scope {
     pub reaches_clients: bool,
     /// The time added to each disk operation.
     pub disk_delay_ms: Option<u64>,
+    /// True if the victims' pods are deleted, in place of a kill.
+    pub deletes_pods: bool,
     is_link: bool,
 }
 
@@ -124,7 +126,8 @@ impl AimedFault {
         // A slow or lossy interface is so for all of a machine's traffic.
         let degrades = self.verb.reach == Reach::Links && !self.verb.sizes.is_empty();
         let reaches_clients = self.cuts_clients() || degrades && !is_link;
-        Scope { victims, others, reaches_clients, disk_delay_ms: self.disk_delay_ms(), is_link }
+        let (disk_delay_ms, deletes_pods) = (self.disk_delay_ms(), self.deletes_pods());
+        Scope { victims, others, reaches_clients, disk_delay_ms, deletes_pods, is_link }
     }
 }
 

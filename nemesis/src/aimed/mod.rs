@@ -22,6 +22,9 @@ use std::{
 };
 use victims::Who;
 
+/// The full form of [`Faults::DELETE_POD`].
+const DELETE_POD: &str = "delete-pod@store";
+
 /// The aimed faults of a schedule, by their index in it.
 pub type Aims = BTreeMap<usize, AimedFault>;
 
@@ -44,6 +47,7 @@ impl FromStr for AimedFault {
         let full = match text {
             Faults::KILL_HOST => "kill@host",
             Faults::KILL_ZONE => "kill@zone",
+            Faults::DELETE_POD => DELETE_POD,
             other => other,
         };
         let (action, rest) = full.split_once('@').ok_or("expected ACTION@VICTIM[=SIZE]")?;
@@ -89,7 +93,7 @@ impl AimedFault {
         // Released types have static names, and a run has only a few.
         static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
         if !self.text.contains('@') {
-            return self.kind().name();
+            return if self.deletes_pods() { DELETE_POD } else { self.kind().name() };
         }
         let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
         let name = names.get(&*self.text).copied().unwrap_or_else(|| self.text.clone().leak());
@@ -112,6 +116,11 @@ impl AimedFault {
     pub fn kind_on_pd(&self) -> Option<FaultKind> {
         let mut ends = self.peer.iter().chain([&self.victim]);
         self.verb.on_pd.filter(|_| ends.any(|it| it.is_pd() || it.is_domain()))
+    }
+
+    /// Returns true if it ends its victims by deleting their pods.
+    pub fn deletes_pods(&self) -> bool {
+        self.verb.name == Faults::DELETE_POD
     }
 
     /// Returns true if it cuts clients off too.

@@ -129,7 +129,7 @@ fn print_end(stop_reason: Option<Stop>, steps: u64, file: &Path) -> Result<(), C
 }
 
 /// Returns the folder beside a run, or beside a plan.
-fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
+pub fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
     let no_input = |error: std::io::Error| CampaignError::Unreadable(run.into(), error);
     // The link `latest` will point to another run later.
     let run = std::fs::canonicalize(run).map_err(no_input)?;

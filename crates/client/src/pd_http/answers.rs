@@ -283,6 +283,11 @@ impl From<StoreAnswer> for PdStore {
         let StoreMeta { id, address, status_address, state_name, .. } = answer.store;
         let StoreStatus { leader_count, region_count } = answer.status;
         let state = state_name;
+        // Without --advertise-status-addr, a store reports the address that it listens on.
+        let status_address = match (status_address.rsplit_once(':'), address.rsplit_once(':')) {
+            (Some(("0.0.0.0" | "[::]", port)), Some((host, _))) => format!("{host}:{port}"),
+            _ => status_address,
+        };
         Self { id, address, status_address, state, leaders: leader_count, regions: region_count }
     }
 }

@@ -74,7 +74,6 @@ fn an_aim_that_the_target_cannot_have_is_rejected_with_advice() {
         (embedded("mix,kill@leader"), "list the faults"),
         (on(TargetConfig::Simulated, "kill@leader"), "named faults"),
         (drawn("slow-disk@leader=5ms"), "such as 10x"),
-        (drawn("loss@leader"), "the actions on hosts"),
         (Plan { zones: 3, ..drawn("kill-zone") }, "--target binaries"),
     ] {
         let error = plan.check().expect_err(advice);

@@ -467,6 +467,7 @@ impl TargetConfig {
                 let mut names = Vec::new();
                 if let Some(topology) = it.topology() {
                     names.push((topology.flag(), topology.value()));
+                    names.extend(topology.image().map(|image| ("image", image)));
                 } else {
                     names.push(("pd", it.pd.join(",")));
                     names.extend(it.ssh.iter().map(|host| ("ssh", host.clone())));
@@ -477,7 +478,10 @@ impl TargetConfig {
                 let (kill, start) = (&it.kill_command, &it.start_command);
                 names.extend(kill.iter().map(|command| ("kill-command", command.clone())));
                 names.extend(start.iter().map(|command| ("start-command", command.clone())));
-                if let Some(SecurityConfig { ca, cert, key }) = &it.security {
+                // In a pod they come from the cluster's secret.
+                if let Some(SecurityConfig { ca, cert, key }) = &it.security
+                    && !self.has_pods()
+                {
                     names.extend([("ca", shown(ca)), ("cert", shown(cert)), ("key", shown(key))]);
                 }
                 names

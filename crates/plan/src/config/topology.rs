@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
-/// The file that lists a cluster's hosts.
+/// Where a cluster's hosts are listed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -20,6 +20,14 @@ pub enum TopologySource {
     TiupCluster(String),
     /// A file in tiup's format.
     File(PathBuf),
+    /// The pods of a cluster of tidb-operator.
+    Kubernetes {
+        /// `NAMESPACE/CLUSTER`.
+        cluster: String,
+        /// The tester's image, unless it is the default.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        image: Option<String>,
+    },
 }
 
 impl TopologySource {
@@ -28,13 +36,14 @@ impl TopologySource {
         match self {
             Self::TiupCluster(_) => "tiup-cluster",
             Self::File(_) => "topology",
+            Self::Kubernetes { .. } => "kubernetes",
         }
     }
 
     /// The value of that flag.
     pub fn value(&self) -> String {
         match self {
-            Self::TiupCluster(name) => name.clone(),
+            Self::TiupCluster(name) | Self::Kubernetes { cluster: name, .. } => name.clone(),
             Self::File(path) => path.display().to_string(),
         }
     }
@@ -44,12 +53,21 @@ impl TopologySource {
         match entry.split_once('=')? {
             ("tiup-cluster", name) => Some(Self::TiupCluster(name.into())),
             ("topology", path) => Some(Self::File(path.into())),
+            ("kubernetes", value) => {
+                let mut words = value.splitn(2, ' ').map(String::from);
+                Some(Self::Kubernetes { cluster: words.next()?, image: words.next() })
+            }
             _ => None,
         }
     }
 
+    pub(super) fn image(&self) -> Option<String> {
+        if let Self::Kubernetes { image, .. } = self { image.clone() } else { None }
+    }
+
     fn to_destinations(&self) -> Vec<String> {
-        vec![format!("{}={}", self.flag(), self.value())]
+        let image = self.image().map_or_else(String::new, |it| format!(" {it}"));
+        vec![format!("{}={}{image}", self.flag(), self.value())]
     }
 }
 
@@ -117,6 +135,12 @@ impl TargetConfig {
     pub fn has_topology(&self) -> bool {
         matches!(self, Self::Attach(attach) if attach.topology().is_some())
     }
+
+    /// Returns true if the servers run in pods.
+    pub(crate) fn has_pods(&self) -> bool {
+        let Self::Attach(attach) = self else { return false };
+        matches!(attach.topology(), Some(TopologySource::Kubernetes { .. }))
+    }
 }
 
 /// Returns what hosts cannot do if a fault is never injected on them.
@@ -144,6 +168,11 @@ pub(crate) fn fit<S: AsRef<str>>(
         return Err(PlanError::Config(format!(
             "--nemesis {name} only leaves a fault out of mix: use --nemesis mix,{name}"
         )));
+    }
+    let deletes_pods = |name: &str| name.split('@').next() == Some(Faults::DELETE_POD);
+    if names.clone().any(deletes_pods) && !target.has_pods() {
+        let what = "delete pods, which needs --kubernetes";
+        return Err(FaultsError::Unsupported { name: Faults::DELETE_POD, what }.into());
     }
     if !target.has_topology() {
         let is_possible = |name| name == Faults::KILL_ZONE && target.is_started_here();
@@ -210,6 +239,24 @@ mod tests {
         }
         assert!(can_suffer(&TargetConfig::Embedded, "kill-host").is_err());
         assert!(can_suffer(&target(), "no-kill-all").is_err());
+    }
+
+    #[test]
+    fn only_a_cluster_on_kubernetes_has_its_pods_deleted() {
+        let mut attach = AttachConfig::local("pd:2379");
+        let source =
+            TopologySource::Kubernetes { cluster: "a/b".into(), image: Some("c:1".into()) };
+        attach.set_topology(&source);
+        let pods = TargetConfig::Attach(attach);
+        assert_eq!(TargetConfig::deserialize(json!(pods)).ok().as_ref(), Some(&pods));
+        assert_eq!(pods.named_words(), ["--kubernetes", "a/b", "--image", "c:1"]);
+        for (target, deletes) in [(pods, true), (target(), false)] {
+            assert_eq!(can_suffer(&target, "delete-pod@pd").is_ok(), deletes);
+            let mut config = Config { target, time_ms: 3_600_000, ..Config::default() };
+            config.nemesis.faults = vec!["mix".into()];
+            let plan = Plan::draw(config).expect("a plan");
+            assert_eq!(plan.planned().contains_key("delete-pod@store"), deletes);
+        }
     }
 
     #[test]

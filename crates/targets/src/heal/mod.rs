@@ -56,6 +56,9 @@ pub fn command(below: Option<&Path>) -> Result<Healed, UnderTestError> {
     if let Some(state) = state.filter(|_| below.is_none()) {
         healed.failed.extend(state.unreadable());
     }
+    if healed.in_use.is_empty() {
+        healed.done.extend(crate::kubernetes::undo_copy::heal()?);
+    }
     healed.doubtful.extend(by_hand::left_below(below.unwrap_or(Path::new("runs"))));
     for sentence in healed.done.iter().chain(&healed.in_use).chain(&healed.doubtful) {
         terminal::result(format_args!("{sentence}"));

@@ -5,16 +5,17 @@
 //! so the login shell never sees them and nothing is installed.
 
 #[cfg(test)]
+mod agent_tests;
+#[cfg(test)]
 mod disk_tests;
 mod recorded;
 
 pub use recorded::{RecordedHost, SERVES_WITHIN};
 
 use crate::locks::lock;
+use nemesis::shell;
 use serde::{Deserialize, Serialize};
 use std::{
-    io::{Read, Seek, Write},
-    os::unix::process::CommandExt,
     process::{Child, Command, Stdio},
     sync::Mutex,
     time::{Duration, Instant},
@@ -28,6 +29,7 @@ const LIBRARY: &str = concat!(
     include_str!("scripts/disk.sh"),
     include_str!("scripts/logs.sh"),
     include_str!("scripts/inspect.sh"),
+    include_str!("scripts/pods.sh"),
 );
 /// The time without contact after which a host undoes its faults.
 pub const LEASE: Duration = Duration::from_secs(20);
@@ -37,14 +39,11 @@ const CONNECT_WITHIN: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(5);
 /// The path of a socket is limited to about 100 bytes, which `TMPDIR` may exceed.
 const SOCKETS: &str = "/tmp";
-const SSH_OPTIONS: [&str; 6] = [
-    "-T",
-    "-oBatchMode=yes",
-    "-oConnectTimeout=10",
-    "-oServerAliveInterval=3",
-    "-oServerAliveCountMax=3",
-    "-oControlPersist=no",
-];
+/// The time in which the launcher replaces an agent.
+const AGENT_WITHIN: Duration = Duration::from_secs(40);
+/// The errors of `kubectl exec` for an agent that does not run, or is not yet in the tester's role.
+const AGENT_IS_ABSENT: [&str; 4] =
+    ["(NotFound)", "(Forbidden)", "unable to upgrade connection", "cannot exec"];
 
 /// How a host is reached.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +53,10 @@ pub enum Transport {
     Local,
     /// The ssh program with its options.
     Ssh(Vec<String>),
+    /// `kubectl exec` with the arguments that reach our privileged pod on the host.
+    Agent(Vec<String>),
+    /// It is not reached, for this reason.
+    Absent(String),
 }
 
 /// All that is needed to reach a run's faults on a host. The undo record stores it.
@@ -127,28 +130,50 @@ impl Shell {
 
     /// Calls a function. An error begins with the host's name.
     pub fn bytes(&self, words: &[&str]) -> Result<Vec<u8>, String> {
-        let called = script(&self.login.run, words).and_then(|script| {
-            self.connect();
-            let shell: &[&str] =
-                if self.login.sudo { &["sudo", "-n", "sh", "-s"] } else { &["sh", "-s"] };
-            output(self.command("no", shell), &script).map_err(|error| error.to_string())
-        });
+        let called = script(&self.login.run, words).and_then(|script| self.run(&script));
         called.map_err(|why| format!("{}: {why}", self.login.host))
     }
 
-    fn command(&self, is_master: &str, remote: &[&str]) -> Command {
-        let mut words: Vec<String> = Vec::new();
-        if let Transport::Ssh(ssh) = &self.login.transport {
-            words.extend(ssh.iter().cloned().chain(SSH_OPTIONS.map(String::from)));
-            words.push(format!("-oControlMaster={is_master}"));
-            words.push(format!("-oControlPath={}/ssh", self.sockets.path().display()));
-            words.extend(["--".into(), self.login.host.clone()]);
+    fn run(&self, script: &str) -> Result<Vec<u8>, String> {
+        if let Transport::Absent(why) = &self.login.transport {
+            return Err(why.clone());
         }
-        words.extend(remote.iter().map(ToString::to_string));
-        let mut command = Command::new(&words[0]);
-        // Ctrl-C must not end the connections through which faults are then healed.
-        command.args(&words[1..]).process_group(0);
-        command
+        self.connect();
+        let sh: &[&str] = if self.login.sudo { &["sudo", "-n", "sh", "-s"] } else { &["sh", "-s"] };
+        let deadline = Instant::now() + AGENT_WITHIN;
+        let is_awaited = |why: &String| {
+            matches!(self.login.transport, Transport::Agent(_))
+                && AGENT_IS_ABSENT.iter().any(|it| why.contains(it))
+                && Instant::now() < deadline
+        };
+        loop {
+            let output = shell::output(self.command("no", sh), script.as_bytes(), PATIENCE);
+            match output.map_err(|error| error.to_string()) {
+                Err(why) if is_awaited(&why) => std::thread::sleep(Duration::from_secs(1)),
+                output => return output,
+            }
+        }
+    }
+
+    /// Returns false if nothing can be run on the host.
+    pub fn exists(&self) -> bool {
+        !matches!(self.login.transport, Transport::Absent(_))
+    }
+
+    fn command(&self, is_master: &str, remote: &[&str]) -> Command {
+        let prefix = match &self.login.transport {
+            Transport::Ssh(ssh) => {
+                let sharing = [
+                    "-oControlPersist=no".into(),
+                    format!("-oControlMaster={is_master}"),
+                    format!("-oControlPath={}/ssh", self.sockets.path().display()),
+                ];
+                shell::ssh(&[ssh, &sharing[..]].concat(), &self.login.host)
+            }
+            Transport::Agent(exec) => exec.clone(),
+            Transport::Local | Transport::Absent(_) => Vec::new(),
+        };
+        shell::command(&prefix, remote)
     }
 
     /// Starts the shared connection unless it is up. Without it, a call connects by itself and
@@ -158,7 +183,7 @@ impl Shell {
         let runs = |master: &mut Option<Child>| {
             master.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
         };
-        if self.login.transport == Transport::Local || runs(&mut master) {
+        if !matches!(self.login.transport, Transport::Ssh(_)) || runs(&mut master) {
             return;
         }
         let socket = self.sockets.path().join("ssh");
@@ -183,46 +208,11 @@ impl Drop for Shell {
 
 /// The script of one call. The shell runs it only once it has read the closing brace, so a broken
 /// connection cannot run part of a call.
-fn script(run: &str, words: &[&str]) -> Result<String, String> {
+pub fn script(run: &str, words: &[&str]) -> Result<String, String> {
     let lease = LEASE.as_secs().to_string();
     let call = shlex::try_join(["main", run, &lease].into_iter().chain(words.iter().copied()));
     let (call, library) = (call.map_err(|it| it.to_string())?, LIBRARY.replace('\'', r"'\''"));
     Ok(format!("{{ library='{library}'\neval \"$library\"\n{call}\n}} </dev/null\n"))
-}
-
-/// Runs a command to its end. Files replace pipes, which a shared connection would keep open.
-fn output(mut command: Command, input: &str) -> std::io::Result<Vec<u8>> {
-    let file = || rustix::fs::memfd_create("ssh", rustix::fs::MemfdFlags::CLOEXEC);
-    let [mut stdin, mut stdout, mut stderr] = [file()?, file()?, file()?].map(std::fs::File::from);
-    stdin.write_all(input.as_bytes())?;
-    stdin.rewind()?;
-    command.stdin(stdin).stdout(stdout.try_clone()?).stderr(stderr.try_clone()?);
-    let mut child = command.spawn().map_err(|error| {
-        std::io::Error::other(format!("cannot start {}: {error}", command.get_program().display()))
-    })?;
-    let deadline = Instant::now() + PATIENCE;
-    let status = loop {
-        if let Some(status) = child.try_wait()? {
-            break status;
-        }
-        if Instant::now() >= deadline {
-            let _ = (child.kill(), child.wait());
-            let seconds = PATIENCE.as_secs();
-            return Err(std::io::Error::other(format!("no response within {seconds} s")));
-        }
-        std::thread::sleep(POLL);
-    };
-    let (file, mut bytes) = (if status.success() { &mut stdout } else { &mut stderr }, Vec::new());
-    file.rewind()?;
-    file.read_to_end(&mut bytes)?;
-    if status.success() {
-        return Ok(bytes);
-    }
-    // nft ends an error with the rule and a line of carets.
-    let text = String::from_utf8_lossy(&bytes);
-    let line = text.lines().find(|line| line.contains("Error: "));
-    let line = line.or_else(|| text.lines().rfind(|line| !line.trim().is_empty()));
-    Err(std::io::Error::other(line.map_or_else(|| status.to_string(), |it| it.trim().into())))
 }
 
 #[cfg(test)]

@@ -27,6 +27,9 @@ impl RecordedHost {
 
     /// Like [`Self::undo`] over an open connection, and without waiting for servers.
     pub fn undo_through(&self, shell: &Shell) -> Result<Vec<String>, String> {
+        if !shell.exists() {
+            return Ok(Vec::new());
+        }
         let (undone, host) = (shell.call(&["undo_all"])?, &self.login.host);
         let describe = |(kind, name): (&str, &str)| match kind {
             "pause" => Some(format!("resumed {name} on {host}")),

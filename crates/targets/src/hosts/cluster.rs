@@ -9,9 +9,10 @@ use crate::{
     UnderTestError,
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
     host_shell::RecordedHost,
+    machines::{Control, Machines},
     state::OwnRecord,
 };
-use nemesis::{ProcessIdentity, StoreId};
+use nemesis::{NetworkPlace, ProcessIdentity, ProcessState, StoreId};
 use std::{
     collections::BTreeMap,
     sync::{
@@ -30,7 +31,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(2);
 pub struct HostCluster {
     hosts: Arc<Hosts>,
     record: Arc<OwnRecord>,
-    /// A thread for each host, which ends when its sender is dropped.
+    /// A thread for each server, since pods move. That of a host's first server watches the host.
+    /// It ends when its sender is dropped.
     watchers: Vec<(Sender<()>, JoinHandle<()>)>,
 }
 
@@ -44,28 +46,30 @@ impl HostCluster {
             let (hosts, (stop, stopped)) = (Arc::clone(&hosts), mpsc::channel());
             let thread = std::thread::Builder::new().spawn(move || {
                 while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
-                    look(&hosts.by_host()[index]);
+                    let place = hosts.servers[index].place;
+                    hosts
+                        .by_host()
+                        .iter()
+                        .filter(|it| it[0].place == place)
+                        .for_each(|it| look(it));
                 }
             });
             Ok((stop, thread.map_err(UnderTestError::System)?))
         };
         let watchers =
-            (0..hosts.by_host().len()).map(watch).collect::<Result<_, UnderTestError>>()?;
+            (0..hosts.servers.len()).map(watch).collect::<Result<_, UnderTestError>>()?;
         Ok(Self { hosts, record, watchers })
     }
 
-    fn each_store<T: Send>(
-        &self,
-        stores: &[StoreId],
-        act: impl Fn(&Server) -> Result<T, String> + Sync,
-    ) -> Result<(), UnderTestError> {
-        self.hosts.each_store(stores, act).map(drop).map_err(UnderTestError::Process)
+    fn control(&self, how: Control, stores: &[StoreId]) -> Result<(), UnderTestError> {
+        let stores: Vec<_> = stores.iter().copied().map(NetworkPlace::Store).collect();
+        self.hosts.control(how, &stores).map(drop).map_err(UnderTestError::Process)
     }
 }
 
 fn recorded(servers: &[&Server]) -> RecordedHost {
-    let address = |it: &&Server| (it.name.clone(), it.inspected.instance.address.clone());
-    let login = servers[0].inspected.shell.login.clone();
+    let address = |it: &&Server| (it.name.clone(), it.inspected().instance.address.clone());
+    let login = servers[0].inspected().shell.login.clone();
     RecordedHost { login, servers: servers.iter().map(address).collect() }
 }
 
@@ -73,25 +77,27 @@ fn recorded(servers: &[&Server]) -> RecordedHost {
 fn look(servers: &[&Server]) {
     let running: Vec<_> = servers.iter().filter_map(|it| Some((it, it.process().ok()?))).collect();
     let processes = running.iter().flat_map(|(_, it)| [it.pid.as_str(), it.start.as_str()]);
-    match servers[0].call(&std::iter::once("look").chain(processes).collect::<Vec<_>>()) {
-        Ok(reply) => {
-            for ((server, process), state) in
-                running.iter().zip(reply.0.lines().filter_map(state_named))
-            {
-                server.observe(process, state);
-            }
-            for server in servers {
-                server.find_successor();
+    if servers[0].inspected().shell.exists() {
+        let words: Vec<_> = std::iter::once("look").chain(processes).collect();
+        let reply = match servers[0].call(&words) {
+            Ok(reply) => reply,
+            Err(error) => return tracing::warn!(%error, "cannot reach a host"),
+        };
+        for ((server, process), state) in
+            running.iter().zip(reply.0.lines().filter_map(state_named))
+        {
+            server.observe(process, state);
+        }
+    } else {
+        for (server, process) in &running {
+            let at = server.inspected();
+            if at.life_cycle.has_ended(&at) {
+                server.observe(process, ProcessState::Gone);
             }
         }
-        Err(error) => tracing::warn!(%error, "cannot reach a host"),
     }
-}
-
-impl Hosts {
-    /// Undoes all faults without waiting for servers to start.
-    pub(crate) fn undo_now(&self) {
-        in_parallel(&self.by_host(), |servers| servers[0].call(&["undo_all"]));
+    for server in servers {
+        server.find_successor();
     }
 }
 
@@ -115,11 +121,11 @@ impl ClusterProcesses for HostCluster {
     }
 
     fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
-        self.each_store(stores, Server::kill)
+        self.control(Control::Kill, stores)
     }
 
     fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
-        self.each_store(stores, |server| self.hosts.start(server))
+        self.control(Control::Start, stores)
     }
 
     fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {
@@ -133,7 +139,7 @@ impl ClusterProcesses for HostCluster {
         let threads: Vec<_> = self.watchers.drain(..).map(|(_stop, thread)| thread).collect();
         let left = in_parallel(&self.hosts.by_host(), |servers| {
             let host = recorded(servers);
-            let undone = host.undo_through(&servers[0].inspected.shell).and_then(|undone| {
+            let undone = host.undo_through(&servers[0].inspected().shell).and_then(|undone| {
                 undone.iter().for_each(terminal::note);
                 for server in servers {
                     server.copy_logs();

@@ -1,8 +1,8 @@
 //! Describes the hosts of a target to the user: before consent, and for `target-check`.
 
 use super::{
-    inventory::{self, Ability, Host},
-    topology::{Instance, Topology},
+    inventory::{Ability, Host, is_removed},
+    inventory_of,
 };
 use crate::{UnderTestError, host_shell::LEASE};
 use nemesis::{Capability, FaultKind};
@@ -24,14 +24,23 @@ pub struct HostCheck {
 
 /// Inspects each host of a target, and changes nothing. A target without a topology has none.
 pub fn check(attach: &AttachConfig) -> Result<Vec<HostCheck>, UnderTestError> {
-    Ok(inventory::take(attach)?.into_iter().map(check_host).collect())
+    let Some(inventory) = inventory_of(attach)? else { return Ok(Vec::new()) };
+    let mut hosts = inventory.inspect();
+    for host in &mut hosts {
+        for (instance, _) in host.servers.extract_if(.., |it| is_removed(it)) {
+            let address = instance.address;
+            terminal::note(format_args!("note: skipping {address}, which is marked offline"));
+        }
+    }
+    hosts.retain(|host| !host.servers.is_empty());
+    Ok(hosts.into_iter().map(|it| check_host(it, inventory.abilities())).collect())
 }
 
-fn check_host(Host { name: host, servers }: Host) -> HostCheck {
+fn check_host(Host { name: host, servers }: Host, abilities: &[Ability]) -> HostCheck {
     let found: Vec<_> = servers.iter().filter_map(|(_, it)| it.as_ref().ok()).collect();
-    let (mut works, mut missing) = (vec!["pause"], Vec::new());
-    for ability in Ability::ALL {
-        match found.iter().find_map(|it| Some((name(&it.instance), it.lacks(ability)?))) {
+    let (mut works, mut missing) = (Vec::new(), Vec::new());
+    for &ability in abilities {
+        match found.iter().find_map(|it| Some((it.name(), it.lacks(ability)?))) {
             Some((server, why)) => missing.push((ability.name(), format!("{server}: {why}"))),
             None => works.push(ability.name()),
         }
@@ -41,25 +50,21 @@ fn check_host(Host { name: host, servers }: Host) -> HostCheck {
     let mut failures: Vec<String> =
         failures.map(|why| why.strip_prefix(&prefix).unwrap_or(why).into()).collect();
     failures.dedup();
-    let names: Vec<String> = found.iter().map(|it| name(&it.instance)).collect();
+    let names: Vec<String> = found.iter().map(|it| it.name()).collect();
     let works = (!found.is_empty()).then(|| format!("{}: {}", names.join(", "), works.join(", ")));
     HostCheck { host, works, missing, failures }
 }
 
-fn name(instance: &Instance) -> String {
-    format!("{}-{}", instance.role.name(), instance.port)
+/// Rejects faults that are too long for the cluster's manager.
+pub fn reject_outage(attach: &AttachConfig, length_ms: u64) -> Result<(), UnderTestError> {
+    let Some(inventory) = inventory_of(attach)? else { return Ok(()) };
+    inventory.reject_outage(length_ms).map_err(UnderTestError::Unsuited)
 }
 
 /// The hosts of a target, and what faults of these kinds do there.
 pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>, UnderTestError> {
-    let Some(source) = attach.topology() else { return Ok(Vec::new()) };
-    let topology = Topology::read(&source)?;
-    let user = topology.user.as_ref().map_or_else(String::new, |user| format!(" as {user}"));
-    let mut lines = vec![format!("will log in to these hosts{user}, and use sudo where it can:")];
-    lines.extend(topology.by_host().iter().map(|servers| {
-        let names: Vec<String> = servers.iter().map(|it| name(it)).collect();
-        format!("  {}: {}", servers[0].login.0, names.join(", "))
-    }));
+    let Some(inventory) = inventory_of(attach)? else { return Ok(Vec::new()) };
+    let mut lines = inventory.describe();
     let has = |is_it: fn(FaultKind) -> bool| kinds.iter().any(|kind| is_it(*kind));
     let effects = [
         (
@@ -71,7 +76,7 @@ pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>
         ),
         (
             has(|it| it.kills() || matches!(it, FaultKind::KillPd | FaultKind::KillPdLeader)),
-            "will kill servers with SIGKILL, stop their systemd units, and start them again",
+            inventory.describe_kills(),
         ),
         (
             has(|it| it == FaultKind::KillOne),

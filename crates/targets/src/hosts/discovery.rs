@@ -2,9 +2,10 @@
 
 use super::{
     Hosts,
-    inventory::{self, Ability, Inspected},
+    inventory::{Ability, Inspected},
+    inventory_of,
     server::Server,
-    topology::{Instance, Role, Topology},
+    topology::{Instance, Role},
     zones::{ZONE_LABELS, zone_label},
 };
 use crate::UnderTestError;
@@ -41,21 +42,12 @@ impl Listed {
         index: Option<usize>,
         (place, known_as): (NetworkPlace, String),
     ) -> Result<Server, UnderTestError> {
-        let Some((instance, inspected)) = index.map(|index| &self.0[index]) else {
+        let Some((_, inspected)) = index.map(|index| &self.0[index]) else {
             return Err(UnderTestError::Unsuited(format!(
                 "PD knows the server {known_as}, which is not in the topology: add it"
             )));
         };
-        let inspected = inspected.clone().map_err(UnderTestError::Process)?;
-        let mut addresses = Vec::new();
-        for address in std::iter::once(&instance.address).chain(&instance.peer_address) {
-            let resolved = resolve(address);
-            if resolved.is_empty() {
-                return Err(UnderTestError::Process(format!("cannot resolve {address}")));
-            }
-            addresses.extend(resolved);
-        }
-        Ok(Server::new((place, known_as), inspected, addresses, None))
+        Ok(Server::new((place, known_as), inspected.clone().map_err(UnderTestError::Process)?))
     }
 }
 
@@ -73,16 +65,17 @@ fn assign_zones(
     in_pd: &BTreeMap<u64, BTreeMap<String, String>>,
     pd_settings: &serde_json::Value,
 ) {
-    for server in &mut *servers {
+    let labels = |server: &Server| {
+        let mut labels = server.inspected().instance.labels.clone();
         for (name, value) in server.store().and_then(|id| in_pd.get(&id)).into_iter().flatten() {
-            server.inspected.instance.labels.set(name, value);
+            labels.set(name, value);
         }
-    }
-    let stores = servers.iter().filter(|it| it.store().is_some());
-    let stores: Vec<_> = stores.map(|it| &it.inspected.instance.labels).collect();
-    let label = zone_label(&stores, pd_settings);
+        labels
+    };
+    let stores: Vec<_> = servers.iter().filter(|it| it.store().is_some()).map(labels).collect();
+    let label = zone_label(&Vec::from_iter(&stores), pd_settings);
     for server in servers {
-        server.zone = server.inspected.instance.labels.zone(label).map(String::from);
+        server.zone = labels(server).zone(label).map(String::from);
     }
 }
 
@@ -93,18 +86,17 @@ impl Hosts {
         security: Option<&Security>,
     ) -> Result<Self, UnderTestError> {
         let no_topology = || UnderTestError::Unexpected("the target has no topology".into());
-        let topology = Topology::read(&attach.topology().ok_or_else(no_topology)?)?;
-        let pd = PdHttp::of_members(&topology.pd_endpoints(), PD_PATIENCE, security)?;
+        let inventory = inventory_of(attach)?.ok_or_else(no_topology)?;
+        let pd = PdHttp::of_members(&inventory.pd_endpoints(), PD_PATIENCE, security)?;
         let (members, mut stores) = (pd.members().await?, pd.tikv_stores().await?);
         stores.retain(|it| {
             matches!((&*it.state, it.regions), ("Up" | "Disconnected", _) | ("Offline", 1..))
         });
         let (labels, settings) = (pd.store_labels().await?, pd.settings().await?);
-        let attach = attach.clone();
         let find = move || {
             // PD never reports a store as down while it is leaving.
             stores.retain(|it| it.state != "Offline" || listens(&it.address));
-            let hosts = inventory::take_all(&attach)?;
+            let hosts = inventory.inspect();
             let listed = Listed(hosts.into_iter().flat_map(|host| host.servers).collect());
             let mut members: Vec<_> = members
                 .into_iter()
@@ -120,7 +112,7 @@ impl Hosts {
             });
             let mut servers = members.chain(stores).collect::<Result<Vec<_>, _>>()?;
             assign_zones(&mut servers, &labels, &settings);
-            Ok(Self::of(servers))
+            Ok(Self::of(servers, inventory))
         };
         tokio::task::spawn_blocking(find).await?
     }
@@ -135,7 +127,9 @@ impl Hosts {
         let mut excluded: Vec<(String, Vec<&str>)> = Vec::new();
         for aim in faults.iter().filter_map(|it| it.parse::<nemesis::AimedFault>().ok()) {
             let mut kinds = aim.kind_on_pd().into_iter().chain([aim.kind()]);
-            kinds.try_for_each(|it| self.allows(it.name())).map_err(|why| {
+            let name =
+                |it: FaultKind| if aim.deletes_pods() { Faults::DELETE_POD } else { it.name() };
+            kinds.try_for_each(|it| self.allows(name(it))).map_err(|why| {
                 UnderTestError::NoMeans(format!(
                     "nemesis {} cannot be used here: {why}",
                     aim.text()
@@ -158,6 +152,13 @@ impl Hosts {
                 }
             }
         }
+        // It is a form of kill-one that needs no privileges.
+        if excluded.iter().any(|(_, names)| names.contains(&FaultKind::KillOne.name()))
+            && !faults.contains(&Faults::exclusion(Faults::DELETE_POD))
+            && plan::can_suffer(target, Faults::DELETE_POD).is_ok()
+        {
+            faults.push(Faults::DELETE_POD.into());
+        }
         for (why, names) in excluded {
             terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
         }
@@ -172,7 +173,8 @@ impl Hosts {
         Ok(())
     }
 
-    fn allows(&self, fault: &str) -> Result<(), String> {
+    /// Fails with the reason if a server lacks what a fault needs.
+    pub fn allows(&self, fault: &str) -> Result<(), String> {
         let require = |ability, of_stores: bool, of_pd: bool| {
             let is_victim = |it: &&Server| if it.store().is_some() { of_stores } else { of_pd };
             self.servers.iter().filter(is_victim).try_for_each(|it| it.require(ability))
@@ -187,11 +189,16 @@ impl Hosts {
         if [Faults::KILL_HOST, Faults::KILL_ZONE].contains(&fault) {
             return require(Ability::Kill, true, true);
         }
+        if fault == Faults::DELETE_POD {
+            return require(Ability::DeletePod, true, true);
+        }
         let Some(kind) = FaultKind::named(fault) else { return Ok(()) };
         let of_pd = kind.spec().victims.roles().contains(&Victim::Pd);
         match kind {
             FaultKind::KillPd | FaultKind::KillPdLeader => require(Ability::Kill, false, true),
             _ if kind.requires(Capability::Kill) => require(Ability::Kill, true, false),
+            FaultKind::PausePd | FaultKind::PausePdLeader => require(Ability::Pause, false, true),
+            _ if kind.requires(Capability::Pause) => require(Ability::Pause, true, false),
             _ if kind.hurts_network() => require(Ability::Network, true, true),
             _ if kind.hurts_disks() => require(Ability::Disk, !of_pd, of_pd),
             _ => Ok(()),

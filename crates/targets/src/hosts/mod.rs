@@ -1,7 +1,8 @@
-//! A running cluster whose hosts a topology names: faults and evidence on each of them.
+//! A running cluster on other machines: faults and evidence on each of them.
 //!
-//! `topology` reads the file, `inventory` inspects the hosts, and `discovery` matches their servers
-//! with PD's. Every call to a host goes through `host_shell`. Invariants:
+//! An `inventory` finds the servers, `host_shell` runs commands beside them, and a `life_cycle`
+//! kills and starts them. `ssh` and `systemd` implement these for a topology file, and
+//! `pods` and `kubelet` for Kubernetes. `discovery` matches the servers with PD's. Invariants:
 //! - a host has recorded how to undo a fault, and its timer runs, before the fault is injected;
 //! - the undo record names a host before anything is changed there;
 //! - text from a topology, PD or a host reaches a shell only as a quoted argument.
@@ -11,24 +12,31 @@ mod describe;
 mod discovery;
 #[cfg(test)]
 mod discovery_tests;
-mod domains;
 mod faults;
+mod filters;
 mod inventory;
+mod kubelet;
+mod life_cycle;
 mod logs;
+mod machines;
+mod pods;
 mod rules;
 mod server;
 mod servers;
+mod ssh;
+mod systemd;
 mod topology;
 mod zones;
 
 pub(crate) use cluster::HostCluster;
-pub(crate) use describe::consent;
 pub use describe::{HostCheck, check};
-pub(crate) use server::Server;
+pub(crate) use describe::{consent, reject_outage};
 pub(crate) use servers::Hosts;
 
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::use_topology;
+use crate::kubernetes::Cluster;
+use inventory::Inventory;
 use plan::config::{AttachConfig, TopologySource};
 use topology::Topology;
 pub use topology::TopologyError;
@@ -38,13 +46,36 @@ pub fn apply_topology(
     attach: &mut AttachConfig,
     source: &TopologySource,
 ) -> Result<(), TopologyError> {
-    let topology = Topology::read(source)?;
+    let inventory = inventory_at(source, attach)?;
     attach.set_topology(source);
-    attach.pd = topology.pd_endpoints();
+    attach.pd = inventory.pd_endpoints();
     if attach.security.is_none() {
-        attach.security = topology.security()?;
+        attach.security = inventory.security()?;
     }
     Ok(())
+}
+
+fn inventory_at(
+    source: &TopologySource,
+    attach: &AttachConfig,
+) -> Result<Box<dyn Inventory>, TopologyError> {
+    if let TopologySource::Kubernetes { .. } = source {
+        let outside = "--kubernetes works on the command line of test, scenario, target-check, \
+                       replay, shrink and heal";
+        let cluster = Cluster::of_this_pod().ok_or_else(|| outside.to_owned())?;
+        return Ok(Box::new(pods::Pods::find(cluster)?));
+    }
+    if attach.ssh_command.is_empty() {
+        return Err("--ssh-command is empty".to_owned().into());
+    }
+    Ok(Box::new(ssh::SshHosts {
+        topology: Topology::read(source)?,
+        ssh: attach.ssh_command.clone(),
+    }))
+}
+
+fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, TopologyError> {
+    attach.topology().map(|source| inventory_at(&source, attach)).transpose()
 }
 
 /// Parses a topology, for fuzz targets.

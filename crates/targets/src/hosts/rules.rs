@@ -5,6 +5,7 @@
 //! server and not to its neighbours or to clients on the same host. Only a socket's own host knows
 //! its cgroup, so a connection is always filtered on the host that opened it.
 
+use super::faults::Active;
 use nemesis::{Disturbance, NetworkPlace};
 use std::net::SocketAddr;
 
@@ -25,47 +26,52 @@ pub fn definition(table: &str) -> String {
 /// The rules for the connections that the server at `own` opens. `sockets` matches its sockets, or
 /// is empty.
 pub fn of_server(
-    (table, what): (&str, &Disturbance),
+    (table, Active { what, scope }): (&str, &Active),
     (own, sockets): (NetworkPlace, &str),
     peers: &[Peer<'_>],
 ) -> String {
+    let condition = match what {
+        Disturbance::Lose { lost_per_mille, .. } => {
+            format!("numgen random mod 1000 < {lost_per_mille}")
+        }
+        Disturbance::SlowNetwork { kib_per_s } => {
+            format!("limit rate over {kib_per_s} kbytes/second")
+        }
+        _ => String::new(),
+    };
+    let has = |places: &[NetworkPlace], server| places.iter().any(|it| covers(*it, server));
+    let is_hit = |from, to| match (what, scope) {
+        (Disturbance::Cut(cuts), _) => cuts.iter().any(|it| covers(it.0, from) && covers(it.1, to)),
+        // The victim filters all of its connections, also those that others opened.
+        (_, Some(it)) if it.reaches_clients => has(&it.victims, own),
+        (_, Some(it)) => {
+            from != to
+                && [(from, to), (to, from)]
+                    .iter()
+                    .any(|(a, b)| has(&it.victims, *a) && has(&it.others, *b))
+        }
+        (_, None) => {
+            to != own && matches!((from, to), (NetworkPlace::Store(_), NetworkPlace::Store(_)))
+        }
+    };
     let mut rules = Vec::new();
-    for peer in peers.iter().filter(|peer| peer.place != own) {
-        let mut rule = |chain: &str, condition: &str| {
-            let end = if chain == "output" { 'd' } else { 's' };
+    for peer in peers.iter().filter(|it| it.place != own || scope.is_some()) {
+        let is_own = peer.place == own;
+        let ways = [("output", own, peer.place), ("input", peer.place, own)];
+        for (chain, ..) in ways.into_iter().filter(|(_, from, to)| is_hit(*from, *to)) {
+            let end = if (chain == "output") == is_own { 's' } else { 'd' };
             rules.extend(peer.addresses.iter().map(|address| {
                 let (ip, port) = (address.ip(), address.port());
                 let family = if ip.is_ipv4() { "ip" } else { "ip6" };
-                let words = [
+                let words: [&str; _] = [
                     &format!("add rule inet {table} {chain}"),
                     &format!("{family} {end}addr {ip} tcp {end}port {port}"),
-                    sockets,
-                    condition,
+                    if is_own { "" } else { sockets },
+                    &condition,
                     "counter name dropped drop",
                 ];
                 words.into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ")
             }));
-        };
-        let between_stores =
-            matches!((own, peer.place), (NetworkPlace::Store(_), NetworkPlace::Store(_)));
-        match what {
-            Disturbance::Cut(cuts) => {
-                let is_cut =
-                    |from, to| cuts.iter().any(|it| covers(it.0, from) && covers(it.1, to));
-                if is_cut(own, peer.place) {
-                    rule("output", "");
-                }
-                if is_cut(peer.place, own) {
-                    rule("input", "");
-                }
-            }
-            Disturbance::Lose { lost_per_mille, .. } if between_stores => {
-                rule("output", &format!("numgen random mod 1000 < {lost_per_mille}"));
-            }
-            Disturbance::SlowNetwork { kib_per_s } if between_stores => {
-                rule("output", &format!("limit rate over {kib_per_s} kbytes/second"));
-            }
-            _ => {}
         }
     }
     rules.join("\n")
@@ -82,6 +88,10 @@ mod tests {
     use NetworkPlace::{Member, Pd, Store};
 
     fn rules(what: &Disturbance, own: NetworkPlace) -> String {
+        aimed(&Active { what: what.clone(), scope: None }, own)
+    }
+
+    fn aimed(what: &Active, own: NetworkPlace) -> String {
         let addresses = ["10.0.0.1:2379", "10.0.0.1:20160", "[fd00::2]:20161"];
         let addresses = addresses.map(|it| [it.parse().expect("an address")]);
         let peers = [Member(1), Store(1), Store(2)].into_iter().zip(&addresses);
@@ -97,6 +107,25 @@ mod tests {
         assert_eq!(rules(&cut, Store(1)), "output ip daddr 10.0.0.1 tcp dport 2379 OWN");
         assert_eq!(rules(&cut, Member(1)), "input ip saddr 10.0.0.1 tcp sport 20160 OWN");
         assert_eq!(rules(&cut, Store(2)), "");
+    }
+
+    #[test]
+    fn an_aimed_fault_filters_each_direction_of_its_connections_once() {
+        let mut scope = nemesis::Scope::default();
+        (scope.victims, scope.others) = (vec![Store(1)], vec![Pd]);
+        for (reaches_clients, expected) in [(false, [2, 2, 0]), (true, [0, 6, 0])] {
+            scope.reaches_clients = reaches_clients;
+            let slow = Active {
+                what: Disturbance::SlowNetwork { kib_per_s: 8 },
+                scope: Some(scope.clone()),
+            };
+            let rules = [Member(1), Store(1), Store(2)].map(|it| aimed(&slow, it));
+            assert_eq!(
+                rules[1].contains("input ip daddr 10.0.0.1 tcp dport 20160 limit"),
+                reaches_clients
+            );
+            assert_eq!(rules.map(|it| it.lines().count()), expected);
+        }
     }
 
     #[test]

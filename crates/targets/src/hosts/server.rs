@@ -4,7 +4,7 @@
 
 use super::{
     inventory::{Ability, Inspected},
-    logs::LogCopy,
+    life_cycle::{Ending, Successor},
 };
 use crate::{
     cluster_processes::EndedProcess,
@@ -13,16 +13,13 @@ use crate::{
     locks::lock,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
-use nix::sys::signal::Signal;
 use std::{
-    net::SocketAddr,
     path::{Path, PathBuf},
-    sync::Mutex,
-    time::Instant,
+    sync::{Arc, Mutex},
+    time::{Duration, Instant},
 };
 
-/// `ExecMainCode` of a process that was killed by a signal, without and with a core dump.
-const SIGNALLED: [u64; 2] = [2, 3];
+const POLL: Duration = Duration::from_millis(300);
 
 /// A process on a host.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,16 +36,15 @@ pub struct Server {
     pub place: NetworkPlace,
     /// The name or address by which PD knows it.
     pub known_as: String,
-    /// The addresses that other servers call.
-    pub addresses: Vec<SocketAddr>,
     pub zone: Option<String>,
-    pub inspected: Inspected,
     life: Mutex<Life>,
     logs: Mutex<Logs>,
 }
 
 #[derive(Debug)]
 struct Life {
+    /// A new pod has another address, and may be on another host.
+    inspected: Arc<Inspected>,
     process: Option<Process>,
     state: ProcessState,
     /// True from before a fault kills the server until it serves again.
@@ -59,7 +55,6 @@ struct Life {
 #[derive(Debug, Default)]
 struct Logs {
     path: PathBuf,
-    copies: Vec<LogCopy>,
     /// The part of the copies that the current process wrote.
     incarnation: IncarnationLog,
 }
@@ -78,39 +73,47 @@ pub fn state_named(word: &str) -> Option<ProcessState> {
 }
 
 impl Server {
-    pub fn new(
-        (place, known_as): (NetworkPlace, String),
-        inspected: Inspected,
-        addresses: Vec<SocketAddr>,
-        zone: Option<String>,
-    ) -> Self {
+    pub fn new((place, known_as): (NetworkPlace, String), inspected: Inspected) -> Self {
         let (process, state) = (Process::of(&inspected.facts), ProcessState::Running);
-        let life = Mutex::new(Life { process, state, is_killed: false, exits: Vec::new() });
-        let name = place.to_string();
-        Self { name, place, known_as, addresses, zone, inspected, life, logs: Mutex::default() }
+        let inspected = Arc::new(inspected);
+        let life =
+            Mutex::new(Life { inspected, process, state, is_killed: false, exits: Vec::new() });
+        Self { name: place.to_string(), place, known_as, zone: None, life, logs: Mutex::default() }
+    }
+
+    pub fn inspected(&self) -> Arc<Inspected> {
+        Arc::clone(&lock(&self.life).inspected)
     }
 
     pub fn store(&self) -> Option<StoreId> {
         if let NetworkPlace::Store(store) = self.place { Some(store) } else { None }
     }
 
-    pub fn host(&self) -> &str {
-        &self.inspected.shell.login.host
+    pub fn host(&self) -> String {
+        self.inspected().shell.login.host.clone()
+    }
+
+    pub fn describe(&self) -> String {
+        match self.inspected().facts.get("pod") {
+            Some(pod) => format!("{} in {pod}", self.name),
+            None => format!("{} on {}", self.name, self.host()),
+        }
     }
 
     pub fn call(&self, words: &[&str]) -> Result<Reply, String> {
-        self.inspected.shell.call(words)
+        self.inspected().shell.call(words)
     }
 
     /// Returns a fact from the inspection; empty if there is none.
-    pub fn fact(&self, key: &str) -> &str {
-        self.inspected.facts.get(key).unwrap_or_default()
+    pub fn fact(&self, key: &str) -> String {
+        self.inspected().fact(key).into()
     }
 
     /// Fails with the reason if the server lacks an ability.
     pub fn require(&self, ability: Ability) -> Result<(), String> {
-        let reason = |why| Err(format!("{} on {}: {why}", self.name, self.host()));
-        self.inspected.lacks(ability).map_or(Ok(()), reason)
+        self.inspected()
+            .lacks(ability)
+            .map_or(Ok(()), |why| Err(format!("{}: {why}", self.describe())))
     }
 
     pub fn process(&self) -> Result<Process, String> {
@@ -118,7 +121,8 @@ impl Server {
     }
 
     pub fn pid(&self) -> Option<u32> {
-        self.process().ok()?.pid.parse().ok()
+        // Without a shell it is unknown, and 0.
+        self.process().ok()?.pid.parse().ok().filter(|pid| *pid != 0)
     }
 
     /// The state as last seen.
@@ -136,36 +140,50 @@ impl Server {
     }
 
     pub fn pause(&self) -> Result<ProcessState, String> {
-        self.act("pause", &[])
+        self.act("pause")
     }
 
     pub fn resume(&self) -> Result<ProcessState, String> {
-        // Its exit is reported by itself, and systemd restarts it.
+        // Its exit is reported by itself, and its supervisor restarts it.
         if self.process().is_err() {
             self.call(&["undo", &format!("pause-{}", self.name)])?;
             return Ok(ProcessState::Gone);
         }
-        self.act("resume", &[])
+        self.act("resume")
     }
 
     /// Asks the host for the state.
     pub fn check(&self) -> Result<ProcessState, String> {
-        self.act("check", &[])
+        if self.process().is_ok() { self.act("check") } else { Ok(ProcessState::Gone) }
     }
 
-    /// Kills the process, and keeps systemd from restarting it.
+    /// Kills the process, and keeps the server down.
     pub fn kill(&self) -> Result<ProcessState, String> {
         self.require(Ability::Kill)?;
-        self.process()?;
+        let (process, at) = (self.process()?, self.inspected());
         lock(&self.life).is_killed = true;
-        let state = self.act("crash", &[self.fact("unit"), self.fact("owner")])?;
+        let state = self.note_state(&at.life_cycle.kill(&self.name, &at, &process)?)?;
         lock(&self.life).process = None;
         Ok(state)
     }
 
-    fn act(&self, function: &str, more: &[&str]) -> Result<ProcessState, String> {
+    pub fn delete_pod(&self) -> Result<ProcessState, String> {
+        self.require(Ability::DeletePod)?;
+        self.copy_logs();
+        let (_, at) = (self.process()?, self.inspected());
+        lock(&self.life).is_killed = true;
+        at.life_cycle.delete_pod(&at)?;
+        let mut life = lock(&self.life);
+        (life.process, life.state) = (None, ProcessState::Gone);
+        Ok(life.state)
+    }
+
+    fn act(&self, function: &str) -> Result<ProcessState, String> {
         let Process { pid, start } = self.process()?;
-        let reply = self.call(&[&[function, &self.name, &pid, &start], more].concat())?;
+        self.note_state(&self.call(&[function, &self.name, &pid, &start])?)
+    }
+
+    fn note_state(&self, reply: &Reply) -> Result<ProcessState, String> {
         let state = reply.0.lines().rev().find_map(state_named);
         let state = state.ok_or_else(|| format!("{} reported no state", self.host()))?;
         lock(&self.life).state = state;
@@ -182,24 +200,23 @@ impl Server {
             self.diagnose("killed while it was exiting".into(), Circumstances::default());
         }
         self.begin_incarnation();
-        let (unit, owner) = (self.fact("unit"), self.fact("owner"));
-        self.call(&["restart", &self.name, unit, owner])?;
-        let (port, began) = (self.inspected.instance.port.to_string(), Instant::now());
-        let mut reply = Reply::default();
-        while reply.get("code").is_none() && began.elapsed() < SERVES_WITHIN {
-            reply = self.call(&["await_start", &port, unit, owner])?;
-            if let Some(process) = Process::of(&reply) {
-                let mut life = lock(&self.life);
-                (life.process, life.state) = (Some(process), ProcessState::Running);
-                life.is_killed = false;
-                return Ok(life.state);
+        let at = self.inspected();
+        at.life_cycle.restart(&self.name, &at)?;
+        let (began, mut ending) = (Instant::now(), None);
+        while ending.is_none() && began.elapsed() < SERVES_WITHIN {
+            match at.life_cycle.successor(&at)? {
+                Successor::Listens(new) => {
+                    lock(&self.life).begin(*new);
+                    return Ok(ProcessState::Running);
+                }
+                Successor::Ended(how) => ending = Some(how),
+                Successor::Awaited => std::thread::sleep(POLL),
             }
         }
         self.copy_logs();
-        let has_exited = reply.get("code").is_some();
-        if has_exited || lock(&self.logs).incarnation.record().is_some() {
-            self.exited(&reply, true);
-            // From here on it is systemd's to restart.
+        if ending.is_some() || lock(&self.logs).incarnation.record().is_some() {
+            self.exited(ending.unwrap_or(Ending::Unknown), true);
+            // From here on it is the supervisor's to restart.
             let mut life = lock(&self.life);
             (life.process, life.is_killed) = (None, false);
             return Err(format!("{} exited while it started on {}", self.name, self.host()));
@@ -221,34 +238,32 @@ impl Server {
             }
             life.process = None;
         }
-        let ended = self.call(&["ended", self.fact("unit"), self.fact("owner")]);
+        let at = self.inspected();
+        let ending = at.life_cycle.ending(&at);
         self.copy_logs();
-        self.exited(&ended.unwrap_or_default(), false);
+        self.exited(ending, false);
     }
 
-    /// Looks for the process that systemd has started in place of a crashed one.
+    /// Looks for the process that the supervisor has started in place of a crashed one.
     pub fn find_successor(&self) {
         let is_awaited = |life: &Life| life.process.is_none() && !life.is_killed;
         if !is_awaited(&lock(&self.life)) {
             return;
         }
-        let reply = self.call(&["serving", &self.inspected.instance.port.to_string()]);
-        let mut life = lock(&self.life);
-        if let Some(process) = reply.ok().as_ref().and_then(Process::of)
-            && is_awaited(&life)
-        {
-            (life.process, life.state) = (Some(process), ProcessState::Running);
+        let at = self.inspected();
+        if let Ok(Successor::Listens(new)) = at.life_cycle.successor(&at) {
+            let mut life = lock(&self.life);
+            if is_awaited(&life) {
+                life.begin(*new);
+            }
         }
     }
 
-    fn exited(&self, ended: &Reply, at_start: bool) {
-        let is_signal = ended.number("code").is_some_and(|code| SIGNALLED.contains(&code));
-        let number = ended.number("status");
-        let signal = number.filter(|_| is_signal).and_then(|it| Signal::try_from(it as i32).ok());
-        let status = match (signal, number) {
-            (Some(signal), _) => signal.to_string(),
-            (None, Some(number)) => format!("exit status {number}"),
-            (None, None) => "gone".into(),
+    fn exited(&self, ending: Ending, at_start: bool) {
+        let (signal, status) = match ending {
+            Ending::Signal(signal) => (Some(signal), signal.to_string()),
+            Ending::Status(number) => (None, format!("exit status {number}")),
+            Ending::Unknown => (None, "gone".into()),
         };
         self.diagnose(status, Circumstances { signal, at_start, since_injected_error: None });
         self.begin_incarnation();
@@ -259,7 +274,7 @@ impl Server {
         let exit = logs.incarnation.diagnose(circumstances);
         let log = exit.as_ref().and_then(|it| it.recorded_in.clone());
         let log = log.or_else(|| logs.path.exists().then(|| logs.path.clone()));
-        let (name, status) = (self.name.clone(), status + " on " + self.host());
+        let (name, status) = (self.name.clone(), status + " on " + &self.host());
         lock(&self.life).exits.push(EndedProcess { name, store: self.store(), status, log, exit });
     }
 
@@ -271,18 +286,23 @@ impl Server {
     /// Copies the logs into this directory from now on.
     pub fn keep_logs_in(&self, directory: &Path) {
         let path = directory.join(format!("{}.log", self.name));
-        let files = [("log", path.clone()), ("output", path.with_extension("output.log"))];
-        let copy = |(key, local)| LogCopy::from_mark(self.inspected.facts.get(key)?, local);
-        let copies = files.into_iter().filter_map(copy).collect();
-        *lock(&self.logs) = Logs { copies, incarnation: IncarnationLog::from_now(&path), path };
+        let at = self.inspected();
+        at.life_cycle.follow_logs(&at, &path);
+        *lock(&self.logs) = Logs { incarnation: IncarnationLog::from_now(&path), path };
     }
 
     /// Brings the copies up to date. A run goes on without them.
     pub fn copy_logs(&self) {
-        for copy in &mut lock(&self.logs).copies {
-            if let Err(error) = copy.update(&self.inspected.shell) {
-                tracing::warn!(%error, server = self.name, "cannot copy a log");
-            }
+        let at = self.inspected();
+        if let Err(error) = at.life_cycle.copy_logs(&at) {
+            tracing::warn!(%error, server = self.name, "cannot copy a log");
         }
+    }
+}
+
+impl Life {
+    fn begin(&mut self, new: Inspected) {
+        (self.process, self.state) = (Process::of(&new.facts), ProcessState::Running);
+        (self.inspected, self.is_killed) = (Arc::new(new), false);
     }
 }

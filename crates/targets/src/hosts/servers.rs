@@ -1,11 +1,8 @@
 //! The servers of a cluster on hosts, and the faults that are active on them.
 
-use super::{in_parallel, rules::covers, server::Server};
-use nemesis::{Disturbance, NetworkPlace, StoreId};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-};
+use super::{faults::Active, inventory::Inventory, rules::covers, server::Server};
+use nemesis::NetworkPlace;
+use std::{collections::BTreeMap, sync::Mutex};
 
 /// The servers of a cluster on hosts.
 #[derive(Debug)]
@@ -13,12 +10,16 @@ pub struct Hosts {
     /// PD's members in the order of their numbers, then the stores.
     pub(crate) servers: Vec<Server>,
     /// The disturbance of each fault; `None` if it was rejected.
-    pub(super) active: Mutex<BTreeMap<usize, Option<Disturbance>>>,
+    pub(super) active: Mutex<BTreeMap<usize, Option<Active>>>,
+    /// The network faults among them. It is locked while rules are installed, so that none are
+    /// installed after their fault has ended.
+    pub(super) filters: Mutex<BTreeMap<usize, Active>>,
+    inventory: Box<dyn Inventory>,
 }
 
 impl Hosts {
-    pub(super) fn of(servers: Vec<Server>) -> Self {
-        Self { servers, active: Mutex::default() }
+    pub(super) fn of(servers: Vec<Server>, inventory: Box<dyn Inventory>) -> Self {
+        Self { servers, active: Mutex::default(), filters: Mutex::default(), inventory }
     }
 
     pub(crate) fn server(&self, place: NetworkPlace) -> Result<&Server, String> {
@@ -31,29 +32,37 @@ impl Hosts {
     }
 
     pub(crate) fn pd_endpoints(&self) -> Vec<String> {
-        self.members().map(|it| it.inspected.instance.address.clone()).collect()
+        self.members().map(|it| it.inspected().instance.address.clone()).collect()
     }
 
     /// The servers of each host; no list is empty.
     pub(super) fn by_host(&self) -> Vec<Vec<&Server>> {
-        let mut hosts: Vec<Vec<&Server>> = Vec::new();
-        for server in &self.servers {
-            let shell = &server.inspected.shell;
-            match hosts.iter_mut().find(|host| Arc::ptr_eq(&host[0].inspected.shell, shell)) {
-                Some(host) => host.push(server),
-                None => hosts.push(vec![server]),
-            }
-        }
-        hosts
+        self.grouped(|it| it.inspected().shell.login.clone())
     }
 
-    /// Acts on stores at the same time. Returns the first error once all are done.
-    pub(crate) fn each_store<T: Send>(
+    pub(super) fn grouped<K: PartialEq>(&self, key: impl Fn(&Server) -> K) -> Vec<Vec<&Server>> {
+        let mut groups: Vec<(K, Vec<&Server>)> = Vec::new();
+        for server in &self.servers {
+            let key = key(server);
+            match groups.iter_mut().find(|it| it.0 == key) {
+                Some((_, group)) => group.push(server),
+                None => groups.push((key, vec![server])),
+            }
+        }
+        groups.into_iter().map(|it| it.1).collect()
+    }
+
+    /// Returns true if every store has a zone.
+    pub(super) fn has_zones(&self) -> bool {
+        self.servers.iter().all(|it| it.store().is_none() || it.zone.is_some())
+    }
+
+    /// Fails if it is not safe now to impair these servers.
+    pub(super) fn admit(
         &self,
-        stores: &[StoreId],
-        act: impl Fn(&Server) -> Result<T, String> + Sync,
-    ) -> Result<Vec<T>, String> {
-        let act = |store: &StoreId| act(self.server(NetworkPlace::Store(*store))?);
-        in_parallel(stores, act).into_iter().collect()
+        mut victims: impl Iterator<Item = NetworkPlace>,
+    ) -> Result<(), String> {
+        let hits_pd = victims.any(|it| covers(NetworkPlace::Pd, it));
+        if hits_pd { self.inventory.admit_pd_fault() } else { Ok(()) }
     }
 }

@@ -2,7 +2,7 @@
 //! servers.
 
 use super::{UnderTest, faults::failed};
-use crate::{UnderTestError, locks::lock};
+use crate::{UnderTestError, locks::lock, machines::Control};
 use client::pd_http::PdHttpError;
 use futures::future::join_all;
 use nemesis::{Disturbance, FAULTS_MAX, NetworkPlace, Scope, Server, StoreId, TargetError};
@@ -24,8 +24,8 @@ impl UnderTest {
     /// the stores and spreads every region's replicas over the zones.
     pub async fn name_servers(&self, plan: &Plan) -> Result<Vec<Server>, UnderTestError> {
         let ids: Vec<StoreId> = lock(&self.places).keys().copied().collect();
-        let servers = match &self.hosts {
-            Some(hosts) => hosts.victims(),
+        let servers = match self.machines.victims() {
+            Some(servers) => servers,
             None if self.attachment.is_some() => {
                 ids.into_iter().map(|id| Server::new(NetworkPlace::Store(id))).collect()
             }
@@ -97,6 +97,9 @@ impl UnderTest {
         use Disturbance::{Cut, Delay, Lose, SlowNetwork};
         match what {
             Cut(_) if !scope.reaches_clients => return self.begin_disturbance(fault, what).await,
+            Lose { .. } | SlowNetwork { .. } if self.machines.injects(&what) => {
+                return self.on_machines(move |it| it.disturb(fault, what, Some(scope))).await;
+            }
             Cut(_) | Delay { .. } | Lose { .. } | SlowNetwork { .. } => {
                 let network = Arc::clone(&self.network);
                 let begin = move || network.disturb_within(fault, &what, Some(scope));
@@ -107,7 +110,11 @@ impl UnderTest {
         lock(&self.disturbances.victims).insert(fault, scope.victims.clone());
         // The first victim waits for PD's turn on behalf of all.
         for (number, place) in (fault..).step_by(NEXT_VICTIM).zip(&scope.victims) {
-            self.begin_disturbance(number, what.at(*place)).await?;
+            if scope.deletes_pods {
+                self.take_pd_down(number, *place, Control::DeletePod).await?;
+            } else {
+                self.begin_disturbance(number, what.at(*place)).await?;
+            }
             if let Some(ms) = scope.disk_delay_ms {
                 self.disks.delay(number, Duration::from_millis(ms));
             }

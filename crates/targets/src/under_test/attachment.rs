@@ -5,6 +5,7 @@ use super::UnderTest;
 use crate::{
     UnderTestError,
     impact::Impact,
+    kubernetes::undo_copy,
     locks::lock,
     shared::{KeyMode, pd_state::PdState},
     undo::Undo,
@@ -55,6 +56,7 @@ impl UnderTest {
         let mut undo = lock(undo);
         change(&mut undo);
         self.record.note_undo(Some(undo.clone()))?;
+        undo_copy::write(Some(&undo))?;
         undo.describe(run, &self.record.id(), false)
     }
 
@@ -64,6 +66,7 @@ impl UnderTest {
         let undone = async {
             let done = undo.carry_out(UNDO_PATIENCE).await?;
             self.record.note_undo(None)?;
+            undo_copy::write(None)?;
             undo.describe(run, &self.record.id(), true)?;
             Ok::<_, UnderTestError>(done)
         };

@@ -5,11 +5,13 @@
 //! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
 //! would keep PD from being started.
 
-use super::{UnderTest, aims::NEXT_VICTIM, faults::failed, full_disks::UsageLog, hosts::on};
+use super::{UnderTest, aims::NEXT_VICTIM, faults::failed, full_disks::UsageLog};
 use crate::{
-    cluster_processes::ClusterProcesses, disks::EndedDisturbance, hosts::Hosts, locks::lock,
+    disks::EndedDisturbance,
+    locks::lock,
+    machines::{Control, Machines},
 };
-use nemesis::{Disturbance, NetworkPlace, ProcessIdentity, ProcessState, StoreId, TargetError};
+use nemesis::{Disturbance, NetworkPlace, ProcessState, StoreId, TargetError};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
@@ -28,7 +30,7 @@ const TURN_PATIENCE: Duration = Duration::from_mins(2);
 #[derive(Debug, Default)]
 pub(super) struct Disturbances {
     down: Mutex<BTreeMap<usize, PdDown>>,
-    /// The fault that lets the disk of a PD hang, or has a PD on a host down.
+    /// The fault that lets the disk of a PD hang.
     hung: Mutex<BTreeMap<usize, Option<OwnedRwLockWriteGuard<()>>>>,
     /// The servers of each aimed fault.
     pub(super) victims: Mutex<BTreeMap<usize, Vec<NetworkPlace>>>,
@@ -40,10 +42,8 @@ pub(super) struct Disturbances {
 /// PD, while a fault has it down.
 #[derive(Debug)]
 struct PdDown {
-    process: ProcessIdentity,
-    killed: bool,
-    /// The process in words.
-    name: String,
+    place: NetworkPlace,
+    how: Control,
     _turn: Option<OwnedRwLockWriteGuard<()>>,
 }
 
@@ -80,16 +80,16 @@ impl UnderTest {
         fault: usize,
         what: Disturbance,
     ) -> Result<(), TargetError> {
-        if let Some(hosts) = self.hosts.as_ref().filter(|_| Hosts::injects(&what)) {
+        if self.machines.injects(&what) {
             if what.hurts_pd() {
                 let turn = self.disturbances.turn_of(fault).await?;
                 lock(&self.disturbances.hung).insert(fault, turn);
             }
-            return on(hosts, move |hosts| hosts.disturb(fault, &what)).await;
+            return self.on_machines(move |it| it.disturb(fault, what, None)).await;
         }
-        let (place, killed) = match what {
-            Disturbance::PdPaused(place) => (place, false),
-            Disturbance::PdKilled(place) => (place, true),
+        let (place, how) = match what {
+            Disturbance::PdPaused(place) => (place, Control::Pause),
+            Disturbance::PdKilled(place) => (place, Control::Kill),
             of_clock if of_clock.clock_of().is_some() => {
                 let unsupported = TargetError::Unsupported("skew the clocks of its processes");
                 let clocks = self.clocks.clone().ok_or(unsupported)?;
@@ -104,7 +104,7 @@ impl UnderTest {
             Disturbance::CpuPressure { store, percent } => {
                 let places = Arc::clone(&self.places);
                 let process = move || lock(&places).get(&store)?.process.clone();
-                let paused = Arc::clone(&self.paused);
+                let paused = Arc::clone(&self.own.paused);
                 return self.processor.begin(fault, percent, paused, process).map_err(failed);
             }
             Disturbance::Failpoint { store, point, delay_ms } => {
@@ -132,27 +132,25 @@ impl UnderTest {
             }
             of_network => return self.disturb_disk_or_network(fault, &of_network).await,
         };
+        self.take_pd_down(fault, place, how).await
+    }
+
+    pub(super) async fn take_pd_down(
+        &self,
+        fault: usize,
+        place: NetworkPlace,
+        how: Control,
+    ) -> Result<(), TargetError> {
         let turn = self.disturbances.turn_of(fault).await?;
-        let member = if let NetworkPlace::Member(member) = place { member } else { 1 };
-        let name = place.to_string();
-        let process = lock(&self.pd_processes).get(member as usize - 1).cloned().flatten();
-        let process = process.ok_or_else(|| failed(format_args!("{name} is not running")))?;
-        let down = PdDown { process: process.clone(), killed, name: name.clone(), _turn: turn };
-        // The fault is noted first, so that a half-applied one is undone too.
-        lock(&self.disturbances.down).insert(fault, down);
-        let wanted = if killed {
-            self.change(move |cluster| cluster.kill_with_pds(&[], &[member])).await?;
-            ProcessState::Gone
-        } else {
-            let (paused, process) = (Arc::clone(&self.paused), process.clone());
-            let pause_result = spawn_blocking(move || paused.pause(&[process])).await;
-            pause_result.map_err(failed)?.map_err(failed)?;
-            ProcessState::Paused
-        };
-        match process.state() {
-            state if state == wanted => Ok(()),
-            state => Err(failed(format_args!("{name} is {}, not {}", state.name(), wanted.name()))),
+        if self.machines.state(place) == ProcessState::Gone {
+            return Err(failed(format_args!("{place} is not running")));
         }
+        // The fault is noted first, so that a half-applied one is undone too.
+        lock(&self.disturbances.down).insert(fault, PdDown { place, how, _turn: turn });
+        let seen = self.on_machines(move |it| it.control(how, &[place])).await?;
+        let (state, wanted) = (seen[0].state, how.intended());
+        let differs = || failed(format_args!("{place} is {}, not {}", state.name(), wanted.name()));
+        (state == wanted).then_some(()).ok_or_else(differs)
     }
 
     pub(super) async fn disturb_disk_or_network(
@@ -208,7 +206,7 @@ impl UnderTest {
 
     /// Adds to the effect of a fault which of several PDs leads now.
     async fn with_leader(&self, touched: Option<String>) -> Option<String> {
-        let several = lock(&self.pd_processes).len() > 1;
+        let several = lock(&self.own.pds).len() > 1;
         let leader = if several { self.pd.pd_leader().await.ok().flatten() } else { None };
         let leads = leader.map_or_else(String::new, |leader| format!(", {leader} leads PD"));
         touched.map(|touched| touched + &leads)
@@ -218,15 +216,14 @@ impl UnderTest {
         &self,
         fault: usize,
     ) -> Result<Option<String>, TargetError> {
-        if let Some(hosts) = self.hosts.as_ref().filter(|hosts| hosts.has(fault)) {
-            let touched = on(hosts, move |hosts| hosts.end(fault)).await;
+        if self.machines.has(fault) {
+            let touched = self.on_machines(move |it| it.end(fault)).await;
             // A host that is out of reach must not keep stores on other hosts from starting.
             let of_pd = lock(&self.disturbances.hung).remove(&fault).is_some();
             return Ok(if of_pd { self.with_leader(touched?).await } else { touched? });
         }
-        let of_pd = |it: &PdDown| (it.process.clone(), it.killed, it.name.clone());
-        let Some((process, killed, name)) = lock(&self.disturbances.down).get(&fault).map(of_pd)
-        else {
+        let of_pd = |it: &PdDown| (it.place, it.how);
+        let Some((place, how)) = lock(&self.disturbances.down).get(&fault).map(of_pd) else {
             if self.is_failpoint_hit(fault).is_some() {
                 return self.end_failpoint(fault).await;
             }
@@ -268,18 +265,22 @@ impl UnderTest {
             let ended = spawn_blocking(move || network.end(fault)).await;
             return ended.map_err(failed)?.map_err(failed);
         };
-        let touched = match process.state() {
-            ProcessState::Running => None,
-            ProcessState::Paused => Some(format!("{name} was paused")),
-            ProcessState::Gone => Some(format!("{name} was down")),
+        let heal = move |machines: &dyn Machines| {
+            let (name, state) = (machines.describe(place), machines.check(place));
+            let undo = if how == Control::Pause { Control::Resume } else { Control::Start };
+            if undo == Control::Start || state != Ok(ProcessState::Gone) {
+                machines.control(undo, &[place])?;
+            }
+            Ok(match state {
+                Ok(ProcessState::Paused) => Some(format!("{name} was paused")),
+                Ok(ProcessState::Gone) => Some(format!("{name} was down")),
+                _ => None,
+            })
         };
-        if killed {
-            self.change(ClusterProcesses::start_killed_pds).await?;
-        } else {
-            let paused = Arc::clone(&self.paused);
-            let resumed = spawn_blocking(move || paused.resume(&[process])).await;
-            resumed.map_err(failed)?.map_err(failed)?;
-        }
+        let touched = self.on_machines(heal).await.inspect_err(|_| {
+            // A host that is out of reach must not keep stores on other hosts from starting.
+            lock(&self.disturbances.down).insert(fault, PdDown { place, how, _turn: None });
+        })?;
         lock(&self.disturbances.down).remove(&fault);
         // Asked only now: the paused one may be the first to be asked, and does not answer.
         Ok(self.with_leader(touched).await)

@@ -4,17 +4,20 @@
 //! In: stores by id. Out: the observed states of their processes. Blocking calls run off the
 //! runtime.
 
-use super::{ASK_AGAIN, POLL, StorePlace, UnderTest, hosts::on_stores};
+use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
 use crate::{
-    UnderTestError, cluster_processes::ClusterProcesses, disks, hosts::Hosts, locks::lock,
+    UnderTestError,
+    cluster_processes::ClusterProcesses,
+    disks,
+    locks::lock,
+    machines::{Control, Machines, Observed},
 };
 use client::pd_http::{PdHttpError, PdRegion};
 use disk::Lost;
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, Operation, PausedProcesses, Pds, Pending,
-    ProcessIdentity, ProcessState, Region, RegionId, Scope, SeenProcess, Server, Signalled, Store,
-    StoreId, Target, TargetError,
+    Capabilities, DiskErrors, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity,
+    Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, Target, TargetError,
 };
 use std::{
     sync::{
@@ -33,51 +36,29 @@ const TRANSFER_WITHIN: Duration = Duration::from_secs(10);
 impl UnderTest {
     /// The processes of stores; a chosen store without one is a bug.
     fn processes(&self, stores: &[StoreId]) -> Result<Vec<ProcessIdentity>, TargetError> {
-        let places = lock(&self.places);
-        let process = |store: &StoreId| {
-            let place = places.get(store).ok_or(TargetError::NoSuchStore(*store))?;
-            let no_process = || TargetError::Failed(format!("store-{store} is not running"));
-            place.process.clone().ok_or_else(no_process)
-        };
-        stores.iter().map(process).collect()
+        stores.iter().map(|it| self.own.process(NetworkPlace::Store(*it)).map_err(failed)).collect()
     }
 
-    /// The processes of stores. Those of a cluster that somebody else started need not be known.
-    fn known_processes(
+    /// Calls the machines, off the runtime.
+    pub(super) async fn on_machines<T: Send + 'static>(
         &self,
-        stores: &[StoreId],
-    ) -> Result<Vec<Option<ProcessIdentity>>, TargetError> {
-        if self.attachment.is_none() {
-            return Ok(self.processes(stores)?.into_iter().map(Some).collect());
-        }
-        let places = lock(&self.places);
-        let known = |store| places.get(store).and_then(|place| place.process.clone());
-        Ok(stores.iter().map(known).collect())
+        act: impl FnOnce(&dyn Machines) -> Result<T, String> + Send + 'static,
+    ) -> Result<T, TargetError> {
+        let machines = Arc::clone(&self.machines);
+        spawn_blocking(move || act(&*machines)).await.map_err(failed)?.map_err(failed)
     }
 
-    /// Pauses or resumes processes, off the runtime: it waits for the disk and for the processes.
-    async fn signal<E: std::error::Error + Send + 'static>(
-        &self,
-        stores: Vec<StoreId>,
-        act: impl FnOnce(&PausedProcesses, &[ProcessIdentity]) -> Result<Vec<Signalled>, E>
-        + Send
-        + 'static,
-    ) -> Result<Vec<SeenProcess>, TargetError> {
-        let processes = self.processes(&stores)?;
-        let paused = Arc::clone(&self.paused);
-        let (processes, states) = spawn_blocking(move || {
-            let states = act(&paused, &processes);
-            (processes, states)
-        })
-        .await
-        .map_err(failed)?;
-        let seen = |((store, process), it): ((StoreId, ProcessIdentity), Signalled)| SeenProcess {
-            store,
-            pid: Some(process.pid),
-            state: it.state,
-            signalled: Some(it.at),
-        };
-        Ok(stores.into_iter().zip(processes).zip(states.map_err(failed)?).map(seen).collect())
+    fn control(&self, how: Control, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        Box::pin(self.on_machines(move |machines| {
+            let places: Vec<_> = stores.iter().copied().map(NetworkPlace::Store).collect();
+            let seen = |(store, Observed { pid, state, signalled })| SeenProcess {
+                store,
+                pid,
+                state,
+                signalled,
+            };
+            Ok(stores.into_iter().zip(machines.control(how, &places)?).map(seen).collect())
+        }))
     }
 
     /// Starts or ends processes, off the runtime, and notes the new ones.
@@ -98,15 +79,16 @@ impl Target for UnderTest {
         let store = |(id, place): (&StoreId, &StorePlace)| Store {
             id: *id,
             address: place.address.clone(),
-            pid: place.process.as_ref().map(|process| process.pid).or(self.pid_on_host(*id)),
+            pid: self.machines.pid(NetworkPlace::Store(*id)),
         };
-        let stores = lock(&self.places).iter().map(store).collect();
+        let places = lock(&self.places).clone();
+        let stores = places.iter().map(store).collect();
         Box::pin(async { Ok(stores) })
     }
 
     fn regions(&self) -> Pending<'_, Vec<Region>> {
         Box::pin(async {
-            if self.disturbances.has_pd_down() && lock(&self.pd_processes).len() == 1 {
+            if self.disturbances.has_pd_down() && lock(&self.own.pds).len() == 1 {
                 // A fault would only wait until the question is given up.
                 return Err(failed("PD is down"));
             }
@@ -126,17 +108,11 @@ impl Target for UnderTest {
     }
 
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        match &self.hosts {
-            Some(hosts) => Box::pin(on_stores(hosts, stores, |_, server| server.pause())),
-            None => Box::pin(self.signal(stores, PausedProcesses::pause)),
-        }
+        self.control(Control::Pause, stores)
     }
 
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        match &self.hosts {
-            Some(hosts) => Box::pin(on_stores(hosts, stores, |_, server| server.resume())),
-            None => Box::pin(self.signal(stores, PausedProcesses::resume)),
-        }
+        self.control(Control::Resume, stores)
     }
 
     fn servers(&self) -> Pending<'_, Vec<Server>> {
@@ -144,20 +120,16 @@ impl Target for UnderTest {
     }
 
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        Box::pin(async move {
-            if let Some(hosts) = &self.hosts {
-                return on_stores(hosts, stores, |_, server| server.kill()).await;
-            }
-            let before = self.known_processes(&stores)?;
-            let killed = stores.clone();
-            self.change(move |cluster| cluster.kill_stores(&killed)).await?;
-            Ok(seen(stores, before, ProcessState::Gone))
-        })
+        self.control(Control::Kill, stores)
+    }
+
+    fn delete_pods(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        self.control(Control::DeletePod, stores)
     }
 
     fn cut_power(&self, stores: Vec<StoreId>) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
         Box::pin(async move {
-            let before = self.known_processes(&stores)?;
+            let before = self.processes(&stores)?;
             // PD loses its power with the last store.
             let all = stores.len() == lock(&self.places).len();
             let _turn = if all { Some(self.disturbances.turn().await?) } else { None };
@@ -169,7 +141,7 @@ impl Target for UnderTest {
             })
             .await?;
             let lost = disks::describe(&lock(&lost));
-            Ok((seen(stores, before, ProcessState::Gone), lost))
+            Ok((seen(stores, before), lost))
         })
     }
 
@@ -179,7 +151,7 @@ impl Target for UnderTest {
         errors: DiskErrors,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
         Box::pin(async move {
-            let before = self.known_processes(&stores)?;
+            let before = self.processes(&stores)?;
             // A store that has to read its data is started anew.
             let _pd_runs = self.disturbances.with_pd().await?;
             let failed = Arc::new(AtomicU64::new(0));
@@ -190,20 +162,14 @@ impl Target for UnderTest {
             })
             .await?;
             let description = errors.describe(failed.load(Ordering::Relaxed));
-            Ok((seen(stores, before, ProcessState::Gone), description))
+            Ok((seen(stores, before), description))
         })
     }
 
     fn start(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         Box::pin(async move {
-            let started = stores.clone();
             let _pd_runs = self.disturbances.with_pd().await?;
-            if let Some(hosts) = &self.hosts {
-                return on_stores(hosts, stores, Hosts::start).await;
-            }
-            self.change(move |cluster| cluster.start_killed_stores(&started)).await?;
-            let processes = self.known_processes(&stores)?;
-            Ok(seen(stores, processes, ProcessState::Running))
+            self.control(Control::Start, stores).await
         })
     }
 
@@ -260,12 +226,12 @@ impl Target for UnderTest {
 
     fn pds(&self) -> Pending<'_, Pds> {
         Box::pin(async {
-            let count = lock(&self.pd_processes).len() as u32;
+            let count = lock(&self.own.pds).len() as u32;
             if count < 2 {
                 return Ok(Pds { count: 1, leader: Some(1) });
             }
             let leader = self.pd.pd_leader().await.map_err(failed)?;
-            let leads = |member: &u32| leader == Some(self.member_name(*member));
+            let leads = |member: &u32| leader == Some(self.machines.member_name(*member));
             Ok(Pds { count, leader: (1..=count).find(leads) })
         })
     }
@@ -274,7 +240,8 @@ impl Target for UnderTest {
         Box::pin(async {
             let Pds { count, leader } = self.pds().await?;
             let leader = leader.ok_or_else(|| failed("PD has no leader"))?;
-            let (from, to) = (self.member_name(leader), self.member_name(leader % count + 1));
+            let (from, to) =
+                (self.machines.member_name(leader), self.machines.member_name(leader % count + 1));
             self.pd.transfer_pd_leader(&to).await.map_err(failed)?;
             let moved = async {
                 while self.pd.pd_leader().await.ok().flatten().as_ref() != Some(&to) {
@@ -295,7 +262,7 @@ impl Target for UnderTest {
     }
 
     fn hits_shared_disk(&self, what: &Disturbance) -> bool {
-        self.hosts.as_ref().is_some_and(|hosts| hosts.hits_shared_disk(what))
+        self.machines.hits_shared_disk(what)
     }
 
     fn may_operate(&self, operation: Operation, store: Option<StoreId>) -> Pending<'_, ()> {
@@ -311,8 +278,7 @@ impl Target for UnderTest {
     }
 
     fn resume_all_now(&self) {
-        self.paused.resume_all();
-        self.hosts.iter().for_each(|hosts| hosts.undo_now());
+        self.machines.undo_now();
     }
 }
 
@@ -337,16 +303,12 @@ fn middle_key(keys: &[Key], region: &PdRegion) -> Option<Key> {
     (end >= first + 2).then(|| keys[first.midpoint(end)].clone())
 }
 
-/// The states of stores' processes. Where none is known, the cluster has confirmed `otherwise`.
-fn seen(
-    stores: Vec<StoreId>,
-    processes: Vec<Option<ProcessIdentity>>,
-    otherwise: ProcessState,
-) -> Vec<SeenProcess> {
-    let of = |(store, process): (StoreId, Option<ProcessIdentity>)| SeenProcess {
+/// The states of stores' processes.
+fn seen(stores: Vec<StoreId>, processes: Vec<ProcessIdentity>) -> Vec<SeenProcess> {
+    let of = |(store, process): (StoreId, ProcessIdentity)| SeenProcess {
         store,
-        pid: process.as_ref().map(|it| it.pid),
-        state: process.as_ref().map_or(otherwise, ProcessIdentity::state),
+        pid: Some(process.pid),
+        state: process.state(),
         signalled: None,
     };
     stores.into_iter().zip(processes).map(of).collect()

@@ -18,7 +18,7 @@ impl UnderTest {
             loop {
                 tokio::time::sleep(LOOK_EVERY).await;
                 let is_due =
-                    self.cluster.try_lock().is_ok_and(|mut it| !it.late_exits().is_empty());
+                    self.own.cluster.try_lock().is_ok_and(|mut it| !it.late_exits().is_empty());
                 if is_due && let Err(error) = self.restart_due().await {
                     tracing::warn!(%error, "a store was not restarted after its fault");
                 }

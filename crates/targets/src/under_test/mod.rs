@@ -11,13 +11,12 @@ mod disturbances;
 mod failpoints;
 mod faults;
 mod full_disks;
-mod hosts;
 mod late_exits;
 mod operations;
+mod own_processes;
 mod progress;
 
 use super::{
-    attached::AttachedCluster,
     cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
     local_cluster::LocalCluster,
     playground::Playground,
@@ -29,14 +28,15 @@ use crate::{
     clocks::{Clocks, refuse_without_library},
     disks::Disks,
     groups::{Groups, refuse_without_groups},
-    hosts::{HostCluster, Hosts},
     lies::Lies,
     locks::lock,
+    machines::Machines,
     means::refuse_without_disks,
     network::{Network, refuse_without_namespaces},
-    observe::{ProcessSeen, ProcessWord, Processes},
+    observe::{ProcessSeen, Processes},
     observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     processor::ProcessorPressure,
+    running::{Joined, RunningCluster},
     shared::{SharedCluster, health, key_mode, pd_state::PdState},
     small_disks::SmallDisks,
     state::OwnRecord,
@@ -49,7 +49,8 @@ use client::{
 use disturbances::Disturbances;
 use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
-use nemesis::{PausedProcesses, ProcessIdentity, ProcessState, StoreId};
+use nemesis::{NetworkPlace, PausedProcesses, ProcessState, StoreId};
+use own_processes::OwnProcesses;
 use plan::config::{AttachConfig, ClusterShape, Config, Lie, Offers, TargetConfig};
 use run_directory::RunDirectory;
 use std::{
@@ -73,18 +74,12 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 /// A cluster under test.
 #[derive(Debug)]
 pub struct UnderTest {
-    cluster: Arc<Mutex<Box<dyn ClusterProcesses>>>,
+    own: Arc<OwnProcesses>,
     offers: Offers,
     pd: PdHttp,
     pd_endpoints: Vec<String>,
-    paused: Arc<PausedProcesses>,
-    /// Kept beside the cluster, so that a pause never waits for the start of a store.
     places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
-    /// The processes of PD's members, if they were started here; kept beside the cluster for the
-    /// same reason.
-    pd_processes: Mutex<Vec<Option<ProcessIdentity>>>,
-    /// The hosts on which faults are injected, if a topology names them.
-    hosts: Option<Arc<Hosts>>,
+    machines: Arc<dyn Machines>,
     /// The servers that aimed faults can name.
     servers: Mutex<Vec<nemesis::Server>>,
     disturbances: Disturbances,
@@ -176,32 +171,8 @@ impl UnderTest {
         range: (Key, Key),
     ) -> Result<Self, UnderTestError> {
         let security = super::security(&config.target)?;
-        if attach.topology().is_some() {
-            let hosts = Arc::new(Hosts::find(attach, security.as_ref()).await?);
-            let endpoints = hosts.pd_endpoints();
-            let watched = Arc::clone(&hosts);
-            let begin = move |record| HostCluster::begin(watched, record);
-            let found =
-                Self::join((attach, config), run, range, (endpoints, security), begin).await?;
-            return Ok(Self { hosts: Some(hosts), ..found });
-        }
-        let mut cluster = AttachedCluster::find(attach, security.as_ref()).await?;
+        let cluster = RunningCluster::find(attach, security.as_ref()).await?;
         let endpoints = cluster.pd_endpoints();
-        let begin = move |record| {
-            cluster.keep_record(record);
-            Ok(cluster)
-        };
-        Self::join((attach, config), run, range, (endpoints, security), begin).await
-    }
-
-    /// Begins a run on the cluster that was found at these endpoints.
-    async fn join<C: ClusterProcesses + 'static>(
-        (attach, config): (&AttachConfig, &Config),
-        run: &RunDirectory,
-        range: (Key, Key),
-        (endpoints, security): (Vec<String>, Option<Security>),
-        begin: impl FnOnce(Arc<OwnRecord>) -> Result<C, UnderTestError> + Send + 'static,
-    ) -> Result<Self, UnderTestError> {
         let mode = key_mode(config.workload.name);
         // Campaigns run plans that no survey has seen, and every run passes here.
         if !attach.allow_mixed_apis {
@@ -214,7 +185,9 @@ impl UnderTest {
         tokio::time::sleep(Duration::from_millis(staleness_ms.into())).await;
         let record = OwnRecord::of_run(run.path())?;
         let own = Arc::clone(&record);
-        let mut found = Self::of(config.target.offers(), record, range, || begin(own)).await?;
+        let mut found =
+            Self::around(config.target.offers(), record, range, Box::new(|| cluster.join(own)))
+                .await?;
         found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
         found.security = security;
         let pd = (&found.pd, found.pd_endpoints.as_slice());
@@ -360,13 +333,21 @@ impl UnderTest {
         range: (Key, Key),
         start: impl FnOnce() -> Result<C, UnderTestError> + Send + 'static,
     ) -> Result<Self, UnderTestError> {
+        Self::around(offers, record, range, Box::new(|| Ok((Box::new(start()?), None)))).await
+    }
+
+    async fn around(
+        offers: Offers,
+        record: Arc<OwnRecord>,
+        range: (Key, Key),
+        start: Box<dyn FnOnce() -> Result<Joined, UnderTestError> + Send>,
+    ) -> Result<Self, UnderTestError> {
         let paused = PausedProcesses::create(&record.journal())
             .map_err(|error| UnderTestError::StateDirectory(error.to_string()))?;
-        let cluster = spawn_blocking(start).await??;
+        let (cluster, machines) = spawn_blocking(start).await??;
         let pd_endpoints = cluster.pd_endpoints();
         let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None)?;
         let places = cluster.stores();
-        let pd_processes = Mutex::new(cluster.pds());
         let network = cluster.network().map_or_else(Network::start, Ok);
         let network = network.map_err(UnderTestError::System)?;
         for (store, place) in &places {
@@ -375,15 +356,19 @@ impl UnderTest {
         let clocks = cluster.clocks();
         let (disks, groups) = (Disks::of(cluster.disks()), Arc::new(Groups::of(cluster.groups())));
         let small_disks = SmallDisks::of(cluster.small_disks());
+        let own = Arc::new(OwnProcesses {
+            pds: Mutex::new(cluster.pds()),
+            cluster: Mutex::new(cluster),
+            paused: Arc::new(paused),
+            places: Arc::new(Mutex::new(places)),
+        });
         Ok(Self {
-            cluster: Arc::new(Mutex::new(Box::new(cluster))),
             offers,
             pd,
             pd_endpoints,
-            paused: Arc::new(paused),
-            places: Arc::new(Mutex::new(places)),
-            pd_processes,
-            hosts: None,
+            places: Arc::clone(&own.places),
+            machines: machines.unwrap_or_else(|| own.clone()),
+            own,
             servers: Mutex::default(),
             disturbances: Disturbances::default(),
             failpoints: failpoints::Failpoints::default(),
@@ -415,14 +400,8 @@ impl UnderTest {
         &self,
         act: impl FnOnce(&mut dyn ClusterProcesses, &PausedProcesses) -> T + Send + 'static,
     ) -> Result<T, JoinError> {
-        let (cluster, paused) = (Arc::clone(&self.cluster), Arc::clone(&self.paused));
-        let (result, stores, pds) = spawn_blocking(move || {
-            let mut cluster = lock(&cluster);
-            (act(cluster.as_mut(), &paused), cluster.stores(), cluster.pds())
-        })
-        .await?;
-        (*lock(&self.places), *lock(&self.pd_processes)) = (stores, pds);
-        Ok(result)
+        let own = Arc::clone(&self.own);
+        spawn_blocking(move || own.change(|cluster| act(cluster, &own.paused))).await
     }
 
     /// The addresses of PD's members, `host:port`.
@@ -447,7 +426,7 @@ impl UnderTest {
             let place = ended.store.and_then(|store| places.get(&store));
             let process = place.and_then(|place| place.process.as_ref());
             process.is_some_and(|process| process.state() != ProcessState::Gone)
-                || self.is_back_on_host(&ended.name)
+                || self.machines.has_restarted(&ended.name)
         };
         lock(&self.ended)
             .all
@@ -459,9 +438,9 @@ impl UnderTest {
 
     /// The names of processes that a signal has stopped. Nobody here does that between faults.
     pub async fn paused(&self) -> Vec<String> {
-        let cluster = Arc::clone(&self.cluster);
+        let own = Arc::clone(&self.own);
         let look = move || {
-            let running = lock(&cluster).running().into_iter();
+            let running = lock(&own.cluster).running().into_iter();
             let paused = running.filter(|(_, it)| it.state() == ProcessState::Paused);
             paused.map(|(name, _)| name).collect()
         };
@@ -470,7 +449,7 @@ impl UnderTest {
 
     fn look_for_ended(&self) {
         // Starting or killing holds the lock, perhaps for long. The next look will do.
-        if let Ok(mut cluster) = self.cluster.try_lock() {
+        if let Ok(mut cluster) = self.own.cluster.try_lock() {
             let ended = cluster.ended_by_themselves();
             lock(&self.ended).all.extend(ended);
         }
@@ -510,10 +489,10 @@ impl UnderTest {
     /// Terminates every process in order, paused ones too.
     pub fn terminate(&self) -> BoxFuture<'_, ()> {
         async move {
-            let (cluster, paused) = (Arc::clone(&self.cluster), Arc::clone(&self.paused));
+            let own = Arc::clone(&self.own);
             let terminated = spawn_blocking(move || {
-                paused.resume_all();
-                lock(&cluster).terminate();
+                own.paused.resume_all();
+                lock(&own.cluster).terminate();
             });
             if let Err(error) = terminated.await {
                 tracing::error!(%error, "the cluster did not shut down cleanly");
@@ -530,16 +509,13 @@ impl Processes for UnderTest {
     }
 
     fn look(&self) -> Vec<ProcessSeen> {
-        if let Some(hosts) = &self.hosts {
-            return hosts::last_seen(hosts);
-        }
-        let places = lock(&self.places);
-        let seen = |(store, place): (&StoreId, &StorePlace)| ProcessSeen {
-            store: *store,
-            pid: place.process.as_ref().map(|process| process.pid),
-            state: place.process.as_ref().map_or(ProcessWord::Gone, |it| it.state().into()),
+        let stores: Vec<StoreId> = lock(&self.places).keys().copied().collect();
+        let seen = |store| ProcessSeen {
+            store,
+            pid: self.machines.pid(NetworkPlace::Store(store)),
+            state: self.machines.state(NetworkPlace::Store(store)).into(),
         };
-        places.iter().map(seen).collect()
+        stores.into_iter().map(seen).collect()
     }
 }
 

@@ -107,12 +107,5 @@ ended() {
   esac
 }
 
-has_started() { serving "$1" | grep . || ended "$2" "$3" | grep .; }
-
-# await_start PORT UNIT OWNER
-await_start() {
-  for _ in 1 2 3 4 5 6 7 8 9 10; do
-    has_started "$@" && break
-    sleep 0.3
-  done
-}
+# successor PORT UNIT OWNER
+successor() { serving "$1" | grep . || ended "$2" "$3"; }

@@ -18,6 +18,8 @@ main() {
   shift 2
   # /run is in memory, so a hung disk cannot block the timer.
   if [ "$uid" = 0 ]; then dir=/run/jepsen-tikv-$run; else dir=/tmp/jepsen-tikv-$run; fi
+  # An agent keeps its records on the node, where its successor finds them.
+  [ -z "$AGENT_RECORDS" ] || dir=$AGENT_RECORDS/jepsen-tikv-$run
   if [ -L "$dir" ] || { [ -e "$dir" ] && [ ! -O "$dir" ]; }; then
     fail "$dir belongs to another user"
   fi
@@ -69,15 +71,19 @@ arm() {
   within 100 has_timer || fail "cannot start the undo timer in $dir"
   renew || fail "the host's timer is undoing all faults, because the connection was lost"
   printf '%s\n' "$@" >"$file.new" && mv "$file.new" "$file.fault" || exit 1
+  [ -z "$AGENT_READY" ] || [ -e "$AGENT_READY" ] || fail "the agent is starting or stopping"
 }
 
-# undo FAULT
-undo() (
-  file=$dir/$1.fault
+# Runs the function in a fault's file.
+revert() (
+  file=$1
   set --
   { while IFS= read -r word; do set -- "$@" "$word"; done <"$file"; } 2>/dev/null
-  [ $# = 0 ] || { "$@" && rm -f "$file"; }
+  [ $# = 0 ] || "$@"
 )
+
+# undo FAULT
+undo() { revert "$dir/$1.fault" && rm -f "$dir/$1.fault"; }
 
 # Prints the faults that it undid. Disks sort first, which lets their processes exit and start.
 undo_all() {

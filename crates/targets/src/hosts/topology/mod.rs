@@ -96,6 +96,10 @@ pub struct Instance {
 }
 
 impl Instance {
+    pub fn name(&self) -> String {
+        format!("{}-{}", self.role.name(), self.port)
+    }
+
     fn has_login_of(&self, other: &Self) -> bool {
         let port = |it: &Self| it.login.1.unwrap_or(SSH_PORT);
         self.login.0.eq_ignore_ascii_case(&other.login.0) && port(self) == port(other)

@@ -1,0 +1,154 @@
+//! The life cycle of a server in a pod.
+//!
+//! The kubelet doubles its delay with each restart of a container, up to five minutes, which would
+//! start the operator's failover. A pod that is still in that back-off when its fault ends is
+//! deleted, since a new one starts at once.
+
+use super::{
+    inventory::Inspected,
+    life_cycle::{Ending, LifeCycle, Successor},
+    pods,
+    server::Process,
+};
+use crate::{
+    host_shell::Reply,
+    kubernetes::{Cluster, ContainerLog, Pod},
+    locks::lock,
+    user_commands,
+};
+use std::{
+    net::ToSocketAddrs,
+    path::Path,
+    sync::{Arc, Mutex},
+    time::{Duration, Instant},
+};
+
+/// The time in which the API shows what happened to a container.
+const REPORTED_WITHIN: Duration = Duration::from_secs(20);
+/// The default of Kubernetes. That of the operator's v2 is 18 hours.
+const GRACE_S: u32 = 30;
+
+#[derive(Debug)]
+pub struct Kubelet {
+    cluster: Arc<Cluster>,
+    pod: String,
+    log: Mutex<Option<ContainerLog>>,
+    /// The containers that had ended by the last restart.
+    ended_before: Mutex<Vec<String>>,
+}
+
+impl Kubelet {
+    pub fn new(cluster: Arc<Cluster>, pod: String) -> Self {
+        Self { cluster, pod, log: Mutex::default(), ended_before: Mutex::default() }
+    }
+
+    fn pod(&self) -> Result<Option<Pod>, String> {
+        Ok(self.cluster.pods()?.into_iter().find(|it| it.name() == self.pod))
+    }
+
+    /// The pod once it meets a condition, or else as last seen. `None` if it was replaced.
+    fn await_pod(
+        &self,
+        at: &Inspected,
+        is_it: impl Fn(&Pod) -> bool,
+    ) -> Result<Option<Pod>, String> {
+        let deadline = Instant::now() + REPORTED_WITHIN;
+        loop {
+            let pod = self.pod()?.filter(|it| it.uid() == at.fact("uid"));
+            if pod.as_ref().is_none_or(&is_it) || Instant::now() > deadline {
+                return Ok(pod);
+            }
+            std::thread::sleep(Duration::from_millis(300));
+        }
+    }
+
+    fn delete(&self, grace_s: u32) -> Result<(), String> {
+        let grace = format!("--grace-period={grace_s}");
+        self.cluster.run(&["delete", "pod", &self.pod, &grace, "--wait=false"]).map(drop)
+    }
+}
+
+fn ending(exit_code: u64) -> Ending {
+    if exit_code > 128 { Ending::of_signal(exit_code - 128) } else { Ending::Status(exit_code) }
+}
+
+impl LifeCycle for Kubelet {
+    fn kill(&self, name: &str, at: &Inspected, process: &Process) -> Result<Reply, String> {
+        let (Process { pid, start }, netns) = (process, at.fact("netns"));
+        at.shell.call(&["crash_container", name, pid, start, netns, at.fact("ports")])
+    }
+
+    fn delete_pod(&self, at: &Inspected) -> Result<(), String> {
+        self.delete(GRACE_S)?;
+        let has_ended = |pod: &Pod| pod.running() != Some(at.fact("container"));
+        for _ in 0..3 {
+            if self.await_pod(at, has_ended)?.as_ref().is_none_or(has_ended) {
+                return Ok(());
+            }
+        }
+        Err(format!("the pod {} still runs a minute after its deletion", self.pod))
+    }
+
+    fn restart(&self, name: &str, at: &Inspected) -> Result<(), String> {
+        if at.shell.exists() {
+            at.shell.call(&["undo", &format!("kill-{name}")])?;
+        }
+        let is_back = |pod: &Pod| pod.running().is_some_and(|it| it != at.fact("container"));
+        // Only a container's first restart is immediate.
+        let waits = |pod: &Pod| pod.running().is_none() && at.fact("restarts") != "0";
+        let is_settled = |pod: &Pod| pod.is_deleted() || is_back(pod) || waits(pod);
+        let Some(pod) = self.await_pod(at, is_settled)? else { return Ok(()) };
+        *lock(&self.ended_before) = pod.exits().map(|(id, _)| id.into()).collect();
+        if pod.is_deleted() || pod.running().is_some() { Ok(()) } else { self.delete(1) }
+    }
+
+    fn successor(&self, at: &Inspected) -> Result<Successor, String> {
+        let Some(pod) = self.pod()?.filter(|it| !it.is_deleted()) else {
+            return Ok(Successor::Awaited);
+        };
+        let is_new = |id: &str| {
+            id != at.fact("container") && lock(&self.ended_before).iter().all(|it| it != id)
+        };
+        // Other servers reach it only once its name has the new address.
+        let address = pod.addresses().first().copied().filter(|address| {
+            pod.running().is_some()
+                && user_commands::serves(&address.to_string())
+                && at
+                    .instance
+                    .address
+                    .to_socket_addrs()
+                    .into_iter()
+                    .flatten()
+                    .any(|it| it == *address)
+        });
+        if address.is_some() {
+            return Ok(match pods::inspect(&self.cluster, &pod, Arc::clone(&at.life_cycle)) {
+                Ok(inspected) => Successor::Listens(Box::new(inspected)),
+                // The API may still show the old container.
+                Err(_) => Successor::Awaited,
+            });
+        }
+        let exit = pod.exits().find(|(id, _)| is_new(id));
+        Ok(exit.map_or(Successor::Awaited, |(_, code)| Successor::Ended(ending(code))))
+    }
+
+    fn ending(&self, at: &Inspected) -> Ending {
+        let code = |pod: &Pod| Some(pod.exits().find(|(id, _)| *id == at.fact("container"))?.1);
+        let pod = self.await_pod(at, |pod| code(pod).is_some()).ok().flatten();
+        pod.as_ref().and_then(code).map_or(Ending::Unknown, ending)
+    }
+
+    fn has_ended(&self, at: &Inspected) -> bool {
+        self.pod().is_ok_and(|pod| pod.is_none_or(|it| it.running() != Some(at.fact("container"))))
+    }
+
+    fn follow_logs(&self, at: &Inspected, copy: &Path) {
+        let log = ContainerLog::from_now(&self.cluster, &self.pod, at.instance.role.name(), copy);
+        *lock(&self.log) = terminal::complain(log);
+    }
+
+    fn copy_logs(&self, _: &Inspected) -> Result<(), String> {
+        let Some(pod) = self.pod()? else { return Ok(()) };
+        lock(&self.log).as_mut().map_or(Ok(()), |log| log.update(&self.cluster, &pod))
+    }
+}

@@ -1,0 +1,78 @@
+//! Finds the servers of a cluster that somebody else started: in its inventory, or by their ports.
+
+use crate::{
+    ClusterProcesses, UnderTestError,
+    attached::AttachedCluster,
+    hosts::{HostCluster, Hosts},
+    machines::Machines,
+    state::OwnRecord,
+};
+use client::Security;
+use nemesis::{NetworkPlace, Server};
+use plan::config::{AttachConfig, Config};
+use std::sync::Arc;
+
+/// A cluster's processes, and its machines unless the tester signals those processes itself.
+pub type Joined = (Box<dyn ClusterProcesses>, Option<Arc<dyn Machines>>);
+
+pub enum RunningCluster {
+    Listed(Hosts),
+    ByPorts(Box<AttachedCluster>),
+}
+
+impl RunningCluster {
+    pub async fn find(
+        attach: &AttachConfig,
+        security: Option<&Security>,
+    ) -> Result<Self, UnderTestError> {
+        Ok(match attach.topology() {
+            Some(_) => Self::Listed(Hosts::find(attach, security).await?),
+            None => Self::ByPorts(Box::new(AttachedCluster::find(attach, security).await?)),
+        })
+    }
+
+    pub fn pd_endpoints(&self) -> Vec<String> {
+        match self {
+            Self::Listed(hosts) => hosts.pd_endpoints(),
+            Self::ByPorts(cluster) => cluster.pd_endpoints(),
+        }
+    }
+
+    /// The servers that faults can name.
+    pub fn victims(&self) -> Vec<Server> {
+        match self {
+            Self::Listed(hosts) => hosts.victims().unwrap_or_default(),
+            Self::ByPorts(cluster) => {
+                cluster.stores().into_keys().map(NetworkPlace::Store).map(Server::new).collect()
+            }
+        }
+    }
+
+    /// Gives a configuration the cluster's size, and only the faults that it allows. Returns the
+    /// reason if stores cannot be paused.
+    pub fn fit(&self, config: &mut Config) -> Result<Option<String>, UnderTestError> {
+        config.cluster.stores = self.victims().iter().filter_map(Server::store).count() as u32;
+        match self {
+            Self::Listed(hosts) => {
+                hosts.restrict(&config.target, &mut config.nemesis.faults)?;
+                config.cluster.pds = hosts.members().count() as u32;
+                Ok(hosts.allows(nemesis::FaultKind::PauseOne.name()).err())
+            }
+            Self::ByPorts(cluster) => Ok(cluster.unknown.first().cloned()),
+        }
+    }
+
+    /// Begins a run, whose changes go into this record.
+    pub fn join(self, record: Arc<OwnRecord>) -> Result<Joined, UnderTestError> {
+        match self {
+            Self::Listed(hosts) => {
+                let hosts = Arc::new(hosts);
+                Ok((Box::new(HostCluster::begin(Arc::clone(&hosts), record)?), Some(hosts)))
+            }
+            Self::ByPorts(mut cluster) => {
+                cluster.keep_record(record);
+                Ok((cluster, None))
+            }
+        }
+    }
+}

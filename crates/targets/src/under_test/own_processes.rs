@@ -1,0 +1,120 @@
+//! [`Machines`] for processes that the tester signals itself, with a journal of pauses.
+
+use crate::{
+    cluster_processes::{ClusterProcesses, StorePlace},
+    locks::lock,
+    machines::{Control, Machines, Observed},
+};
+use nemesis::{NetworkPlace, PausedProcesses, ProcessIdentity, ProcessState, Signalled, StoreId};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+};
+
+#[derive(Debug)]
+pub(super) struct OwnProcesses {
+    pub cluster: Mutex<Box<dyn ClusterProcesses>>,
+    pub paused: Arc<PausedProcesses>,
+    /// These two are kept beside the cluster, so that a pause never waits for the start of a store.
+    pub places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
+    pub pds: Mutex<Vec<Option<ProcessIdentity>>>,
+}
+
+impl OwnProcesses {
+    /// Acts on the cluster, and notes its new processes.
+    pub fn change<T>(&self, act: impl FnOnce(&mut dyn ClusterProcesses) -> T) -> T {
+        let mut cluster = lock(&self.cluster);
+        let result = act(cluster.as_mut());
+        *lock(&self.places) = cluster.stores();
+        *lock(&self.pds) = cluster.pds();
+        result
+    }
+
+    pub fn process(&self, server: NetworkPlace) -> Result<ProcessIdentity, String> {
+        let process = match server {
+            NetworkPlace::Store(id) => lock(&self.places).get(&id).map(|it| it.process.clone()),
+            _ => member(server).and_then(|it| lock(&self.pds).get(it as usize - 1).cloned()),
+        };
+        let process = process.ok_or_else(|| format!("there is no {server}"))?;
+        process.ok_or_else(|| format!("{server} is not running"))
+    }
+
+    fn signal(&self, how: Control, servers: &[NetworkPlace]) -> Result<Vec<Observed>, String> {
+        let processes =
+            servers.iter().map(|it| self.process(*it)).collect::<Result<Vec<_>, _>>()?;
+        let signalled = match how {
+            Control::Pause => self.paused.pause(&processes).map_err(|it| it.to_string())?,
+            _ => self.paused.resume(&processes).map_err(|it| it.to_string())?,
+        };
+        let observed = |(process, it): (&ProcessIdentity, Signalled)| Observed {
+            pid: Some(process.pid),
+            state: it.state,
+            signalled: Some(it.at),
+        };
+        Ok(processes.iter().zip(signalled).map(observed).collect())
+    }
+
+    fn kill_or_start(
+        &self,
+        how: Control,
+        servers: &[NetworkPlace],
+    ) -> Result<Vec<Observed>, String> {
+        let store = |it: &NetworkPlace| nemesis::Server::new(*it).store();
+        let stores: Vec<_> = servers.iter().filter_map(store).collect();
+        let members: Vec<_> = servers.iter().copied().filter_map(member).collect();
+        // The user's commands also work on stores whose processes are unknown.
+        let knows_all = !lock(&self.pds).is_empty();
+        let processes = || -> Result<Vec<_>, String> {
+            let all = servers.iter().map(|it| self.process(*it));
+            all.map(|it| if knows_all { it.map(Some) } else { Ok(it.ok()) }).collect()
+        };
+        let killed = if how == Control::Kill { Some(processes()?) } else { None };
+        let changed = self.change(|cluster| match (how, members.is_empty()) {
+            (Control::Kill, true) => cluster.kill_stores(&stores),
+            (Control::Kill, false) => cluster.kill_with_pds(&stores, &members),
+            (_, true) => cluster.start_killed_stores(&stores),
+            (_, false) => cluster.start_killed_pds(),
+        });
+        changed.map_err(|it| it.to_string())?;
+        let observed = |process: Option<ProcessIdentity>| Observed {
+            pid: process.as_ref().map(|it| it.pid),
+            state: process.map_or(how.intended(), |it| it.state()),
+            signalled: None,
+        };
+        Ok(killed.map_or_else(processes, Ok)?.into_iter().map(observed).collect())
+    }
+}
+
+fn member(server: NetworkPlace) -> Option<u32> {
+    match server {
+        NetworkPlace::Pd => Some(1),
+        NetworkPlace::Member(member) => Some(member),
+        _ => None,
+    }
+}
+
+impl Machines for OwnProcesses {
+    fn control(&self, how: Control, servers: &[NetworkPlace]) -> Result<Vec<Observed>, String> {
+        match how {
+            Control::Pause | Control::Resume => self.signal(how, servers),
+            Control::Kill | Control::Start => self.kill_or_start(how, servers),
+            Control::DeletePod => Err("these servers have no pods".into()),
+        }
+    }
+
+    fn check(&self, server: NetworkPlace) -> Result<ProcessState, String> {
+        Ok(self.state(server))
+    }
+
+    fn state(&self, server: NetworkPlace) -> ProcessState {
+        self.process(server).map_or(ProcessState::Gone, |it| it.state())
+    }
+
+    fn pid(&self, server: NetworkPlace) -> Option<u32> {
+        Some(self.process(server).ok()?.pid)
+    }
+
+    fn undo_now(&self) {
+        self.paused.resume_all();
+    }
+}

@@ -1,0 +1,72 @@
+//! Runs the programs that reach other machines, such as `ssh` and `kubectl`.
+//!
+//! Every call has a deadline, never prompts, and fails with the one line that says why.
+
+#![expect(clippy::disallowed_types, reason = "only real runs reach other machines")]
+
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use std::{
+    fs::File,
+    io::{self, Read, Seek, Write},
+    os::unix::process::CommandExt,
+    process::Command,
+    time::{Duration, Instant},
+};
+
+const POLL: Duration = Duration::from_millis(3);
+const SSH_OPTIONS: [&str; 5] = [
+    "-T",
+    "-oBatchMode=yes",
+    "-oConnectTimeout=10",
+    "-oServerAliveInterval=3",
+    "-oServerAliveCountMax=3",
+];
+
+/// The words that precede a remote command. `program` is ssh with the user's options.
+pub fn ssh(program: &[String], destination: &str) -> Vec<String> {
+    let own = SSH_OPTIONS.into_iter().chain(["--", destination]).map(String::from);
+    program.iter().cloned().chain(own).collect()
+}
+
+/// A command in its own process group, because Ctrl-C must not end a call that heals a fault.
+pub fn command(prefix: &[String], rest: &[&str]) -> Command {
+    let mut words = prefix.iter().map(String::as_str).chain(rest.iter().copied());
+    let mut command = Command::new(words.next().unwrap_or_default());
+    command.args(words).process_group(0);
+    command
+}
+
+/// Runs a command to its end, and returns its standard output.
+pub fn output(mut command: Command, input: &[u8], patience: Duration) -> io::Result<Vec<u8>> {
+    // Files replace pipes, which a shared ssh connection would keep open.
+    let file = || memfd_create("shell", MFdFlags::MFD_CLOEXEC).map(File::from);
+    let [mut stdin, mut stdout, mut stderr] = [file()?, file()?, file()?];
+    stdin.write_all(input)?;
+    stdin.rewind()?;
+    command.stdin(stdin).stdout(stdout.try_clone()?).stderr(stderr.try_clone()?);
+    let mut child = command.spawn().map_err(|error| {
+        io::Error::other(format!("cannot start {}: {error}", command.get_program().display()))
+    })?;
+    let deadline = Instant::now() + patience;
+    let status = loop {
+        if let Some(status) = child.try_wait()? {
+            break status;
+        }
+        if Instant::now() >= deadline {
+            let _ = (child.kill(), child.wait());
+            return Err(io::Error::other(format!("no response within {} s", patience.as_secs())));
+        }
+        std::thread::sleep(POLL);
+    };
+    let (file, mut bytes) = (if status.success() { &mut stdout } else { &mut stderr }, Vec::new());
+    file.rewind()?;
+    file.read_to_end(&mut bytes)?;
+    if status.success() {
+        return Ok(bytes);
+    }
+    // nft ends an error with the rule and a line of carets, and kubectl with the exit code.
+    let text = String::from_utf8_lossy(&bytes);
+    let is_cause = |it: &&str| !it.trim().is_empty() && !it.starts_with("command terminated");
+    let line = text.lines().find(|it| it.contains("Error: ")).or(text.lines().rfind(is_cause));
+    Err(io::Error::other(line.map_or_else(|| status.to_string(), |it| it.trim().into())))
+}
