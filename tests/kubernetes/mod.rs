@@ -116,6 +116,12 @@ fn a_killed_tester_has_no_verdict_and_is_healed_from_a_new_pod() {
 }
 
 #[test]
+fn a_run_that_was_cut_short_can_fail_but_not_pass() {
+    Mock::new(": >../state/cut-short").assert_run(TEST, 74, "cut short");
+    Mock::new(": >../state/cut-short; echo INVALID; exit 1").assert_run(TEST, 1, "INVALID");
+}
+
+#[test]
 fn heal_saves_the_files_of_an_abandoned_pod_and_removes_it() {
     let mock = Mock::new("");
     mock.assert_run("heal --kubernetes ns/basic", 0, "nothing to heal");

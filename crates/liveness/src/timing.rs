@@ -56,6 +56,9 @@ pub struct Timing {
     /// Under DR auto-sync, each store with its site. A write must then reach two sites.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dr_sites: Option<Vec<(u64, String)>>,
+    /// How long a restarted server's name can resolve to its old address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dns_cache_ms: Option<u64>,
 }
 
 /// A promise about progress.
@@ -177,6 +180,7 @@ impl Timing {
             election_median_ms: (median < election_max_ms).then_some(median),
             disk_hang_ms: hangs.into_iter().filter(|ms| *ms > 0).min(),
             dr_sites: None,
+            dns_cache_ms: None,
             lease_ms: longest(&lease),
             wake_ms: longest(&wake),
             region_heartbeat_ms: of_stores("/raftstore/pd-heartbeat-tick-interval", 60_000),
@@ -256,6 +260,7 @@ impl Timing {
             Check::Gc => vec![(3, SAFE_POINT_POLL_MS, "poll of the safe point")],
         };
         terms.extend(needs_snapshot.then_some(catch_up));
+        terms.extend(self.dns_cache_ms.map(|ms| (1, ms, "for DNS caches")));
         terms.push((1, MARGIN_MS, "margin"));
         terms.retain(|(_, ms, _)| *ms > 0);
         let words = terms.iter().map(|(times, ms, name)| match times {

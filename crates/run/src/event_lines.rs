@@ -92,9 +92,13 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
     let affected = if affected.is_empty() { "PD" } else { affected };
     let region = invoked.get(field::REGION);
     let aimed = crate::aimed_lines::sentence(invoked);
+    let deletes_pods =
+        invoked.get(field::NAME).is_some_and(|it| it.starts_with(nemesis::Faults::DELETE_POD));
     let said = match invoked.step {
         _ if aimed.is_some() => aimed?,
         FaultStep::Pause => format!("paused {}", hurt(invoked)),
+        FaultStep::Kill if deletes_pods => format!("deleted the pod of {}", hurt(invoked)),
+        FaultStep::KillPd if deletes_pods => format!("deleted the pod of {}", of(invoked)),
         FaultStep::Kill => format!("killed {}", hurt(invoked)),
         FaultStep::DiskError => {
             let errors = seen.get(field::CHANGED).map_or_else(String::new, |it| format!(": {it}"));

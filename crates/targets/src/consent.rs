@@ -109,7 +109,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     let (config, shape) = (&plan.config, &plan.config.cluster);
     let mut said = vec![format!(
         "attached to the cluster at {}: {} {}, max-replicas {}",
-        attach.pd.join(","),
+        attach.location(),
         shape.stores,
         if shape.stores == 1 { "store" } else { "stores" },
         shape.replicas
@@ -144,7 +144,11 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     );
     let transactions = config.workload.name.is_transactional();
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
-    if impact.kinds.iter().any(|kind| kind.hurts_disks()) {
+    if impact
+        .kinds
+        .iter()
+        .any(|kind| kind.hurts_disks() || attach.topology().is_some() && kind.hurts_network())
+    {
         said.push(
             "lasting effect: PD may keep leaders off a slow store, by default for 30 minutes"
                 .into(),

@@ -9,6 +9,8 @@ use std::{collections::BTreeMap, time::Duration};
 
 /// A debug build takes a third of a second for its metrics.
 const PAGE_WITHIN: Duration = Duration::from_secs(8);
+/// The usual TTL of a pod's name. A new pod has a new address.
+const DNS_CACHE_MS: u64 = 30_000;
 
 /// A page of each store that responds.
 pub(crate) async fn read(
@@ -38,6 +40,7 @@ pub(crate) async fn timing(pd: &PdHttp, security: Option<&Security>) -> Timing {
     let stores: Vec<_> = pages.filter_map(|page| serde_json::from_str(&page).ok()).collect();
     let settings = pd.settings().await.unwrap_or_default();
     let mut timing = Timing::read(&stores, &settings);
+    timing.dns_cache_ms = crate::kubernetes::is_in_pod().then_some(DNS_CACHE_MS);
     if let Some(key) = site_label(&settings) {
         let site = |(store, labels): (StoreId, BTreeMap<String, String>)| {
             Some((store, labels.into_iter().find(|it| it.0.eq_ignore_ascii_case(key))?.1))

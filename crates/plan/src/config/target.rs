@@ -302,7 +302,7 @@ impl TargetConfig {
             Self::Playground(it) => {
                 format!("tiup playground {}", it.version.as_deref().unwrap_or("(latest)"))
             }
-            Self::Attach(it) => format!("attached cluster at {}", it.pd.join(",")),
+            Self::Attach(it) => format!("attached cluster at {}", it.location()),
         }
     }
 

@@ -77,6 +77,14 @@ impl AttachConfig {
         TopologySource::of_destinations(&self.ssh)
     }
 
+    /// Where the cluster is, for people.
+    pub fn location(&self) -> String {
+        match self.topology() {
+            Some(TopologySource::Kubernetes { cluster, .. }) => cluster,
+            _ => self.pd.join(","),
+        }
+    }
+
     /// Takes the hosts from a topology.
     pub fn set_topology(&mut self, source: &TopologySource) {
         self.ssh = source.to_destinations();

@@ -70,6 +70,11 @@ impl Session<'_> {
             for (remote, local) in &task.outputs {
                 pod.fetch(remote, local).map_err(Broken::Unfetched)?;
             }
+            if code == 0 && pod.call(&["was_whole"]).is_err() {
+                let why =
+                    "the run was cut short, because its pod was deleted or its connection lost";
+                return Err(Broken::Empty(why.into()));
+            }
             Ok(code)
         })
     }
@@ -185,7 +190,7 @@ impl Session<'_> {
                     terminal::failure(
                         "lost the connection to the tester's pod: ending the run early",
                     );
-                    is_interrupted = pod.call(&["interrupt"]).is_ok();
+                    is_interrupted = pod.call(&["cut_short"]).is_ok();
                 }
                 Err(_) if self.launcher.tester_pod().is_ok_and(|it| it.is_none()) => {
                     return Err(Broken::Empty(

@@ -29,6 +29,11 @@ status() { if is_running; then echo running; else sleep 0.2 && cat "$state/exit"
 
 interrupt() { ! is_running || kill -s TERM "$(cat "$state/pid")"; }
 
+# Like interrupt, where the user did not ask for it.
+cut_short() { ! is_running || { : >"$state/cut-short" && interrupt; }; }
+
+was_whole() { [ ! -e "$state/cut-short" ]; }
+
 # The launcher has all results.
 release() { : >"$state/released"; }
 
@@ -44,7 +49,7 @@ wait_while() {
 finish() {
   trap '' TERM
   for _ in 1 2; do
-    interrupt
+    cut_short
     wait_while 90 is_running
   done
   [ -e "$state/released" ] || [ ! -e "$state/pid" ] || jepsen-tikv heal
