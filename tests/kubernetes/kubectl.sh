@@ -16,7 +16,7 @@ exec*)
   ;;
 config*) echo mock ;;
 *status.allowed*) cat allowed ;;
-*dry-run*) ! grep -q '"privileged"' || ! cat restricted >&2 ;;
+*dry-run*) ! grep -qsf rejected ;;
 create*) rm -f state/* && tee job >>created && echo uid ;;
 'delete jobs,pods --selector jepsen-tikv/cluster=basic'*) rm job ;;
 apply*)

@@ -86,12 +86,24 @@ fn privileged_pods_need_consent_and_admission() {
     ] {
         let mock = Mock::new("");
         if is_restricted {
-            mock.write("restricted", "violates PodSecurity");
+            mock.write("rejected", "hostPID");
         }
         mock.assert_run(&format!("{TEST} {flag}"), 0, "in the context mock");
         let created = mock.read("created");
         assert_eq!(created.contains("hostPID"), reason.is_none());
         assert!(created.contains(reason.unwrap_or("pods/exec")));
+    }
+}
+
+#[test]
+fn pods_that_would_not_be_recreated_cannot_be_deleted() {
+    for (rejected, deletes) in [("nothing at all", true), ("tikv-copy", false)] {
+        let mock = Mock::new("");
+        mock.write("rejected", rejected);
+        mock.assert_run(TEST, 0, "in the context mock");
+        let created = mock.read("created");
+        assert_eq!(created.contains(r#""verbs":["delete"]"#), deletes);
+        assert_ne!(created.contains("would not recreate tikv"), deletes);
     }
 }
 
@@ -125,6 +137,7 @@ fn a_run_that_was_cut_short_can_fail_but_not_pass() {
 fn heal_saves_the_files_of_an_abandoned_pod_and_removes_it() {
     let mock = Mock::new("");
     mock.assert_run("heal --kubernetes ns/basic", 0, "nothing to heal");
+    mock.assert_run("heal --kubernetes ns/other", 64, "no cluster other");
     for (name, text) in [("job", ""), ("state/lease", "-100"), ("work/history", "kept")] {
         mock.write(name, text);
     }

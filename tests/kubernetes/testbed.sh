@@ -10,7 +10,7 @@
 #   --operator DIR         tidb-operator v1: tidb-controller-manager, tidb-discovery and crd.yaml;
 #                          without it, StatefulSets imitate the operator's layout
 #
-# Not yet tested: --operator, and machines with only cgroup v2.
+# Not tested: machines with only cgroup v2.
 #
 # The script prints "ready", and removes its processes, mounts and cgroups when its standard input
 # ends. DIR/bin/kubectl is the administrator's kubectl, DIR/net the node's network namespace, and

@@ -74,7 +74,9 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(()) };
     let mut lines = sentences(plan, attach, &Impact::default());
     lines.truncate(2);
-    lines.push("will pause one store briefly, and move one leader".into());
+    let pause =
+        if plan.config.target.offers().faults.pause { "pause one store briefly, and " } else { "" };
+    lines.push(format!("will {pause}move one leader"));
     let replicas = plan.config.cluster.replicas;
     if plan.config.cluster.stores >= replicas + 2 {
         lines.extend(replica_change(replicas, replicas + 2));

@@ -33,13 +33,18 @@ pub struct Kubelet {
     cluster: Arc<Cluster>,
     pod: String,
     log: Mutex<Option<ContainerLog>>,
-    /// The containers that had ended by the last restart.
-    ended_before: Mutex<Vec<String>>,
+    /// The containers that were seen serving or ended. The exit of any other is a crash at startup.
+    known: Mutex<Vec<String>>,
 }
 
 impl Kubelet {
-    pub fn new(cluster: Arc<Cluster>, pod: String) -> Self {
-        Self { cluster, pod, log: Mutex::default(), ended_before: Mutex::default() }
+    pub fn new(cluster: Arc<Cluster>, pod: &Pod) -> Self {
+        let known = pod.exits().map(|it| it.0).chain(pod.running()).map(String::from).collect();
+        Self { cluster, pod: pod.name().into(), log: Mutex::default(), known: Mutex::new(known) }
+    }
+
+    fn new_exit<'a>(&self, pod: &'a Pod) -> Option<(&'a str, u64)> {
+        pod.exits().find(|(id, _)| lock(&self.known).iter().all(|it| it != id))
     }
 
     fn pod(&self) -> Result<Option<Pod>, String> {
@@ -98,17 +103,19 @@ impl LifeCycle for Kubelet {
         let waits = |pod: &Pod| pod.running().is_none() && at.fact("restarts") != "0";
         let is_settled = |pod: &Pod| pod.is_deleted() || is_back(pod) || waits(pod);
         let Some(pod) = self.await_pod(at, is_settled)? else { return Ok(()) };
-        *lock(&self.ended_before) = pod.exits().map(|(id, _)| id.into()).collect();
-        if pod.is_deleted() || pod.running().is_some() { Ok(()) } else { self.delete(1) }
+        // A deletion would discard the evidence of a crash.
+        let stays = pod.is_deleted() || pod.running().is_some() || self.new_exit(&pod).is_some();
+        if stays { Ok(()) } else { self.delete(1) }
     }
 
     fn successor(&self, at: &Inspected) -> Result<Successor, String> {
         let Some(pod) = self.pod()?.filter(|it| !it.is_deleted()) else {
             return Ok(Successor::Awaited);
         };
-        let is_new = |id: &str| {
-            id != at.fact("container") && lock(&self.ended_before).iter().all(|it| it != id)
-        };
+        if let Some((id, code)) = self.new_exit(&pod) {
+            lock(&self.known).push(id.into());
+            return Ok(Successor::Ended(ending(code)));
+        }
         // Other servers reach it only once its name has the new address.
         let address = pod.addresses().first().copied().filter(|address| {
             pod.running().is_some()
@@ -121,15 +128,11 @@ impl LifeCycle for Kubelet {
                     .flatten()
                     .any(|it| it == *address)
         });
-        if address.is_some() {
-            return Ok(match pods::inspect(&self.cluster, &pod, Arc::clone(&at.life_cycle)) {
-                Ok(inspected) => Successor::Listens(Box::new(inspected)),
-                // The API may still show the old container.
-                Err(_) => Successor::Awaited,
-            });
-        }
-        let exit = pod.exits().find(|(id, _)| is_new(id));
-        Ok(exit.map_or(Successor::Awaited, |(_, code)| Successor::Ended(ending(code))))
+        // The inspection fails while the API still shows the old container.
+        let inspect = |_| pods::inspect(&self.cluster, &pod, Arc::clone(&at.life_cycle)).ok();
+        let Some(new) = address.and_then(inspect) else { return Ok(Successor::Awaited) };
+        lock(&self.known).push(new.fact("container").into());
+        Ok(Successor::Listens(Box::new(new)))
     }
 
     fn ending(&self, at: &Inspected) -> Ending {
@@ -147,8 +150,10 @@ impl LifeCycle for Kubelet {
         *lock(&self.log) = terminal::complain(log);
     }
 
-    fn copy_logs(&self, _: &Inspected) -> Result<(), String> {
+    fn copy_logs(&self, at: &Inspected) -> Result<(), String> {
         let Some(pod) = self.pod()? else { return Ok(()) };
-        lock(&self.log).as_mut().map_or(Ok(()), |log| log.update(&self.cluster, &pod))
+        lock(&self.log)
+            .as_mut()
+            .map_or(Ok(()), |log| log.update(&self.cluster, &pod, at.fact("container")))
     }
 }

@@ -103,7 +103,7 @@ impl Inventory for Pods {
 
     fn inspect(&self) -> Vec<Host> {
         let server = |pod: &&Pod| {
-            let kubelet = Kubelet::new(Arc::clone(&self.cluster), pod.name().into());
+            let kubelet = Kubelet::new(Arc::clone(&self.cluster), pod);
             (instance(pod), inspect(&self.cluster, pod, Arc::new(kubelet)))
         };
         in_parallel(&Vec::from_iter(self.by_node()), |(node, pods)| Host {
@@ -125,6 +125,9 @@ impl Inventory for Pods {
     }
 
     fn describe_kills(&self) -> &'static str {
+        if self.cluster.why_no_agents.is_some() {
+            return "may delete servers' pods, which discards their logs";
+        }
         "will kill servers with SIGKILL or delete their pods, which discards the pods' logs"
     }
 

@@ -16,6 +16,9 @@ fn resource(cluster: &Cluster, pods: &[Pod]) -> Result<Option<Value>, String> {
     }
     let resource = match cluster.get(&["tidbclusters.pingcap.com", &cluster.name]) {
         Err(why) if why.contains("doesn't have a resource type") => Value::Null,
+        Ok(Value::Null) => {
+            return Err(format!("cannot rule out a failover: there is no TidbCluster {cluster}"));
+        }
         resource => resource?,
     };
     Ok(Some(resource).filter(|it| it["spec"]["paused"] != true))

@@ -34,7 +34,9 @@ impl ContainerLog {
         Ok(Self { container: container.into(), until, copy: copy.into() })
     }
 
-    pub fn update(&mut self, cluster: &Cluster, pod: &Pod) -> Result<(), String> {
+    /// Leaves the lines of a running successor of the container `id` for later, so that they are
+    /// not taken for its last ones.
+    pub fn update(&mut self, cluster: &Cluster, pod: &Pod, id: &str) -> Result<(), String> {
         let (since, container) =
             (format!("--since-time={:.0}", self.until), self.container.clone());
         let read = |which| {
@@ -42,7 +44,8 @@ impl ContainerLog {
         };
         // In this order, a restart between the two calls loses no line.
         let (current, previous) = (read("--previous=false"), read("--previous"));
-        for text in previous.iter().chain(&current) {
+        let is_wanted = pod.running().is_none_or(|it| it == id);
+        for text in previous.iter().chain(current.iter().filter(|_| is_wanted)) {
             self.append(text).map_err(|why| format!("{}: {why}", self.copy.display()))?;
         }
         // A container that has not started has no log.

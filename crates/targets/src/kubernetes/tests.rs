@@ -83,7 +83,9 @@ fn pd_is_spared_while_the_operator_has_long_seen_a_member_unhealthy() {
         let kubectl = format!("echo '{}'", json!({"status": {"pd": {"members": {"a": member}}}}));
         assert_eq!(failover::admit_pd_fault(&cluster(&kubectl), &pods).is_ok(), is_allowed);
     }
-    assert!(failover::admit_pd_fault(&cluster("exit 1"), &pods).is_err());
+    for unknown in ["exit 1", "true"] {
+        assert!(failover::admit_pd_fault(&cluster(unknown), &pods).is_err());
+    }
 }
 
 #[test]
@@ -97,10 +99,12 @@ fn each_new_line_of_a_restarted_container_is_copied_once() {
     );
     let copy = tempfile::NamedTempFile::new().expect("a file");
     let mut log = ContainerLog::from_now(&cluster, "p-0", "pd", copy.path()).expect("a log");
-    for _ in 0..2 {
-        log.update(&cluster, &pod("pd", "PD", &json!([]))).expect("copied");
+    for (id, lines) in
+        [("old", "panic\n"), ("new", "panic\nstarted\n"), ("new", "panic\nstarted\n")]
+    {
+        log.update(&cluster, &pod("pd", "PD", &json!([])), id).expect("copied");
+        assert_eq!(std::fs::read_to_string(copy.path()).expect("a copy"), lines);
     }
-    assert_eq!(std::fs::read_to_string(copy.path()).expect("a copy"), "panic\nstarted\n");
 }
 
 #[test]

@@ -67,6 +67,7 @@ impl Manifests<'_> {
         });
         let spec = json!({
             "restartPolicy": "Never",
+            "tolerations": self.servers.first().map(|it| &it.0["spec"]["tolerations"]),
             "serviceAccountName": self.cluster.own_name(),
             "terminationGracePeriodSeconds": 360,
             "securityContext":

@@ -16,7 +16,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-const STARTS_WITHIN: Duration = Duration::from_mins(5);
+const EXPLAIN_AFTER: Duration = Duration::from_secs(15);
+pub const STARTS_WITHIN: Duration = Duration::from_mins(5);
 const RENEW_EVERY: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(100);
 /// The longest outage of the API that is waited out once the command's output has ended.
@@ -111,7 +112,7 @@ impl Session<'_> {
     }
 
     fn await_pods(&self, container: &str) -> Result<(), String> {
-        let deadline = Instant::now() + STARTS_WITHIN;
+        let (began, mut explained) = (Instant::now(), String::new());
         loop {
             let pods = self.launcher.own_pods(container)?;
             let waiting =
@@ -128,8 +129,14 @@ impl Session<'_> {
                     self.launcher.image
                 ));
             }
+            if began.elapsed() > EXPLAIN_AFTER && explained != reason {
+                terminal::note(format_args!(
+                    "waiting for the {container}'s pod: {reason} {message}"
+                ));
+                explained = reason.into();
+            }
             let has_failed = ["Error", "Crash", "OutOf"].iter().any(|it| reason.contains(it));
-            if has_failed || Instant::now() > deadline || (self.signals)() > 0 {
+            if has_failed || began.elapsed() > STARTS_WITHIN || (self.signals)() > 0 {
                 return Err(format!("the {container}'s pod did not start: {reason} {message}"));
             }
             sleep(10 * POLL);

@@ -1,0 +1,67 @@
+//! Finds out which faults the cluster's policies allow, and asks for consent to the agents.
+
+use super::Launcher;
+use crate::{
+    UnderTestError::{self, Process, Unsuited},
+    kubernetes::Pod,
+};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+impl Launcher {
+    /// Announces the pods of a run. It gets agents if the cluster admits them and `consents` does.
+    pub fn announce(
+        &mut self,
+        consents: impl FnOnce(&str) -> Result<bool, UnderTestError>,
+    ) -> Result<(), UnderTestError> {
+        let servers = self.cluster.servers().map_err(Unsuited)?;
+        let context =
+            self.context.as_ref().map_or_else(String::new, |it| format!(" in the context {it}"));
+        terminal::note(format_args!(
+            "will run {} in a pod beside {}{context}",
+            self.image, self.cluster
+        ));
+        let nodes: BTreeSet<_> =
+            servers.iter().map(Pod::node).filter(|it| !it.is_empty()).collect();
+        // Reading nodes is optional, because no role of a namespace allows it.
+        let cordoned = ["get", "nodes", "--field-selector=spec.unschedulable=true", "-oname"];
+        let cordoned = self.cluster.run(&cordoned).unwrap_or_default();
+        let cordoned = cordoned.lines().find(|it| nodes.contains(it.trim_start_matches("node/")));
+        let samples = [true, false].map(|pd| servers.iter().find(|it| it.is_pd() == pd));
+        let rejected = || samples.into_iter().find_map(|it| self.why_not_recreated(it?));
+        self.cluster.why_no_deletion =
+            cordoned.map(|it| format!("{it} is cordoned")).or_else(rejected);
+        let agent = self.manifests(&servers, None).agent(nodes.first().unwrap_or(&"none"));
+        let agents = match nodes.len() {
+            1 => "a privileged agent on the servers' node".into(),
+            count => format!("a privileged agent on each of the servers' {count} nodes"),
+        };
+        if let Err(why) = self.try_to_create(&agent.map_err(Process)?) {
+            terminal::note(format_args!("note: cannot start {agents}: {}", brief(&why)));
+            self.cluster.why_no_agents =
+                Some("the namespace does not admit privileged pods".into());
+        } else if consents(&format!("pauses, kills and network faults need {agents}"))? {
+            terminal::note(format_args!("will start {agents}"));
+            self.cluster.why_no_agents = None;
+        }
+        Ok(())
+    }
+
+    /// A policy that is newer than a server's pod may reject its replacement.
+    fn why_not_recreated(&self, server: &Pod) -> Option<String> {
+        let (old, mut spec) = (&server.0["metadata"], server.0["spec"].clone());
+        spec["ephemeralContainers"].take();
+        let metadata = json!({"name": format!("{}-copy", server.name()), "labels": old["labels"],
+                              "annotations": old["annotations"]});
+        let copy = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec});
+        // The replacement gets the quota of the deleted pod.
+        let why = self.try_to_create(&copy).err().filter(|it| !it.contains("exceeded quota"))?;
+        Some(format!("the cluster would not recreate {}: {}", server.name(), brief(&why)))
+    }
+}
+
+/// A rejection without its list of fields.
+fn brief(why: &str) -> &str {
+    let why = why.rsplit("is forbidden: ").next().unwrap_or(why);
+    why.find("\": ").map_or(why, |end| &why[..=end])
+}
