@@ -36,7 +36,13 @@ const TRANSFER_WITHIN: Duration = Duration::from_secs(10);
 impl UnderTest {
     /// The processes of stores; a chosen store without one is a bug.
     fn processes(&self, stores: &[StoreId]) -> Result<Vec<ProcessIdentity>, TargetError> {
+        self.require_stores(stores)?;
         stores.iter().map(|it| self.own.process(NetworkPlace::Store(*it)).map_err(failed)).collect()
+    }
+
+    fn require_stores(&self, stores: &[StoreId]) -> Result<(), TargetError> {
+        let unknown = stores.iter().find(|it| !lock(&self.places).contains_key(it));
+        unknown.map_or(Ok(()), |it| Err(TargetError::NoSuchStore(*it)))
     }
 
     /// Calls the machines, off the runtime.
@@ -49,6 +55,9 @@ impl UnderTest {
     }
 
     fn control(&self, how: Control, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
+        if let Err(error) = self.require_stores(&stores) {
+            return Box::pin(async { Err(error) });
+        }
         Box::pin(self.on_machines(move |machines| {
             let places: Vec<_> = stores.iter().copied().map(NetworkPlace::Store).collect();
             let seen = |(store, Observed { pid, state, signalled })| SeenProcess {
