@@ -1,4 +1,5 @@
 # The agent: a privileged pod in a node's PID namespace, from which servers in pods are reached.
+# shellcheck disable=SC2154 # The other scripts set $dir, $run and $start.
 
 # The agent's main process. It undoes the faults of a killed predecessor, and its own on SIGTERM.
 agent() {
@@ -34,7 +35,7 @@ inspect_container() {
   pid=$(for member in $members; do
     nsenter -t "$member" -n ss -ltnp "sport = :$2" 2>/dev/null && break
   done | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u | grep -xF -e "$members")
-  [ -n "$pid" ] && identify "$pid" || fail "no single process of the container listens on port $2"
+  identify "${pid:-none}" || fail "no single process of the container listens on port $2"
   echo "process $pid $start"
   if ! netns=$(netns_file); then
     why="its pod uses hostNetwork, or its namespace is not in the node's /run/netns"
