@@ -69,6 +69,9 @@ impl Impact {
                 shape.stores
             ));
         }
+        if self.counts.keys().any(|name| name.contains("host") || name.contains("zone")) {
+            lines.push("a fault of a host or zone can also hit the PD members there".into());
+        }
         let others = self.replicas.iter().filter(|to| **to != shape.replicas);
         lines.extend(others.flat_map(|to| replica_change(shape.replicas, *to)));
         lines

@@ -79,10 +79,6 @@ pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>
             inventory.describe_kills(),
         ),
         (
-            has(|it| it == FaultKind::KillOne),
-            "kill-host and kill-zone also kill the PD members there",
-        ),
-        (
             has(FaultKind::hurts_network),
             "will drop packets between the servers' ports, in nftables tables of its own",
         ),
@@ -93,7 +89,7 @@ pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>
     ];
     let effects: Vec<_> = effects.into_iter().filter_map(|(has, it)| has.then_some(it)).collect();
     lines.extend(effects.iter().map(ToString::to_string));
-    lines.extend((!effects.is_empty()).then(|| {
+    lines.extend((!effects.is_empty() && inventory.has_watchdogs()).then(|| {
         format!("each host undoes its faults {} s after it loses the tester", LEASE.as_secs())
     }));
     Ok(lines)

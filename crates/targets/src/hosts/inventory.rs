@@ -23,6 +23,11 @@ pub trait Inventory: Send + Sync + std::fmt::Debug {
 
     fn describe_kills(&self) -> &'static str;
 
+    /// True if something on each host undoes its faults when the tester is gone.
+    fn has_watchdogs(&self) -> bool {
+        true
+    }
+
     /// Fails if a fault of this length would make the cluster's manager replace a server.
     fn reject_outage(&self, _length_ms: u64) -> Result<(), String> {
         Ok(())

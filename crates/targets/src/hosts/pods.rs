@@ -131,6 +131,10 @@ impl Inventory for Pods {
         "will kill servers with SIGKILL or delete their pods, which discards the pods' logs"
     }
 
+    fn has_watchdogs(&self) -> bool {
+        self.cluster.why_no_agents.is_none()
+    }
+
     fn reject_outage(&self, length_ms: u64) -> Result<(), String> {
         failover::reject_outage(&self.cluster, &self.pods, length_ms)
     }
