@@ -225,6 +225,9 @@ fn change_by_pd(invoked: &FaultEvent, seen: &FaultEvent) -> Option<String> {
                         "leader transfer of region {region} to store-{to} had no effect: store-{after} still leads"
                     )
                 }
+                ((Some(to), Some(region)), None) if seen.get(field::ERROR).is_some() => {
+                    format!("leader transfer of region {region} to store-{to}")
+                }
                 ((Some(to), Some(region)), _) => {
                     format!("store-{to} leads region {region}, as requested")
                 }
@@ -505,6 +508,13 @@ mod tests {
             assert_eq!(line(f, invoked.clone(), seen.clone()).as_deref(), Some(said));
         }
         assert_eq!(line("quiet", json!({}), json!({})), None);
+    }
+
+    #[test]
+    fn a_rejected_transfer_names_no_new_leader() {
+        let (asked, seen) = (json!({ "region": 13, "to": 1 }), json!({ "error": "no" }));
+        let said = line("transfer-leader", asked, seen).expect("a line");
+        assert!(said.ends_with("leader transfer of region 13 to store-1: failed: no"), "{said}");
     }
 
     #[test]
