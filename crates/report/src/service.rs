@@ -51,7 +51,7 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
                 format!("back after {}, once healed", seconds(ms))
             }
             Some(ms) => format!("back after {}", seconds(ms)),
-            None => "not back".into(),
+            None => "no stable recovery seen".into(),
         };
         format!("{}, {back}", phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0))))
     };
