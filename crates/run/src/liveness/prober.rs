@@ -101,6 +101,8 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
                 finding.push(self.find_regions().map(drop).boxed());
             }
         }
+        // An unfinished lookup may hold the lock on PD's connection, and nothing polls it any more.
+        drop(finding);
         let (rest, is_swept) =
             tokio::join!(running.all(|(_, it)| std::future::ready(it)), self.sweep(idle));
         serves && rest && is_swept
