@@ -154,7 +154,7 @@ jobs:
           PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
           export TIKV_SERVER PD_SERVER
           # A release has no failpoints.
-          sudo --preserve-env env "PATH=$PATH" cargo test --profile optimized --locked --test program real_tikv:: \
+          sudo --preserve-env env "PATH=$PATH" cargo test --locked --test program real_tikv:: \
             -- --ignored --test-threads 2 --skip real_tikv::failpoints::
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! TIKV_SERVER=… PD_SERVER=… \
-//!   cargo test --profile optimized --test program real_tikv:: -- --ignored --test-threads 2
+//!   cargo test --test program real_tikv:: -- --ignored --test-threads 2
 //! ```
 //!
 //! `cases` is the table, `case` turns a row into a plan, `execution` runs it, and `effects` checks
