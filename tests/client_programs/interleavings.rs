@@ -27,6 +27,8 @@ fn client_go_confirms_a_finding_of_the_direct_client_but_no_plan_starts_it() {
     let (code, said) = with_program(&place, "replay runs/latest/episode-1.json", go_worker());
     assert_eq!(code, Some(1), "{said}");
     assert!(said.contains("torn commit"), "{said}");
+    let words: Vec<_> = said.split_whitespace().filter(|it| *it != "\\").collect();
+    assert!(words.join(" ").contains("/episode-1.json --client-command"), "{said}");
 
     let plan = std::fs::read_to_string(place.latest().join("episode-1.json")).expect("a plan");
     assert!(plan.contains(go_worker()), "{plan}");

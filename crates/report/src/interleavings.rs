@@ -8,6 +8,7 @@ use crate::{
 use episodes::{FindingReport, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
 use judge::{Details, interleavings::Interleavings};
+use plan::Plan;
 use terminal::shell::shell_word;
 
 /// The most findings that are shown with their sequence, and the most rows of one.
@@ -60,9 +61,11 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
         }
     }
     if let (Some(run), Some(first)) = (&around.run, it.findings.first()) {
-        let plan =
-            shell_word(&format!("{}/episode-{}.json", run.trim_end_matches('/'), first.number));
-        rows.push(EndingRow::command("replay", format!("jepsen-tikv replay {plan}")));
+        let file = format!("{}/episode-{}.json", run.trim_end_matches('/'), first.number);
+        // A plan's programs are suggested only where the run's own command is.
+        let plan = around.repeat.as_ref().and_then(|_| Plan::read(file.as_ref()).ok());
+        let words = plan.map_or_else(|| shell_word(&file), |it| it.named_again(file.as_ref()));
+        rows.push(EndingRow::command("replay", format!("jepsen-tikv replay {words}")));
     }
     rows
 }
