@@ -43,7 +43,7 @@ pub struct SeedRecord {
     pub unknown: u64,
     /// The number of those that showed known bugs, and nothing else.
     #[serde(default)]
-    known: u64,
+    pub(crate) known: u64,
     /// The runs that failed.
     pub failed: Vec<FailedSeed>,
     coverage: CoverageMap,

@@ -133,5 +133,7 @@ pub fn totals(seeds: &SeedRecord, worked: Duration, elapsed: Duration) {
     let failed: Vec<String> = seeds.failed.iter().map(|it| it.seed.to_string()).collect();
     if !failed.is_empty() {
         terminal::result(format_args!("seeds that failed: {}", failed.join(", ")));
+    } else if seeds.valid == 0 && seeds.known > 0 {
+        terminal::note(format_args!("the result is unknown: no run was valid, so search longer"));
     }
 }
