@@ -1,7 +1,7 @@
 //! Three PDs that are one, called over their sockets.
 
 use super::{Running, any_port, client, header, http, start_as};
-use crate::{
+use cluster::{
     defects::Defects,
     pd::{GroupConfig, MemberPlace, PdConfig},
     profile::Profile,

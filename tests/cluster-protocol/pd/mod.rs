@@ -6,8 +6,11 @@ mod shapes;
 mod tools;
 mod unknown_calls;
 
-use super::{PdConfig, PdError, serve};
-use crate::{defects::Defects, profile::Profile};
+use cluster::{
+    defects::Defects,
+    pd::{PdConfig, PdError, serve},
+    profile::Profile,
+};
 use proto::{
     health::{
         HealthCheckRequest, health_check_response::ServingStatus, health_client::HealthClient,
@@ -69,7 +72,7 @@ async fn start_as(config: PdConfig) -> Running {
     runtime.spawn(async move {
         let ready =
             |addr| send_address.send(addr).map_err(|_| std::io::Error::other("nobody waits"));
-        serve(config, ready, std::future::pending()).await.expect("serves");
+        serve(config, Box::new(ready), Box::pin(std::future::pending())).await.expect("serves");
     });
     Running { runtime: Some(runtime), addr: address.await.expect("it serves") }
 }
@@ -233,7 +236,9 @@ async fn a_port_in_use_is_said_so() {
     let dir = TempDir::new().expect("a directory");
     let taken = std::net::TcpListener::bind(any_port()).expect("a port");
     let addr = taken.local_addr().expect("bound");
-    let ended = serve(config(dir.path(), addr), |_| Ok(()), std::future::pending()).await;
+    let ended =
+        serve(config(dir.path(), addr), Box::new(|_| Ok(())), Box::pin(std::future::pending()))
+            .await;
     let Err(PdError::Io(error)) = ended else { panic!("{ended:?}") };
     assert!(error.to_string().starts_with(&format!("cannot serve on {addr}")), "{error}");
 }

@@ -3,12 +3,13 @@
 mod merges;
 mod pds;
 
-use super::*;
+use cluster::{api_version::ApiVersion, profile::Profile, read_mode::ReadMode, simulation::*};
 use proto::{
     kvrpcpb::{Context, RawGetRequest, RawPutRequest},
     pdpb::{GetRegionRequest, pd_client::PdClient},
     tikvpb::tikv_client::TikvClient,
 };
+use std::{collections::BTreeMap, time::Duration};
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};
 

@@ -1,13 +1,13 @@
 //! Stores over sockets and disks, and their messages when they cannot start.
 
 use super::pd_stub::PdStub;
-use crate::{
+use cluster::{
     api_version::ApiVersion,
     defects::Defects,
     process::Ready,
     profile::Profile,
     read_mode::ReadMode,
-    store::{StoreConfig, StoreError, startup::serve},
+    store::{StoreConfig, StoreError, serve},
 };
 use proto::{
     eraftpb::ConfChangeType,
@@ -58,7 +58,7 @@ pub(super) async fn start(pd: SocketAddr, dir: TempDir, addr: &str) -> Store {
         ready.send(is).expect("the test waits");
         Ok(())
     };
-    let task = tokio::spawn(serve(config, announce, std::future::pending()));
+    let task = tokio::spawn(serve(config, Box::new(announce), Box::pin(std::future::pending())));
     match announced.await {
         Ok(Ready::Store { id, addr, status_addr }) => Store { id, addr, status_addr, dir, task },
         other => panic!("{other:?}; the store says {:?}", task.await),
@@ -243,7 +243,7 @@ async fn a_command_stream_answers_each_command_under_its_id() {
 
 async fn failure(config: StoreConfig) -> String {
     let announce = |_| Ok(());
-    let served = serve(config, announce, std::future::pending());
+    let served = serve(config, Box::new(announce), Box::pin(std::future::pending()));
     let ended = time::timeout(Duration::from_secs(30), served).await.expect("it does not start");
     ended.expect_err("it does not start").to_string()
 }

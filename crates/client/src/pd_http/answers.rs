@@ -327,7 +327,8 @@ mod tests {
 
     /// A recorded response of a real PD.
     fn real_answer(name: &str) -> String {
-        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../cluster/fixtures/pd-http");
+        let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+            .join("../../tests/cluster-protocol/fixtures/pd-http");
         std::fs::read_to_string(folder.join(name)).expect(name)
     }
 

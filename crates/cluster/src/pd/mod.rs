@@ -28,13 +28,10 @@ mod shell;
 #[doc(hidden)]
 pub mod unserved;
 
-#[cfg(test)]
-#[allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "tests of a real PD")]
-mod tests;
-
 use self::core::Refusal;
 use crate::{defects::Defects, process::Ready, process_clock::ProcessClock, profile::Profile};
 use disk::Disk;
+use futures::future::BoxFuture;
 use group::Group;
 pub use group::{GroupConfig, MemberPlace};
 use grpc::PdService;
@@ -114,16 +111,27 @@ pub fn run(config: PdConfig) -> Result<(), PdError> {
             }
         };
         let announce = |client_addr| Ready::Pd { client_addr }.announce();
-        serve(config, announce, until).await
+        serve(config, Box::new(announce), Box::pin(until)).await
     });
     // Clients keep their streams open as long as they like; the shutdown does not wait for them.
     runtime.shutdown_background();
     ended
 }
 
-/// Serves until `until`, and announces its address through `ready`.
+/// Serves on the caller's runtime until `until`, and announces its address through `ready`.
+/// Everything is boxed, so that callers do not compile the server again.
+#[doc(hidden)]
+#[inline(never)]
+pub fn serve(
+    config: PdConfig,
+    ready: Box<dyn FnOnce(SocketAddr) -> io::Result<()> + Send>,
+    until: BoxFuture<'static, ()>,
+) -> BoxFuture<'static, Result<(), PdError>> {
+    Box::pin(serve_until(config, ready, until))
+}
+
 #[expect(clippy::disallowed_methods, reason = "only a real PD runs this")]
-async fn serve(
+async fn serve_until(
     config: PdConfig,
     ready: impl FnOnce(SocketAddr) -> io::Result<()>,
     until: impl Future<Output = ()>,

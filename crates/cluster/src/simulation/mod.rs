@@ -28,9 +28,6 @@ mod store;
 mod wire;
 mod world;
 
-#[cfg(test)]
-mod tests;
-
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use crate::compat::{ConnectionError, Node, PD_ADDRESS, ProcessState, Weather};
 pub use network::{MessageCounts, NetworkCondition, NetworkNode};

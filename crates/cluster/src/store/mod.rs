@@ -33,9 +33,6 @@ mod service;
 #[allow(clippy::disallowed_methods, reason = "a real process")]
 mod startup;
 mod status;
-#[cfg(test)]
-#[allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "tests of real stores")]
-mod tests;
 #[allow(
     clippy::disallowed_types,
     clippy::disallowed_methods,
@@ -49,7 +46,7 @@ use std::{net::SocketAddr, path::PathBuf};
 
 pub use driver::disk_reserve_bytes;
 pub use node::requests::{StoreRequest, StoreResponse};
-pub use startup::run;
+pub use startup::{run, serve};
 
 /// The configuration of one store process.
 #[derive(Debug, Clone)]

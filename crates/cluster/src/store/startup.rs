@@ -21,6 +21,7 @@ use super::{
 use crate::{
     defects::Defect, foreign_requests, process::Ready, process_clock::ProcessClock, profile::Timing,
 };
+use futures::future::BoxFuture;
 use nix::sys::statvfs::Statvfs;
 use proto::{
     health::health_server::HealthServer,
@@ -65,12 +66,23 @@ pub fn run(config: StoreConfig) -> Result<(), StoreError> {
                 _ = interrupt.recv() => {}
             }
         };
-        serve(config, |ready| ready.announce(), stop).await
+        serve(config, Box::new(|ready| ready.announce()), Box::pin(stop)).await
     })
 }
 
 /// Serves until `stop` is ready. `announce` is called once, when the store serves.
-pub(super) async fn serve(
+/// Everything is boxed, so that callers do not compile the server again.
+#[doc(hidden)]
+#[inline(never)]
+pub fn serve(
+    config: StoreConfig,
+    announce: Box<dyn FnOnce(Ready) -> std::io::Result<()> + Send>,
+    stop: BoxFuture<'static, ()>,
+) -> BoxFuture<'static, Result<(), StoreError>> {
+    Box::pin(serve_until(config, announce, stop))
+}
+
+async fn serve_until(
     config: StoreConfig,
     announce: impl FnOnce(Ready) -> std::io::Result<()>,
     stop: impl Future<Output = ()>,
