@@ -10,7 +10,7 @@ use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
-use terminal::{complain, shell::shell_command};
+use terminal::{complain, shell::shell_word};
 
 /// One part and its result.
 #[derive(Debug, Serialize)]
@@ -112,7 +112,10 @@ impl Tally {
             complain(html::write_report(run, Ok(merged)));
         };
         if let Some((part, troubles)) = self.invalid {
-            let repeat = shell_command(["jepsen-tikv", "replay", &shown(&part)]);
+            let folder = shown(&part);
+            let words = Plan::read(&part.plan())
+                .map_or_else(|_| shell_word(&folder), |plan| plan.named_again(folder.as_ref()));
+            let repeat = format!("jepsen-tikv replay {words}");
             let verdict = conclude_with(
                 &part,
                 judge::assess_run(&part, &Judging::default()),
