@@ -82,8 +82,9 @@ pub(crate) fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRo
     });
     let passed = passed.collect::<Vec<_>>().join(", ");
     if it.served_regions > 0 && !passed.is_empty() {
-        let text = format!("{} served; {passed}", counted(it.served_regions, "region"));
-        rows.push(EndingRow::prose("healed", text));
+        let text =
+            format!("{} served; checks passed: {passed}", counted(it.served_regions, "region"));
+        rows.push(EndingRow::prose("at end", text));
     }
     let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
     rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));

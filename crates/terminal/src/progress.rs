@@ -176,7 +176,7 @@ impl Progress {
     fn describe(&self, pace: Pace, faults_in_force: &[String]) -> String {
         let (_, elapsed, length) = self.current();
         let mut parts = vec![format!("{:.0} ops/s", pace.operations_per_s)];
-        parts.extend(pace.latency_ms.map(|latency_ms| format!("{latency_ms:.1} ms")));
+        parts.extend(pace.latency_ms.map(|latency_ms| format!("mean {latency_ms:.1} ms")));
         if let Some(length) = length {
             parts.push(if faults_in_force.is_empty() {
                 "no fault".to_owned()

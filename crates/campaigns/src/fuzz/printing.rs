@@ -46,6 +46,13 @@ pub fn note(line: &str) {
     }
 }
 
+/// Announces a probe that will be silent for a minute or more.
+pub fn start(Candidate { label, plan, .. }: &Candidate, after: Duration) {
+    if let (Label::Probe(name), seconds @ 60..) = (label, plan.config.time_ms / 1_000) {
+        note(&format!("{:>4} s  {name} starts, and runs for about {seconds} s", after.as_secs()));
+    }
+}
+
 /// Returns the line about one run. `after` is the time since the search began.
 pub fn line(
     candidate: &Candidate,

@@ -151,6 +151,7 @@ impl<S: Source> Campaign for Search<'_, S> {
                 Next::End => break,
                 Next::Skip(probe, reason) => self.summary.skip(probe, &reason),
                 Next::Run(candidate) => {
+                    printing::start(&candidate, self.started.elapsed());
                     return Ok(Some(Task {
                         work: Work::Plan(Box::new(candidate.plan.clone())),
                         folder: self.fuzzing.runs_dir.clone(),

@@ -75,7 +75,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "foreign-rollback",
-        meaning: "Safe-ts can pass an unresolved commit, which stale reads rely on not happening",
+        meaning: "Safe-ts can pass an unresolved commit, so stale reads may be unsafe",
         cause: "The resolved-ts observer forgets a key's lock when another transaction \
                 writes a rollback record on that key",
         severity: WrongData,

@@ -120,7 +120,8 @@ impl Summary {
         );
         let mut rows = vec![("tested", tested), ("faults", self.faults_by_family())];
         let activity = self.activity.iter().filter(|(_, count)| **count > 0);
-        rows.push(("stores", listed(activity.map(|(kind, count)| format!("{kind} {count}")))));
+        let activity: Vec<_> = activity.map(|(kind, count)| format!("{kind} {count}")).collect();
+        rows.extend((!activity.is_empty()).then(|| ("stores", activity.join(", "))));
         rows
     }
 
