@@ -1,7 +1,10 @@
 //! Long runs on real processes: parts are judged and deleted, a broken promise ends the whole run,
 //! and a long history is split and compressed.
 
-use crate::{excerpt, place::judgement};
+use crate::{
+    excerpt,
+    place::{Place, judgement},
+};
 use insta::assert_snapshot;
 use judge::ended_early::Why;
 use std::{
@@ -15,6 +18,12 @@ fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
         .current_dir(dir)
         .output()
         .expect("the binary runs")
+}
+
+/// Returns PD's address from the output of `cluster up`.
+fn pd_address(up: &str) -> &str {
+    let pd = up.lines().find_map(|line| line.strip_prefix("PD client endpoints:"));
+    pd.and_then(|line| line.split(['[', ']']).nth(1)).unwrap_or_else(|| panic!("{up}"))
 }
 
 /// Returns the lines of parts.jsonl.
@@ -76,6 +85,21 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
 
 #[test]
 #[ignore = "long: runs real clusters"]
+fn the_replay_command_of_a_failed_part_names_the_attached_cluster() {
+    let place = Place::new();
+    let (_, up) =
+        place.run("cluster up --kv 1 --defect failed-cas-writes --detach --port-offset 12700");
+    let pd = pd_address(&up);
+    let flags = "--nemesis none --workload register --time 600 --rotate-keys 300";
+    let (code, said) = place.run(&format!("test --target attach --pd {pd} {flags}"));
+    place.run("cluster down");
+    assert_eq!(code, Some(1), "{said}");
+    let words: Vec<_> = said.split_whitespace().filter(|it| *it != "\\").collect();
+    assert!(words.join(" ").contains(&format!("parts/000001 --pd {pd}")), "{said}");
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
 fn a_history_in_segments_is_judged_as_one() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = ["--time", "10", "--keys", "50", "--value-bytes", "4000", "--history-segment", "1"];
@@ -111,8 +135,7 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
         (output.status.code(), String::from_utf8_lossy(&said).into_owned())
     };
     let (_, up) = run("cluster up --kv 1 --defect failed-cas-writes --detach");
-    let pd = up.lines().find_map(|line| line.strip_prefix("PD client endpoints:"));
-    let pd = pd.and_then(|line| line.split(['[', ']']).nth(1)).unwrap_or_else(|| panic!("{up}"));
+    let pd = pd_address(&up);
     let monitor = format!("monitor --target attach --pd {pd} --keys 1 --concurrency 16 --parts 1");
     let (code, said) = run(&monitor);
     let (_, count) = run(&format!("count --list --pd {pd}"));
