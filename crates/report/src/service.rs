@@ -51,6 +51,8 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
                 format!("back after {}, once healed", seconds(ms))
             }
             Some(ms) => format!("back after {}", seconds(ms)),
+            // Recovery is measured over windows of five seconds.
+            None if it.after.length_ms < 5_000 => "too short a rest to show recovery".into(),
             None => "no stable recovery seen".into(),
         };
         format!("{}, {back}", phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0))))
