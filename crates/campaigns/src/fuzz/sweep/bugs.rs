@@ -71,6 +71,7 @@ impl Bugs {
         let known = bugs.iter().filter(|it| it.is_known).count();
         let new = match bugs.len() - known {
             0 if !has_tested && known == 0 => "nothing: no probe came to a verdict".to_owned(),
+            0 if known == 0 => "the probes that ran showed no bug".to_owned(),
             0 => format!("no new bug, and {}", counted(known, "known bug")),
             new => format!("{}, and {}", counted(new, "new bug"), counted(known, "known bug")),
         };
@@ -164,6 +165,11 @@ known    reflushed-value (leak; 2 runs, first after 1 s)
          {run}/episode-1.json"
             )
         );
+    }
+
+    #[test]
+    fn a_search_without_findings_speaks_only_for_its_probes() {
+        assert_eq!(lines(vec![Vec::new()])[0], "found    the probes that ran showed no bug");
     }
 
     #[test]
