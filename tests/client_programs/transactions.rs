@@ -45,7 +45,8 @@ fn a_program_that_exits_leaves_only_its_commits_unknown() {
     for (lines, has_unknown) in [(11, false), (12, true)] {
         let place = Place::new();
         let program = format!("bash -c 'exec sed -u {lines}q < <({} <&0)'", go_worker());
-        let flags = "--workload set --txn-mode optimistic --nemesis none --time 3";
+        // A timeout, as after a slow restart of the program, would also leave a commit unknown.
+        let flags = "--workload set --txn-mode optimistic --nemesis none --time 5 --op-timeout 30";
         let (code, said) = with_program(&place, &format!("{TEST} {flags}"), &program);
         assert_ne!(code, Some(1), "{said}");
         let counts = &place.judgement().operations["txn"];
