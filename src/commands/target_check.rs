@@ -310,9 +310,9 @@ async fn transfer(target: &UnderTest) -> Tried {
         return Ok(Limits("the region has only one replica".into()));
     };
     if let Err(error) = target.transfer_leader(region.id, to).await {
-        // PD rejects the transfer if it has just moved the leader there by itself.
+        // PD rejects the transfer if it has just moved the leader there, or that replica away.
         let (now, by) = led(target).await?;
-        if now.id != region.id || by != to {
+        if now.id != region.id || (by != to && now.voters.contains(&to)) {
             return Err(error.into());
         }
         return Box::pin(transfer(target)).await;
