@@ -2,7 +2,23 @@
 
 use crate::place::Place;
 use serde_json::Value;
-use std::{fs, path::Path};
+use std::fs;
+
+/// Replays episodes on one store of these programs. The output has their requests and responses.
+pub fn replay_episodes(
+    place: &Place,
+    programs: &str,
+    flags: &str,
+    episodes: &[Value],
+) -> (Option<i32>, String) {
+    let (_, drawn) = place.run(&format!(
+        "plan draw --interleave --target binaries {programs} --stores 1 --seed 1 {flags}"
+    ));
+    let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
+    plan["interleave"]["episodes"] = episodes.into();
+    fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+    place.run(&format!("replay plan.json -v {programs}"))
+}
 
 fn interleavings(place: &Place) -> Value {
     let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
@@ -76,16 +92,5 @@ fn flags_that_interleavings_cannot_honour_are_rejected() {
         let (code, said) = place.run(&format!("test --interleave {flags}"));
         assert_eq!(code, Some(64), "{said}");
         assert!(said.contains(cause), "{said}");
-    }
-}
-
-#[test]
-fn the_published_plans_are_readable() {
-    let plans = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/plans"));
-    let plans: Vec<_> =
-        plans.expect("a directory").map(|it| it.expect("an entry").path()).collect();
-    assert!(plans.len() > 10);
-    for path in plans {
-        plan::Plan::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     }
 }

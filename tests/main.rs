@@ -18,6 +18,7 @@ mod cluster;
 mod default_search;
 mod disk;
 mod documents;
+mod drivers;
 mod embedded_cluster;
 mod endings;
 mod every_fault;

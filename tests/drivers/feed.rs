@@ -1,0 +1,122 @@
+//! Subscribers of the change feed receive rows that were recorded on real TiKV.
+//!
+//! Those rows belong to the recorded history, so that replaces the run's own before the check.
+
+use super::front::{Call, Front, Messages, once};
+use crate::place::Place;
+use change_feed::{Record, Row, RowKind};
+use futures::{StreamExt, stream};
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
+};
+use prost::Message;
+use proto::{
+    cdcpb::{self, ChangeDataEvent, ChangeDataRequest, Entries, Event, LogType, ResolvedTs},
+    keys::encoded,
+};
+use serde_json::Value;
+use std::{fs, process::Child};
+use tonic::Status;
+
+const FEED: &[u8] = include_bytes!("../../crates/change-feed/recorded/change-feed.jsonl");
+const HISTORY: &[u8] = include_bytes!("../../crates/change-feed/recorded/history.jsonl");
+/// The recorded subscriptions to all keys. Each continued the one before.
+const OF_ALL_KEYS: [u64; 3] = [1, 4, 8];
+/// Later than the recording, and than PD's clock.
+const RESOLVED_TS: u64 = u64::MAX / 2;
+
+fn rows(feed: &[u8], is_wanted: impl Fn(u64) -> bool) -> Vec<Row> {
+    let mut rows = Vec::new();
+    let take = |record| match record {
+        Record::Row(id, row) if is_wanted(id) => rows.push(row),
+        _ => {}
+    };
+    change_feed::read(feed, take).expect("a whole feed");
+    rows
+}
+
+fn recorded_rows() -> Vec<Row> {
+    rows(FEED, |id| OF_ALL_KEYS.contains(&id))
+}
+
+fn on_the_wire(row: Row) -> cdcpb::Row {
+    let kind = match row.kind {
+        RowKind::Prewrite => LogType::Prewrite,
+        RowKind::Commit => LogType::Commit,
+        RowKind::Rollback => LogType::Rollback,
+        _ => LogType::Committed,
+    };
+    cdcpb::Row {
+        start_ts: row.start_ts,
+        commit_ts: row.commit_ts,
+        r#type: kind.into(),
+        op_type: if row.value.is_some() { 1 } else { 2 },
+        key: row.key.0,
+        value: row.value.map(|it| it.0).unwrap_or_default(),
+        old_value: row.old_value.map(|it| it.0).unwrap_or_default(),
+    }
+}
+
+/// Sends a subscription its rows in one message, so that it cannot leave with a part of them.
+fn deliver(rows: &[Row], call: Call) -> Messages {
+    let request = ChangeDataRequest::decode(call.request).expect("a request");
+    let is_behind = rows.iter().any(|it| it.commit_ts > request.checkpoint_ts);
+    let range = request.start_key..request.end_key;
+    let rows = rows.iter().filter(|it| is_behind && range.contains(&encoded(&it.key.0)));
+    let initialized = cdcpb::Row { r#type: LogType::Initialized.into(), ..Default::default() };
+    let entries = [initialized].into_iter().chain(rows.cloned().map(on_the_wire)).collect();
+    let event = ChangeDataEvent {
+        events: vec![Event { entries: Some(Entries { entries }), error: None }],
+        resolved_ts: Some(ResolvedTs { regions: vec![request.region_id], ts: RESOLVED_TS }),
+    };
+    once(Ok(event.encode_to_vec())).chain(stream::pending()).boxed()
+}
+
+fn start(place: &Place, front: &Front) -> Child {
+    place.start(&format!(
+        "test {} --change-feed --workload txn-register --keys 4 --nemesis none --concurrency 2 \
+         --rate 20 --time 1 --seed 1",
+        front.target()
+    ))
+}
+
+/// Checks the run's feed against the recorded history. Returns the findings.
+fn check(place: &Place, mut tester: Child, code: i32) -> Value {
+    tester.wait().expect("it exits");
+    fs::write(place.latest().join("history.jsonl"), HISTORY).expect("written");
+    let (found, said) = place.run("check runs/latest --json");
+    assert_eq!(found, Some(code), "{}{said}", place.said());
+    serde_json::from_str::<Value>(&said).expect("a verdict")["findings"].take()
+}
+
+#[test]
+fn every_row_is_stored_and_the_feed_is_valid() {
+    let (place, recorded) = (Place::new(), recorded_rows());
+    let front = Front::new(&place, &["EventFeed"], move |call| deliver(&recorded, call));
+    check(&place, start(&place, &front), 0);
+    let stored = fs::read(place.latest().join("change-feed.jsonl")).expect("a feed");
+    let stored = rows(&stored, |_| true);
+    assert_eq!(recorded_rows().into_iter().find(|it| !stored.contains(it)), None);
+}
+
+#[test]
+fn a_transaction_that_is_left_out_is_a_missed_change() {
+    let (place, mut recorded) = (Place::new(), recorded_rows());
+    let first = recorded[0].start_ts;
+    recorded.retain(|it| it.start_ts != first);
+    let front = Front::new(&place, &["EventFeed"], move |call| deliver(&recorded, call));
+    let findings = check(&place, start(&place, &front), 1);
+    assert_eq!(findings[0]["name"], "missed change", "{findings}");
+}
+
+#[test]
+fn a_feed_that_never_serves_is_unknown() {
+    let place = Place::new();
+    let front = Front::new(&place, &["EventFeed"], |_| once(Err(Status::unavailable("closed"))));
+    let tester = start(&place, &front);
+    place.await_that("the last wait", || place.said().contains("waiting for the change feed"));
+    kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
+    let findings = check(&place, tester, 2);
+    assert_eq!(findings[0]["sentence"], "the feed did not reach the end of the writes");
+}
