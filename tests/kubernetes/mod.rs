@@ -1,5 +1,7 @@
 //! `--kubernetes` with a mock kubectl: what is checked, created, fetched and removed.
 
+mod testbed;
+
 use crate::place::{BINARY, Place};
 use serde_json::json;
 use std::{

@@ -49,6 +49,21 @@ pub fn run(case: &Case) {
     place.0.disable_cleanup(false);
 }
 
+/// Runs a test in a new place, and asserts that it leaves no server.
+pub fn kept_on_failure(test: impl FnOnce(&Place)) {
+    let mut place = Place::new();
+    place.0.disable_cleanup(true);
+    println!("directory: {}", place.0.path().display());
+    test(&place);
+    assert_eq!(place.servers(), Vec::<String>::new());
+    place.0.disable_cleanup(false);
+}
+
+/// The flags that name both binaries.
+pub fn programs() -> String {
+    format!("--tikv-server {} --pd-server {}", binary("TIKV_SERVER"), binary("PD_SERVER"))
+}
+
 /// The absolute path of the binary that a variable names.
 pub fn binary(variable: &str) -> String {
     let path = std::env::var(variable).unwrap_or_else(|_| panic!("set {variable} to a binary"));

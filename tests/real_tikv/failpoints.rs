@@ -1,9 +1,13 @@
-//! Failpoints on real TiKV: a delay and a crash for each kind of trigger, and the user's own.
+//! Failpoints on real TiKV: a delay and a crash for each kind of trigger, the user's own, holds
+//! among Raft faults, and the published plans that need one.
 
-use super::{case::Case, execution};
-use crate::place::Place;
+use super::{case::Case, execution, plans};
+use crate::place::{
+    Place, history_lines,
+    tested::{LONG_TIME, is_tested},
+};
 use nemesis::FaultKind::Failpoint;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 pub const DELAYS: Case = Case {
     name: "failpoint_delays",
@@ -54,4 +58,58 @@ fn own_points_are_set_again_after_their_crash_and_a_misspelt_one_is_not_valid() 
     assert!(crashing["times"].as_u64() > Some(0) && crashing["tries"].as_u64() > Some(3), "{said}");
     assert_eq!(misspelt["times"], 0);
     assert_eq!(verdict["reasons"].as_array().map(Vec::len), Some(1), "{said}");
+}
+
+#[test]
+#[ignore = "needs real binaries with failpoints in TIKV_SERVER and PD_SERVER"]
+fn raft_messages_are_filtered_while_threads_are_held() {
+    execution::kept_on_failure(|place| {
+        let programs = execution::programs();
+        let (_, drawn) = place.run(&format!(
+            "plan draw --target binaries {programs} --raft-faults --regions 2 --rate 60 --seed 1 \
+             {LONG_TIME}"
+        ));
+        let mut plan: Value = serde_json::from_str(&drawn).expect(&drawn);
+        // Every write passes this failpoint.
+        plan["raft-faults"]["episodes"] = json!([[
+            {"hold-threads": ["on_handle_apply", "follower"]}, "await-hold",
+            {"filter": {"action": "reorder", "to": "follower"}}, "split", {"wait": 800}, "heal", "release-threads"
+        ]]);
+        std::fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
+        let begun = || {
+            let history = history_lines(&place.latest());
+            history.iter().filter(|it| it["f"] == "raft-episode" && it["type"] == "invoke").count()
+        };
+        let tester = place.start(&format!("replay plan.json {programs}"));
+        let (code, said) = place.interrupt_when(tester, |it| is_tested(it) && begun() >= 8);
+        println!("{said}");
+        assert_eq!(code, Some(0));
+        let counts = place.judgement().details.raft_faults.expect("a report").counts;
+        for counted in ["messages", "episodes", "filters", "holds"] {
+            assert!(counts.get(counted) > Some(&0), "{counted}: {counts:?}");
+        }
+    });
+}
+
+#[test]
+#[ignore = "needs real binaries with failpoints in TIKV_SERVER and PD_SERVER"]
+fn plan_feed_lock_panic() {
+    plans::replay("feed-lock-panic", |_| ());
+}
+
+/// The bug is a race with the removal of the locks in memory, so the test delays that removal.
+#[test]
+#[ignore = "needs real binaries with failpoints in TIKV_SERVER and PD_SERVER"]
+fn plan_flashback_stays_closed() {
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    let delay = |place: &Place| {
+        let servers = place.servers().concat();
+        let address = servers.split(' ').find_map(|it| it.strip_prefix("--status-addr="))?;
+        let url = format!("http://{address}/fail/keep_peer_fsm_flashback_state_false");
+        let request = client::http_client(None).build().ok()?.put(url).body("20*sleep(200)");
+        runtime.block_on(async { request.send().await.ok()?.error_for_status().ok() })
+    };
+    plans::replay("flashback-stays-closed", |place| {
+        place.await_that("the failpoint", || delay(place).is_some());
+    });
 }

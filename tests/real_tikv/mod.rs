@@ -6,14 +6,19 @@
 //! ```
 //!
 //! `cases` is the table, `case` turns a row into a plan, `execution` runs it, and `effects` checks
-//! the run directory. The test here needs no TiKV: it keeps the table complete.
+//! the run directory. The tests that are not ignored need no TiKV: they keep the tables complete.
 
+mod aimed;
 mod case;
 mod cases;
 mod effects;
 mod execution;
 mod failpoints;
 mod maintenance;
+mod options;
+mod plans;
+
+pub use execution::{binary, kept_on_failure};
 
 use crate::place::Place;
 use clap::ValueEnum;
@@ -30,7 +35,7 @@ use std::fmt::Debug;
 fn assert_covered<T: PartialEq + Debug>(all: &[T], used: impl Iterator<Item = T>) {
     let used: Vec<T> = used.collect();
     let missing: Vec<&T> = all.iter().filter(|it| !used.contains(it)).collect();
-    assert!(missing.is_empty(), "no case in tests/real_tikv/cases.rs has {missing:?}");
+    assert!(missing.is_empty(), "no case in tests/real_tikv has {missing:?}");
 }
 
 #[test]

@@ -1,0 +1,92 @@
+//! Each plan of `docs/plans` shows its bug, on the versions to which the registry attributes it.
+
+use super::execution::{kept_on_failure, programs};
+use crate::place::Place;
+use findings::{Severity, known};
+use std::{collections::BTreeSet, fs};
+
+const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/plans");
+/// The plans that `failpoints` and `cases::lease_drift` replay.
+const ELSEWHERE: [&str; 3] = ["feed-lock-panic", "flashback-stays-closed", "lease-drift"];
+
+/// Defines `HERE`, and a test for each plan.
+macro_rules! plans {
+    ($($name:ident)*) => {
+        const HERE: &[&str] = &[$(stringify!($name)),*];
+        $(
+            #[test]
+            #[ignore = "needs real binaries in TIKV_SERVER and PD_SERVER: see docs/real-tikv.md"]
+            fn $name() {
+                replay(&stringify!($name).replace('_', "-"), |_| ());
+            }
+        )*
+    };
+}
+
+plans! {
+    cached_weak_read
+    early_log_checkpoint
+    feed_overlapped_rollback
+    flashback_lock_panic
+    flashback_tears_commit
+    flushed_lock_over_write
+    flushed_lock_panic
+    foreign_rollback
+    lookup_lock_panic
+    memory_lock_after_gc
+    overlapped_rollback
+    pd_power_failure
+    prewrite_after_commit
+    prewrite_after_rollback
+    reflushed_value
+    repeated_shared_lock
+    restored_gc_fence
+    reverse_check_ts
+    scan_mvcc_panic
+    shared_lock_on_primary
+    shared_locks_panic
+    unchecked_async_commit
+    value_after_rollback
+}
+
+fn bug_of(plan: &str) -> &'static known::KnownBug<'static> {
+    let name = if plan == "pd-power-failure" { "pd-leveldb-manifest" } else { plan };
+    known::named(name).unwrap_or_else(|| panic!("{name} is not in the registry"))
+}
+
+/// Replays a plan, calls `meanwhile` once the tester runs, and asserts the result.
+pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
+    kept_on_failure(|place| {
+        fs::copy(format!("{DIRECTORY}/{plan}.json"), place.0.path().join("plan.json")).expect(plan);
+        let mut tester = place.start(&format!("replay plan.json {}", programs()));
+        meanwhile(place);
+        let code = tester.wait().expect("it exits").code();
+        println!("{}", place.said());
+
+        let (bug, verdict) = (bug_of(plan), place.judgement());
+        let builds = verdict.versions.iter().map(|it| (it.component.clone(), it.version.clone()));
+        let is_affected = bug.affected.includes_any(&builds.collect::<Vec<_>>());
+        let findings = &verdict.details.findings;
+        let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();
+        assert_eq!(names.any(|it| it == bug.name), is_affected, "registered for {}", bug.affected);
+        assert_eq!(findings.iter().find(|it| it.is_new_failure()), None);
+        let expected = match bug.severity {
+            Severity::WrongData if is_affected => 1,
+            Severity::Crash | Severity::Stall if is_affected => 3,
+            _ => 0,
+        };
+        assert_eq!(code, Some(expected));
+    });
+}
+
+#[test]
+fn every_published_plan_is_readable_and_has_a_test() {
+    let mut published = BTreeSet::new();
+    for entry in fs::read_dir(DIRECTORY).expect("a directory") {
+        let path = entry.expect("an entry").path();
+        plan::Plan::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        published.insert(path.file_stem().expect("a name").display().to_string());
+    }
+    let here = HERE.iter().map(|it| it.replace('_', "-")).inspect(|it| _ = bug_of(it));
+    assert_eq!(published, here.chain(ELSEWHERE.map(String::from)).collect());
+}
