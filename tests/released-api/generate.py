@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes a program that uses the whole public API of a release: generate.py DIR > COMMIT.rs
+"""Writes a program that uses the public API of a release: generate.py DIR [EARLIER.rs ...] > COMMIT.rs
 
 DIR has rustdoc's JSON of the released commit, from this command in its checkout:
 
@@ -9,6 +9,7 @@ DIR has rustdoc's JSON of the released commit, from this command in its checkout
 The program names every public path, calls every function with its signature, destructures every
 exhaustive type, implements every trait, and requires the traits that each type had. An item whose
 signature has a type that cannot be named here is only named, or left out if it is a method.
+Uses that are in the files of earlier releases are not repeated.
 """
 
 import json
@@ -302,6 +303,7 @@ class Writer:
 
 def main():
     crates = [Crate(file) for file in sorted(pathlib.Path(sys.argv[1]).glob("*.json"))]
+    earlier = "".join(pathlib.Path(file).read_text() for file in sys.argv[2:])
     public = {}
     for crate in crates:
         for parts, id in crate.exported:
@@ -310,9 +312,9 @@ def main():
                 public.setdefault(key, "::" + "::".join(map(ident, parts)))
     print("// Written by generate.py. Never edit it to make it compile: keep the released item instead.")
     for crate in crates:
-        print(f"\n// {crate.name}")
-        for use in Writer(crate, public).uses():
-            print(f"const _: () = {{ {use} }};")
+        uses = (f"const _: () = {{ {use} }};" for use in Writer(crate, public).uses())
+        if new := [use for use in uses if use not in earlier]:
+            print(f"\n// {crate.name}", *new, sep="\n")
 
 
 if __name__ == "__main__":

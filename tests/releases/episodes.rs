@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 /// Checks a run again. It must get the recorded exit code, and the fields of the recorded verdict.
 #[track_caller]
-fn assert_same_verdict(fixture: &Fixture, run: &str, code: i32, old: &str) -> Value {
+pub fn assert_same_verdict(fixture: &Fixture, run: &str, code: i32, old: &str) -> Value {
     let new = fixture.run(&format!("check {run} --json"), code);
     // Only a run adds the servers' log lines, not `check`.
     assert_fields_kept_except(run, old, &new, &[".servers"]);
@@ -51,6 +51,10 @@ fn old_plans_keep_their_episodes_and_options() {
             ("raft", "runs/latest/raft-corpus.json", "/raft-faults/episodes/0"),
             ("plans", "options.out", "/liveness/idle-regions"),
         ] {
+            // No other release wrote a corpus.
+            if folder == "raft" && *release != "f8bc7652" {
+                continue;
+            }
             let fixture = Fixture::of(release, folder);
             let old = fixture.json(file);
             assert!(old.pointer(part).is_some(), "{file}");

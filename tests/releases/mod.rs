@@ -7,6 +7,7 @@
 mod campaigns;
 mod clusters;
 mod episodes;
+mod experiments;
 mod fixture;
 mod json_fields;
 mod public_items;
@@ -15,8 +16,10 @@ mod runs;
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";
 /// The released commits, oldest first.
-const RELEASES: [&str; 4] = [FIRST, "52cc0916", "df8dd1ec", "f8bc7652"];
+const RELEASES: [&str; 5] = [FIRST, "52cc0916", "df8dd1ec", "f8bc7652", "3a542091"];
 /// The releases that have transactions, shards, coverage, the monitor and state records.
 const AFTER_FIRST: &[&str] = RELEASES.split_at(1).1;
 /// The releases that have interleavings, Raft faults, the change feed, liveness checks and hosts.
 const WITH_EPISODES: &[&str] = RELEASES.split_at(3).1;
+/// The releases that have aimed faults, zones, read paths, Kubernetes, end records and findings.
+const WITH_EXPERIMENTS: &[&str] = RELEASES.split_at(4).1;

@@ -193,6 +193,27 @@ def later_plans(has):
         run("plans", f"plan check {name}.out")
 
 
+def experiments(has):
+    if not has("test --zones="):
+        return
+    aimed = "--zones 3 --nemesis kill@zone-a,pause@leader --pause-ms-max 4000 --nemesis-interval 16"
+    bounds = "--recovery-max 10s --throughput-min 10% --p99-max 10s"
+    # It is unknown on a busy machine, but has the same measurements.
+    run("experiment", f"test {SMALL} {aimed} {bounds} --time 60 --seed 1", "run", codes=(0, 2))
+    binaries = "--target binaries --tikv-server /bin/false --pd-server /bin/false"
+    run("plans", f"plan draw {binaries} --workload bank --read-paths all --seed 1", "read-paths")
+    run("plans", f"plan draw {binaries} --nemesis clock-skew --clock-drift 20 --seed 1", "drift")
+    run("plans", "plan draw --pd 3 --nemesis delay@pd-leader=50ms,partition@leader/pd-leader --seed 1", "aims")
+    # As above, these are edited and then checked by the release.
+    plan = json.loads(run("plans", "plan draw --nemesis kill@leader --time 60 --seed 1"))
+    pods = {"kubernetes": {"cluster": "tidb/basic", "image": "tester:old"}}
+    for name, topology, fault in [("hosts", {"file": "/hosts.yaml"}, "kill@"), ("kubernetes", pods, "delete-pod@")]:
+        hosts = {"pd": [f"{HOST}:1"], "topology": topology, "ssh-command": ["ssh"], "keep-keys": False}
+        plan["config"]["target"] = {"kind": "attach", **hosts}
+        (ROOT / f"plans/{name}.out").write_text(json.dumps(plan, indent=2).replace("kill@", fault))
+        run("plans", f"plan check {name}.out")
+
+
 def episodes(has):
     if not has("test --raft-faults"):
         return
@@ -265,7 +286,7 @@ def cluster(has):
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, episodes, change_feed, campaigns, cluster, nightly]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, change_feed, campaigns, cluster, nightly]
 
 
 def anonymise():
