@@ -11,13 +11,10 @@ use crate::{
 };
 use campaigns::{attempts::RunOptions, coverage, parts, replay, shrink::Shrinking};
 use plan::Plan;
-use run::pace;
+use run::{consent, pace};
 use run_directory::RunDirectory;
 use std::path::Path;
-use targets::{
-    consent,
-    survey::{reject_bad_settings, surveyed},
-};
+use targets::survey::{reject_bad_settings, surveyed};
 
 /// The time limit for shrinking one episode, unless `--for` gives one.
 const SHRINK_MS: u64 = 600_000;

@@ -3,6 +3,7 @@
 
 mod bystander;
 mod consent;
+mod risks;
 mod servers;
 
 use crate::place::Place;

@@ -20,10 +20,10 @@ use findings::{Failure, Finding};
 use histories::Shard;
 use judge::{Assessment, RunVerdict};
 use plan::Plan;
-use run::interrupt;
+use run::{consent, interrupt};
 use run_directory::{RunDirectory, shown};
 use std::{collections::BTreeSet, fmt::Write as _, io::BufRead, path::Path};
-use targets::{consent, heal};
+use targets::heal;
 
 /// Executes a plan several times, and reports how many runs failed. `from` is the run or the plan
 /// that is repeated.

@@ -13,6 +13,7 @@ use judge::{
     chances::{Chances, Moment, Way},
 };
 use plan::{Branch, Plan};
+use run::consent;
 use run_directory::RunDirectory;
 use std::{
     path::PathBuf,
@@ -22,7 +23,7 @@ use std::{
     },
     thread::available_parallelism,
 };
-use targets::{consent, heal};
+use targets::heal;
 
 /// The part of the moments that is tried at equal distances.
 const EVEN_PART: u32 = 3;
@@ -62,8 +63,8 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     } else {
         Way::ShorterRuns
     };
+    let search = &Search { plan: consent::obtain(&search.plan)?, ..search.clone() };
     if way == Way::ShorterRuns {
-        consent::obtain(&search.plan)?;
         heal::before_a_run()?;
     }
     let attempts = Attempts::new()?;

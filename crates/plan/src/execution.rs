@@ -39,6 +39,9 @@ pub struct Execution {
     pub tui: bool,
     /// The limits that the user has consented to. The schedule is then final.
     pub limits: Option<nemesis::Limits>,
+    /// True if the user has consented to an announced risk of crashing a store.
+    #[serde(default)]
+    pub accepts_crashes: bool,
 }
 
 impl Execution {

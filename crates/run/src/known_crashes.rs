@@ -1,9 +1,11 @@
-//! Keeps the requests that are known to crash TiKV away from an attached cluster.
+//! Keeps the requests that are known to crash TiKV away from an attached cluster, unless the
+//! user asks for them and accepts the risk.
 //!
 //! The registry of known bugs has the versions, and [`TRIGGERS`] the flags that lead to each crash.
 //! One affected store is enough, and an unknown version counts as affected. A cluster that the
 //! tester started gets every request.
 
+use crate::crash_risk;
 use client::pd_http::ServerBuild;
 use findings::known::{self, KnownBug};
 use plan::{
@@ -21,9 +23,9 @@ struct Trigger {
     bug: &'static str,
     /// The plans whose requests can reach the bug.
     applies: fn(&Plan) -> bool,
-    /// The options that such a plan runs without.
+    /// The options that such a plan runs without, if it has others.
     options: &'static [TransactionOption],
-    /// The flag for which such a plan is rejected, if it has one.
+    /// The flag for which such a plan needs consent, if it has one.
     flag: fn(&Plan) -> Option<&'static str>,
 }
 
@@ -68,7 +70,7 @@ const TRIGGERS: [Trigger; 4] = [
     },
 ];
 
-/// Rejects a plan that can crash its attached cluster, and prints the options that are left out.
+/// Requires consent to a plan's [`risks`], and prints the options that are left out.
 pub(crate) async fn require_safe(
     plan: &Plan,
     target: &UnderTest,
@@ -77,43 +79,58 @@ pub(crate) async fn require_safe(
     if !plan.config.target.is_ours() {
         target.read_builds().await;
     }
-    for line in check(plan, &target.builds()).map_err(UnderTestError::Unsuited)? {
-        progress.line(&line);
+    let builds = target.builds();
+    for risk in risks(plan, &builds) {
+        crash_risk::require_consent(plan, &risk, progress)?;
+    }
+    let used = used_options(plan, &builds);
+    for (_, why) in risky_options(plan, &builds).filter(|(it, _)| !used.contains(it)) {
+        progress.line(&format!("{why}, so it is not used"));
     }
     Ok(())
 }
 
-/// Returns a line for each option that the run leaves out. The error says why it cannot run.
-fn check(plan: &Plan, builds: &[ServerBuild]) -> Result<Vec<String>, String> {
-    let rejected = |why: &str| format!("{why}: omit it, or use --target binaries");
-    let mut reasons = Vec::new();
-    for (trigger, bug) in active(plan, builds) {
-        let crashes = |flag: &str| {
-            format!("{flag} can crash a store of this cluster ({}, {})", bug.name, bug.affected)
-        };
-        if let Some(flag) = (trigger.flag)(plan) {
-            return Err(rejected(&crashes(flag)));
-        }
-        let options = trigger.options.iter().filter(|it| plan.txn_options.contains(it));
-        reasons.extend(options.map(|it| crashes(&format!("--txn-options {}", it.name()))));
-    }
-    match reasons.first() {
-        Some(why) if safe_options(plan, builds).is_empty() => Err(rejected(why)),
-        _ => Ok(reasons.iter().map(|why| format!("{why}, so it is not used")).collect()),
-    }
+/// Returns a sentence for each flag and used option that can crash the plan's cluster.
+pub(crate) fn risks(plan: &Plan, builds: &[ServerBuild]) -> Vec<String> {
+    let used = used_options(plan, builds);
+    let flags = active(plan, builds).filter_map(|(it, bug)| Some(crashes((it.flag)(plan)?, bug)));
+    let options = risky_options(plan, builds).filter(|(it, _)| used.contains(it));
+    flags.chain(options.map(|(_, why)| why)).collect()
 }
 
-/// Returns the plan's options, without those that can crash its cluster.
-pub(crate) fn safe_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
-    &plan.txn_options - &active(plan, builds).flat_map(|it| it.0.options).copied().collect()
+/// Returns the plan's options without those that can crash its cluster, unless none would be left.
+pub(crate) fn used_options(plan: &Plan, builds: &[ServerBuild]) -> Options {
+    let safe = &plan.txn_options - &risky_options(plan, builds).map(|(it, _)| it).collect();
+    if safe.is_empty() { plan.txn_options.clone() } else { safe }
 }
 
-/// Returns true if a replica read of the workload's keys can crash a follower.
+fn risky_options(
+    plan: &Plan,
+    builds: &[ServerBuild],
+) -> impl Iterator<Item = (TransactionOption, String)> {
+    active(plan, builds).flat_map(move |(trigger, bug)| {
+        let options = trigger.options.iter().filter(move |it| plan.txn_options.contains(it));
+        options.map(move |it| (*it, crashes(&format!("--txn-options {}", it.name()), bug)))
+    })
+}
+
+fn crashes(flag: &str, bug: &KnownBug<'_>) -> String {
+    format!("{flag} can crash a store of this cluster ({}, {})", bug.name, bug.affected)
+}
+
+/// Returns true if a replica read of the workload's keys can crash a follower of this version.
 pub(crate) fn forbids_replica_reads(plan: &Plan, builds: &[ServerBuild]) -> bool {
-    active(plan, builds).any(|(trigger, _)| trigger.bug == FOLLOWER_PANIC)
+    of_versions(plan, builds).any(|(trigger, _)| trigger.bug == FOLLOWER_PANIC)
 }
 
 fn active(
+    plan: &Plan,
+    builds: &[ServerBuild],
+) -> impl Iterator<Item = (&'static Trigger, &'static KnownBug<'static>)> {
+    of_versions(plan, builds).filter(|_| !is_embedded(builds))
+}
+
+fn of_versions(
     plan: &Plan,
     builds: &[ServerBuild],
 ) -> impl Iterator<Item = (&'static Trigger, &'static KnownBug<'static>)> {
@@ -125,6 +142,13 @@ fn active(
         .filter(move |it| is_attached && (it.applies)(plan))
         .filter_map(|it| Some((it, known::named(it.bug)?)))
         .filter(move |(_, bug)| bug.affected.includes_any(&versions))
+}
+
+/// Recognises the embedded cluster of any release. TiKV always reports a commit, if only as
+/// "Unknown git hash".
+fn is_embedded(builds: &[ServerBuild]) -> bool {
+    let builds = builds.iter().map(|it| (it.component, &*it.version, &*it.commit));
+    builds.eq([("tikv", "8.5.0", ""), ("pd", "v8.5.5", "None")])
 }
 
 /// Only this workload has plain lock steps, or locking reads in optimistic transactions.
@@ -182,28 +206,47 @@ mod tests {
             ("7.5.7 unknown", &[AsyncCommit]),
             ("", &[AsyncCommit]),
         ] {
-            assert!(safe_options(&plan, &stores(versions)).iter().eq(left), "{versions}");
-            assert_eq!(check(&plan, &stores(versions)).map(|it| it.len()), Ok(3 - left.len()));
+            assert!(used_options(&plan, &stores(versions)).iter().eq(left), "{versions}");
+            assert_eq!(risks(&plan, &stores(versions)), [""; 0]);
         }
-        plan.change_feed = true;
-        check(&plan, &stores("8.5.7")).expect_err("no option is left");
         plan.config.target = fixtures::binaries();
-        assert_eq!(safe_options(&plan, &stores("8.5.7")), plan.txn_options);
+        assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
     }
 
     #[test]
-    fn a_flag_is_rejected_only_where_it_can_crash_a_store() {
+    fn the_only_option_is_used_as_a_risk() {
+        let mut plan = attached(WorkloadName::Table);
+        plan.txn_options = [Pipelined].into();
+        assert_eq!(used_options(&plan, &stores("8.5.7")), plan.txn_options);
+        assert!(risks(&plan, &stores("8.5.7")).concat().contains("flushed-lock-panic"));
+    }
+
+    #[test]
+    fn tikv_is_not_taken_for_the_embedded_cluster_of_its_version() {
+        let mut builds = stores("8.5.0");
+        builds.push(ServerBuild {
+            component: "pd",
+            version: "v8.5.5".into(),
+            commit: "None".into(),
+        });
+        assert!(is_embedded(&builds));
+        builds[0].commit = "Unknown git hash".into();
+        assert!(!is_embedded(&builds));
+    }
+
+    #[test]
+    fn a_flag_is_a_risk_only_where_it_can_crash_a_store() {
         let (mut raw, mut feed) = (attached(WorkloadName::Register), attached(WorkloadName::Bank));
         (feed.change_feed, feed.config.workload.replica_read) = (true, ReplicaRead::Any);
         for (plan, is_raw) in [(&raw, true), (&feed, false)] {
-            assert_eq!(check(plan, &stores("8.5.7")), Ok(Vec::new()));
+            assert_eq!(risks(plan, &stores("8.5.7")), [""; 0]);
             assert_eq!(forbids_replica_reads(plan, &stores("8.5.7")), is_raw);
         }
         raw.config.workload.replica_read = ReplicaRead::Follower;
         feed.config.workload.transactions.one_pc = true;
         for (plan, bug, safe) in [(raw, FOLLOWER_PANIC, "6.5.11"), (feed, "feed-lock", "8.1.2")] {
-            assert!(check(&plan, &stores("8.5.7")).expect_err(bug).contains(bug));
-            assert_eq!(check(&plan, &stores(safe)), Ok(Vec::new()));
+            assert!(risks(&plan, &stores("8.5.7")).concat().contains(bug));
+            assert_eq!(risks(&plan, &stores(safe)), [""; 0]);
         }
     }
 }

@@ -4,10 +4,10 @@
 //! into plan.json, so that a replay is the same. On an attached cluster it is fitted before the
 //! user consents, and never afterwards.
 
-use crate::RunError;
+use crate::{RunError, crash_risk};
 use ::liveness::{Timing, seconds};
 use nemesis::{Action, FaultKind, PlannedFault};
-use plan::{Plan, PlanError, config::NemesisConfig};
+use plan::{Plan, config::NemesisConfig};
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::Progress;
@@ -57,6 +57,9 @@ pub async fn paced(
     target.await_whole(WHOLE_WITHIN).await?;
     let timing = target.timing().await;
     let paced = fitted(plan, free, &timing)?;
+    if let Some(risk) = fatal_hang(&paced, &timing).filter(|_| !plan.config.target.is_ours()) {
+        crash_risk::require_consent(&paced, &risk, progress)?;
+    }
     if !target.offers().defects {
         let NemesisConfig { interval_ms, pause_ms_min, pause_ms_max, .. } = paced.config.nemesis;
         let [interval, min, max] = [interval_ms, pause_ms_min, pause_ms_max].map(seconds);
@@ -95,10 +98,7 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
             *length_ms = long_ms;
         }
     }
-    match fatal_hang(&plan, timing) {
-        Some(why) if !plan.config.target.is_ours() => Err(PlanError::Config(why).into()),
-        _ => Ok(plan),
-    }
+    Ok(plan)
 }
 
 fn survivable_hang_ms(timing: &Timing) -> Option<u64> {
@@ -114,12 +114,12 @@ fn longest_hang_ms(plan: &Plan) -> Option<u64> {
 }
 
 /// Explains why a plan would make a correct store exit.
-fn fatal_hang(plan: &Plan, timing: &Timing) -> Option<String> {
+pub(crate) fn fatal_hang(plan: &Plan, timing: &Timing) -> Option<String> {
     let most_ms = survivable_hang_ms(timing)?;
-    let length = seconds(longest_hang_ms(plan).filter(|ms| *ms > most_ms)?);
+    longest_hang_ms(plan).filter(|ms| *ms > most_ms)?;
     Some(format!(
-        "a hung-disk of {length} can crash the store, whose raftstore.disk-hang-timeout is {}: \
-         use --pause-ms-max {most_ms} or less",
+        "hung-disk can crash a store, whose raftstore.disk-hang-timeout is {} \
+         (--pause-ms-max {most_ms} avoids that)",
         seconds(timing.disk_hang_ms?)
     ))
 }
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hang_that_crashes_a_store_is_never_chosen_and_is_rejected_when_attached() {
+    fn a_hang_that_crashes_a_store_is_never_chosen_but_stays_as_a_risk_if_given() {
         let (mut config, mut timing) = (plan(3_600, 1).config, defaults_of_tikv());
         (config.nemesis.faults, timing.disk_hang_ms) = (vec!["hung-disk".into()], Some(30_000));
         let chosen = fitted(&Plan::draw(config.clone()).unwrap(), ALL, &timing).unwrap();
@@ -204,9 +204,9 @@ mod tests {
         config.nemesis.pause_ms_max = 90_000;
         let mut given = fitted(&Plan::draw(config).unwrap(), Free::default(), &timing).unwrap();
         given.config.target = crate::fixtures::attached();
-        let error = fitted(&given, Free::default(), &timing).unwrap_err().to_string();
-        assert!(error.contains("--pause-ms-max 25000"), "{error}");
-        assert!(fitted(&given, Free::default(), &defaults_of_tikv()).is_ok());
+        assert_eq!(fitted(&given, Free::default(), &timing).unwrap(), given);
+        assert!(fatal_hang(&given, &timing).unwrap().contains("--pause-ms-max 25000"));
+        assert_eq!(fatal_hang(&given, &defaults_of_tikv()), None);
     }
 
     #[test]

@@ -12,9 +12,9 @@ use plan::{
 };
 use script::{Options, Support, TransactionOption};
 
-/// Returns the plan's options that no store lacks, and that are safe to send.
+/// Returns the plan's options that no store lacks, and that may be sent.
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
-    let (mut options, stores) = (known_crashes::safe_options(plan, builds), support(builds));
+    let (mut options, stores) = (known_crashes::used_options(plan, builds), support(builds));
     options.retain(|option| !stores.lacks(*option));
     options
 }

@@ -17,7 +17,10 @@ use plan::{
     config::{AttachConfig, TargetConfig},
     scenario::ScenarioName,
 };
-use std::io::{BufRead, IsTerminal};
+use std::{
+    collections::BTreeSet,
+    io::{BufRead, IsTerminal},
+};
 
 /// Announces the changes by a plan, and asks for confirmation if needed. Returns the plan with the
 /// announced limits, which its runs then enforce. Our own targets need neither.
@@ -30,19 +33,38 @@ pub fn obtain_for_parts(
     plan: &Plan,
     parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
 ) -> Result<Plan, UnderTestError> {
+    obtain_with_risks(plan, parts, &|_| Vec::new())
+}
+
+/// Like [`obtain_for_parts`]. `risks_of` describes how a plan can crash a store, which needs
+/// confirmation even without faults.
+pub fn obtain_with_risks(
+    plan: &Plan,
+    parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
+    risks_of: &dyn Fn(&Plan) -> Vec<String>,
+) -> Result<Plan, UnderTestError> {
     let mut agreed = plan.clone();
     let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(agreed) };
     let (mut impact, servers) = (Impact::default(), victims(plan, attach)?);
+    let mut risks = BTreeSet::from_iter(risks_of(plan));
     for part in parts {
-        impact.add(&part?, &servers);
+        let part = part?;
+        impact.add(&part, &servers);
+        risks.extend(risks_of(&part));
     }
     impact.kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
     hosts::reject_outage(attach, impact.limits.fault_ms)?;
     sentences(plan, attach, &impact).iter().for_each(terminal::result);
     hosts::consent(attach, &Vec::from_iter(impact.kinds))?.iter().for_each(terminal::result);
-    if plan.is_destructive() && !attach.allow_faults {
-        typed()?;
+    risks.iter().for_each(terminal::result);
+    if !attach.allow_faults {
+        if !risks.is_empty() {
+            typed_for_crashes()?;
+        } else if plan.is_destructive() {
+            typed()?;
+        }
     }
+    agreed.execution.accepts_crashes = !risks.is_empty();
     agreed.execution.limits = Some(impact.limits);
     Ok(agreed)
 }
@@ -93,6 +115,16 @@ fn typed() -> Result<(), UnderTestError> {
         return Ok(());
     }
     Err(UnderTestError::NoConsent)
+}
+
+fn typed_for_crashes() -> Result<(), UnderTestError> {
+    let what = "a store that crashes affects every user of this cluster";
+    if is_given(what, "to continue")? {
+        return Ok(());
+    }
+    Err(UnderTestError::Unsuited(format!(
+        "{what}, so nothing was done: pass --allow-faults to accept the risk"
+    )))
 }
 
 /// Announces `what` and asks for confirmation at the terminal. Returns false if it is refused or

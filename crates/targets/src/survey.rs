@@ -13,7 +13,7 @@ use crate::{
     running::RunningCluster,
     shared::{SharedCluster, key_mode},
 };
-use client::PdHttp;
+use client::{PdHttp, pd_http::ServerBuild};
 use nemesis::Capability;
 use plan::config::{Config, Found, TargetConfig};
 use std::{path::Path, time::Duration};
@@ -77,11 +77,23 @@ pub fn surveyed(mut config: Config) -> Result<Config, UnderTestError> {
 
 /// Reads the timers of an attached cluster. Other targets do not run yet.
 pub fn timing(config: &Config) -> Result<Option<liveness::Timing>, UnderTestError> {
+    ask_pd(config, crate::status_pages::timing)
+}
+
+/// Reads the builds of an attached cluster. There are none if PD does not report them.
+pub fn builds(config: &Config) -> Result<Vec<ServerBuild>, UnderTestError> {
+    Ok(ask_pd(config, async |pd, _| pd.builds().await.ok())?.flatten().unwrap_or_default())
+}
+
+fn ask_pd<T>(
+    config: &Config,
+    ask: impl AsyncFnOnce(&PdHttp, Option<&client::Security>) -> T,
+) -> Result<Option<T>, UnderTestError> {
     let TargetConfig::Attach(attach) = &config.target else { return Ok(None) };
     let security = super::security(&config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
     let pd = PdHttp::of_members(&attach.pd, PD_PATIENCE, security.as_ref())?;
-    Ok(Some(runtime.block_on(crate::status_pages::timing(&pd, security.as_ref()))))
+    Ok(Some(runtime.block_on(ask(&pd, security.as_ref()))))
 }
 
 /// Leaves `failpoint` out of `mix` if the program does not seem to have failpoints. If they are

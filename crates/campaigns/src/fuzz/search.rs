@@ -15,7 +15,7 @@ use checker::Validity;
 use findings::{Standing, known_names, standing};
 use judge::{Judgement, RunVerdict};
 use plan::Plan;
-use run::interrupt;
+use run::{consent, interrupt};
 use run_directory::shown;
 use std::{
     path::Path,
@@ -152,6 +152,7 @@ impl<S: Source> Campaign for Search<'_, S> {
                 Next::Skip(probe, reason) => self.summary.skip(probe, &reason),
                 Next::Run(candidate) => {
                     printing::start(&candidate, self.started.elapsed());
+                    consent::risks(&candidate.plan).iter().for_each(terminal::result);
                     return Ok(Some(Task {
                         work: Work::Plan(Box::new(candidate.plan.clone())),
                         folder: self.fuzzing.runs_dir.clone(),

@@ -81,6 +81,9 @@ impl Campaign for Night<'_> {
                 self.not_run.push(label);
                 continue;
             }
+            for risk in step.plan().into_iter().flat_map(run::consent::risks) {
+                self.progress.line(&format!("{label}: {risk}"));
+            }
             self.begins(&label)?;
             return self.steps.task(step).map(Some);
         }

@@ -20,13 +20,13 @@ use journal::ShrinkJournal;
 use judge::{Judging, RunVerdict, counterexamples};
 use plan::Plan;
 use report::{Output, conclude_with};
-use run::interrupt;
+use run::{consent, interrupt};
 use run_directory::{shown, shown_path, write_whole};
 use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
-use targets::{consent, heal, survey::surveyed};
+use targets::{heal, survey::surveyed};
 use trees::PlanPart;
 use trial::{Rated, Stop, Trial};
 
