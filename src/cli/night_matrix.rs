@@ -11,6 +11,25 @@ fn settings(lines: &str) -> NightSettings {
 }
 
 #[test]
+fn a_cell_drops_the_flags_that_it_ignores() {
+    let arguments = |target: &str, flags: &str| {
+        let settings = settings(&format!(
+            "workloads = ['register {flags}']\ntargets = ['{target}']\nnemeses = ['none']\n\
+             profiles = ['fast']\nclients = ['direct']"
+        ));
+        let mut cell = combine(&settings, 1, &read_test_flags).expect(flags).cells.remove(0);
+        // The seed follows from the label.
+        cell.arguments.pop();
+        cell.arguments
+    };
+    for flags in ["--runs-dir a --tui --config b --keys 3", "--runs-dir=a --config=b --keys 3"] {
+        assert_eq!(arguments("embedded", flags), arguments("embedded", "--keys 3"));
+    }
+    let attached = arguments("attach --pd 127.0.0.1:1", "--tui --config b").join(" ");
+    assert!(attached.contains("register --config b"), "{attached}");
+}
+
+#[test]
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
     let matrix = combine(&NightSettings::default(), 7, &read_test_flags).expect("possible");

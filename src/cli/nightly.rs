@@ -9,7 +9,7 @@ use campaigns::{
 use clap::{Args, Subcommand};
 use histories::Shard;
 use plan::Plan;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The flags of `nightly`.
 #[derive(Debug, Args)]
@@ -111,20 +111,16 @@ impl NightlyArgs {
 pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
     let program = std::iter::once("jepsen-tikv".to_owned());
     let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| it.sentence)?;
-    let Command::Test(args) = parsed.command else {
+    let Command::Test(mut args) = parsed.command else {
         return Err("the matrix produced a command other than test".into());
     };
-    let unsupported = [
-        ("--rotate-keys", args.rotate_keys.is_some()),
-        ("--runs-dir", args.runs_dir != Path::new("runs")),
-        ("--tui", args.watching.tui),
-        ("--config", parsed.config.is_some()),
-    ];
-    if let Some((flag, _)) = unsupported.into_iter().find(|(_, is_given)| *is_given) {
-        return Err(format!(
-            "{flag} is not supported in a nightly run: use it with jepsen-tikv test"
-        ));
+    if args.rotate_keys.is_some() {
+        return Err(
+            "--rotate-keys is not supported in a nightly run: use it with jepsen-tikv test".into(),
+        );
     }
+    // A cell has no terminal.
+    args.watching.tui = false;
     let plan = || {
         watching::check(&args.execution())?;
         args.plan(args.config()?)

@@ -22,7 +22,7 @@ enum Kept {
     InFile,
     /// In the plan, but never in its file.
     InExecution,
-    /// It is not about one plan, and a nightly run rejects it.
+    /// It is not about one plan, and a nightly run rejects or ignores it.
     OnlyByTest,
     /// It needs tiup or Kubernetes, and sets the same fields as this flag.
     Like(&'static str),
@@ -244,7 +244,7 @@ fn every_option_reaches_the_plan_its_file_the_printed_command_and_a_subprocess()
 #[test]
 fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
     let (samples, _dir) = samples();
-    for Sample { flag, with, kept, .. } in samples {
+    for Sample { flag, with, without, kept } in samples {
         // Every axis needs a value, and this one is no option of a run.
         let [nemeses, targets, profiles, clients] = [(); 4].map(|()| vec!["--verbose".to_owned()]);
         let workloads = vec![joined(&with)];
@@ -252,12 +252,13 @@ fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
             NightSettings { workloads, nemeses, targets, profiles, clients, ..settings() };
         let matrix = matrix::combine(&settings, 1, &read_test_flags);
         // A cell's seed follows from that of the nightly run.
-        if kept == OnlyByTest || flag == "--seed" {
+        if ["--rotate-keys", "--seed"].contains(&flag) {
             assert!(matrix.expect_err(flag).to_string().contains(&format!("{flag} ")), "{flag}");
             continue;
         }
         let [cell] = &matrix.expect(flag).cells[..] else { panic!("{flag}") };
-        assert_eq!(cell.plan, plan_of_test(&with, cell.seed), "{flag}");
+        let applied = if kept == OnlyByTest { without } else { with };
+        assert_eq!(cell.plan, plan_of_test(&applied, cell.seed), "{flag}");
         assert_eq!(cell.plan, plan_of_test(&cell.arguments[1..], 0), "{flag}");
     }
 }

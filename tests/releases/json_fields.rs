@@ -4,6 +4,9 @@ use super::fixture::documents;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
+/// The fields by whose value a script selects an entry of a list: `doctor`'s, or a verdict's check.
+const ENTRY_NAMES: [&str; 2] = ["[].what", ".checks[].check"];
+
 /// Asserts that every field of the old JSON or JSON Lines text is in the new one, with its type.
 #[track_caller]
 pub fn assert_fields_kept(what: &str, old: &str, new: &str) {
@@ -34,7 +37,8 @@ fn lost_fields(old: &str, new: &str) -> Vec<String> {
     fields(old).difference(&fields(new)).cloned().collect()
 }
 
-/// Returns `.path` for every field, and `.path: type` for every value that is not null.
+/// Returns `.path` for every field, `.path: type` for every value that is not null, and
+/// `.path = name` for every named entry.
 fn fields(text: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let mut pending: Vec<_> = documents(text).into_iter().map(|it| (String::new(), it)).collect();
@@ -43,7 +47,12 @@ fn fields(text: &str) -> BTreeSet<String> {
             Value::Null => continue,
             Value::Bool(_) => "boolean",
             Value::Number(_) => "number",
-            Value::String(_) => "string",
+            Value::String(text) => {
+                if ENTRY_NAMES.contains(&&*path) {
+                    found.insert(format!("{path} = {text}"));
+                }
+                "string"
+            }
             Value::Array(items) => {
                 pending.extend(items.into_iter().map(|item| (format!("{path}[]"), item)));
                 "array"
@@ -59,6 +68,12 @@ fn fields(text: &str) -> BTreeSet<String> {
         found.insert(format!("{path}: {kind}"));
     }
     found
+}
+
+#[test]
+fn a_lost_entry_is_noticed() {
+    let (old, new) = (r#"[{"what": "a"}, {"what": "b"}]"#, r#"[{"what": "c"}, {"what": "a"}]"#);
+    assert_eq!(lost_fields(old, new), ["[].what = b"]);
 }
 
 #[test]

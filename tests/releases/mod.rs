@@ -12,6 +12,7 @@ mod fixture;
 mod json_fields;
 mod public_items;
 mod runs;
+mod warnings;
 
 /// The release that kept no records in the user's state directory.
 const FIRST: &str = "0b92a08d";

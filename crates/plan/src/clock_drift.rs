@@ -61,16 +61,22 @@ impl Plan {
 
     /// Cuts the drift of real stores to what leases tolerate, unless the plan asks for more. Released
     /// plans have up to 20 %, which never reached the lease and would now fail a correct cluster.
-    pub(crate) fn limit_unrequested_drift(&mut self) {
+    /// Returns a sentence about the cut, if there was one.
+    pub(crate) fn limit_unrequested_drift(&mut self) -> Option<String> {
         let is_real = self.config.target.capabilities().controls_tikv();
         let most =
             self.exceeded_drift_ppm().filter(|_| is_real && self.clock_drift_percent.is_none());
-        let Some(most) = most.map(u32::cast_signed) else { return };
+        let (most, stored) = (most?.cast_signed(), self.scheduled_drift_ppm());
         for fault in &mut self.schedule {
             if let Action::ClockSkew { drift_ppm, .. } = &mut fault.what {
                 *drift_ppm = (*drift_ppm).clamp(-most, most);
             }
         }
+        Some(format!(
+            "the plan's drift_ppm of up to {stored} is cut to the {most} that leases tolerate; to \
+             keep it, add \"clock-drift-percent\": {} to the plan",
+            stored.div_ceil(PPM_PER_PERCENT)
+        ))
     }
 
     /// Rejects more drift than `--read lease` tolerates, unless the plan asks for it.

@@ -63,24 +63,36 @@ struct Kind {
 
 /// Reads a plan found in a run directory, and checks it as flags are checked.
 pub fn read(path: &Path) -> Result<Plan, PlanError> {
-    checked(path, plain_file::read(path, PLAN_BYTES_MAX))
+    checked(path, plain_file::read(path, PLAN_BYTES_MAX)).map(|(plan, _)| plan)
 }
 
-/// Reads the plan at the path that the user gave: a run directory, or a file of any kind.
+/// Reads the plan at the path that the user gave: a run directory, or a file of any kind. Warns if
+/// its schedule is changed.
 pub fn named(path: &Path) -> Result<Plan, PlanError> {
-    if path.is_dir() {
-        return read(&path.join("plan.json"));
+    let (plan, change) = if path.is_dir() {
+        let file = path.join("plan.json");
+        checked(&file, plain_file::read(&file, PLAN_BYTES_MAX))?
+    } else {
+        checked(path, plain_file::read_named(path, PLAN_BYTES_MAX))?
+    };
+    if let Some(change) = change {
+        terminal::note(format_args!("warning: {change}"));
     }
-    checked(path, plain_file::read_named(path, PLAN_BYTES_MAX))
+    Ok(plan)
 }
 
-fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Plan, PlanError> {
+fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<(Plan, Option<String>), PlanError> {
     let text = text.map_err(|error| PlanError::Unreadable(path.into(), error))?;
-    parse(&text).map_err(|reason| PlanError::Malformed(path.into(), reason))
+    migrated(&text).map_err(|reason| PlanError::Malformed(path.into(), reason))
 }
 
 /// Parses a plan. The error says what is wrong with the text.
 pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
+    migrated(text).map(|(plan, _)| plan)
+}
+
+/// Returns the plan, and a sentence if its schedule is not the stored one.
+fn migrated(text: &[u8]) -> Result<(Plan, Option<String>), String> {
     let text = histories::plain_file::without_mark(text).map_err(|error| error.to_string())?;
     crate::limits::check_elements(text)?;
     let kind: Kind = serde_json::from_slice(text)
@@ -109,8 +121,8 @@ pub(super) fn parse(text: &[u8]) -> Result<Plan, String> {
     }
     plan.deal_aims();
     makes_sense(&plan)?;
-    plan.limit_unrequested_drift();
-    Ok(plan)
+    let change = plan.limit_unrequested_drift();
+    Ok((plan, change))
 }
 
 /// Refuses stray fields of a target without settings, which serde accepts.

@@ -8,7 +8,9 @@ use targets::means::{self, Means};
 
 /// Examines everything that some fault needs.
 pub fn look() -> Vec<(&'static str, CheckResult)> {
-    means::all().into_iter().map(|it| (it.name, finding(it))).collect()
+    // Scripts may look for this entry of earlier releases.
+    let faketime = ("libfaketime", Good("not needed: clock faults use a built-in library".into()));
+    means::all().into_iter().map(|it| (it.name, finding(it))).chain([faketime]).collect()
 }
 
 fn finding(Means { needed_by, missing, .. }: Means) -> CheckResult {

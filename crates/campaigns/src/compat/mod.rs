@@ -2,8 +2,10 @@
 
 #![expect(deprecated, reason = "the adapters use each other")]
 
+mod corpus;
 mod plans;
 mod verdicts;
 
+pub(crate) use corpus::note_unused_corpus;
 pub use plans::*;
 pub use verdicts::*;

@@ -118,6 +118,7 @@ pub(super) fn run<S: Source>(
     let Fuzzing { seed, runs_max, guided, space, shard, runs_dir, .. } = fuzzing;
     let regressions = Regressions::open(runs_dir)?;
     printing::beginning(fuzzing, &regressions);
+    crate::compat::note_unused_corpus(runs_dir);
     heal::before_a_run()?;
     let shared =
         serde_json::json!({ "seed": seed, "runs": runs_max, "guided": guided, "space": space });

@@ -8,7 +8,7 @@
 //! still fail or reach something new. Pure: the same input gives the same order and the same seeds
 //! of runs.
 
-use super::settings::NightSettings;
+use super::{ignored_flags, settings::NightSettings};
 use crate::{CampaignError, executor::Work};
 use histories::Shard;
 use plan::{Plan, config::Config};
@@ -272,11 +272,12 @@ fn cell(
         arguments.extend((!value.starts_with("--")).then(|| format!("--{flag}")));
         arguments.extend(words(value)?);
     }
-    let after_values = arguments.len();
+    let mut of_values = arguments.clone();
     let mut cell = finished(arguments, settings, (seed, read), label, place)?;
     if settings.fails_fast(&cell.plan) && !cell.plan.execution.fail_fast {
         cell.plan.execution.fail_fast = true;
-        cell.arguments.insert(after_values, "--fail-fast".to_owned());
+        ignored_flags::remove(&mut of_values, &cell.plan);
+        cell.arguments.insert(of_values.len(), "--fail-fast".to_owned());
     }
     Ok(cell)
 }
@@ -327,6 +328,7 @@ fn finished(
     let seed = u64::from(ChaCha8Rng::seed_from_u64(seed ^ (own << 32)).random::<u32>());
     arguments.extend(["--seed".to_owned(), seed.to_string()]);
     let plan = read(&arguments).map_err(CampaignError::Settings)?;
+    ignored_flags::remove(&mut arguments, &plan);
     let time_ms = plan.config.time_ms;
     let (label, place) = (label.to_owned(), place.to_vec());
     Ok(Cell { label, arguments, seed, plan, time_ms, place })

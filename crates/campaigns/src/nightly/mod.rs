@@ -12,6 +12,7 @@ mod classify;
 mod failing_plans;
 mod folders;
 pub(crate) mod fuzzed;
+mod ignored_flags;
 pub(crate) mod journal;
 mod junit;
 mod known;
@@ -110,7 +111,9 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
             flags.join(", ")
         ));
     }
+    ignored_flags::warnings(&settings).iter().for_each(terminal::note);
     let nights = Nights::open(&args.out)?;
+    crate::compat::note_unused_corpus(nights.path());
     let (path, journal) = begin(args, &nights, seed, settings)?;
     let header = &journal.header;
     let mut matrix = matrix::combine(&header.settings, header.seed, read)?;
