@@ -1,7 +1,7 @@
 //! Finds the checks that a run required and has no result for.
 //!
 //! The setup lists the required checks. A run may leave one out only because a check that it
-//! depends on has failed, because it does not apply, or because the user interrupted the faults.
+//! depends on has failed, because it does not apply, or because an earlier release was interrupted.
 
 use crate::{
     checker::LOSE_STORE,
@@ -77,7 +77,7 @@ impl Results {
                 }
                 (Check::Service, Some(0), _) => Some("no region was probed after healing".into()),
                 (Check::Service, Some(_), _) => None,
-                // An interrupt skips the last probes, and all waits if a store was lost.
+                // Earlier releases then skipped the last probes, and all waits if a store was lost.
                 _ if self.is_interrupted && (check == Check::Service || self.loses_store) => None,
                 _ => Some("the history has no result of it".into()),
             }

@@ -2,7 +2,8 @@
 //!
 //! In: a stage with a started target. Out: the history in the run directory, and the failures of
 //! healing. Faults come from the plan's schedule, or from its scenario. Every wait on the target is
-//! bounded, and ends when somebody asks for an end.
+//! bounded. A first signal ends only the clients and faults. At a second one the caller drops the
+//! course, which leaves the history without its end, so that it is never valid.
 
 #![expect(
     clippy::disallowed_methods,
@@ -74,6 +75,9 @@ const TIKV_SLOWER: u32 = 5;
 const TIMESTAMP_WITHIN: Duration = Duration::from_secs(1);
 /// The time for counting once a process of the cluster has ended by itself and stays down.
 const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
+/// The response to the first signal.
+const INTERRUPTED: &str = "interrupted: healing faults, then checking the cluster and the history; \
+                           press Ctrl-C again to quit at once";
 
 /// A run on a started target.
 pub struct Course<'a> {
@@ -95,8 +99,6 @@ struct Worked {
     unhealed: Vec<String>,
     /// True once the extra key was put and counted.
     counted: bool,
-    /// An interrupt ended the phase, so that only the next one quits.
-    interrupted: bool,
 }
 
 impl Course<'_> {
@@ -122,7 +124,14 @@ impl Course<'_> {
             Purpose::RecordingCost => Ok(recording_cost::measure(workers).await),
         };
         let history = self.run.history();
+        let acknowledge = async {
+            interrupt.at_least(Urgency::Early).await;
+            self.progress.line(INTERRUPTED);
+            std::future::pending::<Infallible>().await
+        };
         tokio::select! {
+            biased;
+            never = acknowledge => match never {},
             unhealed = self.stage.record(&history, options, course) => unhealed,
             never = self.stage.cluster.restart_late_exits() => match never {},
         }
@@ -166,9 +175,7 @@ impl Course<'_> {
         let work = async {
             let work = self.work((workers, monitor), recorder, looking, interrupt);
             match monitor {
-                Some(monitor) => {
-                    Box::pin(monitor.during(work, interrupt.at_least(Urgency::Early))).await
-                }
+                Some(monitor) => Box::pin(monitor.during(work)).await,
                 None => Ok((work.await?, true)),
             }
         };
@@ -177,8 +184,6 @@ impl Course<'_> {
             never = &mut background => match never {},
         };
 
-        // A repair that was interrupted is not awaited.
-        let serves = serves && !(worked.interrupted && self.stage.plan.loses_store());
         let settled = async {
             let is_whole = self.settle(recording, worked.counted, (monitor, serves)).await;
             if let Some(monitor) = monitor.filter(|_| is_whole) {
@@ -198,9 +203,6 @@ impl Course<'_> {
         tokio::select! {
             () = Box::pin(settled) => {}
             never = &mut background => match never {},
-            () = interrupt.at_least(Urgency::Early), if !worked.interrupted => {
-                self.progress.line(watcher::INTERRUPTED);
-            }
         }
         drop(watched);
         subscribers.iter().for_each(Subscribers::end);
@@ -377,7 +379,7 @@ impl Course<'_> {
         {
             let early = EndedEarly::now(Duration::ZERO, of_ms, Why::NotLoaded);
             workers.recording.ended_early(early);
-            return Ok(Worked { unhealed: Vec::new(), counted: false, interrupted: false });
+            return Ok(Worked { unhealed: Vec::new(), counted: false });
         }
 
         self.progress.phase("clients and faults", time);
@@ -397,7 +399,7 @@ impl Course<'_> {
         let hurt = async {
             let hurt = match &self.stage.plan.scenario {
                 None => {
-                    let hurt = self.carry_out_schedule(observer, monitor, &stop_signal, interrupt);
+                    let hurt = self.carry_out_schedule(observer, monitor, &stop_signal);
                     let moves = run_observer.leaders.watch(&*self.stage.cluster, &*run_observer);
                     tokio::select! {
                         hurt = hurt => hurt,
@@ -457,7 +459,6 @@ impl Course<'_> {
         }
         workers.recording.emit(RunEvent::Work(false));
         if let (Ending::Early(why), after) = ended? {
-            worked.interrupted = why == Why::Interrupted;
             workers.recording.ended_early(EndedEarly::now(after, of_ms, why));
         }
         Ok(worked)
@@ -480,24 +481,18 @@ impl Course<'_> {
         observer: Arc<dyn Observer>,
         monitor: Option<&Monitor<'_, UnderTest>>,
         stop_signal: &watch::Receiver<bool>,
-        interrupt: &Interrupt,
     ) -> Worked {
         let plan = self.stage.plan;
-        if let Some(monitor) = monitor.filter(|_| plan.loses_store()) {
-            tokio::select! {
-                lost = monitor.lose_store(plan.schedule.len() as u64, &*observer) => {
-                    if let Err(failure) = lost {
-                        self.progress.line(&format!("lose-store: {failure}"));
-                    }
-                }
-                () = interrupt.at_least(Urgency::Early) => {}
-            }
+        if let Some(monitor) = monitor.filter(|_| plan.loses_store())
+            && let Err(failure) = monitor.lose_store(plan.schedule.len() as u64, &*observer).await
+        {
+            self.progress.line(&format!("lose-store: {failure}"));
         }
         let target: Arc<dyn Target> = self.stage.cluster.clone();
         let (limits, stop) = (self.stage.cluster.limits(plan), stop_signal.clone());
         let report =
             nemesis::run_within(&plan.schedule, plan.aims(), limits, target, observer, stop).await;
-        Worked { unhealed: self.unhealed(&report), counted: false, interrupted: false }
+        Worked { unhealed: self.unhealed(&report), counted: false }
     }
 
     async fn carry_out(
@@ -521,7 +516,7 @@ impl Course<'_> {
             },
         );
         let unhealed = scenario::carry_out(&script).await;
-        Worked { unhealed, counted: script.counted(), interrupted: false }
+        Worked { unhealed, counted: script.counted() }
     }
 
     /// Starts looking for violations if the options ask for it. Also returns the sender of its

@@ -20,9 +20,6 @@ use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use terminal::progress::{Pace, Progress};
 use tokio::time::Instant;
 
-/// The answer to the first interrupt.
-pub const INTERRUPTED: &str =
-    "interrupted: healing faults, then checking the history; press Ctrl-C again to quit at once";
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// The number of looks over which the pace is averaged.
@@ -64,10 +61,7 @@ impl Watcher<'_> {
         loop {
             tokio::select! {
                 () = tokio::time::sleep(LOOK_EVERY) => {}
-                () = interrupt.at_least(Urgency::Early) => {
-                    self.progress.line(INTERRUPTED);
-                    return Ok(Ending::Early(Why::Interrupted));
-                }
+                () = interrupt.at_least(Urgency::Early) => return Ok(Ending::Early(Why::Interrupted)),
             }
             if let Some(failure) = self.recorder.failure() {
                 return Err(RunError::Recording(failure));

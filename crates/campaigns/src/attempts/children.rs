@@ -26,7 +26,9 @@ const LOG: &str = "JEPSEN_TIKV_LOG";
 
 /// The interval at which a run is checked for its end.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// The time after which a child that was asked to end is killed.
+/// The time that a child which took too long gets for its checks after healing.
+const CHECKS_WITHIN: Duration = Duration::from_mins(5);
+/// The time after which a child that was then asked to quit is killed.
 const END_WITHIN: Duration = Duration::from_mins(1);
 
 /// The end of a process.
@@ -113,7 +115,7 @@ impl Children {
         let begun = Instant::now();
         let (mut signalled, mut killed) = (Urgency::None, false);
         loop {
-            let too_long = begun.elapsed() > time_max;
+            let overdue = begun.elapsed().saturating_sub(time_max);
             let status = child.try_wait().map_err(CampaignError::System)?;
             let written = ended.and_then(|file| std::fs::read_to_string(file).ok());
             if status.is_some() || written.is_some() {
@@ -126,13 +128,16 @@ impl Children {
                 let ended = ChildEnd { code, took, took_too_long };
                 return Ok((!self.are_interrupted()).then_some(ended));
             }
-            let wanted =
-                self.interrupt.urgency().max(if too_long { Urgency::Early } else { Urgency::None });
+            let wanted = self.interrupt.urgency().max(match overdue {
+                Duration::ZERO => Urgency::None,
+                _ if overdue <= CHECKS_WITHIN => Urgency::Early,
+                _ => Urgency::Now,
+            });
             while signalled < wanted {
                 signalled = if signalled == Urgency::None { Urgency::Early } else { Urgency::Now };
                 signal(child, Signal::SIGINT);
             }
-            if begun.elapsed() > time_max + END_WITHIN && !killed {
+            if overdue > CHECKS_WITHIN + END_WITHIN && !killed {
                 killed = true;
                 signal(child, Signal::SIGKILL);
             }

@@ -102,29 +102,18 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
     }
 
     /// Probes while `work` injects and heals faults, and then until every region serves. Also
-    /// returns false if one did not. A failure of `work` ends it at once, and so does `quit` once
-    /// `work` is over.
+    /// returns false if one did not. A failure of `work` ends it at once.
     pub(crate) async fn during<T, E>(
         &self,
         work: impl Future<Output = Result<T, E>>,
-        quit: impl Future<Output = ()>,
     ) -> Result<(T, bool), E> {
         let work = async {
             let worked = work.await?;
             self.activity.send_modify(|it| (it.has_faults, it.is_over) = (false, true));
             Ok(worked)
         };
-        let quit = async {
-            drop(self.activity.subscribe().wait_for(|it| it.is_over).await);
-            quit.await;
-        };
-        let observe = async {
-            tokio::select! {
-                biased;
-                () = quit => Ok(true),
-                (serves, ()) = futures::future::join(self.probe_regions(), self.time_repairs()) => Ok(serves),
-            }
-        };
+        let observe =
+            async { Ok(futures::future::join(self.probe_regions(), self.time_repairs()).await.0) };
         futures::try_join!(work, observe)
     }
 

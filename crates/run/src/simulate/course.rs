@@ -66,10 +66,7 @@ impl SimulatedCourse<'_> {
         let monitor = self.stage.plan.checks_liveness().then(|| self.monitor(&workers.recording));
         let work = self.work(workers, monitor.as_ref());
         let report = match &monitor {
-            Some(monitor) => {
-                let quit = interrupted_with(self.interrupt, Urgency::Early);
-                Box::pin(monitor.during(work, quit)).await?.0
-            }
+            Some(monitor) => Box::pin(monitor.during(work)).await?.0,
             None => work.await?,
         };
         let Some(report) = report else { return Ok(Vec::new()) };
