@@ -68,6 +68,10 @@ impl IncarnationLog {
         self.texts().find_map(|(file, text)| Some((record::first(&text)?, file.to_owned())))
     }
 
+    pub(crate) fn has_line(&self, line: &str) -> bool {
+        self.texts().any(|(_, text)| text.lines().any(|it| it == line))
+    }
+
     /// Returns the last lines of the log, then those of the output.
     pub fn tail(&self) -> String {
         let mut tail = String::new();

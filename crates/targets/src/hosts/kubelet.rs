@@ -11,6 +11,7 @@ use super::{
     server::Process,
 };
 use crate::{
+    exits::IncarnationLog,
     host_shell::Reply,
     kubernetes::{Cluster, ContainerLog, Pod},
     locks::lock,
@@ -27,6 +28,9 @@ use std::{
 const REPORTED_WITHIN: Duration = Duration::from_secs(20);
 /// The default of Kubernetes. That of the operator's v2 is 18 hours.
 const GRACE_S: u32 = 30;
+/// What the start scripts of the operator's v1 print if the pod's name does not resolve in time.
+const DNS_TIMEOUTS: [&str; 2] =
+    ["waiting for pd cluster ready timeout", "waiting for cluster ready timeout"];
 
 #[derive(Debug)]
 pub struct Kubelet {
@@ -133,6 +137,12 @@ impl LifeCycle for Kubelet {
         let Some(new) = address.and_then(inspect) else { return Ok(Successor::Awaited) };
         lock(&self.known).push(new.fact("container").into());
         Ok(Successor::Listens(Box::new(new)))
+    }
+
+    fn ended_before_server(&self, how: Ending, log: &IncarnationLog) -> bool {
+        how == Ending::Status(1)
+            && DNS_TIMEOUTS.iter().any(|it| log.has_line(it))
+            && log.record().is_none()
     }
 
     fn ending(&self, at: &Inspected) -> Ending {

@@ -1,7 +1,7 @@
 //! What depends on a server's supervisor: ending and starting it, its exit status, and its log.
 
 use super::{inventory::Inspected, server::Process};
-use crate::host_shell::Reply;
+use crate::{exits::IncarnationLog, host_shell::Reply};
 use nix::sys::signal::Signal;
 use std::path::Path;
 
@@ -35,6 +35,11 @@ pub trait LifeCycle: Send + Sync + std::fmt::Debug {
     fn restart(&self, name: &str, at: &Inspected) -> Result<(), String>;
 
     fn successor(&self, at: &Inspected) -> Result<Successor, String>;
+
+    /// Returns true if a successor ended before it ran the server, and the supervisor tries again.
+    fn ended_before_server(&self, _how: Ending, _log: &IncarnationLog) -> bool {
+        false
+    }
 
     fn ending(&self, at: &Inspected) -> Ending;
 

@@ -16,10 +16,13 @@ mod faults;
 mod filters;
 mod inventory;
 mod kubelet;
+mod life;
 mod life_cycle;
 mod logs;
 mod machines;
 mod pods;
+#[cfg(test)]
+mod restart_tests;
 mod rules;
 mod server;
 mod servers;

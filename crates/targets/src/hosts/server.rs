@@ -4,6 +4,7 @@
 
 use super::{
     inventory::{Ability, Inspected},
+    life::Life,
     life_cycle::{Ending, Successor},
 };
 use crate::{
@@ -37,22 +38,11 @@ pub struct Server {
     /// The name or address by which PD knows it.
     pub known_as: String,
     pub zone: Option<String>,
-    life: Mutex<Life>,
+    life: Life,
     logs: Mutex<Logs>,
 }
 
-#[derive(Debug)]
-struct Life {
-    /// A new pod has another address, and may be on another host.
-    inspected: Arc<Inspected>,
-    process: Option<Process>,
-    state: ProcessState,
-    /// True from before a fault kills the server until it serves again.
-    is_killed: bool,
-    exits: Vec<EndedProcess>,
-}
-
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 struct Logs {
     path: PathBuf,
     /// The part of the copies that the current process wrote.
@@ -60,7 +50,7 @@ struct Logs {
 }
 
 impl Process {
-    fn of(reply: &Reply) -> Option<Self> {
+    pub(super) fn of(reply: &Reply) -> Option<Self> {
         let (pid, start) = reply.get("process")?.split_once(' ')?;
         Some(Self { pid: pid.parse::<u32>().ok()?.to_string(), start: start.into() })
     }
@@ -74,15 +64,12 @@ pub fn state_named(word: &str) -> Option<ProcessState> {
 
 impl Server {
     pub fn new((place, known_as): (NetworkPlace, String), inspected: Inspected) -> Self {
-        let (process, state) = (Process::of(&inspected.facts), ProcessState::Running);
-        let inspected = Arc::new(inspected);
-        let life =
-            Mutex::new(Life { inspected, process, state, is_killed: false, exits: Vec::new() });
+        let life = Life::new(inspected);
         Self { name: place.to_string(), place, known_as, zone: None, life, logs: Mutex::default() }
     }
 
     pub fn inspected(&self) -> Arc<Inspected> {
-        Arc::clone(&lock(&self.life).inspected)
+        self.life.current().inspected
     }
 
     pub fn store(&self) -> Option<StoreId> {
@@ -117,7 +104,7 @@ impl Server {
     }
 
     pub fn process(&self) -> Result<Process, String> {
-        lock(&self.life).process.clone().ok_or_else(|| format!("{} is not running", self.name))
+        self.life.current().process.ok_or_else(|| format!("{} is not running", self.name))
     }
 
     pub fn pid(&self) -> Option<u32> {
@@ -127,16 +114,16 @@ impl Server {
 
     /// The state as last seen.
     pub fn state(&self) -> ProcessState {
-        lock(&self.life).state
+        self.life.current().state
     }
 
     pub fn is_killed(&self) -> bool {
-        lock(&self.life).is_killed
+        self.life.current().is_killed
     }
 
     /// The exits since the last call.
     pub fn take_exits(&self) -> Vec<EndedProcess> {
-        std::mem::take(&mut lock(&self.life).exits)
+        self.life.take_exits()
     }
 
     pub fn pause(&self) -> Result<ProcessState, String> {
@@ -161,9 +148,9 @@ impl Server {
     pub fn kill(&self) -> Result<ProcessState, String> {
         self.require(Ability::Kill)?;
         let (process, at) = (self.process()?, self.inspected());
-        lock(&self.life).is_killed = true;
+        self.life.expect_kill();
         let state = self.note_state(&at.life_cycle.kill(&self.name, &at, &process)?)?;
-        lock(&self.life).process = None;
+        self.life.killed(state);
         Ok(state)
     }
 
@@ -171,11 +158,10 @@ impl Server {
         self.require(Ability::DeletePod)?;
         self.copy_logs();
         let (_, at) = (self.process()?, self.inspected());
-        lock(&self.life).is_killed = true;
+        self.life.expect_kill();
         at.life_cycle.delete_pod(&at)?;
-        let mut life = lock(&self.life);
-        (life.process, life.state) = (None, ProcessState::Gone);
-        Ok(life.state)
+        self.life.killed(ProcessState::Gone);
+        Ok(ProcessState::Gone)
     }
 
     fn act(&self, function: &str) -> Result<ProcessState, String> {
@@ -186,7 +172,7 @@ impl Server {
     fn note_state(&self, reply: &Reply) -> Result<ProcessState, String> {
         let state = reply.0.lines().rev().find_map(state_named);
         let state = state.ok_or_else(|| format!("{} reported no state", self.host()))?;
-        lock(&self.life).state = state;
+        self.life.set_state(state);
         Ok(state)
     }
 
@@ -196,7 +182,7 @@ impl Server {
             return Ok(self.state());
         }
         self.copy_logs();
-        if lock(&self.logs).incarnation.record().is_some() {
+        if self.logs().incarnation.record().is_some() {
             self.diagnose("killed while it was exiting".into(), Circumstances::default());
         }
         self.begin_incarnation();
@@ -206,19 +192,24 @@ impl Server {
         while ending.is_none() && began.elapsed() < SERVES_WITHIN {
             match at.life_cycle.successor(&at)? {
                 Successor::Listens(new) => {
-                    lock(&self.life).begin(*new);
+                    self.life.started(*new);
                     return Ok(ProcessState::Running);
                 }
-                Successor::Ended(how) => ending = Some(how),
+                Successor::Ended(how) => {
+                    self.copy_logs();
+                    if at.life_cycle.ended_before_server(how, &self.logs().incarnation) {
+                        self.begin_incarnation();
+                    } else {
+                        ending = Some(how);
+                    }
+                }
                 Successor::Awaited => std::thread::sleep(POLL),
             }
         }
         self.copy_logs();
-        if ending.is_some() || lock(&self.logs).incarnation.record().is_some() {
+        if ending.is_some() || self.logs().incarnation.record().is_some() {
             self.exited(ending.unwrap_or(Ending::Unknown), true);
-            // From here on it is the supervisor's to restart.
-            let mut life = lock(&self.life);
-            (life.process, life.is_killed) = (None, false);
+            self.life.failed_to_start();
             return Err(format!("{} exited while it started on {}", self.name, self.host()));
         }
         let seconds = SERVES_WITHIN.as_secs();
@@ -227,16 +218,8 @@ impl Server {
 
     /// Takes note of a state that the host reported for a process.
     pub fn observe(&self, process: &Process, state: ProcessState) {
-        {
-            let mut life = lock(&self.life);
-            if life.is_killed || life.process.as_ref() != Some(process) {
-                return;
-            }
-            life.state = state;
-            if state != ProcessState::Gone {
-                return;
-            }
-            life.process = None;
+        if !self.life.observe(process, state) {
+            return;
         }
         let at = self.inspected();
         let ending = at.life_cycle.ending(&at);
@@ -246,16 +229,12 @@ impl Server {
 
     /// Looks for the process that the supervisor has started in place of a crashed one.
     pub fn find_successor(&self) {
-        let is_awaited = |life: &Life| life.process.is_none() && !life.is_killed;
-        if !is_awaited(&lock(&self.life)) {
+        if !self.life.current().has_crashed() {
             return;
         }
         let at = self.inspected();
         if let Ok(Successor::Listens(new)) = at.life_cycle.successor(&at) {
-            let mut life = lock(&self.life);
-            if is_awaited(&life) {
-                life.begin(*new);
-            }
+            self.life.recovered(*new);
         }
     }
 
@@ -270,12 +249,16 @@ impl Server {
     }
 
     fn diagnose(&self, status: String, circumstances: Circumstances) {
-        let logs = lock(&self.logs);
+        let logs = self.logs();
         let exit = logs.incarnation.diagnose(circumstances);
         let log = exit.as_ref().and_then(|it| it.recorded_in.clone());
         let log = log.or_else(|| logs.path.exists().then(|| logs.path.clone()));
         let (name, status) = (self.name.clone(), status + " on " + &self.host());
-        lock(&self.life).exits.push(EndedProcess { name, store: self.store(), status, log, exit });
+        self.life.add_exit(EndedProcess { name, store: self.store(), status, log, exit });
+    }
+
+    fn logs(&self) -> Logs {
+        lock(&self.logs).clone()
     }
 
     fn begin_incarnation(&self) {
@@ -297,12 +280,5 @@ impl Server {
         if let Err(error) = at.life_cycle.copy_logs(&at) {
             tracing::warn!(%error, server = self.name, "cannot copy a log");
         }
-    }
-}
-
-impl Life {
-    fn begin(&mut self, new: Inspected) {
-        (self.process, self.state) = (Process::of(&new.facts), ProcessState::Running);
-        (self.inspected, self.is_killed) = (Arc::new(new), false);
     }
 }

@@ -10,7 +10,7 @@ mod launcher;
 mod logs;
 mod pod;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub(crate) mod undo_copy;
 
 pub(crate) use cluster::Cluster;

@@ -4,7 +4,7 @@ use serde_json::Value;
 use std::net::{IpAddr, SocketAddr};
 
 #[derive(Debug, Clone)]
-pub struct Pod(pub(super) Value);
+pub struct Pod(pub(crate) Value);
 
 pub(super) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()

@@ -7,7 +7,7 @@ use super::{
 };
 use serde_json::{Value, json};
 
-fn pod(component: &str, owner: &str, ports: &Value) -> Pod {
+pub(crate) fn pod(component: &str, owner: &str, ports: &Value) -> Pod {
     Pod(json!({
         "metadata": {"name": "p-0", "namespace": "ns", "labels": {"app.kubernetes.io/component": component},
                      "ownerReferences": [{"kind": owner, "controller": true}]},
@@ -26,7 +26,7 @@ fn pod(component: &str, owner: &str, ports: &Value) -> Pod {
 }
 
 /// A cluster whose kubectl is this script.
-fn cluster(script: &str) -> Cluster {
+pub(crate) fn cluster(script: &str) -> Cluster {
     let mut cluster = Cluster::named("ns/c").expect("a name");
     cluster.kubectl = ["sh", "-c", script, "kubectl"].map(String::from).into();
     cluster

@@ -421,19 +421,17 @@ impl UnderTest {
     /// The processes that ended by themselves since the start and do not run again.
     pub fn lost_processes(&self) -> Vec<EndedProcess> {
         self.look_for_ended();
-        let places = lock(&self.places);
-        let runs = |ended: &&EndedProcess| {
+        // The machines share `places`, so no lock is held while they are asked.
+        let mut lost = lock(&self.ended).all.clone();
+        let places = lock(&self.places).clone();
+        let runs = |ended: &EndedProcess| {
             let place = ended.store.and_then(|store| places.get(&store));
             let process = place.and_then(|place| place.process.as_ref());
             process.is_some_and(|process| process.state() != ProcessState::Gone)
                 || self.machines.has_restarted(&ended.name)
         };
-        lock(&self.ended)
-            .all
-            .iter()
-            .filter(|ended| !runs(ended) && !ended.is_repaired())
-            .cloned()
-            .collect()
+        lost.retain(|ended| !runs(ended) && !ended.is_repaired());
+        lost
     }
 
     /// The names of processes that a signal has stopped. Nobody here does that between faults.
