@@ -9,6 +9,7 @@
 mod cli;
 mod commands;
 mod failure;
+mod forced_exit;
 #[doc(hidden)]
 pub mod fuzz_entry_points;
 mod logging;
@@ -23,6 +24,7 @@ use targets::survey::surveyed;
 #[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run::open_files::allow_all();
+    run::interrupt::at_second_signal(forced_exit::after_grace_period);
     let ended = cli::parse().and_then(|mut cli| {
         if !cli.command.logs_by_itself() {
             logging::begin(&cli.verbosity);

@@ -1,235 +1,250 @@
-//! In whatever way the tester ends while a store is stopped, no process of its cluster stays
-//! running or stopped.
+//! What signals do to a run: the first skips no check, the second always ends the tester, and no
+//! process of the cluster stays running or paused.
 
 use crate::{
     excerpt,
     place::{
-        history_lines,
-        tested::{await_assessment, is_tested_once_healed},
+        Place, history_lines,
+        tested::{LONG_TIME, await_assessment, is_tested, is_tested_once_healed},
     },
 };
 use insta::assert_snapshot;
 use nix::{
-    sys::signal::{Signal, kill},
+    pty::openpty,
+    sys::{
+        signal::{Signal, kill},
+        termios::{FlowArg, LocalFlags, tcflow, tcgetattr},
+    },
     unistd::Pid,
 };
-use serde_json::Value;
 use std::{
-    io::{BufRead, BufReader, Read},
-    path::Path,
-    process::{Child, Command, Stdio},
-    time::{Duration, Instant},
+    fs::{self, File},
+    io::{self, BufRead, BufReader},
+    process::{Child, Stdio},
 };
 
-/// The longest wait for anything here before it counts as hanging.
-const PATIENCE: Duration = Duration::from_mins(1);
+const SMALL: &str = "test --seed 1 --keys 20 --concurrency 4 --rate 100";
+const ONE_STORE: &str = "--stores 1 --replicas 1 --nemesis none";
+const LONG_PAUSE: &str =
+    "--nemesis pause-one --pause-ms-min 300000 --pause-ms-max 300000 --nemesis-interval 1";
 
-/// Starts a run and waits until a store is paused.
-fn run_with_a_store_paused(dir: &Path) -> Child {
-    let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(["test", "--time", "120", "--nemesis", "pause-one", "--seed", "1"])
-        .args(["--stores", "3", "--keys", "100", "--rate", "200", "--pause-ms-min", "20000"])
-        .args(["--pause-ms-max", "30000", "--nemesis-interval", "1", "--json"])
-        .current_dir(dir)
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the binary starts");
-    let stderr = tester.stderr.take().expect("it is piped");
-    let mut lines = BufReader::new(stderr).lines();
-    let seen = lines.by_ref().map_while(Result::ok).any(|line| line.contains(" s  paused "));
-    assert!(seen, "the run ended before its first fault");
-    // The output is read further, so that the tester never waits for us.
-    std::thread::spawn(move || lines.for_each(drop));
-    let paused = || states(dir).iter().any(|state| state == "T");
-    assert!(within_patience(paused), "no store is seen stopped");
-    tester
-}
+/// A started command, which is killed if its test fails.
+struct Tester<'a>(&'a Place, Child);
 
-/// Returns the states of the cluster's processes that work in this directory.
-fn states(dir: &Path) -> Vec<String> {
-    let needle = dir.to_string_lossy().into_owned();
-    let processes = std::fs::read_dir("/proc").expect("/proc").flatten();
-    processes
-        .filter_map(|entry| {
-            let command_line = std::fs::read(entry.path().join("cmdline")).ok()?;
-            let command_line = String::from_utf8_lossy(&command_line).into_owned();
-            let ours = command_line.contains("internal-") && command_line.contains(&needle);
-            let status = std::fs::read_to_string(entry.path().join("stat")).ok()?;
-            let state = status.rsplit(')').next()?.split_whitespace().next()?.to_owned();
-            ours.then_some(state)
-        })
-        .collect()
-}
-
-fn within_patience(mut holds: impl FnMut() -> bool) -> bool {
-    let until = Instant::now() + PATIENCE;
-    while Instant::now() < until {
-        if holds() {
-            return true;
-        }
-        std::thread::sleep(Duration::from_millis(50));
+impl<'a> Tester<'a> {
+    fn start(place: &'a Place, arguments: &str) -> Self {
+        Self(place, place.start(arguments))
     }
-    false
-}
 
-fn send(tester: &Child, signal: Signal) {
-    kill(Pid::from_raw(tester.id().cast_signed()), signal).expect("the tester runs");
-}
-
-/// Waits until the tester has ended. Returns its exit code and stdout.
-fn end(tester: &mut Child) -> (Option<i32>, String) {
-    let mut code = None;
-    let ended = within_patience(|| {
-        code = tester.try_wait().expect("it can be waited for");
-        code.is_some()
-    });
-    if !ended {
-        tester.kill().expect("it can be killed");
+    fn with_a_store_paused(place: &'a Place) -> Self {
+        let tester = Self::start(place, &format!("{SMALL} --stores 3 {LONG_PAUSE} {LONG_TIME}"));
+        place.await_that("a paused store", || has_paused(place));
+        tester
     }
-    assert!(ended, "the tester hangs");
-    let mut said = String::new();
-    tester.stdout.take().expect("it is piped").read_to_string(&mut said).expect("text");
-    (code.and_then(|status| status.code()), said)
+
+    fn send(&self, signal: Signal) {
+        kill(Pid::from_raw(self.1.id().cast_signed()), signal).expect("the tester runs");
+    }
+
+    fn await_output(&self, text: &str) {
+        self.0.await_that(text, || self.0.said().contains(text));
+    }
+
+    fn await_step(&self, step: &str) {
+        self.0.await_that(step, || {
+            history_lines(&self.0.latest()).iter().any(|it| it["f"] == step && it["type"] == "info")
+        });
+    }
+
+    fn exit_code(&mut self) -> Option<i32> {
+        self.0.await_that("the exit", || self.1.try_wait().expect("a status").is_some());
+        self.1.wait().expect("a status").code()
+    }
+
+    #[track_caller]
+    fn assert_clean_exit(&mut self, code: i32) {
+        assert_eq!(self.exit_code(), Some(code), "{}", self.0.said());
+        assert_eq!(self.0.servers(), Vec::<String>::new());
+    }
 }
 
-/// Returns the validity in the output of `--json`.
-fn validity(stdout: &str) -> Value {
-    serde_json::from_str::<Value>(stdout).expect("JSON")["validity"].take()
+impl Drop for Tester<'_> {
+    fn drop(&mut self) {
+        let _ = self.1.kill().and_then(|()| self.1.wait());
+    }
+}
+
+fn has_paused(place: &Place) -> bool {
+    let status = |(pid, _)| fs::read_to_string(format!("/proc/{pid}/status"));
+    place.processes().into_iter().flat_map(status).any(|it| it.contains("State:\tT"))
+}
+
+fn signal_pd(place: &Place, signal: Signal) {
+    let pd = place.processes().into_iter().find(|it| it.1.contains("internal-pd")).expect("a PD");
+    kill(Pid::from_raw(pd.0.parse().expect("a PID")), signal).expect("PD runs");
+}
+
+/// Asserts that the regions were probed after healing, and that no other check is missing.
+#[track_caller]
+fn assert_checked_after_healing(place: &Place) {
+    let history = history_lines(&place.latest());
+    assert!(history.iter().any(|it| it["value"]["served"].as_u64() > Some(0)), "{}", place.said());
+    let findings = format!("{:?}", place.judgement().details.findings);
+    assert!(!findings.contains("did not finish"), "{findings}");
+}
+
+/// Signals the tester as soon as it prints this. Returns its error.
+fn interrupted_at(place: &Place, arguments: &str, text: &str, signal: Signal) -> String {
+    let child = place.command(arguments).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+    let mut tester = Tester(place, child.expect("it starts"));
+    let stderr = BufReader::new(tester.1.stderr.take().expect("a pipe"));
+    let mut lines = stderr.lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.contains(text)), "no {text:?}");
+    tester.send(signal);
+    tester.assert_clean_exit(130);
+    excerpt::error(&lines.collect::<Vec<_>>().join("\n"))
 }
 
 #[test]
-fn one_interrupt_heals_and_judges_what_there_is() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_paused(dir.path());
-    await_assessment(&dir.path().join("runs/latest"), &mut tester, is_tested_once_healed)
-        .expect("the clients work");
-    send(&tester, Signal::SIGINT);
-    let (code, said) = end(&mut tester);
-    assert_eq!(code, Some(0), "{said}");
-    assert_eq!(validity(&said), "valid");
-    assert!(dir.path().join("runs/latest/verdict.json").is_file());
-    assert_eq!(states(dir.path()), Vec::<String>::new());
+fn one_signal_heals_and_skips_no_check() {
+    let place = Place::new();
+    let mut tester = Tester::with_a_store_paused(&place);
+    await_assessment(&place.latest(), &mut tester.1, is_tested_once_healed).expect("clients work");
+    tester.send(Signal::SIGINT);
+    tester.assert_clean_exit(0);
+    assert_checked_after_healing(&place);
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn one_signal_during_the_checks_does_not_cut_them() {
+    let place = Place::new();
+    let mut tester = Tester::start(&place, &format!("{SMALL} {ONE_STORE} --time 3"));
+    tester.await_output("clients and faults");
+    // The checks cannot end without PD.
+    signal_pd(&place, Signal::SIGSTOP);
+    tester.await_step("clients-work");
+    tester.send(Signal::SIGTERM);
+    tester.await_output("interrupted:");
+    signal_pd(&place, Signal::SIGCONT);
+    tester.exit_code();
+    assert_checked_after_healing(&place);
+    assert_snapshot!(
+        "interrupted_after_the_clients",
+        excerpt::message(&place.said(), "interrupted:")
+    );
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn one_signal_does_not_cut_the_repair_of_a_lost_store() {
+    let place = Place::new();
+    let mut tester =
+        Tester::start(&place, &format!("{SMALL} --stores 4 --nemesis lose-store {LONG_TIME}"));
+    tester.await_step("kill");
+    tester.send(Signal::SIGHUP);
+    tester.exit_code();
+    assert_checked_after_healing(&place);
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn fail_fast_skips_no_check() {
+    let place = Place::new();
+    let flags =
+        "--workload register --operations get=1,cas=1 --defect failed-cas-writes --fail-fast";
+    Tester::start(&place, &format!("{SMALL} {ONE_STORE} {flags} {LONG_TIME}")).assert_clean_exit(1);
+    assert_checked_after_healing(&place);
+}
+
+#[test]
+fn a_second_signal_cuts_the_checks_and_the_run_is_not_valid() {
+    let place = Place::new();
+    let mut tester = Tester::start(&place, &format!("{SMALL} {ONE_STORE} {LONG_TIME}"));
+    await_assessment(&place.latest(), &mut tester.1, is_tested).expect("clients work");
+    signal_pd(&place, Signal::SIGSTOP);
+    tester.send(Signal::SIGTERM);
+    tester.await_step("ended-early");
+    tester.send(Signal::SIGTERM);
+    tester.assert_clean_exit(130);
+    let (code, said) = place.run("check runs/latest");
+    assert_eq!(code, Some(2), "{said}");
 }
 
 #[test]
 fn two_signals_heal_and_leave() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_paused(dir.path());
-    send(&tester, Signal::SIGTERM);
-    send(&tester, Signal::SIGINT);
-    let (code, said) = end(&mut tester);
-    assert_eq!(code, Some(130), "{said}");
-    assert_eq!(states(dir.path()), Vec::<String>::new());
+    let place = Place::new();
+    let mut tester = Tester::with_a_store_paused(&place);
+    tester.send(Signal::SIGTERM);
+    tester.send(Signal::SIGINT);
+    tester.assert_clean_exit(130);
+}
+
+/// A terminal that is stopped, as by Ctrl-S, blocks every thread that prints. Without `--tui` that
+/// is the thread of the run, before it heals. With it, it is the one that restores the terminal.
+#[test]
+#[ignore = "long: waits for the forced exit"]
+fn a_second_signal_ends_a_stuck_tester_and_heal_does_the_rest() {
+    let place = Place::new();
+    let cluster = Tester::start(&place, "cluster up --kv 3");
+    cluster.await_output("PD client endpoints:");
+    let said = place.said();
+    let pd = said.split("PD client endpoints:").nth(1).and_then(|it| it.split(['[', ']']).nth(1));
+    let attach = format!("--target attach --pd {} --allow-faults {LONG_PAUSE}", pd.expect("a PD"));
+    let stuck = |flags: &str, is_ready: &dyn Fn() -> bool| {
+        let pty = openpty(None, None).expect("a terminal");
+        std::thread::spawn(move || io::copy(&mut File::from(pty.master), &mut io::sink()));
+        let terminal = || pty.slave.try_clone().expect("a handle");
+        let mut command = place.command(&format!("{SMALL} {flags} {LONG_TIME}"));
+        command.stdin(terminal()).stdout(terminal()).stderr(terminal());
+        let tester = Tester(&place, command.spawn().expect("it starts"));
+        place.await_that(flags, is_ready);
+        tcflow(&pty.slave, FlowArg::TCOOFF).expect("stopped");
+        (tester, pty.slave)
+    };
+    let echoes = |it: &_| tcgetattr(it).expect("settings").local_flags.contains(LocalFlags::ECHO);
+    let (mut with_screen, screen) =
+        stuck(&format!("{ONE_STORE} --tui"), &|| place.latest().join("history.jsonl").exists());
+    let (mut attached, _terminal) = stuck(&attach, &|| has_paused(&place));
+    assert!(!echoes(&screen));
+    for signal in [Signal::SIGHUP, Signal::SIGTERM] {
+        with_screen.send(signal);
+        attached.send(signal);
+        // Nothing shows that a thread has begun to block.
+        std::thread::sleep(std::time::Duration::from_secs(2));
+    }
+    assert_eq!([with_screen.exit_code(), attached.exit_code()], [Some(130); 2]);
+    assert!(echoes(&screen) && has_paused(&place));
+    let (code, said) = place.run("heal");
+    assert!(code == Some(0) && !has_paused(&place), "{said}");
 }
 
 #[test]
 fn one_signal_before_anything_could_be_judged_is_enough() {
     for signal in [Signal::SIGTERM, Signal::SIGINT] {
-        let dir = tempfile::tempdir().expect("a directory");
-        let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .args(["test", "--time", "120", "--nemesis", "none", "--seed", "1", "--stores", "3"])
-            .current_dir(dir.path())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .expect("the binary starts");
-        let stderr = tester.stderr.take().expect("it is piped");
-        let mut lines = BufReader::new(stderr).lines().map_while(Result::ok);
-        assert!(lines.any(|line| line.contains("starting the cluster")), "it says that it starts");
-        send(&tester, signal);
-        let (code, said) = end(&mut tester);
-        assert_eq!(code, Some(130), "{said}");
-        let rest = lines.collect::<Vec<_>>().join("\n");
-        assert_snapshot!("interrupted_at_the_start", excerpt::error(&rest));
-        assert_eq!(states(dir.path()), Vec::<String>::new());
+        let test = format!("{SMALL} --stores 3 --nemesis none {LONG_TIME}");
+        let error = interrupted_at(&Place::new(), &test, "starting the cluster", signal);
+        assert_snapshot!("interrupted_at_the_start", error);
     }
 }
 
 #[test]
-#[ignore = "long: runs real clusters"]
-fn one_signal_after_the_clients_is_enough_while_pd_does_not_answer() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(["test", "--time", "2", "--nemesis", "none", "--stores", "1", "--replicas", "1"])
-        .args(["--keys", "10", "--json"])
-        .current_dir(dir.path())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the binary starts");
-    let mut lines = BufReader::new(tester.stderr.take().expect("it is piped")).lines();
-    let begun =
-        lines.by_ref().map_while(Result::ok).any(|line| line.contains("clients and faults"));
-    assert!(begun, "the run ended before its clients");
-    let rest = std::thread::spawn(move || lines.map_while(Result::ok).collect::<Vec<_>>());
-    let pd = pd_of(dir.path()).expect("a PD");
-    kill(pd, Signal::SIGSTOP).expect("PD runs");
-    // After the clients the tester waits for PD for more than a minute.
-    let clients_ended = || {
-        let history = history_lines(&dir.path().join("runs/latest"));
-        history.iter().any(|event| event["f"] == "clients-work" && event["type"] == "info")
-    };
-    assert!(within_patience(clients_ended), "the clients do not end");
-    send(&tester, Signal::SIGTERM);
-    let (code, said) = end(&mut tester);
-    let rest = rest.join().expect("text").join("\n");
-    assert_snapshot!("interrupted_after_the_clients", excerpt::message(&rest, "interrupted:"));
-    assert_eq!(code, Some(2), "{said}");
-    assert_eq!(validity(&said), "unknown");
-    assert_eq!(states(dir.path()), Vec::<String>::new());
-}
-
-/// Returns the process of the PD that works in this directory.
-fn pd_of(dir: &Path) -> Option<Pid> {
-    let needle = dir.to_string_lossy().into_owned();
-    std::fs::read_dir("/proc").ok()?.flatten().find_map(|entry| {
-        let command_line = std::fs::read(entry.path().join("cmdline")).ok()?;
-        let command_line = String::from_utf8_lossy(&command_line).into_owned();
-        let is_pd = command_line.contains("internal-pd") && command_line.contains(&needle);
-        let pid = entry.file_name().to_str()?.parse().ok()?;
-        is_pd.then(|| Pid::from_raw(pid))
-    })
-}
-
-#[test]
 fn a_killed_tester_takes_its_cluster_along() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = run_with_a_store_paused(dir.path());
-    send(&tester, Signal::SIGKILL);
-    tester.wait().expect("it can be waited for");
-    assert!(within_patience(|| states(dir.path()).is_empty()), "left: {:?}", states(dir.path()));
-    let heal = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .arg("heal")
-        .current_dir(dir.path())
-        .output()
-        .expect("the binary runs");
-    assert_eq!(heal.status.code(), Some(0), "{heal:?}");
+    let place = Place::new();
+    let mut tester = Tester::with_a_store_paused(&place);
+    tester.send(Signal::SIGKILL);
+    assert_eq!(tester.exit_code(), None);
+    place.await_that("the servers' exit", || place.servers().is_empty());
+    let (code, said) = place.run("heal");
+    assert_eq!(code, Some(0), "{said}");
 }
 
 #[test]
 #[ignore = "long: a large simulation"]
 fn a_signal_ends_the_judging_too_and_the_history_stays() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(["simulate", "--nemesis", "none", "--time", "20", "--seed", "1", "--stores", "3"])
-        .current_dir(dir.path())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .expect("the binary starts");
-    let stderr = tester.stderr.take().expect("it is piped");
-    let mut lines = BufReader::new(stderr).lines().map_while(Result::ok);
-    assert!(lines.any(|line| line.contains("checking the history")), "it says that it checks");
-    send(&tester, Signal::SIGINT);
-    let (code, said) = end(&mut tester);
-    let rest = lines.collect::<Vec<_>>().join("\n");
-    assert_eq!(code, Some(130), "{said}{rest}");
-    assert_snapshot!("interrupted_while_checking", excerpt::error(&rest));
-    let judged = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(["check", "runs/latest"])
-        .current_dir(dir.path())
-        .output()
-        .expect("the binary runs");
-    assert_eq!(judged.status.code(), Some(0), "{}", String::from_utf8_lossy(&judged.stdout));
+    let (place, simulate) = (Place::new(), "simulate --nemesis none --time 20 --seed 1 --stores 3");
+    let error = interrupted_at(&place, simulate, "checking the history", Signal::SIGINT);
+    assert_snapshot!("interrupted_while_checking", error);
+    let (code, said) = place.run("check runs/latest");
+    assert_eq!(code, Some(0), "{said}");
 }

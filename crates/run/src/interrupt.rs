@@ -5,11 +5,41 @@
 //! runs.
 
 use crate::RunError;
+use std::sync::{Mutex, PoisonError};
 use tokio::{
     runtime::Runtime,
     signal::unix::{SignalKind, signal},
     sync::watch,
 };
+
+/// The action of [`at_second_signal`], until the first listener starts its thread.
+static AT_SECOND_SIGNAL: Mutex<Option<fn()>> = Mutex::new(None);
+
+/// Has `act` called at the second signal that the process handles, on a thread and runtime of its
+/// own, so that no stuck code can hold it up. Signals keep their default action until the next
+/// [`Interrupt::listen`].
+pub fn at_second_signal(act: fn()) {
+    *AT_SECOND_SIGNAL.lock().unwrap_or_else(PoisonError::into_inner) = Some(act);
+}
+
+fn await_second_signal(act: fn()) -> std::io::Result<()> {
+    let (sender, listening) = std::sync::mpsc::channel();
+    std::thread::Builder::new().name("second-signal".into()).spawn(move || {
+        let listen = || {
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+            Ok((runtime.block_on(async { Interrupt::count_signals() })?, runtime))
+        };
+        match listen() {
+            Ok((interrupt, runtime)) => {
+                let _ = sender.send(Ok(()));
+                runtime.block_on(interrupt.at_least(Urgency::Now));
+                act();
+            }
+            Err(error) => _ = sender.send(Err(error)),
+        }
+    })?;
+    listening.recv().map_err(std::io::Error::other)?
+}
 
 /// The urgency of the request to end the run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,8 +60,15 @@ pub struct Interrupt {
 
 impl Interrupt {
     /// Listens for SIGINT, SIGTERM and SIGHUP from now on.
-    #[expect(clippy::disallowed_methods, reason = "only real runs wait for signals")]
     pub fn listen() -> std::io::Result<Self> {
+        let interrupt = Self::count_signals()?;
+        let act = AT_SECOND_SIGNAL.lock().unwrap_or_else(PoisonError::into_inner).take();
+        act.map(await_second_signal).transpose()?;
+        Ok(interrupt)
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "only real runs wait for signals")]
+    fn count_signals() -> std::io::Result<Self> {
         let (sender, urgency) = watch::channel(Urgency::None);
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut terminate = signal(SignalKind::terminate())?;

@@ -9,6 +9,8 @@ mod draw;
 mod screen;
 mod shown;
 
+pub use screen::give_back;
+
 use crate::{failure::Failure, watch::live::Past};
 use screen::Screen;
 use shown::ScreenContents;

@@ -7,7 +7,7 @@
 
 use super::{draw, shown::ScreenContents};
 use nix::sys::termios::{
-    LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcgetattr, tcsetattr,
+    FlushArg, LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcflush, tcgetattr, tcsetattr,
 };
 use ratatui::{
     Terminal,
@@ -76,14 +76,16 @@ impl Drop for Screen {
 }
 
 /// Restores the terminal, once.
-fn give_back() {
+pub fn give_back() {
     let Some(Taken { settings }) = taken().take() else { return };
-    // A terminal that went away needs no restoring.
-    let _ = execute!(stderr(), LeaveAlternateScreen, Show);
+    // The settings come first, and do not wait for the output, which may be blocked.
     if let Some(settings) = settings {
         // Keys that were typed meanwhile are discarded.
-        let _ = tcsetattr(stdin(), SetArg::TCSAFLUSH, &settings);
+        let _ = tcflush(stdin(), FlushArg::TCIFLUSH);
+        let _ = tcsetattr(stdin(), SetArg::TCSANOW, &settings);
     }
+    // A terminal that went away needs no restoring.
+    let _ = execute!(stderr(), LeaveAlternateScreen, Show);
 }
 
 fn taken() -> std::sync::MutexGuard<'static, Option<Taken>> {
