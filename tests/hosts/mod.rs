@@ -2,10 +2,7 @@
 
 mod testbed;
 
-use crate::place::{
-    Place, assert_confirmed, history_lines,
-    tested::{await_assessment, has_confirmed, is_tested},
-};
+use crate::place::{Place, assert_confirmed, history_lines, tested::is_tested};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -16,8 +13,8 @@ use testbed::{HOSTS, TOPOLOGY, Testbed, with_testbed};
 
 /// Longer than any test.
 const FOR_GOOD_MS: u64 = 3_000_000;
-/// More than fit into any wait.
-const ROUNDS: usize = 50;
+/// More than twice the longest interval between two heartbeats on any link.
+const LENGTH_MS: u64 = 2_500;
 
 fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
     (fields["action"], fields["length_ms"]) = (name.into(), length_ms.into());
@@ -43,19 +40,13 @@ fn interrupt(mut tester: Child) -> Option<i32> {
     tester.wait().expect("a status").code()
 }
 
-/// Injects these faults in turn, again and again, until each has shown an effect with these words.
-/// A single short fault need not have one: on a busy machine it may meet no packet or write.
-fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str)]) {
-    let round = faults.iter().map(|it| (it.0, it.1.clone(), false));
-    let schedule: Vec<_> = round.cycle().take(faults.len() * ROUNDS).collect();
-    let mut tester = testbed.replay(nemesis, &schedule);
-    await_steps(testbed, &mut tester, &[]);
-    for (kind, _, effect) in faults {
-        await_assessment(&testbed.place.latest(), &mut tester, |it| {
-            has_confirmed(it, kind, effect)
-        })
-        .unwrap_or_else(|why| panic!("{kind}: {why}\n{}", testbed.place.said()));
-    }
+/// Injects each of these faults once, and asserts that it shows an effect with these words.
+fn assert_effects(testbed: &Testbed, faults: &[(&str, Value, &str)]) {
+    let mut schedule: Vec<_> = faults.iter().map(|it| (it.0, it.1.clone(), false)).collect();
+    // It begins when all others are healed.
+    schedule.push(("pause-one", action("pause", 500, json!({"whom": "one"})), false));
+    let mut tester = testbed.replay("mix", &schedule);
+    await_steps(testbed, &mut tester, &[(faults.len(), "resume")]);
     let (code, said) = testbed.place.interrupt_when(tester, is_tested);
     assert_eq!(code, Some(0), "{said}");
     let effects: Vec<_> = faults.iter().map(|it| (it.0, it.2)).collect();
@@ -67,12 +58,22 @@ fn assert_effects(testbed: &Testbed, nemesis: &str, faults: &[(&str, Value, &str
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
 fn network_and_disk_faults_show_their_effects() {
-    let cut =
-        |kind, shape: &str| (kind, action("partition", 1_500, json!({"shape": shape})), "dropped");
+    let cut = |kind, shape: &str| {
+        (kind, action("partition", LENGTH_MS, json!({"shape": shape})), "dropped")
+    };
     let loss = json!({"lost_per_mille": 300, "twice_per_mille": 0, "late_per_mille": 0,
                       "late_ms_max": 1});
     let (leader, slow) = (json!({"whom": "leader"}), json!({"whom": "leader", "times": 400}));
+    // Those that need the clients' writes come before the partitions, which break connections.
     let faults = [
+        ("slow-disk", action("slow-disk", LENGTH_MS, slow), "2 IOPS, was blocked"),
+        ("hung-disk", action("hung-disk", LENGTH_MS, leader), "without I/O"),
+        (
+            "slow-network",
+            action("slow-network", LENGTH_MS, json!({"kib_per_s": 4})),
+            "above 4 KiB/s",
+        ),
+        ("lose-messages", action("lose-messages", LENGTH_MS, loss), "dropped"),
         cut("partition-leader", "leader"),
         cut("partition-halves", "halves"),
         cut("partition-ring", "ring"),
@@ -80,17 +81,16 @@ fn network_and_disk_faults_show_their_effects() {
         cut("partition-one-way", "one-way"),
         cut("partition-pd", "pd"),
         cut("partition-pd-leader", "pd-leader"),
-        ("lose-messages", action("lose-messages", 1_500, loss), "dropped"),
-        ("slow-network", action("slow-network", 1_500, json!({"kib_per_s": 4})), "above 4 KiB/s"),
-        ("slow-disk", action("slow-disk", 1_500, slow), "2 IOPS, was blocked"),
-        ("hung-disk", action("hung-disk", 1_500, leader), "without I/O"),
     ];
-    with_testbed(|testbed| assert_effects(testbed, "mix", &faults));
+    with_testbed(|testbed| {
+        testbed.replicate_everywhere();
+        assert_effects(testbed, &faults);
+    });
 }
 
 #[test]
 #[ignore = "needs root, systemd, sshd and nftables"]
-fn process_faults_show_their_effects_and_a_crash_is_diagnosed() {
+fn process_faults_show_their_effects() {
     let (one, leader) = (|| json!({"whom": "one"}), || json!({"leader": true}));
     let faults = [
         ("pause-one", action("pause", 500, one()), ""),
@@ -106,8 +106,7 @@ fn process_faults_show_their_effects_and_a_crash_is_diagnosed() {
         assert!(check.status.success(), "{check:?}");
         assert_eq!(rows.matches(": pause, kill, network, disk, log").count(), 4, "{rows}");
         assert_wrong_host_is_rejected(testbed);
-        assert_effects(testbed, "mix", &faults);
-        assert_crash_is_diagnosed(testbed);
+        assert_effects(testbed, &faults);
     });
 }
 
@@ -123,6 +122,28 @@ fn assert_wrong_host_is_rejected(testbed: &Testbed) {
     fs::write(&cluster, right).expect("written");
     let check = check.expect("it runs");
     assert!(!check.status.success() && format!("{check:?}").contains("manage_host"), "{check:?}");
+}
+
+#[test]
+#[ignore = "needs root, systemd, sshd and nftables"]
+fn a_crash_and_a_failed_restart_are_diagnosed() {
+    with_testbed(|testbed| {
+        assert_crash_is_diagnosed(testbed);
+        assert_failed_restart_is_diagnosed(testbed);
+    });
+}
+
+fn assert_failed_restart_is_diagnosed(testbed: &Testbed) {
+    let (place, script) = (&testbed.place, testbed.path("bed/host1/tikv-20160/run.sh"));
+    let intact = fs::read_to_string(&script).expect("a script");
+    fs::write(&script, intact.replace("/mnt/tikv-20160", "/dev/null")).expect("written");
+    let kill = ("kill-one", action("kill", 500, json!({"whom": "one"})), false);
+    let mut tester = testbed.replay("kill@host-198.18.50.1", &[kill]);
+    await_steps(testbed, &mut tester, &[(0, "start")]);
+    assert_eq!(interrupt(tester), Some(3), "{}", place.said());
+    assert!(place.said().contains("CRASHED"), "{}", place.said());
+    fs::write(&script, intact).expect("written");
+    testbed.on(1, "systemctl restart tikv-20160");
 }
 
 fn assert_crash_is_diagnosed(testbed: &Testbed) {
@@ -141,30 +162,19 @@ fn assert_crash_is_diagnosed(testbed: &Testbed) {
 /// Kills a tester while it has a fault of every mechanism active.
 fn abandon_faults(testbed: &Testbed) {
     let lasting = |kind, name, fields| (kind, action(name, FOR_GOOD_MS, fields), true);
+    // A fault waits until PD names the region's leader. So that leader keeps its majority, PD's own
+    // is spared, and the stores are cut off from PD last.
     let faults = [
-        lasting("partition-pd", "partition", json!({"shape": "pd"})),
-        lasting("slow-disk", "slow-disk", json!({"whom": "one", "times": 10})),
+        lasting("pause-one", "pause", json!({"whom": "one"})),
+        lasting("kill-one", "kill", json!({"whom": "one"})),
+        lasting("slow-disk", "slow-disk", json!({"whom": "leader", "times": 10})),
         lasting("kill-pd", "kill-pd", json!({"leader": false})),
-        lasting("pause-two", "pause", json!({"whom": "two-followers"})),
-        lasting("kill-all", "kill", json!({"whom": "all"})),
+        lasting("partition-pd", "partition", json!({"shape": "pd"})),
     ];
-    let steps = ["start-partition", "start-slow-disk", "kill-pd", "pause", "kill"];
-    let (place, steps) = (&testbed.place, steps.into_iter().enumerate().collect::<Vec<_>>());
-    // A fault waits until PD names the regions' leaders. On a busy machine PD may lose them during
-    // the partition, and then the run is healed and begins again.
-    let attempt = |_| {
-        let (mut tester, mut is_complete) = (testbed.replay("mix", &faults), false);
-        place.await_that("the faults", || {
-            is_complete = has_steps(place, &mut tester, &steps);
-            is_complete || place.said().matches(" s left").count() > 3
-        });
-        if is_complete {
-            return Some(tester);
-        }
-        interrupt(tester);
-        None
-    };
-    let mut tester = (0..4).find_map(attempt).unwrap_or_else(|| panic!("{}", place.said()));
+    let nemesis = "pause@follower,kill@follower,slow-disk,kill@pd-follower,partition-pd";
+    let steps = ["pause", "kill", "start-slow-disk", "kill-pd", "start-partition"];
+    let mut tester = testbed.replay(nemesis, &faults);
+    await_steps(testbed, &mut tester, &Vec::from_iter(steps.into_iter().enumerate()));
     // The stores of host 4 are cut off from PD, but other programs there reach its live members.
     assert!(HOSTS.iter().all(|host| testbed.on(*host, "nft list tables").contains("jepsen_tikv")));
     let reach =
@@ -179,6 +189,7 @@ fn abandon_faults(testbed: &Testbed) {
 fn hosts_recover_from_a_killed_tester_by_heal_and_by_themselves() {
     with_testbed(|testbed| {
         let place = &testbed.place;
+        testbed.replicate_everywhere();
         abandon_faults(testbed);
         let (code, said) = place.run("heal");
         assert_eq!(code, Some(0), "{said}");

@@ -85,16 +85,20 @@ impl Testbed {
         command
     }
 
-    /// Starts a command, whose output is that of `Place::said`.
-    pub fn start_tester(&self, arguments: &str) -> Child {
-        let said = File::create(self.path("said.txt")).expect("a file");
-        let mut command = self.command(arguments);
-        command.stdout(said.try_clone().expect("a handle")).stderr(said).spawn().expect("it starts")
+    /// Gives every store a replica, so that each writes to its disk and talks to the leader.
+    pub fn replicate_everywhere(&self) {
+        let pd = PdHttp::new(PD, Duration::from_mins(1)).expect("a client");
+        self.runtime.block_on(pd.set_max_replicas(5)).expect("set");
+        self.place.await_that("five replicas", || {
+            let regions = self.runtime.block_on(pd.regions()).unwrap_or_default();
+            regions.first().is_some_and(|it| it.voter_stores().len() == 5)
+        });
     }
 
-    /// Replays a schedule of `[kind, action, overlaps]` for at most an hour.
+    /// Replays a schedule of `[kind, action, overlaps]` for at most an hour. Faults that overlap
+    /// begin half a second apart, and others once the clients have recovered.
     pub fn replay(&self, nemesis: &str, faults: &[(&str, Value, bool)]) -> Child {
-        let flags = "--workload register --keys 10 --concurrency 4 --rate 100 --value-bytes 2000";
+        let flags = "--workload register --keys 10 --concurrency 4 --rate 40 --value-bytes 2000";
         let draw = format!("plan draw --target attach {TOPOLOGY} --nemesis {nemesis} {flags}");
         let drawn =
             self.command(&format!("{draw} --time 3600 --seed 1")).output().expect("it runs");
@@ -108,7 +112,7 @@ impl Testbed {
         // The kills then take the scopes in turn.
         plan["aims"] = json!([]);
         fs::write(self.path("plan.json"), plan.to_string()).expect("written");
-        self.start_tester("replay plan.json --tiup-cluster testbed")
+        self.place.spawn(&mut self.command("replay plan.json --tiup-cluster testbed"))
     }
 
     /// Runs a shell command on a host, and returns its output.
