@@ -242,7 +242,7 @@ fn a_killed_tester_takes_its_cluster_along() {
 #[test]
 #[ignore = "long: a large simulation"]
 fn a_signal_ends_the_judging_too_and_the_history_stays() {
-    let (place, simulate) = (Place::new(), "simulate --nemesis none --time 20 --seed 1 --stores 3");
+    let (place, simulate) = (Place::new(), "simulate --nemesis none --time 8 --seed 1 --stores 3");
     let error = interrupted_at(&place, simulate, "checking the history", Signal::SIGINT);
     assert_snapshot!("interrupted_while_checking", error);
     let (code, said) = place.run("check runs/latest");

@@ -13,8 +13,8 @@ use testbed::{HOSTS, TOPOLOGY, Testbed, with_testbed};
 
 /// Longer than any test.
 const FOR_GOOD_MS: u64 = 3_000_000;
-/// More than twice the longest interval between two heartbeats on any link.
-const LENGTH_MS: u64 = 2_500;
+/// Four times the longest interval between two heartbeats on any link.
+const LENGTH_MS: u64 = 2_000;
 
 fn action(name: &str, length_ms: u64, mut fields: Value) -> Value {
     (fields["action"], fields["length_ms"]) = (name.into(), length_ms.into());

@@ -95,8 +95,7 @@ impl Testbed {
         });
     }
 
-    /// Replays a schedule of `[kind, action, overlaps]` for at most an hour. Faults that overlap
-    /// begin half a second apart, and others once the clients have recovered.
+    /// Replays a schedule of `[kind, action, overlaps]` for at most an hour.
     pub fn replay(&self, nemesis: &str, faults: &[(&str, Value, bool)]) -> Child {
         let flags = "--workload register --keys 10 --concurrency 4 --rate 40 --value-bytes 2000";
         let draw = format!("plan draw --target attach {TOPOLOGY} --nemesis {nemesis} {flags}");
@@ -104,8 +103,12 @@ impl Testbed {
             self.command(&format!("{draw} --time 3600 --seed 1")).output().expect("it runs");
         let mut plan: Value = serde_json::from_slice(&drawn.stdout)
             .unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&drawn.stderr)));
+        let mut next_ms = 500;
         let planned = faults.iter().zip(1..).map(|((kind, what, overlaps), number)| {
-            json!({"begin-ms": number * 500, "kind": kind, "what": what, "overlaps": overlaps,
+            // A fault that begins late is delayed further, so the plan leaves time for recovery.
+            let (begin_ms, length_ms) = (next_ms, what["length_ms"].as_u64().expect("a length"));
+            next_ms += if *overlaps { 500 } else { length_ms + 1_500 };
+            json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": overlaps,
                    "required": false, "draw": number})
         });
         plan["schedule"] = planned.collect();
