@@ -29,7 +29,7 @@ const FAULTS: [(&str, &str); 5] = [
     ("kill@leader", ""),
     ("delete-pod@follower", ""),
     ("kill@pd-leader", "was down"),
-    ("partition@leader", "held back"),
+    ("partition@leader", "dropped"),
 ];
 /// Copying and checking the history must leave the cluster most of the CPU.
 const LOOK_EVERY: Duration = Duration::from_secs(3);
@@ -115,7 +115,7 @@ fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
         let test = format!(
             "test --target attach --allow-faults --nemesis {} --workload register --client direct \
              --keys 20 --rate 30 --concurrency 4 --pause-ms-min 2500 --pause-ms-max 3000 --seed 1 \
-             {LONG_TIME}",
+             --nemesis-interval 2 {LONG_TIME}",
             FAULTS.map(|it| it.0).join(",")
         );
         let mut tester = bed.start_tester(place, &test);

@@ -50,7 +50,7 @@ const ROWS: &[Row] = &[
     Row {
         option: TransactionOption::RegionResolve,
         clients: &["optimistic write:a write:b", "optimistic read:b"],
-        steps: "1:Commit:b:client-dies",
+        steps: "1:Commit:a 1:Commit:b:client-dies",
         effect: &["ResolveLock", "whole_region → ok"],
     },
     Row {
