@@ -6,18 +6,13 @@ use super::front::{Call, Front, Messages, once};
 use crate::place::Place;
 use change_feed::{Record, Row, RowKind};
 use futures::{StreamExt, stream};
-use nix::{
-    sys::signal::{Signal, kill},
-    unistd::Pid,
-};
 use prost::Message;
 use proto::{
     cdcpb::{self, ChangeDataEvent, ChangeDataRequest, Entries, Event, LogType, ResolvedTs},
     keys::encoded,
 };
 use serde_json::Value;
-use std::{fs, process::Child};
-use tonic::Status;
+use std::fs;
 
 const FEED: &[u8] = include_bytes!("../../crates/change-feed/recorded/change-feed.jsonl");
 const HISTORY: &[u8] = include_bytes!("../../crates/change-feed/recorded/history.jsonl");
@@ -73,28 +68,25 @@ fn deliver(rows: &[Row], call: Call) -> Messages {
     once(Ok(event.encode_to_vec())).chain(stream::pending()).boxed()
 }
 
-fn start(place: &Place, front: &Front) -> Child {
-    place.start(&format!(
+/// Runs with a feed of these rows, checks that against the recorded history, and asserts the exit
+/// code. Returns the findings.
+fn check(place: &Place, rows: Vec<Row>, flags: &str, code: i32) -> Value {
+    let front = Front::new(place, &["EventFeed"], move |call| deliver(&rows, call));
+    let (_, of_run) = place.run(&format!(
         "test {} --change-feed --workload txn-register --keys 4 --nemesis none --concurrency 2 \
-         --rate 20 --time 1 --seed 1",
+         --rate 20 --time 1 --seed 1 {flags}",
         front.target()
-    ))
-}
-
-/// Checks the run's feed against the recorded history. Returns the findings.
-fn check(place: &Place, mut tester: Child, code: i32) -> Value {
-    tester.wait().expect("it exits");
-    fs::write(place.latest().join("history.jsonl"), HISTORY).expect("written");
+    ));
+    fs::write(place.latest().join("history.jsonl"), HISTORY).expect(&of_run);
     let (found, said) = place.run("check runs/latest --json");
-    assert_eq!(found, Some(code), "{}{said}", place.said());
+    assert_eq!(found, Some(code), "{of_run}{said}");
     serde_json::from_str::<Value>(&said).expect("a verdict")["findings"].take()
 }
 
 #[test]
 fn every_row_is_stored_and_the_feed_is_valid() {
-    let (place, recorded) = (Place::new(), recorded_rows());
-    let front = Front::new(&place, &["EventFeed"], move |call| deliver(&recorded, call));
-    check(&place, start(&place, &front), 0);
+    let place = Place::new();
+    check(&place, recorded_rows(), "", 0);
     let stored = fs::read(place.latest().join("change-feed.jsonl")).expect("a feed");
     let stored = rows(&stored, |_| true);
     assert_eq!(recorded_rows().into_iter().find(|it| !stored.contains(it)), None);
@@ -102,21 +94,18 @@ fn every_row_is_stored_and_the_feed_is_valid() {
 
 #[test]
 fn a_transaction_that_is_left_out_is_a_missed_change() {
-    let (place, mut recorded) = (Place::new(), recorded_rows());
+    let mut recorded = recorded_rows();
     let first = recorded[0].start_ts;
     recorded.retain(|it| it.start_ts != first);
-    let front = Front::new(&place, &["EventFeed"], move |call| deliver(&recorded, call));
-    let findings = check(&place, start(&place, &front), 1);
+    let findings = check(&Place::new(), recorded, "", 1);
     assert_eq!(findings[0]["name"], "missed change", "{findings}");
 }
 
 #[test]
-fn a_feed_that_never_serves_is_unknown() {
-    let place = Place::new();
-    let front = Front::new(&place, &["EventFeed"], |_| once(Err(Status::unavailable("closed"))));
-    let tester = start(&place, &front);
-    place.await_that("the last wait", || place.said().contains("waiting for the change feed"));
-    kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
-    let findings = check(&place, tester, 2);
-    assert_eq!(findings[0]["sentence"], "the feed did not reach the end of the writes");
+fn a_feed_of_other_keys_is_unknown() {
+    let findings = check(&Place::new(), recorded_rows(), "--prefix other/", 2);
+    assert_eq!(
+        findings[0]["sentence"],
+        "no subscription followed 4 of the 4 written keys to the end, such as txn-register:00000"
+    );
 }
