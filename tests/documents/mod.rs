@@ -1,15 +1,15 @@
 //! Executes every command that README and the book show, on the built binary.
 //!
-//! Each command runs through a shell in a folder with the things that it names ([`place`]): runs,
+//! Each command runs through a shell in a folder with the things that it names ([`fixture`]): runs,
 //! settings, a cluster, stand-ins for TiKV's programs. Commands that would take minutes are
 //! [shortened](shortened). Commands that go on until somebody ends them are ended by Ctrl-C. A
 //! command passes if it was carried out: its exit code is a verdict that it may give, and nothing
 //! panicked. `tests/walkthrough.rs` executes docs/walkthrough.md in order, and compares its output.
 
-mod place;
+mod fixture;
 mod shortened;
 
-use place::Place;
+use fixture::Place;
 use shortened::{Way, shortened};
 use std::{collections::BTreeSet, path::Path};
 

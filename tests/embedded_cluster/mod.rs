@@ -1,10 +1,10 @@
 //! The embedded cluster as users run it: whole processes, stock clients, and the data that survives
 //! a kill.
 
-mod cluster;
 mod down_store;
 mod durability;
 mod full_disk;
 mod stock_clients;
 
+use crate::place::cluster;
 pub use stock_clients::go_worker;

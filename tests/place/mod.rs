@@ -1,5 +1,6 @@
 //! A folder in which tests run the built binary, and the processes that it starts there.
 
+pub mod cluster;
 pub mod tested;
 
 use judge::Assessment;
