@@ -3,12 +3,12 @@
 
 use crate::{
     excerpt,
-    place::{Place, tested::is_tested},
+    place::{Place, cluster::Cluster, tested::is_tested},
 };
 use insta::assert_snapshot;
 
 const SMALL: &str =
-    "--nemesis none --stores 3 --regions 3 --rate 200 --concurrency 4 --time 8 --seed 1";
+    "--nemesis none --stores 3 --regions 3 --rate 50 --concurrency 4 --time 3 --seed 1";
 /// The exit code of flags that do not do.
 const USAGE: i32 = 64;
 
@@ -52,20 +52,19 @@ fn real_programs_are_started_with_it() {
 #[ignore = "long: runs real clusters"]
 fn a_running_cluster_must_speak_the_version_of_the_run() {
     let place = Place::new();
-    let (code, said) = place.run("cluster up --kv 3 --api-version 2 --detach --tag v2");
-    assert_eq!(code, Some(0), "{said}");
-    let line = said.lines().find(|line| line.starts_with("PD client endpoints:"));
-    let pd = line.and_then(|line| line.split(['[', ']']).nth(1)).expect("an address");
-    let test = format!("test --target attach --pd {pd} --nemesis none --keys 50 --rate 200");
+    let cluster = Cluster::up("--kv 3 --api-version 2");
+    let pd = &cluster.pd;
+    let test = format!(
+        "test --target attach --pd {pd} --nemesis none --keys 50 --rate 50 --concurrency 4"
+    );
     let (refused, why) = place.run(&test);
     let (kept, run) = place.run_until(&format!("{test} --api-version 2 --keep-keys"), is_tested);
-    let (_, counted) = place.run("count --tag v2 --api-version 2 --prefix jepsen-tikv/");
-    let (uncounted, why_not) = place.run("count --tag v2");
+    let (_, counted) = cluster.place.run("count --tag test --api-version 2 --prefix jepsen-tikv/");
+    let (uncounted, why_not) = cluster.place.run("count --tag test");
     let (taken, there) = place.run(&format!("{test} --api-version 2"));
     let (again, deleted) =
         place.run_until(&format!("{test} --api-version 2 --prefix other/"), is_tested);
-    let (_, left) = place.run("count --tag v2 --api-version 2 --prefix other/");
-    place.run("cluster down --tag v2");
+    let (_, left) = cluster.place.run("count --tag test --api-version 2 --prefix other/");
     for (name, code, why) in [("test", refused, why), ("count", uncounted, why_not)] {
         assert_eq!(code, Some(USAGE), "{why}");
         assert_snapshot!(format!("{name}_with_another_version"), excerpt::error(&why));

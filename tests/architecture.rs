@@ -192,6 +192,37 @@ fn the_checker_has_no_runtime_and_no_clock() {
     }
 }
 
+#[test]
+fn only_the_harness_starts_the_tester() {
+    let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests");
+    for (file, code) in sources(&tests) {
+        let starts = code.contains("CARGO_BIN_EXE") || code.contains("Command::new(BINARY)");
+        let may = Path::new(&file).starts_with(tests.join("place")) || file.ends_with(file!());
+        assert!(may || !starts, "{file}: use `Place` or `place::tester`");
+    }
+}
+
+#[test]
+fn the_workspace_hack_has_every_feature_and_every_library_has_the_hack() {
+    let metadata = metadata();
+    let (mut hack, mut others) = (BTreeSet::new(), BTreeSet::new());
+    for package in metadata["packages"].as_array().expect("packages") {
+        let (name, needed) =
+            (&package["name"], package["dependencies"].as_array().expect("a list"));
+        let has_hack = needed.iter().any(|it| it["name"] == "workspace-hack");
+        assert!(has_hack || name == "workspace-hack" || name == "jepsen-tikv", "{name}");
+        let list = if name == "workspace-hack" { &mut hack } else { &mut others };
+        let external = needed.iter().filter(|it| it["path"].is_null() && name != "benchmarks");
+        for it in external.filter(|it| it["kind"] != "dev" && it["optional"] == false) {
+            let features = it["features"].as_array().expect("features");
+            list.insert(it["name"].to_string());
+            list.extend(features.iter().map(|feature| format!("{}/{feature}", it["name"])));
+        }
+    }
+    let differing: Vec<_> = hack.symmetric_difference(&others).collect();
+    assert!(differing.is_empty(), "update crates/workspace-hack/Cargo.toml: {differing:?}");
+}
+
 /// Returns the Rust files in a folder, or the file itself, without tests.
 fn sources(path: &Path) -> Vec<(String, String)> {
     if path.is_file() {

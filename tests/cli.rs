@@ -1,24 +1,20 @@
 //! Bad input, tried on the built binary: one clear sentence on stderr, its exit code, nothing left
 //! behind.
 
-use crate::{excerpt, transcript::Transcript};
-use insta::assert_snapshot;
-use std::{
-    net::TcpListener,
-    path::Path,
-    process::{Command, Output},
+use crate::{
+    excerpt,
+    place::{BINARY, tester, wrapper},
+    transcript::Transcript,
 };
+use insta::assert_snapshot;
+use std::{net::TcpListener, path::Path, process::Output};
 
 const MALFORMED: i32 = 65;
 const NO_INPUT: i32 = 66;
 const TARGET_OR_DISK: i32 = 74;
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(arguments)
-        .current_dir(dir)
-        .output()
-        .expect("the binary runs")
+    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
 }
 
 /// Runs a command, asserts its exit code, and returns its output.
@@ -312,11 +308,8 @@ fn completed(line: &str) -> String {
 
 fn completed_in(dir: &Path, line: &str) -> String {
     let script = r#"source <("$0" completions bash); read -ra COMP_WORDS <<< "$1"; COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _jepsen_tikv_runs jepsen-tikv "${COMP_WORDS[COMP_CWORD]}" "${COMP_WORDS[COMP_CWORD - 1]}"; echo "${COMPREPLY[*]}""#;
-    let output = Command::new("bash")
-        .args(["-c", script, env!("CARGO_BIN_EXE_jepsen-tikv"), line])
-        .current_dir(dir)
-        .output()
-        .expect("bash");
+    let output =
+        wrapper("bash").args(["-c", script, BINARY, line]).current_dir(dir).output().expect("bash");
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 

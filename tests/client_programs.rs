@@ -7,14 +7,14 @@ mod transactions;
 use crate::{
     excerpt,
     place::{
-        BINARY, Place,
+        BINARY, Place, outcome,
         tested::{LONG_TIME, has_lasted, is_tested, transactions_ok},
     },
 };
 use insta::assert_snapshot;
 use judge::RunVerdict;
 
-const SMALL: &str = "--nemesis none --stores 3 --keys 10 --rate 300 --concurrency 4 --time 4 \
+const SMALL: &str = "--nemesis none --stores 3 --keys 10 --rate 40 --concurrency 4 --time 4 \
                      --seed 1 --workload register";
 /// The exit code of a target or a disk that fails.
 const UNAVAILABLE: i32 = 74;
@@ -26,10 +26,7 @@ fn run(place: &Place, program: &str, more: &str) -> (Option<i32>, String) {
 
 /// Runs a command whose clients are this program. Returns its exit code and output.
 fn with_program(place: &Place, arguments: &str, program: &str) -> (Option<i32>, String) {
-    let mut command = place.command(arguments);
-    let output = command.args(["--client-command", program]).output().expect("it runs");
-    let said = [output.stdout, output.stderr].concat();
-    (output.status.code(), String::from_utf8_lossy(&said).into_owned())
+    outcome(place.command(arguments).args(["--client-command", program]))
 }
 
 /// Runs a test with a client program for at least these seconds and successful transactions.

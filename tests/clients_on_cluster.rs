@@ -1,82 +1,28 @@
 //! Both clients and PD's admin API on a whole embedded cluster: every operation, a split, a moved
 //! leader.
 
+use crate::place::cluster::Cluster;
 use client::{
     Answer, ApiVersion, DirectClient, DirectOptions, DirectTransactions, Operation, PdHttp, RawKv,
     RequestOutcome, TikvClient, TikvClientOptions, TransactionalClient, TransactionalOptions,
 };
 use histories::{Mode, Step, Transaction};
-use std::future::Future;
-use std::io::{BufRead, BufReader, Read};
-use std::process::{Child, ChildStdout, Command, Stdio};
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use nix::sys::signal::Signal;
+use std::{
+    future::Future,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tikv_client::{CheckLevel, TransactionClient, TransactionOptions};
 
 /// The longest wait for an expected event, on a machine that others use too.
 const PATIENCE: Duration = Duration::from_mins(1);
 const OP_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A cluster of three stores, which ends with the test.
-struct Cluster {
-    process: Child,
-    pd: String,
-    /// Held open, so that the cluster can print further lines.
-    _stdout: BufReader<ChildStdout>,
-    _runs: tempfile::TempDir,
-}
-
-impl Cluster {
-    fn start() -> Self {
-        let runs = tempfile::tempdir().expect("a folder");
-        let mut process = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .args(["cluster", "up", "--kv", "3", "--runs-dir"])
-            .arg(runs.path())
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("the binary starts");
-        let mut stdout = BufReader::new(process.stdout.take().expect("stdout is piped"));
-        let pd = stdout
-            .by_ref()
-            .lines()
-            .map_while(Result::ok)
-            .find_map(|line| {
-                let endpoints = line.strip_prefix("PD client endpoints: [")?;
-                Some(endpoints.trim_end_matches(']').to_owned())
-            })
-            .expect("the cluster becomes whole and says where PD is");
-        Self { process, pd, _stdout: stdout, _runs: runs }
-    }
-}
-
-impl Cluster {
-    /// Kills PD, and waits until nobody listens at its address.
-    fn kill_pd(&self) {
-        let parent = format!("--parent-pid={}", self.process.id());
-        let is_pd = |pid: &u32| {
-            let line = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-            let line = String::from_utf8_lossy(&line).into_owned();
-            line.contains("internal-pd") && line.split('\0').any(|word| word == parent)
-        };
-        let entries = std::fs::read_dir("/proc").expect("/proc").flatten();
-        let mut pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-        let pid = pids.find(is_pd).expect("PD runs").to_string();
-        let killed = Command::new("kill").args(["-KILL", &pid]).status().expect("kill runs");
-        assert!(killed.success());
-        let until = Instant::now() + PATIENCE;
-        while std::net::TcpStream::connect(&self.pd).is_ok() {
-            assert!(Instant::now() < until, "PD still listens");
-            std::thread::sleep(Duration::from_millis(10));
-        }
-    }
-}
-
-impl Drop for Cluster {
-    fn drop(&mut self) {
-        // After SIGTERM the supervisor ends its stores itself.
-        let _ = Command::new("kill").arg(self.process.id().to_string()).status();
-        let _ = self.process.wait();
-    }
+/// Kills PD, and waits until nobody listens at its address.
+fn kill_pd(cluster: &Cluster) {
+    assert_eq!(cluster.place.signal_servers("internal-pd", Signal::SIGKILL), 1);
+    cluster.place.await_that("PD's exit", || std::net::TcpStream::connect(&cluster.pd).is_err());
 }
 
 fn put(key: &str, value: &str) -> Operation {
@@ -138,7 +84,7 @@ async fn exercise(client: &dyn RawKv, prefix: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn both_clients_are_served_over_a_split_and_a_moved_leader() {
-    let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
+    let cluster = Cluster::up("--kv 3");
     let endpoints = vec![cluster.pd.clone()];
     let pd = PdHttp::new(&cluster.pd, OP_TIMEOUT).expect("a client");
     let options = DirectOptions { atomic: true, pd_timeout: OP_TIMEOUT, ..Default::default() };
@@ -194,12 +140,12 @@ async fn both_clients_are_served_over_a_split_and_a_moved_leader() {
 async fn a_batch_put_without_pd_is_not_acknowledged() {
     let timeout = Duration::from_secs(5);
     for as_shipped in [false, true] {
-        let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
+        let cluster = Cluster::up("--kv 3");
         let options = TikvClientOptions { as_shipped, ..TikvClientOptions::default() };
         let tikv = TikvClient::new(vec![cluster.pd.clone()], options);
         // Connects, and learns the first of three regions.
         ok(&tikv, &get("a")).await;
-        cluster.kill_pd();
+        kill_pd(&cluster);
         let pairs = vec![(b"s".to_vec(), b"1".to_vec())];
         let outcome = tikv.execute(&Operation::BatchPut { pairs }, timeout).await.outcome;
         // As shipped the crate is still wrong. Once it is not, batch puts may go through it again.
@@ -306,7 +252,7 @@ fn direct_transactions(pd: &str) -> Arc<DirectTransactions> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "long: runs real clusters"]
 async fn a_lock_whose_primary_key_was_never_locked_is_ended_for_the_crate() {
-    let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
+    let cluster = Cluster::up("--kv 3");
     let endpoints = vec![cluster.pd.clone()];
     let crate_alone = TransactionClient::new(endpoints.clone()).await.expect("a client");
     let mut holder = crate_alone.begin_pessimistic().await.expect("a transaction");
@@ -341,7 +287,7 @@ async fn a_lock_whose_primary_key_was_never_locked_is_ended_for_the_crate() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "long: runs real clusters"]
 async fn stock_transactions_hold_over_regions_and_moved_leaders() {
-    let cluster = tokio::task::spawn_blocking(Cluster::start).await.expect("a cluster");
+    let cluster = Cluster::up("--kv 3");
     let pd = PdHttp::new(&cluster.pd, OP_TIMEOUT).expect("a client");
     let client = TransactionClient::new(vec![cluster.pd.clone()]).await.expect("a client");
     let direct = direct_transactions(&cluster.pd);

@@ -2,7 +2,13 @@
 //! also with lease reads, and the processes themselves say what their clocks showed.
 //! `every_fault.rs` ends the tester in other ways.
 
-use crate::{needs, place::Place};
+use crate::{
+    needs,
+    place::{
+        Place,
+        tested::{LONG_TIME, is_tested},
+    },
+};
 use serde_json::{Value, json};
 use std::{
     io::{BufRead, BufReader, Write},
@@ -15,20 +21,24 @@ fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
            "required": false, "draw": 7})
 }
 
+/// Replays this schedule until all of its faults are confirmed.
+fn replay(place: &Place, arguments: &str, schedule: &Value) -> (Option<i32>, String) {
+    place.plan(&format!("{arguments} {LONG_TIME}"), schedule);
+    let faults = schedule.as_array().expect("faults").len();
+    let tester = place.start("replay plan.json");
+    place.interrupt_when(tester, |it| is_tested(it) && it.confirmed_faults().count() == faults)
+}
+
 #[test]
 #[ignore = "long: runs real clusters"]
 fn lease_reads_stay_correct_while_clocks_drift_and_jump() {
     let place = Place::new();
-    let (code, said) = place.run(
-        "test --nemesis clock-skew,clock-jump --read lease --stores 3 --time 40 --keys 20 \
-         --rate 100 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 --nemesis-interval 1 \
+    let said = place.valid_under(
+        "test --nemesis clock-skew,clock-jump --read lease --stores 3 --keys 20 \
+         --rate 40 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 --nemesis-interval 1 \
          --workload register --seed 1",
+        &[("clock-skew", " ended "), ("clock-jump", "'s wall clock was ")],
     );
-    assert_eq!(code, Some(0), "{said}");
-    for (kind, effect) in [("clock-skew", " ended "), ("clock-jump", "'s wall clock was ")] {
-        let confirmed = place.confirmed(kind);
-        assert!(confirmed.iter().any(|it| it.contains(effect)), "{confirmed:?}\n{said}");
-    }
     assert!(said.contains("restored the clock: store-"), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
 }
@@ -43,9 +53,8 @@ fn a_slow_leader_that_was_paused_serves_nothing_stale() {
                       "wall_offset_ms": -60_000, "length_ms": 9_000});
     let pause = json!({"action": "pause", "whom": "leader", "length_ms": 3_000});
     let schedule = json!([fault(1_000, "clock-skew", &skew), fault(3_000, "pause-leader", &pause)]);
-    let arguments =
-        "--read lease --stores 3 --regions 1 --idle-clients 10 --keys 20 --rate 200 --time 25";
-    let (code, said) = place.replay(arguments, &schedule);
+    let arguments = "--read lease --stores 3 --regions 1 --idle-clients 10 --keys 20 --rate 40";
+    let (code, said) = replay(&place, arguments, &schedule);
     assert_eq!(code, Some(0), "{said}");
     let confirmed = place.confirmed("clock-skew");
     assert!(
@@ -70,8 +79,8 @@ fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
         fault(1_900, "clock-jump", &of_store),
         fault(7_000, "kill-all", &kill),
     ]);
-    let arguments = "--stores 3 --regions 1 --keys 20 --rate 200 --time 25";
-    let (code, said) = place.replay(arguments, &schedule);
+    let arguments = "--stores 3 --regions 1 --keys 20 --rate 40";
+    let (code, said) = replay(&place, arguments, &schedule);
     assert_eq!(code, Some(0), "{said}");
     for line in [
         "set the wall clock of PD 60 min ahead",
@@ -89,7 +98,7 @@ fn a_jump_of_pds_wall_clock_is_seen_and_a_killed_store_keeps_its_wrong_clock() {
 /// tell the second, which may have begun a moment ago.
 #[expect(clippy::disallowed_methods, reason = "wall clocks are compared")]
 fn leads_s(place: &Place) -> Vec<i64> {
-    let lead = |(_, line): (String, String)| {
+    let lead = |(_, line): (i32, String)| {
         let addr = line.split_once("--status-addr=")?.1.split(' ').next()?;
         let mut page = TcpStream::connect(addr).ok()?;
         page.set_read_timeout(Some(Duration::from_secs(5))).ok()?;
@@ -118,7 +127,7 @@ fn only_the_victim_has_a_wrong_clock_and_a_killed_tester_leaves_nothing() {
     let programs = place.programs();
     let jump = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": DAY_S * 1_000,
                       "length_ms": 500_000});
-    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 100 --time 600");
+    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 40 --time 600");
     place.plan(&arguments, &json!([fault(1_000, "clock-jump", &jump)]));
     let replay = format!("replay plan.json {}", programs.trim_start_matches("--target binaries"));
     let mut tester = place.start(&replay);

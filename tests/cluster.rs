@@ -1,7 +1,11 @@
 //! The life of a user's own cluster, on the built binary: started, shown, disturbed, ended,
 //! removed. However it ends, it leaves no process.
 
-use crate::{excerpt, transcript::Transcript};
+use crate::{
+    excerpt,
+    place::{Place, cluster::port_offset},
+    transcript::Transcript,
+};
 use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
@@ -13,7 +17,6 @@ use std::{
     net::TcpListener,
     path::Path,
     process::{Child, Command, Output, Stdio},
-    sync::atomic::{AtomicU32, Ordering},
     time::{Duration, Instant},
 };
 
@@ -25,31 +28,22 @@ const PATIENCE: Duration = Duration::from_mins(1);
 
 /// A runs directory whose clusters end with the test, and the port offset of its clusters.
 struct Runs {
-    directory: tempfile::TempDir,
+    place: Place,
     offset: String,
 }
 
 impl Runs {
     fn new() -> Self {
-        // Tests that run at the same time get different ports, most likely also those of another
-        // process. All ports are below those that the system hands out by itself.
-        static TESTS: AtomicU32 = AtomicU32::new(0);
-        let test = TESTS.fetch_add(1, Ordering::Relaxed) % 10;
-        let offset = 5_000 + (std::process::id() % 7) * 1_000 + test * 100;
-        let directory = tempfile::tempdir().expect("a directory");
-        Self { directory, offset: offset.to_string() }
+        Self { place: Place::new(), offset: port_offset().to_string() }
     }
 
     fn path(&self) -> &Path {
-        self.directory.path()
+        self.place.path()
     }
 
     fn command(&self, arguments: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut command = self.place.command("");
         command.arg("cluster").args(arguments).arg("--runs-dir").arg(self.path());
-        // With a shared state directory, another test's command would heal the processes of this
-        // test.
-        command.env("XDG_STATE_HOME", self.path().join("state"));
         command
     }
 
@@ -85,11 +79,12 @@ impl Runs {
 
     /// Runs a go-ycsb-like command against a cluster. Returns its output.
     fn keys(&self, tag: &str, arguments: &[&str]) -> String {
-        let output = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+        let output = self
+            .place
+            .command("")
             .args(arguments)
             .args(["--tag", tag, "--runs-dir"])
             .arg(self.path())
-            .env("XDG_STATE_HOME", self.path().join("state"))
             .output()
             .expect("the binary runs");
         assert!(output.status.success(), "{arguments:?}: {output:?}");
@@ -420,7 +415,7 @@ fn the_control_socket_does_not_mind_a_long_path() {
     let outer = Runs::new();
     let deep = outer.path().join("x".repeat(100)).join("y".repeat(100));
     let said = |arguments: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut command = outer.place.command("");
         let output = command.arg("cluster").args(arguments).arg("--runs-dir").arg(&deep).output();
         let output = output.expect("the binary runs");
         assert!(output.status.success(), "{arguments:?}: {output:?}");

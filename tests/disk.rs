@@ -4,28 +4,27 @@
 use crate::{
     excerpt, needs,
     place::{
-        Place, STAND_IN, assert_confirmed,
-        tested::{has_lasted, is_tested},
+        Place,
+        tested::{LONG_TIME, is_tested},
     },
     transcript::Transcript,
 };
 use insta::assert_snapshot;
-use judge::RunVerdict;
 use nemesis::FaultKind;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
 use serde_json::{Value, json};
-use std::{fs, os::unix::fs::symlink, process::Child, time::Duration};
+use std::{fs, process::Child, time::Duration};
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
-const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1000 --pause-ms-max 2000 \
+const SMALL: &str = "--keys 20 --rate 30 --concurrency 4 --op-timeout 5 --pause-ms-min 1000 --pause-ms-max 2000 \
                      --nemesis-interval 1 --stores 3 --seed 1";
 /// Values that soon fill the memory of a store, which then writes them to sorted files.
 const LARGE_VALUES: &str = "--value-bytes 20000 --workload register";
 /// One fault that lasts until somebody ends the run.
-const LONG: &str = "--keys 20 --rate 200 --pause-ms-min 60000 --pause-ms-max 90000 \
+const LONG: &str = "--keys 20 --rate 30 --concurrency 4 --pause-ms-min 60000 --pause-ms-max 90000 \
                     --nemesis-interval 1 --time 120 --stores 3 --seed 1";
 
 /// A place on a machine with FUSE.
@@ -36,8 +35,8 @@ fn with_mounts() -> Place {
 
 /// Returns the number of servers whose data lie on a disk of the tester's.
 fn with_disk(place: &Place) -> usize {
-    let mounts = |pid: &String| fs::read_to_string(format!("/proc/{pid}/mounts"));
-    let has = |pid: &String| mounts(pid).is_ok_and(|it| it.contains("jepsen-tikv "));
+    let mounts = |pid: &i32| fs::read_to_string(format!("/proc/{pid}/mounts"));
+    let has = |pid: &i32| mounts(pid).is_ok_and(|it| it.contains("jepsen-tikv "));
     place.processes().iter().filter(|(pid, _)| has(pid)).count()
 }
 
@@ -54,9 +53,7 @@ fn assert_nothing_left(place: &Place, what: &str) {
 fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
     let place = with_mounts();
     let kinds = "power-failure,slow-disk,hung-disk,disk-full,disk-error";
-    let (code, said) =
-        place.run(&format!("test --nemesis {kinds} --time 50 {SMALL} --workload register"));
-    assert_eq!(code, Some(0), "{said}");
+    let test = format!("test --nemesis {kinds} {SMALL} --workload register");
     let effects = [
         ("power-failure", "lost "),
         ("slow-disk", " times as long"),
@@ -64,7 +61,7 @@ fn a_correct_cluster_is_valid_under_every_fault_of_disks() {
         ("disk-full", " failed with ENOSPC"),
         ("disk-error", " failed"),
     ];
-    assert_confirmed(&place, &effects, &said);
+    let said = place.valid_under(&test, &effects);
     for line in ["cut the power of ", "injected disk errors on ", " responds again: "] {
         assert!(said.contains(line), "{line}: {said}");
     }
@@ -77,9 +74,9 @@ fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
     for (mode, place) in [("fuse", with_mounts()), ("system", with_disks_in_memory())] {
         // With an even seed the first disk is almost full.
         let (target, small) = (place.programs(), SMALL.replace("--seed 1", "--seed 2"));
-        let faults = format!("--nemesis disk-full --disk-faults {mode} --time 8");
-        let (code, said) = place.run(&format!("test {target} {faults} {small}"));
-        assert_eq!(code, Some(0), "{said}");
+        let faults = format!("--nemesis disk-full --disk-faults {mode}");
+        let said = place
+            .valid_under(&format!("test {target} {faults} {small}"), &[("disk-full", "usage ")]);
         let effects = place.confirmed("disk-full").remove(0);
         assert!(
             effects.contains("usage AlmostFull")
@@ -96,10 +93,8 @@ fn a_store_notices_an_almost_full_disk_and_serves_again_afterwards() {
 fn reads_writes_and_syncs_fail_in_turn() {
     let place = with_mounts();
     let small = SMALL.replace("--seed 1", "--seed 6");
-    let (code, said) = place.run(&format!("test --nemesis disk-error --time 45 {small}"));
-    assert_eq!(code, Some(0), "{said}");
     let effects = ["1 sync failed", "read", "write"].map(|effect| ("disk-error", effect));
-    assert_confirmed(&place, &effects, &said);
+    place.valid_under(&format!("test --nemesis disk-error {small}"), &effects);
     assert_nothing_left(&place, "after the run");
 }
 
@@ -115,10 +110,8 @@ fn without_fuse_a_disk_can_be_full_or_slow() {
     for (kind, effect) in [("disk-full", "no space was left"), ("slow-disk", " were throttled to ")]
     {
         let place = with_disks_in_memory();
-        let arguments = format!("test --disk-faults system --nemesis {kind} --time 15 {SMALL}");
-        let (code, said) = place.run(&arguments);
-        assert_eq!(code, Some(0), "{said}");
-        assert_confirmed(&place, &[(kind, effect)], &said);
+        let arguments = format!("test --disk-faults system --nemesis {kind} {SMALL}");
+        place.valid_under(&arguments, &[(kind, effect)]);
         assert_nothing_left(&place, kind);
     }
 }
@@ -159,18 +152,16 @@ fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
         let kinds = "flip-bit,slow-pd-disk,hung-pd-disk";
         // PD writes every few seconds, so a short fault would meet nothing.
         let arguments = format!(
-            "test --nemesis {kinds} --pd {pds} --time 45 --keys 20 --rate 200 --op-timeout 5 \
+            "test --nemesis {kinds} --pd {pds} --keys 20 --rate 30 --concurrency 4 --op-timeout 5 \
              --pause-ms-min 5500 --pause-ms-max 6500 --nemesis-interval 1 --stores 3 --seed 1 \
              {LARGE_VALUES}"
         );
-        let (code, said) = place.run(&arguments);
-        assert_eq!(code, Some(0), "{said}");
         let effects = [
             ("flip-bit", " returned a flipped bit"),
             ("slow-pd-disk", " times as long"),
             ("hung-pd-disk", " waited"),
         ];
-        assert_confirmed(&place, &effects, &said);
+        place.valid_under(&arguments, &effects);
         assert_nothing_left(&place, "after the run");
     }
 }
@@ -179,24 +170,14 @@ fn a_correct_cluster_is_valid_with_flipped_bits_and_a_bad_disk_under_pd() {
 #[ignore = "needs FUSE"]
 fn real_programs_have_such_disks_too() {
     let place = with_mounts();
-    let programs = tempfile::tempdir().expect("a directory");
-    let program = |name: &str| {
-        let path = programs.path().join(name);
-        symlink(STAND_IN, &path).expect("a link");
-        path.display().to_string()
-    };
-    let (tikv, pd) = (program("tikv-server"), program("pd-server"));
-    let target = format!("--target binaries --tikv-server {tikv} --pd-server {pd}");
+    let target = place.programs();
     let kinds = "power-failure,hung-disk,flip-bit";
-    let arguments = format!("test {target} --nemesis {kinds} --time 75 {SMALL} {LARGE_VALUES}");
-    let mut tester = place.start(&arguments);
+    let arguments = format!("test {target} --nemesis {kinds} {LONG_TIME} {SMALL} {LARGE_VALUES}");
+    let tester = place.start(&arguments);
     place.await_that("the stores", || with_disk(&place) >= 3);
-    let status = tester.wait().expect("it ends");
-    let said = place.said();
-    assert_eq!(status.code(), Some(0), "{said}");
     let effects =
         [("power-failure", ""), ("hung-disk", " waited"), ("flip-bit", " returned a flipped bit")];
-    assert_confirmed(&place, &effects, &said);
+    place.ends_valid(tester, &effects);
     assert_nothing_left(&place, "after the run");
 }
 
@@ -204,8 +185,7 @@ fn real_programs_have_such_disks_too() {
 /// interrupted. That fault may stop every store or have no effect, so the pauses are what keeps the
 /// run from being vacuous.
 fn start_after_pauses(place: &Place, kind: &str) -> Child {
-    let (code, drawn) =
-        place.run(&format!("plan draw --nemesis {kind} --concurrency 4 --op-timeout 5 {LONG}"));
+    let (code, drawn) = place.run(&format!("plan draw --nemesis {kind} --op-timeout 5 {LONG}"));
     assert_eq!(code, Some(0), "{drawn}");
     let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
     let pause = |begin_ms: u64| {
@@ -311,19 +291,12 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
 fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     let place = with_mounts();
     let arguments = "test --stores 3 --keys 200 --nemesis-interval 1 --pause-ms-max 1500 \
-                 --disk-faults fuse --defect ack-before-fsync";
+                 --rate 200 --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
     let (code, said) = place.run_until(&format!("{arguments} --nemesis kill-all --seed 1"), |it| {
-        is_tested(it) && has_lasted(it, 15)
+        is_tested(it) && it.confirmed_faults().count() >= 2
     });
     assert_eq!(code, Some(0), "{said}");
-    let caught = (1..=4).find_map(|seed| {
-        let (code, said) =
-            place.run(&format!("{arguments} --nemesis power-failure --time 15 --seed {seed}"));
-        assert!(matches!(code, Some(0..=2)), "{said}");
-        (code == Some(1)).then_some(said)
-    });
-    let said = caught.expect("none of four runs caught it");
-    assert_eq!(place.judgement().verdict(), RunVerdict::Invalid);
+    let said = place.catches(&format!("{arguments} --nemesis power-failure --seed 1"));
     assert!(said.contains("powered off"), "{said}");
 }

@@ -1,17 +1,14 @@
 //! The words of the built binary at the end of a run, to a person and to a program.
 
-use crate::excerpt;
+use crate::{excerpt, place::tester};
 use insta::assert_snapshot;
-use std::{
-    path::Path,
-    process::{Command, Output},
-};
+use std::{path::Path, process::Output};
 
 /// Simulates a short run with more flags.
 fn simulate(dir: &Path, more: &[&str]) -> Output {
     let flags = "simulate --nemesis pause-leader --nemesis-interval 2 --stores 3 --keys 50 --rate 100 \
                  --time 12 --seed 1";
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+    tester()
         .args(flags.split_whitespace())
         .args(more)
         .env("NO_COLOR", "1")

@@ -5,7 +5,7 @@
 use crate::{
     needs,
     place::{
-        BINARY, Place, STAND_IN,
+        Place, STAND_IN,
         tested::{LONG_TIME, has_confirmed, has_lasted, is_tested, is_tested_once_healed},
     },
 };
@@ -16,21 +16,14 @@ use nix::{
 };
 use plan::{can_suffer, config::TargetConfig};
 use serde_json::{Value, json};
-use std::{
-    fs,
-    ops::Deref,
-    os::unix::fs::symlink,
-    path::{Path, PathBuf},
-    process::{Child, Command},
-    time::Duration,
-};
+use std::{fs, ops::Deref, os::unix::fs::symlink, path::PathBuf, process::Child, time::Duration};
 use tempfile::TempDir;
 
 /// The time before the first fault, milliseconds.
 const LEAD_MS: u64 = 1_000;
-/// The same if faults stop the cluster until the run ends. A verdict needs 160 operations, and
-/// 3,000 are due in this time.
-const LONG_LEAD_MS: u64 = 15_000;
+/// The same if faults stop the cluster until the run ends. A verdict needs 60 operations, and
+/// 300 are due in this time.
+const LONG_LEAD_MS: u64 = 6_000;
 /// The time in which the faults of a run begin, one after the other, milliseconds.
 const BEGINNINGS_MS: u64 = 5_000;
 /// A length that no test waits for.
@@ -95,10 +88,6 @@ impl Trial {
         Self { place: Place::new(), programs }
     }
 
-    fn path(&self) -> &Path {
-        self.place.0.path()
-    }
-
     /// The flags of a target; `replay` wants its programs named again.
     fn programs(&self, target: &str) -> String {
         let program = |name| self.programs.path().join(name).display().to_string();
@@ -123,7 +112,7 @@ impl Trial {
         let programs = self.programs(target);
         let (code, drawn) = self.run(&format!(
             "plan draw --target {target}{programs} --nemesis {} --nemesis-interval 0 {LONG_TIME} \
-             --pause-ms-max 900 --keys 20 --rate 200 --seed 3 {flags}",
+             --pause-ms-max 900 --keys 20 --rate 50 --concurrency 6 --seed 3 {flags}",
             kinds.join(",")
         ));
         assert_eq!(code, Some(0), "{drawn}");
@@ -242,7 +231,7 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
         let workload = if transacts { "bank" } else { "register" };
         let pds = if kind.needs_pds() { 3 } else { 1 };
         let (code, said) = place.run(&format!(
-            "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 100 \
+            "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 40 \
              --time 20 --seed 1"
         ));
         assert_eq!(code, Some(0), "{name}: {said}");
@@ -261,14 +250,10 @@ fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
     needs::root();
     for kind in ["freeze", "memory-pressure"] {
         let place = Place::new();
-        let hidden =
-            format!("mount -t tmpfs none /sys/fs/cgroup && exec {BINARY} test --nemesis {kind}");
-        let mut command = Command::new("unshare");
-        command.args(["-m", "sh", "-c", &hidden]).current_dir(place.0.path());
-        let output = command.env("XDG_STATE_HOME", place.0.path()).output().expect("it runs");
-        let said = String::from_utf8_lossy(&output.stderr);
+        let test = format!("test --nemesis {kind}");
+        let (code, said) = place.run_with_mount("-t tmpfs none /sys/fs/cgroup", &test);
         assert!(said.contains(&format!("{kind} cannot be used here: ")), "{said}");
-        assert_eq!(output.status.code(), Some(64), "{said}");
+        assert_eq!(code, Some(64), "{said}");
         assert!(!place.0.path().join("runs").exists(), "{said}");
     }
 }
@@ -277,7 +262,7 @@ fn faults_that_lack_control_groups_are_refused_before_a_run_has_a_folder() {
 #[ignore = "long: a full run on real processes"]
 fn locks_of_clients_that_stopped_in_a_commit_are_in_nobodys_way_for_long() {
     let place = Trial::new();
-    let flags = "--workload bank --client direct --rate 100 --seed 4";
+    let flags = "--workload bank --client direct --rate 50 --concurrency 6 --seed 4";
     let (code, said) = place
         .run_until(&format!("test --nemesis abandon-transaction {flags}"), |it| {
             is_tested(it) && has_lasted(it, 12)

@@ -1,9 +1,10 @@
-//! Aimed faults on the embedded cluster, and service bounds on runs that were recorded on real TiKV.
+//! Aimed faults and service bounds, in live runs and in runs that were recorded on real TiKV.
 
 use crate::place::{
     Place,
     tested::{has_confirmed, is_tested},
 };
+use nemesis::AimedFault;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -59,6 +60,103 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
     assert_eq!(zone.leaves_majority(), Some(true), "{said}");
     assert!(verdict(&place)["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
+}
+
+/// Each action with a victim, and words of its effect. The rows of a group share a run.
+const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
+    (
+        "--workload register",
+        &[
+            ("pause@store-1", ""),
+            ("kill@store-2", ""),
+            ("restart@store-3", ""),
+            ("freeze@store-1", ""),
+            ("cpu-pressure@store-2=10%", ""),
+            ("clock-jump@store-3=-5s", "behind"),
+            ("clock-skew@store-1", " ended "),
+        ],
+    ),
+    (
+        "--value-bytes 2000",
+        &[
+            ("partition@store-1", "held back "),
+            ("isolate@store-2", "held back "),
+            ("delay@store-3=400ms", " ms longer on average"),
+            ("loss@store-1=30%", "were lost and retransmitted"),
+            ("slow-network@store-2=1KiB", "KiB/s at most"),
+        ],
+    ),
+    (
+        "--value-bytes 20000 --workload register",
+        &[
+            ("slow-disk@store-1=200ms", ""),
+            ("hung-disk@store-2", " waited"),
+            ("disk-full@store-3", ""),
+            ("disk-error@store-1", " failed"),
+            ("power-failure@store-2", ""),
+            ("flip-bit@store-3", " returned a flipped bit"),
+        ],
+    ),
+    // A FUSE disk would hold the pages that the store must do without.
+    ("--value-bytes 20000", &[("memory-pressure@store-2", "")]),
+];
+
+#[test]
+fn every_aimed_action_has_a_row() {
+    let rows = ACTIONS.iter().flat_map(|(_, rows)| *rows);
+    let listed: Vec<_> = rows.filter_map(|(fault, _)| fault.split('@').next()).collect();
+    let missing = AimedFault::actions().map(|(name, _)| name).filter(|it| !listed.contains(it));
+    // `kubernetes::testbed` has the only target with pods.
+    assert_eq!(missing.collect::<Vec<_>>(), ["delete-pod"]);
+}
+
+#[test]
+#[ignore = "needs root, FUSE and cgroups"]
+fn every_aimed_action_has_its_effect_on_its_victim() {
+    for (flags, effects) in ACTIONS {
+        let place = Place::new();
+        let names: Vec<_> = effects.iter().map(|(name, _)| *name).collect();
+        let test = format!(
+            "test {} --nemesis {} {flags} --stores 3 --keys 20 --rate 30 --concurrency 4 \
+             --op-timeout 5 --nemesis-interval 1 --pause-ms-min 2000 --pause-ms-max 2500 --seed 1",
+            place.programs(),
+            names.join(",")
+        );
+        place.valid_under(&test, effects);
+        for fault in place.judgement().confirmed_faults().map(|it| &it.seen) {
+            println!("{} {:?}", fault.name, fault.effects);
+            // The Nth store logs to tikv-N.log, which is also linked under the id that PD gave it.
+            let log = |name| {
+                place.latest().join(format!("logs/{name}.log")).canonicalize().expect("a log")
+            };
+            let number = &fault.name.split_once("@store-").expect("a victim").1[..1];
+            let hit: Vec<_> = fault.stores.iter().map(|id| log(format!("store-{id}"))).collect();
+            assert_eq!(hit, [log(format!("tikv-{number}"))], "{}", fault.name);
+        }
+    }
+}
+
+/// Pauses these victims for longer than a window of the bound, and returns the liveness results.
+fn bounded_run(place: &Place, victims: &str, code: i32) -> Value {
+    let test = format!(
+        "test --nemesis pause@{victims} --throughput-min 30% --stores 3 --keys 20 --rate 40 \
+         --concurrency 4 --op-timeout 30 --pause-ms-max 8000 --time 40 --seed 1"
+    );
+    place.expect(&test, code);
+    verdict(place)["liveness"].take()
+}
+
+#[test]
+#[ignore = "long: measures a baseline"]
+fn a_live_run_meets_its_service_bound_with_a_majority_and_misses_it_without() {
+    let [met, missed] = std::thread::scope(|scope| {
+        let runs = [(Place::new(), "follower", 0), (Place::new(), "stores", 3)];
+        let runs = runs
+            .map(|(place, victims, code)| scope.spawn(move || bounded_run(&place, victims, code)));
+        runs.map(|run| run.join().expect("the expected exit code"))
+    });
+    assert_eq!(met["service"].as_array().map(Vec::len), Some(1), "{met}");
+    assert_eq!(missed["violations"][0]["check"], "throughput", "{missed}");
 }
 
 /// Both runs killed the leader. In one, followers waited 13 s before an election.

@@ -6,6 +6,7 @@
 //! leave the mark as well. After every command there must be no mark, and both processes must be as
 //! they were.
 
+use crate::place::{cluster::Cluster, tester};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -225,7 +226,7 @@ impl Trap {
 
     fn command(&self, arguments: &[&str]) -> Command {
         let path = std::env::var("PATH").unwrap_or_default();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut command = tester();
         command.args(arguments).current_dir(self.folder.path()).stdin(Stdio::null());
         command.env("PATH", format!("{}:{path}", self.at("bin").display()));
         command.env("XDG_STATE_HOME", self.at("state"));
@@ -360,31 +361,11 @@ fn what_a_plan_names_is_used_only_if_a_flag_names_it_too() {
     assert!(fs::read_to_string(trap.mark()).is_ok_and(|mark| mark.contains("evil")));
 }
 
-/// A foreign cluster, with a state directory and a folder of its own. It ends with this value.
-struct Foreign<'a>(&'a Trap);
-
-impl Foreign<'_> {
-    fn run(&self, arguments: &[&str]) -> String {
-        let mut command = self.0.command(arguments);
-        command.args(["--runs-dir", "clusters"]).env("XDG_STATE_HOME", self.0.at("other"));
-        String::from_utf8_lossy(&command.output().expect("it runs").stdout).into_owned()
-    }
-}
-
-impl Drop for Foreign<'_> {
-    fn drop(&mut self) {
-        self.run(&["cluster", "down", "--tag", "foreign"]);
-    }
-}
-
 #[test]
 fn leave_to_hurt_does_not_come_from_a_plan() {
     let trap = Trap::set();
-    let up = ["cluster", "up", "--kv", "3", "--detach", "--tag", "foreign", "--without-monitor"];
-    let cluster = Foreign(&trap);
-    let said = cluster.run(&[&up[..], &["--port-offset", "17000"]].concat());
-    let line = said.lines().find(|line| line.starts_with("PD client endpoints:"));
-    let pd = line.and_then(|line| line.split(['[', ']']).nth(1)).expect("an address").to_owned();
+    let cluster = Cluster::up("--kv 3");
+    let pd = cluster.pd.clone();
     let drawn = [
         "plan",
         "draw",

@@ -1,18 +1,15 @@
 //! Commands around the runs, tried on the built binary: completions, manual pages, settings,
 //! exports, a night's bad input.
 
-use crate::{excerpt, transcript::Transcript};
+use crate::{excerpt, place::tester, transcript::Transcript};
 use insta::assert_snapshot;
-use std::{
-    path::Path,
-    process::{Command, Output},
-};
+use std::{path::Path, process::Output};
 
 const USAGE: i32 = 64;
 const NO_INPUT: i32 = 66;
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str], variables: &[(&str, &str)]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+    tester()
         .args(arguments)
         .envs(variables.iter().copied())
         .current_dir(dir)
@@ -133,7 +130,7 @@ fn an_exported_history_is_judged_as_before() {
 fn a_run_needs_no_certificates_of_the_machine() {
     let dir = tempfile::tempdir().expect("a directory");
     let none = [("SSL_CERT_FILE", "/dev/null"), ("SSL_CERT_DIR", "/nonexistent")];
-    let run = ["-q", "test", "--nemesis", "none", "--time", "3", "--keys", "50"];
+    let run = ["-q", "test", "--nemesis", "none", "--time", "3", "--keys", "200", "--rate=60"];
     let output = jepsen_tikv(dir.path(), &run, &none);
     assert_eq!(output.status.code(), Some(0), "{}", said(&output.stderr));
 }

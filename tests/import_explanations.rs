@@ -1,7 +1,10 @@
 //! What `check` claims and advises about an imported file: a headline claims only what was checked,
 //! and advice does not lead to a false verdict.
 
-use crate::import_meanings::{assert_reports, check, edn, serial};
+use crate::{
+    import_meanings::{assert_reports, check, edn, serial},
+    place::tester,
+};
 use serde_json::{Value, json};
 
 const MALFORMED: i32 = 65;
@@ -59,7 +62,7 @@ fn a_proof_without_the_impossible_responses_is_incomplete() {
     let dir = tempfile::tempdir().expect("a directory");
     std::fs::write(dir.path().join("h"), etcd(&[(0, None, 3), (0, None, 2)])).expect("written");
     for (arguments, code) in [("check h --proof p", 1), ("verify p h", 2)] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut command = tester();
         let output =
             command.args(arguments.split(' ')).current_dir(&dir).output().expect("it runs");
         assert_eq!(output.status.code(), Some(code), "{output:?}");

@@ -1,9 +1,8 @@
 //! What `check` takes an imported file to mean where the file does not state it, the flags that
 //! settle that, and the explanations of its verdicts. Each case is a history beside its result.
 
-use std::fmt::Write;
-use std::path::Path;
-use std::process::Command;
+use crate::place::tester;
+use std::{fmt::Write, path::Path};
 
 const MALFORMED: i32 = 65;
 
@@ -12,7 +11,7 @@ const MALFORMED: i32 = 65;
 pub fn check(text: &str, flags: &str, code: i32) -> String {
     let file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(file.path(), text).expect("written");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+    let mut command = tester();
     let output = command.arg("check").args(flags.split_whitespace()).arg(file.path()).output();
     let output = output.expect("the binary runs");
     let [out, err] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
@@ -260,7 +259,7 @@ fn the_report_of_a_transaction_anomaly_begins_with_its_picture() {
     let flags = "simulate --workload bank --txn-mode optimistic --nemesis abandon-transaction \
                  --nemesis-interval 1 --stores 3 --concurrency 8 --time 10 --seed 2 \
                  --defect rollback-commits";
-    let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+    let mut command = tester();
     let output = command.args(flags.split(' ')).current_dir(runs.path()).output().expect("it runs");
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     let page =

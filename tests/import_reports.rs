@@ -1,16 +1,15 @@
 //! What `check` reports on other projects' histories, and how it rejects those beyond its limits.
 
-use std::io::Write;
-use std::path::Path;
-use std::process::Command;
+use crate::place::{BINARY, wrapper};
+use std::{io::Write, path::Path};
 
 const MALFORMED: i32 = 65;
 
 /// The exit code and the output of `check` with 4 GiB of address space, without line breaks.
 fn check(flags: &[&str], file: &Path) -> (i32, String) {
-    let output = Command::new("sh")
+    let output = wrapper("sh")
         .args(["-c", "ulimit -v ${LIMIT:-4194304} && exec \"$@\"", "sh"])
-        .args([env!("CARGO_BIN_EXE_jepsen-tikv"), "check", "--threads", "2"])
+        .args([BINARY, "check", "--threads", "2"])
         .envs(flags.iter().filter_map(|it| it.strip_prefix("ulimit=")).map(|it| ("LIMIT", it)))
         .args(flags.iter().filter(|it| !it.starts_with("ulimit=")))
         .arg(file)

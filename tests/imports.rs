@@ -1,7 +1,7 @@
 //! Histories of other projects, on the built binary: each file of `histories/imported` by its path
 //! and through a pipe, folders of Jepsen and etcd, and the messages about them.
 
-use crate::{excerpt, transcript::Transcript};
+use crate::{excerpt, place::tester, transcript::Transcript};
 use insta::assert_snapshot;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -35,7 +35,7 @@ fn a_verdict_that_cannot_be_written_is_complained_of() {
     let history = imported().join("jepsen-text/valid.txt");
     for json in [None, Some("--json")] {
         let full = std::fs::File::create("/dev/full").expect("a full device");
-        let mut check = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut check = tester();
         check.arg("check").arg(&history).args(json).stdout(full);
         let ended = check.output().expect("it runs");
         let said = String::from_utf8_lossy(&ended.stderr).into_owned();
@@ -50,7 +50,7 @@ fn expected() -> BTreeMap<String, String> {
 }
 
 fn command(dir: &Path, arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+    let mut command = tester();
     command.args(arguments).current_dir(dir);
     command
 }

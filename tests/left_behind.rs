@@ -7,7 +7,16 @@
 //! `max-replicas` back and deletes the keys; that it reports this once; and that no process is
 //! left.
 
-use crate::{excerpt, place::STAND_IN, transcript::Transcript};
+use crate::{
+    excerpt,
+    place::{
+        BINARY, Place,
+        cluster::{Cluster, port_offset},
+        end_by, outcome,
+        tested::LONG_TIME,
+    },
+    transcript::Transcript,
+};
 use insta::assert_snapshot;
 use nix::{
     sys::signal::{Signal, kill},
@@ -16,119 +25,54 @@ use nix::{
 use serde_json::Value;
 use std::{
     fs::{self, File},
-    os::unix::fs::{PermissionsExt, symlink},
-    path::{Path, PathBuf},
-    process::{Child, Command, Output, Stdio},
-    sync::atomic::{AtomicU32, Ordering},
-    time::{Duration, Instant},
+    ops::Deref,
+    os::unix::fs::PermissionsExt,
+    process::{Child, Command},
 };
-use tempfile::TempDir;
 
-const BINARY: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
-/// The longest wait for anything here before it counts as hanging.
-const PATIENCE: Duration = Duration::from_mins(4);
 /// Flags for faults that begin soon and last long.
-const HURT: &str =
-    "--nemesis pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1 --keys 20";
+const HURT: &str = "--nemesis pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1 --keys 20 --rate 30 --concurrency 4";
 
-/// Starts a command whose output goes to a file.
-fn started(mut command: Command, output: &Path) -> Child {
-    let said = File::create(output).expect("a file");
-    command.stdout(said.try_clone().expect("a second handle")).stderr(said);
-    command.spawn().expect("it starts")
+/// The tester's place, and a foreign cluster.
+struct Attached {
+    place: Place,
+    cluster: Cluster,
 }
 
-/// A foreign cluster, and a tester with a state directory of its own.
-struct Place {
-    folder: TempDir,
-    pd: String,
-    pids: Vec<i32>,
+impl Deref for Attached {
+    type Target = Place;
+
+    fn deref(&self) -> &Place {
+        &self.place
+    }
 }
 
-impl Place {
+impl Attached {
     fn new() -> Self {
-        static PLACES: AtomicU32 = AtomicU32::new(0);
-        let place = PLACES.fetch_add(1, Ordering::Relaxed);
-        let offset = (18_000 + (std::process::id() % 20) * 500 + place % 10 * 50).to_string();
-        let folder = tempfile::tempdir().expect("a directory");
-        let mut place = Self { folder, pd: String::new(), pids: Vec::new() };
-        let up =
-            format!("cluster up --kv 3 -d --tag foreign --without-monitor --port-offset {offset}");
-        let said = place.cluster(&up);
-        let line = said.lines().find(|line| line.starts_with("PD client endpoints:"));
-        let pd = line.and_then(|line| line.split(['[', ']']).nth(1));
-        pd.unwrap_or_else(|| panic!("{said}")).clone_into(&mut place.pd);
-        let status: Value =
-            serde_json::from_str(&place.cluster("cluster status --json --tag foreign"))
-                .expect("JSON");
-        let pids = status["instances"].as_array().expect("instances").iter();
-        place.pids = pids.filter_map(|it| i32::try_from(it["pid"].as_i64()?).ok()).collect();
-        place
+        Self { place: Place::new(), cluster: Cluster::up("--kv 3") }
     }
 
-    fn at(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
-    fn cluster(&self, arguments: &str) -> String {
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split(' ')).arg("--runs-dir").arg(self.at("clusters"));
-        let output = command.env("XDG_STATE_HOME", self.at("other-state")).output();
-        String::from_utf8_lossy(&output.expect("the binary runs").stdout).into_owned()
-    }
-
+    /// Returns a command in which `ATTACH` stands for the cluster's flags.
     fn tester(&self, arguments: &str) -> Command {
-        let arguments = arguments.replace("ATTACH", &format!("--target attach --pd {}", self.pd));
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split_whitespace()).current_dir(self.folder.path());
-        command.env("XDG_STATE_HOME", self.at("state")).stdin(Stdio::null());
-        command
-    }
-
-    /// Runs a tester's command to its end. Returns its exit code and output.
-    fn run(&self, arguments: &str) -> (Option<i32>, String) {
-        let Output { status, stdout, stderr } = self.tester(arguments).output().expect("it runs");
-        let said = [stdout, stderr].map(|it| String::from_utf8_lossy(&it).into_owned()).concat();
-        (status.code(), said)
+        self.command(
+            &arguments.replace("ATTACH", &format!("--target attach --pd {}", self.cluster.pd)),
+        )
     }
 
     fn start(&self, arguments: &str) -> Child {
-        started(self.tester(arguments), &self.at("said.txt"))
-    }
-
-    fn said(&self) -> String {
-        fs::read_to_string(self.at("said.txt")).unwrap_or_default()
+        self.spawn(&mut self.tester(arguments))
     }
 
     fn paused(&self) -> usize {
-        self.pids.iter().filter(|pid| state(**pid).as_deref() == Some("T")).count()
+        self.cluster.place.paused()
     }
 
     /// Kills a tester once a store is stopped.
     fn kill_when_paused(&self, tester: &mut Child) {
-        await_that(|| self.paused() > 0, || self.said());
-        kill9(tester);
-        // The processes that the tester started end with it and do nothing more.
-        await_that(|| self.of_testers().is_empty(), || format!("{:?}", self.of_testers()));
-        // An exiting process loses its command line before its files are closed.
-        await_that(|| !self.has_locked_record(), || "a record is still locked".into());
+        self.await_during(tester, "a pause", || self.paused() > 0);
+        end_by(Signal::SIGKILL, tester);
+        await_no_process(self);
         assert!(self.paused() > 0, "nobody else resumes it");
-    }
-
-    fn has_locked_record(&self) -> bool {
-        let records = fs::read_dir(self.at("state/jepsen-tikv")).expect("records").flatten();
-        let mut locks = records.filter_map(|record| File::open(record.path().join("lock")).ok());
-        locks.any(|lock| lock.try_lock().is_err())
-    }
-
-    /// Returns the processes of this place's testers.
-    fn of_testers(&self) -> Vec<String> {
-        let needle = self.folder.path().to_string_lossy().into_owned();
-        let clusters = self.at("clusters").to_string_lossy().into_owned();
-        let processes = fs::read_dir("/proc").expect("/proc").flatten();
-        let lines = processes.filter_map(|entry| fs::read(entry.path().join("cmdline")).ok());
-        let lines = lines.map(|line| String::from_utf8_lossy(&line).replace('\0', " "));
-        lines.filter(|line| line.contains(&needle) && !line.contains(&clusters)).collect()
     }
 
     fn max_replicas(&self) -> u64 {
@@ -139,12 +83,12 @@ impl Place {
 
     fn http(&self, method: &str, path: &str, body: &str) -> Value {
         use std::io::{Read, Write};
-        let mut stream = std::net::TcpStream::connect(&self.pd).expect("PD listens");
+        let mut stream = std::net::TcpStream::connect(&self.cluster.pd).expect("PD listens");
         let length = body.len();
         write!(
             stream,
             "{method} {path} HTTP/1.0\r\nHost: {}\r\nContent-Length: {length}\r\n\r\n{body}",
-            self.pd
+            self.cluster.pd
         )
         .expect("it hears");
         let mut answer = String::new();
@@ -154,7 +98,10 @@ impl Place {
     }
 
     fn keys(&self) -> String {
-        self.run(&format!("count --pd {} --prefix jepsen-tikv/", self.pd)).1.trim().to_owned()
+        self.run(&format!("count --pd {} --prefix jepsen-tikv/", self.cluster.pd))
+            .1
+            .trim()
+            .to_owned()
     }
 
     /// Heals from another folder. Everything but an operator's own change must be as before, and a
@@ -162,12 +109,7 @@ impl Place {
     fn heals(&self, what: &str) {
         self.http("POST", "/pd/api/v1/config", r#"{"max-replicas":2}"#);
         let elsewhere = tempfile::tempdir().expect("a directory");
-        let heal = || {
-            let output =
-                self.tester("heal").current_dir(elsewhere.path()).output().expect("it runs");
-            let said = [output.stdout, output.stderr].concat();
-            (output.status.code(), String::from_utf8_lossy(&said).into_owned())
-        };
+        let heal = || outcome(self.command("heal").current_dir(elsewhere.path()));
         let (code, said) = heal();
         assert_eq!(code, Some(0), "{what}: {said}");
         assert!(
@@ -186,37 +128,21 @@ impl Place {
     }
 }
 
-impl Drop for Place {
-    fn drop(&mut self) {
-        for pid in &self.pids {
-            let _ = kill(Pid::from_raw(*pid), Signal::SIGCONT);
-        }
-        self.cluster("cluster down --tag foreign");
-    }
-}
-
-fn state(pid: i32) -> Option<String> {
-    let text = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-    text.rsplit_once(')')?.1.split_whitespace().next().map(str::to_owned)
-}
-
-fn kill9(process: &mut Child) {
-    kill(Pid::from_raw(process.id().cast_signed()), Signal::SIGKILL).expect("it runs");
-    process.wait().expect("it can be waited for");
-}
-
-fn await_that(holds: impl Fn() -> bool, otherwise: impl Fn() -> String) {
-    let until = Instant::now() + PATIENCE;
-    while !holds() {
-        assert!(Instant::now() < until, "it does not come: {}", otherwise());
-        std::thread::sleep(Duration::from_millis(100));
-    }
+/// Waits until the processes that a killed tester started have ended with it.
+fn await_no_process(place: &Place) {
+    place.await_that("the end of its processes", || place.all_processes().is_empty());
+    // An exiting process loses its command line before its files are closed.
+    place.await_that("the release of its records", || {
+        let records = fs::read_dir(place.at("state/jepsen-tikv")).into_iter().flatten().flatten();
+        let mut locks = records.filter_map(|record| File::open(record.path().join("lock")).ok());
+        locks.all(|lock| lock.try_lock().is_ok())
+    });
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_any_killed_command_changed() {
-    let place = Place::new();
+    let place = Attached::new();
     for arguments in [
         format!("test ATTACH --allow-faults --time 120 {HURT}"),
         format!("test ATTACH --allow-faults --time 120 --rotate-keys 60 {HURT}"),
@@ -224,7 +150,7 @@ fn heal_puts_back_what_any_killed_command_changed() {
         "scenario one-store ATTACH --allow-faults --keys 50".to_owned(),
     ] {
         let small = "faults = [\"pause-one\"]\nkeys = [5, 20]\ntime-ms = [60000, 60000]\npause-ms = [50000, 50001]\n\
-                     interval-ms = [1000, 1000]\nclients = [2, 4]\n";
+                     interval-ms = [1000, 1000]\nclients = [2, 4]\nrate = [60, 60]\n";
         fs::write(place.at("small.toml"), small).expect("written");
         let mut tester = place.start(&arguments);
         place.kill_when_paused(&mut tester);
@@ -235,12 +161,14 @@ fn heal_puts_back_what_any_killed_command_changed() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_a_killed_replay_or_shrink_changed() {
-    let place = Place::new();
-    let (code, plan) = place.run(&format!("plan draw ATTACH --allow-faults --time 120 {HURT}"));
+    let place = Attached::new();
+    let (code, plan) =
+        outcome(&mut place.tester(&format!("plan draw ATTACH --allow-faults --time 120 {HURT}")));
     assert_eq!(code, Some(0), "{plan}");
     fs::write(place.at("plan.json"), &plan).expect("written");
     for command in ["replay plan.json", "replay plan.json --times 2", "shrink plan.json"] {
-        let mut tester = place.start(&format!("{command} --pd {} --allow-faults", place.pd));
+        let mut tester =
+            place.start(&format!("{command} --pd {} --allow-faults", place.cluster.pd));
         place.kill_when_paused(&mut tester);
         place.heals(command);
     }
@@ -249,7 +177,7 @@ fn heal_puts_back_what_a_killed_replay_or_shrink_changed() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_restores_max_replicas_that_a_fault_raised() {
-    let place = Place::new();
+    let place = Attached::new();
     place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":1}"#);
     let faults = HURT.replace("pause-one", "replicas,pause-one");
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {faults}"));
@@ -260,17 +188,18 @@ fn heal_restores_max_replicas_that_a_fault_raised() {
 }
 
 /// The user's own commands, which kill and start stores of the foreign cluster.
-fn commands(place: &Place) -> [String; 2] {
+fn commands(place: &Attached) -> [String; 2] {
     ["kill", "start"].map(|act| {
-        let (runs, state) = (place.at("clusters"), place.at("other-state"));
-        let arguments = "cluster {ACT} --tag foreign store-{store}".replace("{ACT}", act);
-        let (runs, state) = (runs.display(), state.display());
-        format!("env XDG_STATE_HOME={state} {BINARY} {arguments} --runs-dir {runs}")
+        let (state, flags) = (place.cluster.place.at("state"), place.cluster.flags());
+        format!(
+            "env XDG_STATE_HOME={} {BINARY} cluster {act} store-{{store}} {flags}",
+            state.display()
+        )
     })
 }
 
 /// A tester of a foreign cluster with the user's commands for kills.
-fn killing(place: &Place, arguments: &str) -> Command {
+fn killing(place: &Attached, arguments: &str) -> Command {
     let [kill, start] = commands(place);
     let mut command = place.tester(arguments);
     command.args(["--kill-command", &kill, "--start-command", &start]);
@@ -280,23 +209,16 @@ fn killing(place: &Place, arguments: &str) -> Command {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn stores_of_others_are_killed_and_started_by_the_users_commands() {
-    let place = Place::new();
-    let arguments = "test ATTACH --allow-faults --nemesis kill-one,kill-all --time 20 --keys 20 \
+    let place = Attached::new();
+    let arguments = "test ATTACH --allow-faults --nemesis kill-one,kill-all --rate 30 --concurrency 4 --keys 20 \
                  --pause-ms-min 1000 --pause-ms-max 2000 --nemesis-interval 1 --seed 1";
-    let output = killing(&place, arguments).output().expect("it runs");
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    assert_eq!(output.status.code(), Some(0), "{said}");
+    let tester = place.spawn(&mut killing(&place, &format!("{arguments} {LONG_TIME}")));
+    let said = place.ends_valid(tester, &[("kill-one", ""), ("kill-all", "")]);
     assert!(said.contains("will kill stores with `env XDG_STATE_HOME="), "{said}");
-    let verdict = fs::read(place.at("runs/latest/verdict.json")).expect("a verdict");
-    let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
-    for kind in ["kill-one", "kill-all"] {
-        let mut faults = verdict["faults"].as_array().expect("faults").iter();
-        let seen = faults.any(|it| it["name"] == kind && it["confirmed"] == true);
-        assert!(seen, "{kind}: {said}");
-    }
     // A plan does not choose commands.
     let plan = place.at("runs/latest/plan.json").display().to_string();
-    let (code, said) = place.run(&format!("replay {plan} --pd {} --allow-faults", place.pd));
+    let (code, said) =
+        place.run(&format!("replay {plan} --pd {} --allow-faults", place.cluster.pd));
     assert_eq!(code, Some(64), "{said}");
     assert_snapshot!("replay_without_commands", excerpt::error(&said.replace(BINARY, "[binary]")));
 }
@@ -304,24 +226,19 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
-    let place = Place::new();
-    let arguments = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 \
+    let place = Attached::new();
+    let arguments = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 --rate 30 --concurrency 4 \
                  --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
-    let mut tester = started(killing(&place, arguments), &place.at("said.txt"));
-    await_that(|| place.said().contains("killed store-"), || place.said());
-    kill9(&mut tester);
-    let shown = || place.cluster("cluster status --json --tag foreign");
-    let runs = || {
-        let status: Value = serde_json::from_str(&shown()).expect("JSON");
-        let instances = status["instances"].as_array().expect("instances").clone();
-        instances.iter().filter(|it| it["pid"].is_u64()).count()
-    };
+    let mut tester = place.spawn(&mut killing(&place, arguments));
+    place.await_output(&mut tester, "killed store-");
+    end_by(Signal::SIGKILL, &mut tester);
+    let runs = || place.cluster.place.servers().len();
     let before = runs();
     let (code, said) = place.run("heal");
     assert_eq!(code, Some(0), "{said}");
     let started = excerpt::message(&said, "restarted store-");
     assert_snapshot!("store_started_by_heal", excerpt::without_numbers(&started));
-    assert_eq!(runs(), before + 1, "{}", shown());
+    assert_eq!(runs(), before + 1, "{said}");
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
 }
 
@@ -352,108 +269,49 @@ exec "$@"
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_a_killed_target_check_changed() {
-    let place = Place::new();
-    let folder = place.folder.path().display().to_string();
+    let place = Attached::new();
+    let folder = place.path().display().to_string();
     fs::write(place.at("ssh"), SSH.replace("FOLDER", &folder)).expect("written");
     fs::set_permissions(place.at("ssh"), fs::Permissions::from_mode(0o755)).expect("executable");
     let arguments =
         format!("target-check ATTACH --allow-faults --ssh 127.0.0.1 --ssh-command {folder}/ssh");
     let mut tester = place.start(&arguments);
-    await_that(|| place.paused() > 0, || place.said());
-    kill9(&mut tester);
+    place.await_during(&mut tester, "a pause", || place.paused() > 0);
+    end_by(Signal::SIGKILL, &mut tester);
     // Processes that the tester was about to resume stay paused.
     fs::write(place.at("go"), "").expect("written");
-    await_that(|| place.of_testers().is_empty(), || format!("{:?}", place.of_testers()));
+    await_no_process(&place);
     assert!(place.paused() > 0, "nobody else resumes it");
     place.heals("target-check");
 }
 
-/// A folder of runs with a state directory of its own, for testers that start their clusters
-/// themselves.
-struct Home(TempDir);
-
-impl Home {
-    fn new() -> Self {
-        let home = Self(tempfile::tempdir().expect("a directory"));
-        for name in ["tikv-server", "pd-server"] {
-            symlink(STAND_IN, home.at(name)).expect("a link");
-        }
-        home
-    }
-
-    fn at(&self, name: &str) -> PathBuf {
-        self.0.path().join(name)
-    }
-
-    fn tester(&self, arguments: &str) -> Command {
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
-        command.env("XDG_STATE_HOME", self.at("state"));
-        command
-    }
-
-    fn start(&self, arguments: &str) -> Child {
-        started(self.tester(arguments), &self.at("said.txt"))
-    }
-
-    fn said(&self) -> String {
-        fs::read_to_string(self.at("said.txt")).unwrap_or_default()
-    }
-
-    /// Returns the states of all processes that have this folder in their command lines.
-    fn processes(&self) -> Vec<String> {
-        let needle = self.0.path().to_string_lossy().into_owned();
-        let pids = fs::read_dir("/proc").expect("/proc").flatten();
-        let pids = pids.filter_map(|entry| entry.file_name().to_str()?.parse::<i32>().ok());
-        let is_ours = |pid: &i32| {
-            let line = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-            String::from_utf8_lossy(&line).contains(&needle)
-        };
-        pids.filter(is_ours).filter_map(state).filter(|state| state != "Z").collect()
-    }
-
-    /// Asserts that no process runs or will be started, and that `heal` reports something once at
-    /// most.
-    fn is_healed(&self, what: &str) {
-        // A process in the middle of its exec has no command line for a moment.
-        let none_again_and_again = || {
-            (0..5).all(|_| {
-                std::thread::sleep(Duration::from_millis(50));
-                self.processes().is_empty()
-            })
-        };
-        await_that(none_again_and_again, || format!("{what}: {:?}", self.processes()));
-        let heal = || {
-            let output = self.tester("heal").output().expect("it runs");
-            let said = [output.stdout, output.stderr].concat();
-            (output.status.code(), String::from_utf8_lossy(&said).into_owned())
-        };
-        let (code, said) = heal();
-        assert_eq!(code, Some(0), "{what}: {said}");
-        assert_eq!(heal(), (Some(0), "nothing to heal\n".into()), "{what}");
-        assert_eq!(self.processes(), Vec::<String>::new(), "{what}");
-    }
+/// Asserts that no process is left, and that `heal` reports something once at most.
+fn assert_healed(place: &Place, what: &str) {
+    await_no_process(place);
+    place.expect("heal", 0);
+    assert_eq!(place.expect("heal", 0), "nothing to heal\n", "{what}");
+    assert_eq!(place.all_processes(), [], "{what}");
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn nothing_is_left_of_what_a_killed_command_started_itself() {
-    let hurt = "--nemesis pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
     for arguments in [
         "self-test --only stale-read --jobs 2 --seed 1".to_owned(),
-        format!("test --time 120 --keys 20 --stores 3 {hurt}"),
-        format!("test --time 120 --rotate-keys 60 --keys 20 --stores 3 {hurt}"),
+        format!("test --time 120 --stores 3 {HURT}"),
+        format!("test --time 120 --rotate-keys 60 --stores 3 {HURT}"),
         format!(
-            "test --target binaries --tikv-server ./tikv-server --pd-server ./pd-server --time 120 --keys 20 \
-             --stores 3 {hurt}"
+            "test --target binaries --tikv-server ./tikv-server --pd-server ./pd-server --time 120 \
+             --stores 3 {HURT}"
         ),
         "scenario one-store --keys 50".to_owned(),
     ] {
-        let home = Home::new();
+        let home = Place::new();
+        home.programs();
         let mut tester = home.start(&arguments);
-        await_that(|| home.processes().iter().any(|state| state == "T"), || home.said());
-        kill9(&mut tester);
-        home.is_healed(&arguments);
+        home.await_during(&mut tester, "a pause", || home.paused() > 0);
+        end_by(Signal::SIGKILL, &mut tester);
+        assert_healed(&home, &arguments);
     }
 }
 
@@ -465,46 +323,49 @@ fn nothing_is_left_of_what_was_killed_at_its_start() {
         "target-check --stores 3",
         "target-check --target binaries --tikv-server ./tikv-server --pd-server ./pd-server --stores 3",
         "fuzz --runs 1 --seed 1",
-        "cluster up --kv 3 --without-monitor --port-offset 16000",
+        &format!("cluster up --kv 3 --without-monitor --port-offset {}", port_offset()),
     ] {
-        let home = Home::new();
+        let home = Place::new();
+        home.programs();
         let mut tester = home.start(arguments);
-        await_that(|| home.processes().len() > 1, || home.said());
-        kill9(&mut tester);
-        home.is_healed(arguments);
+        home.await_during(&mut tester, "a store", || home.processes().len() > 1);
+        end_by(Signal::SIGKILL, &mut tester);
+        assert_healed(&home, arguments);
     }
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_killed_supervisor_takes_its_paused_stores_along() {
-    let home = Home::new();
-    let run = |arguments: &str| {
-        let output = home.tester(arguments).output().expect("it runs");
-        assert!(output.status.success(), "{arguments}: {output:?}");
-        String::from_utf8_lossy(&output.stdout).into_owned()
-    };
-    run("cluster up --kv 3 -d --without-monitor --tag own --port-offset 16500");
+    let home = Place::new();
+    let run = |arguments: &str| home.expect(arguments, 0);
+    run(&format!(
+        "cluster up --kv 3 -d --without-monitor --tag own --port-offset {}",
+        port_offset()
+    ));
     run("cluster pause store-2");
     let status: Value = serde_json::from_str(&run("cluster status --json")).expect("JSON");
     let supervisor = status["supervisor_pid"].as_i64().and_then(|pid| i32::try_from(pid).ok());
     kill(Pid::from_raw(supervisor.expect("a PID")), Signal::SIGKILL).expect("it runs");
-    home.is_healed("cluster up --detach");
-    run("cluster up --kv 3 -d --without-monitor --tag own --port-offset 16500");
+    assert_healed(&home, "cluster up --detach");
+    run(&format!(
+        "cluster up --kv 3 -d --without-monitor --tag own --port-offset {}",
+        port_offset()
+    ));
     run("cluster down");
-    home.is_healed("cluster down");
+    assert_healed(&home, "cluster down");
 }
 
 /// The process of the night dies, and the run that it started dies with it.
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
-    let place = Place::new();
+    let place = Attached::new();
     let settings = format!(
-        "budget = \"900\"\ntime = \"120\"\nself-test = \"quick\"\nworkloads = [\"register --keys 20\"]\n\
+        "budget = \"900\"\ntime = \"120\"\nself-test = \"quick\"\nworkloads = [\"register --keys 20 --rate 30 --concurrency 4\"]\n\
          nemeses = [\"pause-one --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1\"]\n\
          targets = [\"attach --pd {} --allow-faults\"]\nprofiles = [\"fast\"]\nclients = [\"direct\"]\n",
-        place.pd
+        place.cluster.pd
     );
     fs::write(place.at("nightly.toml"), settings).expect("written");
     let command = "nightly --config nightly.toml --seed 7 --out nights";
@@ -512,9 +373,9 @@ fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
     let mut night = place.start(command);
     let journal = || place.at("nights/latest/journal.jsonl");
     let begun = || fs::read_to_string(journal()).is_ok_and(|it| it.contains("begun"));
-    await_that(begun, || place.said());
-    kill9(&mut night);
-    await_that(|| place.of_testers().is_empty(), || format!("{:?}", place.of_testers()));
+    place.await_that("the journal", begun);
+    end_by(Signal::SIGKILL, &mut night);
+    await_no_process(&place);
     let row = r#"{"ended":{"label":"self-test-1","kind":"self-test","command":"x","seed":7,"outcome":"valid","exit_code":0,"reasons":[],"seconds":1.0,"measured":null,"run":null,"archive":null}}"#;
     let text = fs::read_to_string(journal()).expect("a journal");
     fs::write(journal(), format!("{text}{row}\n")).expect("written");
@@ -526,12 +387,9 @@ fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
     // The next night command heals before it removes the record.
     let mut night = place.start(command);
     place.kill_when_paused(&mut night);
-    let paused: Vec<i32> =
-        place.pids.iter().copied().filter(|pid| state(*pid).as_deref() == Some("T")).collect();
     let mut night = place.start(command);
-    await_that(|| place.said().contains("deleted the keys"), || place.said());
+    place.await_output(&mut night, "deleted the keys");
     assert!(place.said().contains("resumed process"), "{}", place.said());
-    assert!(!paused.is_empty());
     place.kill_when_paused(&mut night);
     place.heals("nightly again");
 }
@@ -539,7 +397,7 @@ fn a_killed_night_is_healed_by_heal_and_by_the_same_night() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn another_cluster_at_the_same_address_is_left_as_it_is() {
-    let place = Place::new();
+    let place = Attached::new();
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 120 {HURT}"));
     place.kill_when_paused(&mut tester);
     // The record is changed as if another cluster had taken the address since.
@@ -555,7 +413,7 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
     let (code, said) = place.run("heal");
     assert_eq!(code, Some(74), "{said}");
     assert_eq!(place.paused(), 0, "{said}");
-    let error = excerpt::error(&said.replace(&place.pd, "[pd]"));
+    let error = excerpt::error(&said.replace(&place.cluster.pd, "[pd]"));
     assert_snapshot!("another_cluster", excerpt::without_numbers(&error));
     assert_eq!((place.keys(), place.max_replicas()), (before, 2));
     assert!(record.exists(), "it is known until somebody decides");
@@ -566,63 +424,49 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn what_a_killed_playground_left_running_is_ended() {
-    let folder = tempfile::tempdir().expect("a directory");
-    for name in ["tikv-server", "pd-server"] {
-        symlink(STAND_IN, folder.path().join(name)).expect("a link");
-    }
+    let folder = Place::new();
+    folder.programs();
     let tiup = folder.path().join("tiup");
     fs::write(&tiup, include_str!("stand_ins/tiup")).expect("written");
     fs::set_permissions(&tiup, fs::Permissions::from_mode(0o755)).expect("executable");
     let inherited = std::env::var("PATH").unwrap_or_default();
     let tester = |arguments: &str| {
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
+        let mut command = folder.command(arguments);
         command.env("PATH", format!("{}:{inherited}", folder.path().display()));
-        command.env("BIN", folder.path()).env("XDG_STATE_HOME", folder.path().join("state"));
+        command.env("BIN", folder.path());
         // The stand-in's data is below this folder, so that it is removed with the rest.
         command.env("TMPDIR", folder.path());
         command
     };
-    let left = || servers(folder.path());
+    let left = || folder.servers();
     for stores in [0, 3] {
         let mut run =
             tester("test --target playground --stores 3 --time 120 --nemesis none --keys 10");
-        let mut run = run.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
+        let mut run = folder.spawn(&mut run);
         // The tester is killed while tiup starts PD, or when everything serves.
-        await_that(|| left().len() > stores, || format!("{:?}", left()));
+        folder.await_that("a server", || left().len() > stores);
         if stores > 0 {
             let latest = folder.path().join("runs/latest/history.jsonl");
-            await_that(|| latest.exists(), || format!("{:?}", left()));
+            folder.await_that("a history", || latest.exists());
         }
-        kill9(&mut run);
+        end_by(Signal::SIGKILL, &mut run);
         assert!(!left().is_empty(), "the stand-in's processes go on");
         let output = tester("heal").output().expect("it runs");
         let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         assert_eq!(output.status.code(), Some(0), "{said}");
         // The kernel kills the servers when the playground dies, which can take a moment.
-        await_that(|| left().is_empty(), || format!("{:?}\n{said}", left()));
+        folder.await_that("the end of the servers", || left().is_empty());
     }
-}
-
-/// Returns the command lines of PD and stores below a folder.
-fn servers(folder: &Path) -> Vec<String> {
-    let needle = folder.to_string_lossy().into_owned();
-    let processes = fs::read_dir("/proc").expect("/proc").flatten();
-    let lines = processes.filter_map(|entry| fs::read(entry.path().join("cmdline")).ok());
-    let lines = lines.map(|line| String::from_utf8_lossy(&line).replace('\0', " "));
-    lines.filter(|line| line.contains(&needle) && line.contains("--data-dir")).collect()
 }
 
 #[test]
 fn a_living_tester_is_left_alone_and_its_state_directory_must_be_its_own() {
-    let folder = tempfile::tempdir().expect("a directory");
-    let tester = |arguments: &str| {
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split_whitespace()).current_dir(folder.path()).stdin(Stdio::null());
-        command.env("XDG_STATE_HOME", folder.path().join("state"));
-        command
-    };
-    let up = "cluster up --kv 1 -d --without-monitor --tag own --port-offset 29000";
+    let folder = Place::new();
+    let tester = |arguments: &str| folder.command(arguments);
+    let up = &format!(
+        "cluster up --kv 1 -d --without-monitor --tag own --port-offset {}",
+        port_offset()
+    );
     let up = tester(up).output().expect("it runs");
     assert!(up.status.success(), "{up:?}");
     let heal = tester("heal").output().expect("it runs");

@@ -3,27 +3,14 @@
 
 use crate::{
     excerpt,
-    place::{Place, judgement},
+    place::{Place, cluster::Cluster, judgement, tester},
 };
 use insta::assert_snapshot;
 use judge::ended_early::Why;
-use std::{
-    path::Path,
-    process::{Command, Output},
-};
+use std::{path::Path, process::Output};
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(arguments)
-        .current_dir(dir)
-        .output()
-        .expect("the binary runs")
-}
-
-/// Returns PD's address from the output of `cluster up`.
-fn pd_address(up: &str) -> &str {
-    let pd = up.lines().find_map(|line| line.strip_prefix("PD client endpoints:"));
-    pd.and_then(|line| line.split(['[', ']']).nth(1)).unwrap_or_else(|| panic!("{up}"))
+    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
 }
 
 /// Returns the lines of parts.jsonl.
@@ -43,7 +30,8 @@ fn verdict(dir: &Path) -> serde_json::Value {
 fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let dir = tempfile::tempdir().expect("a directory");
     let common = ["test", "--nemesis", "none", "--stores", "3", "--rotate-keys", "5"];
-    let flags = ["--time", "10", "--keys", "50", "--client", "direct"];
+    let flags =
+        ["--time", "10", "--keys", "50", "--client", "direct", "--rate=100", "--concurrency=4"];
     let output = jepsen_tikv(dir.path(), &[&common[..], &flags].concat());
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
@@ -65,8 +53,10 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     assert_eq!(report.status.code(), Some(0), "{}", String::from_utf8_lossy(&report.stderr));
 
     let flags = ["--time", "600", "--workload", "register", "--defect", "failed-cas-writes"];
-    let output =
-        jepsen_tikv(dir.path(), &[&common[..5], &flags, &["--rotate-keys", "300"]].concat());
+    let output = jepsen_tikv(
+        dir.path(),
+        &[&common[..5], &flags, &["--rotate-keys", "300", "--rate=200"]].concat(),
+    );
     let said = [output.stdout, output.stderr].concat();
     let said = String::from_utf8_lossy(&said).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
@@ -87,12 +77,10 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
 #[ignore = "long: runs real clusters"]
 fn the_replay_command_of_a_failed_part_names_the_attached_cluster() {
     let place = Place::new();
-    let (_, up) =
-        place.run("cluster up --kv 1 --defect failed-cas-writes --detach --port-offset 12700");
-    let pd = pd_address(&up);
-    let flags = "--nemesis none --workload register --time 600 --rotate-keys 300";
+    let cluster = Cluster::up("--kv 1 --defect failed-cas-writes");
+    let pd = &cluster.pd;
+    let flags = "--nemesis none --workload register --rate 200 --time 600 --rotate-keys 300";
     let (code, said) = place.run(&format!("test --target attach --pd {pd} {flags}"));
-    place.run("cluster down");
     assert_eq!(code, Some(1), "{said}");
     let words: Vec<_> = said.split_whitespace().filter(|it| *it != "\\").collect();
     assert!(words.join(" ").contains(&format!("parts/000001 --pd {pd}")), "{said}");
@@ -102,8 +90,8 @@ fn the_replay_command_of_a_failed_part_names_the_attached_cluster() {
 #[ignore = "long: runs real clusters"]
 fn a_history_in_segments_is_judged_as_one() {
     let dir = tempfile::tempdir().expect("a directory");
-    let flags = ["--time", "10", "--keys", "50", "--value-bytes", "4000", "--history-segment", "1"];
-    let common = ["test", "--nemesis", "none", "--stores", "3", "--fail-fast"];
+    let flags = ["--time", "3", "--keys", "300", "--value-bytes", "4000", "--history-segment", "1"];
+    let common = ["test", "--nemesis", "none", "--stores", "3", "--rate=100", "--fail-fast"];
     let output = jepsen_tikv(dir.path(), &[&common[..], &flags].concat());
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(0), "{said}");
@@ -134,17 +122,15 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
         let said = [output.stdout, output.stderr].concat();
         (output.status.code(), String::from_utf8_lossy(&said).into_owned())
     };
-    let (_, up) = run("cluster up --kv 1 --defect failed-cas-writes --detach");
-    let pd = pd_address(&up);
+    let cluster = Cluster::up("--kv 1 --defect failed-cas-writes");
+    let pd = &cluster.pd;
     let monitor = format!("monitor --target attach --pd {pd} --keys 1 --concurrency 16 --parts 1");
     let (code, said) = run(&monitor);
     let (_, count) = run(&format!("count --list --pd {pd}"));
-    let down = run("cluster down");
     assert_eq!(code, Some(1), "{said}");
     let part = judgement(&dir.path().join("monitor/findings/000001"));
     assert_eq!(part.ended_early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
     assert!(!count.contains("jepsen-tikv/"), "{count}");
-    assert_eq!(down.0, Some(0), "{}", down.1);
     assert!(dir.path().join("monitor/findings/000001/report.html").is_file(), "{said}");
     let state = std::fs::read(dir.path().join("monitor/monitor.json")).expect("written");
     let state: serde_json::Value = serde_json::from_slice(&state).expect("JSON");

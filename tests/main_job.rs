@@ -23,7 +23,7 @@ fn verdict(place: &Place, line: &str, code: i32) -> Value {
 fn a_correct_cluster_is_valid_under_pauses_and_kills() {
     let place = Place::new();
     let faults = "--nemesis pause-leader,kill-one --nemesis-interval 1 --pause-ms-max 2000";
-    let run = verdict(&place, &format!("test {LIGHT} {faults} --time 30"), 0);
+    let run = verdict(&place, &format!("test {LIGHT} {faults} --time 15"), 0);
     assert_eq!(run["validity"], "valid");
     for kind in ["pause-leader", "kill-one"] {
         assert!(!place.confirmed(kind).is_empty(), "{kind}: {}", run["faults"]);

@@ -1,11 +1,7 @@
 //! Processes with network namespaces of their own, on the built binary: faults are seen to act and
 //! to be healed, and nothing is left.
 
-use crate::{
-    needs,
-    place::{Place, assert_confirmed},
-    transcript::Transcript,
-};
+use crate::{needs, place::Place, transcript::Transcript};
 use histories::cluster_sample::Sample;
 use nix::{
     sys::signal::{Signal, kill},
@@ -17,7 +13,7 @@ use std::{
 };
 
 /// Few keys, which are loaded quickly, and faults long enough for another leader.
-const SMALL: &str = "--network namespaces --stores 3 --workload register --keys 20 --rate 200 \
+const SMALL: &str = "--network namespaces --stores 3 --workload register --keys 20 --rate 30 --concurrency 4 \
                      --op-timeout 5 --nemesis-interval 1 --seed 1";
 
 /// A place on a machine that can have such a network.
@@ -43,18 +39,15 @@ fn an_embedded_leader_that_is_cut_off_is_replaced_and_comes_back() {
     let place = place();
     let arguments = "test --nemesis partition-leader,partition-one-way,lose-messages,slow-network";
     // A slow network drops nothing of a load that it can carry.
-    let lengths = "--time 50 --pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 10000";
-    let (code, said) = place.run(&format!("{arguments} {lengths} {SMALL}"));
-    assert_eq!(code, Some(0), "{said}");
+    let lengths = "--pause-ms-min 4000 --pause-ms-max 5000 --value-bytes 10000";
     let effects = [
         ("partition-leader", "dropped "),
         ("partition-one-way", "dropped "),
         ("lose-messages", "were lost and retransmitted"),
         ("slow-network", "KiB/s at most"),
     ];
-    assert_confirmed(&place, &effects, &said);
+    let said = place.valid_under(&format!("{arguments} {lengths} {SMALL}"), &effects);
     assert!(has_moved_a_leader(&place), "{said}");
-    assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 #[test]
@@ -63,13 +56,10 @@ fn real_programs_are_cut_off_and_killed_and_come_back_at_their_addresses() {
     let place = place();
     let arguments =
         format!("test {} --nemesis partition-leader,partition-pd,kill-one", place.programs());
-    let lengths = "--time 40 --pause-ms-min 4000 --pause-ms-max 5000";
-    let (code, said) = place.run(&format!("{arguments} {lengths} {SMALL}"));
-    assert_eq!(code, Some(0), "{said}");
+    let lengths = "--pause-ms-min 4000 --pause-ms-max 5000";
     let effects = [("partition-leader", "dropped "), ("partition-pd", " to PD"), ("kill-one", "")];
-    assert_confirmed(&place, &effects, &said);
+    let said = place.valid_under(&format!("{arguments} {lengths} {SMALL}"), &effects);
     assert!(has_moved_a_leader(&place), "{said}");
-    assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 /// The tester's interface goes with the namespace of its other end, which nothing but the tester

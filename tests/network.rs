@@ -4,8 +4,8 @@
 
 use crate::{
     place::{
-        Place, assert_confirmed,
-        tested::{has_confirmed, is_tested},
+        Place,
+        tested::{LONG_TIME, is_tested},
     },
     transcript::Transcript,
 };
@@ -14,19 +14,8 @@ use serde_json::Value;
 use std::fs;
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
-const SMALL: &str = "--keys 20 --rate 200 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 \
+const SMALL: &str = "--keys 20 --rate 40 --concurrency 4 --op-timeout 5 --pause-ms-min 1500 --pause-ms-max 2500 \
                      --nemesis-interval 1 --seed 1";
-
-/// Runs a test until each of these faults has had its effect, and asserts that it is valid.
-/// Returns its output.
-fn valid_under(place: &Place, test: &str, effects: &[(&str, &str)]) -> String {
-    let (code, said) = place.run_until(test, |it| {
-        is_tested(it) && effects.iter().all(|(kind, effect)| has_confirmed(it, kind, effect))
-    });
-    assert_eq!(code, Some(0), "{said}");
-    assert_confirmed(place, effects, &said);
-    said
-}
 
 #[test]
 #[ignore = "long: runs real clusters"]
@@ -39,10 +28,9 @@ fn a_correct_cluster_is_valid_under_every_partition() {
         .split(',')
         .map(|kind| (kind, if kind == "partition-pd" { " to PD" } else { "held back " }))
         .collect();
-    let said = valid_under(&place, &test, &expected);
+    let said = place.valid_under(&test, &expected);
     assert!(said.contains("cut PD off from stores 1–4"), "{said}");
     assert!(said.contains("healed the network: "), "{said}");
-    assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 #[test]
@@ -58,9 +46,8 @@ fn a_correct_cluster_is_valid_under_bad_weather_and_without_pd() {
         ("pause-pd", "PD was paused"),
         ("kill-pd", "PD was down"),
     ];
-    let said = valid_under(&place, &test, &effects);
+    let said = place.valid_under(&test, &effects);
     assert!(said.contains("restarted PD"), "{said}");
-    assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 const OF_PD_LEADER: [(&str, &str); 4] = [
@@ -77,20 +64,18 @@ fn a_correct_cluster_is_valid_while_its_pds_change_their_leader() {
     let place = Place::new();
     let kinds = OF_PD_LEADER.map(|(kind, _)| kind).join(",");
     let test = format!("test --pd 3 --nemesis {kinds} --stores 3 {SMALL}");
-    valid_under(&place, &test, &OF_PD_LEADER);
+    place.valid_under(&test, &OF_PD_LEADER);
     let verdict = fs::read(place.latest().join("verdict.json")).expect("a verdict");
     let verdict: Value = serde_json::from_slice(&verdict).expect("JSON");
     assert!(verdict["timestamps"]["given"].as_u64() > Some(50), "{}", verdict["timestamps"]);
-    assert_eq!(place.servers(), Vec::<String>::new());
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_pd_that_forgets_its_timestamps_is_caught() {
     let place = Place::new();
-    let arguments = "test --nemesis kill-pd --stores 3 --time 12 --defect timestamps-go-back";
-    let (code, said) = place.run(&format!("{arguments} {SMALL}"));
-    assert_eq!(code, Some(1), "{said}");
+    let test = "test --nemesis kill-pd --stores 3 --defect timestamps-go-back";
+    let said = place.catches(&format!("{test} {SMALL}"));
     let timestamps = place.judgement().judgement.timestamps.expect("timestamps");
     assert!(timestamps.broken > 0 && !timestamps.examples.is_empty(), "{said}");
 }
@@ -104,13 +89,8 @@ fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     let place = Place::new();
     let arguments = "--nemesis partition-leader --pause-ms-min 2500 --pause-ms-max 3500 \
                  --nemesis-interval 1 --stores 3 --concurrency 64 --idle-clients 24 \
-                 --op-timeout 500ms --keys 20 --time 60 --fail-fast --defect stale-read";
-    let caught = (1..=5).find_map(|seed| {
-        let (code, said) = place.run(&format!("test {arguments} --seed {seed}"));
-        assert!(matches!(code, Some(0..=2)), "{said}");
-        (code == Some(1)).then_some(said)
-    });
-    let said = caught.expect("none of five runs caught it");
+                 --op-timeout 500ms --keys 20 --rate 400 --seed 1 --defect stale-read";
+    let said = place.catches(&format!("test {arguments}"));
     let judgement = place.judgement();
     assert_eq!(judgement.verdict(), RunVerdict::Invalid, "{said}");
     assert!(judgement.faults.iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
@@ -122,8 +102,8 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
     let place = Place::new();
     let target = place.programs();
     let kinds = "partition-leader,partition-pd,pause-pd,kill-pd";
-    let arguments = format!("test {target} --nemesis {kinds} --stores 3 --time 30 {SMALL}");
-    let mut tester = place.start(&arguments);
+    let arguments = format!("test {target} --nemesis {kinds} --stores 3 {LONG_TIME} {SMALL}");
+    let tester = place.start(&arguments);
     place.await_that("the stores", || place.servers().len() >= 4);
     for line in place.servers() {
         let value = |flag: &str| {
@@ -134,17 +114,13 @@ fn real_programs_are_reached_through_the_proxy_by_their_own_flags() {
         let called = value("--advertise-addr=").or_else(|| value("--advertise-client-urls="));
         assert_ne!(Some(own), called, "{line}");
     }
-    let status = tester.wait().expect("it ends");
-    let said = place.said();
-    assert_eq!(status.code(), Some(0), "{said}");
     let effects = [
         ("partition-leader", "held back "),
         ("partition-pd", " to PD"),
         ("pause-pd", "PD was paused"),
         ("kill-pd", "PD was down"),
     ];
-    assert_confirmed(&place, &effects, &said);
-    assert_eq!(place.servers(), Vec::<String>::new());
+    place.ends_valid(tester, &effects);
 }
 
 #[test]
@@ -179,7 +155,8 @@ fn the_plan_says_how_processes_reach_each_other() {
 #[ignore = "long: a large simulation"]
 fn a_transactional_client_can_be_partitioned() {
     let place = Place::new();
-    let flags = "--workload bank --nemesis partition-client --stores 3 --time 20 --seed 1";
+    let flags =
+        "--workload bank --nemesis partition-client --stores 3 --rate 100 --time 20 --seed 1";
     let (code, output) = place.run(&format!("simulate {flags}"));
     assert_eq!(code, Some(0), "{output}");
     assert!(!place.confirmed("partition-client").is_empty(), "{output}");

@@ -1,12 +1,16 @@
 //! Plans as a user meets them, tried on the built binary: drawn, edited, executed again, shrunk, in
 //! virtual time and on real processes. Errors are one sentence, and no file is lost.
 
-use crate::{excerpt, place::history_lines, transcript::Transcript};
+use crate::{
+    excerpt,
+    place::{history_lines, tester},
+    transcript::Transcript,
+};
 use insta::assert_snapshot;
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
-    process::{Command, Output, Stdio},
+    process::{Output, Stdio},
     time::{Duration, Instant},
 };
 
@@ -14,11 +18,7 @@ use std::{
 const PATIENCE: Duration = Duration::from_mins(5);
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(arguments)
-        .current_dir(dir)
-        .output()
-        .expect("the binary runs")
+    tester().args(arguments).current_dir(dir).output().expect("the binary runs")
 }
 
 /// Runs a command that must end with this code, and returns its stdout.
@@ -165,7 +165,7 @@ fn an_interrupted_shrink_goes_on_where_it_was_and_ends_with_the_same_plan() {
     let (whole, parts) = (dir.path().join("one"), dir.path().join("other"));
     said(&whole, &SHRINK, 1);
     // The search is ended by Ctrl-C after three steps, and then ends by itself.
-    let mut shrink = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+    let mut shrink = tester()
         .args(SHRINK)
         .current_dir(&parts)
         .stdout(Stdio::null())
@@ -182,7 +182,7 @@ fn an_interrupted_shrink_goes_on_where_it_was_and_ends_with_the_same_plan() {
     let pid = nix::unistd::Pid::from_raw(shrink.id().cast_signed());
     let _ = nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT);
     let code = shrink.wait().expect("it ends").code();
-    assert!(matches!(code, Some(130 | 1)), "{code:?}");
+    assert_eq!(code, Some(130));
     assert!(parts.join("plan-shrink/smallest-plan.json").is_file());
     said(&parts, &SHRINK, 1);
     let smallest = |dir: &Path| std::fs::read(dir.join("plan-shrink/smallest-plan.json"));

@@ -7,14 +7,14 @@ use crate::place::Place;
 #[ignore = "long: many simulations"]
 fn what_check_proves_verify_confirms() {
     let place = Place::new();
-    let line = "simulate --workload register --keys 8 --nemesis pause-leader --stores 3 --time 20 --rate 200";
+    let line = "simulate --workload register --keys 8 --nemesis pause-leader --stores 3 --time 12 --rate 100";
     for (more, code) in [("--seed 1", 0), ("--seed 2 --defect failed-cas-writes", 1)] {
         let (ended, said) = place.run(&format!("{line} {more}"));
         assert_eq!(ended, Some(code), "{said}");
         let (ended, said) = place.run("check runs/latest --proof proof.jsonl");
         assert_eq!(ended, Some(code), "{said}");
         let (ended, said) = place.run("verify proof.jsonl runs/latest");
-        assert!(matches!(ended, Some(0 | 2)) && said.starts_with("yes: "), "{said}");
+        assert!(ended == Some(0) && said.starts_with("yes: "), "{said}");
     }
     let (ended, said) = place.run(&format!("{line} --seed 3"));
     assert_eq!(ended, Some(0), "{said}");
@@ -26,7 +26,8 @@ fn what_check_proves_verify_confirms() {
 #[ignore = "long: many simulations"]
 fn transactions_are_proved_too_and_their_counterexamples_are_histories() {
     let place = Place::new();
-    let line = "simulate --workload bank --nemesis none --stores 3 --concurrency 8 --time 5";
+    let line =
+        "simulate --workload bank --nemesis none --stores 3 --concurrency 8 --rate 200 --time 5";
     for (more, code, says) in [
         ("--seed 1", 0, "yes: the transactions have an order"),
         ("--seed 1 --defect read-skips-lock", 1, "yes: the transactions provably have no order"),

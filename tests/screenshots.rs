@@ -11,6 +11,13 @@ mod browser;
 #[expect(dead_code, reason = "the tests of pages use the rest")]
 #[path = "pages/processes.rs"]
 mod processes;
+/// The part of the harness that starts the tester.
+#[expect(dead_code, reason = "the tests use the rest")]
+mod place {
+    mod admission;
+    mod launch;
+    pub use launch::tester;
+}
 
 use browser::Browser;
 use processes::{Run, Server};

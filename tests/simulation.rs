@@ -1,16 +1,19 @@
 //! Virtual time, tried on the built binary: one seed gives one history on any machine, and fuzzing
 //! finds a defect.
 
-use crate::{excerpt, place::judgement};
+use crate::{
+    excerpt,
+    place::{judgement, tester},
+};
 use checker::FindingKind;
 use insta::assert_snapshot;
 use std::{
     path::{Path, PathBuf},
-    process::{Command, Output},
+    process::Output,
 };
 
 fn jepsen_tikv(dir: &Path, arguments: &[&str], environment: &[(&str, &str)]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+    tester()
         .args(arguments)
         .args(["--runs-dir", &dir.display().to_string()])
         .envs(environment.iter().copied())
@@ -134,13 +137,9 @@ fn a_plan_is_simulated_again_from_its_run_directory() {
 fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "simulate --defect stale-read --nemesis pause-leader --workload register --keys 3 \
-                 --time 10 --rate 100 --stores 3 --idle-clients 2 --seed";
-    let fails = |seed: &u32| {
-        let line = format!("{flags} {seed}");
-        let arguments: Vec<&str> = line.split_whitespace().collect();
-        jepsen_tikv(dir.path(), &arguments, &[]).status.code() == Some(1)
-    };
-    assert!((1..20).any(|seed| fails(&seed)), "no seed shows the defect");
+                 --time 10 --rate 100 --stores 3 --idle-clients 2 --seed 1";
+    let arguments: Vec<&str> = flags.split_whitespace().collect();
+    assert_eq!(jepsen_tikv(dir.path(), &arguments, &[]).status.code(), Some(1));
     let run = std::fs::canonicalize(dir.path().join("latest")).expect("a run");
     let (run, moments) = (run.display().to_string(), ["--branches", "8", "--moments", "6"]);
     let arguments: Vec<&str> = ["when", &run].into_iter().chain(moments).collect();
@@ -192,7 +191,7 @@ fn fuzzing_finds_a_defect_remembers_its_seed_and_tries_it_first_next_time() {
 
     // The failing run stays, and `check` judges its history again.
     let history = dir.path().join("latest/history.jsonl");
-    let check = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+    let check = tester()
         .arg("check")
         .arg(&history)
         .current_dir(dir.path())
@@ -203,7 +202,7 @@ fn fuzzing_finds_a_defect_remembers_its_seed_and_tries_it_first_next_time() {
     // The smallest part of the history is invalid too, and short enough to read.
     let minimal = dir.path().join("minimal.jsonl");
     let on = |arguments: &[&std::ffi::OsStr]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
+        let mut command = tester();
         command.args(arguments).current_dir(dir.path()).output().expect("the binary runs")
     };
     let minimized = on(&["minimize".as_ref(), history.as_os_str()]);

@@ -3,7 +3,7 @@
 
 use crate::{
     excerpt,
-    place::{Place, STAND_IN, tested::is_tested},
+    place::{Place, STAND_IN, cluster::Cluster, tested::is_tested, tester},
 };
 use insta::assert_snapshot;
 use std::{
@@ -15,10 +15,8 @@ use std::{
 };
 use tempfile::TempDir;
 
-const BINARY: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
-
 fn run(runs: &Path, arguments: &[&str]) -> Output {
-    let mut command = Command::new(BINARY);
+    let mut command = tester();
     command.args(arguments).arg("--runs-dir").arg(runs).stdin(Stdio::null());
     command.output().expect("the binary starts")
 }
@@ -30,31 +28,6 @@ fn said(output: &Output) -> String {
 
 fn code(output: &Output) -> i32 {
     output.status.code().expect("it ended by itself")
-}
-
-/// An embedded cluster that somebody else started.
-struct Cluster {
-    runs: TempDir,
-    pd: String,
-}
-
-impl Cluster {
-    fn up() -> Self {
-        let runs = tempfile::tempdir().expect("a directory");
-        let up = ["cluster", "up", "--kv", "3", "--detach", "--tag", "foreign"];
-        let output = run(runs.path(), &up);
-        assert_eq!(code(&output), 0, "{}", said(&output));
-        let text = said(&output);
-        let line = text.lines().find(|line| line.starts_with("PD client endpoints:"));
-        let pd = line.and_then(|line| line.split(['[', ']']).nth(1)).expect("an address");
-        Self { pd: pd.to_owned(), runs }
-    }
-}
-
-impl Drop for Cluster {
-    fn drop(&mut self) {
-        run(self.runs.path(), &["cluster", "down", "--tag", "foreign"]);
-    }
 }
 
 /// Returns a folder in which the stand-in has the names of the real programs.
@@ -125,9 +98,9 @@ fn what_the_real_ones_would_refuse_is_refused() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
-    let cluster = Cluster::up();
+    let cluster = Cluster::up("--kv 3");
     let place = Place::new();
-    let test = format!("test --target attach --pd {} --keys 50 --rate 200", cluster.pd);
+    let test = format!("test --target attach --pd {} --keys 50 --rate 40", cluster.pd);
     let rejection = |more: &str| {
         let (code, said) = place.run(&format!("{test} {more}"));
         assert_eq!(code, Some(64), "{said}");
@@ -235,7 +208,7 @@ impl Drop for Sshd {
 #[ignore = "needs sshd and ssh"]
 fn stores_behind_ssh_are_stopped_and_resumed_there() {
     let sshd = Sshd::start();
-    let cluster = Cluster::up();
+    let cluster = Cluster::up("--kv 3");
     let runs = tempfile::tempdir().expect("a directory");
     let ssh = sshd.command();
     let attach = ["--target", "attach", "--pd", &cluster.pd, "--ssh", "127.0.0.1"];

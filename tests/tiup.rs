@@ -104,7 +104,8 @@ fn a_release_is_installed_once_and_then_works_offline() {
     let tiup = WithTiup::new();
     // An interrupted download leaves this.
     fs::create_dir_all(tiup.at("home/components/pd/v8.5.4")).expect("made");
-    let flags = "--nemesis none --stores 1 --replicas 1 --keys 10 --time 2";
+    let flags =
+        "--nemesis none --stores 1 --replicas 1 --keys 50 --concurrency 4 --rate 100 --time 2";
     tiup.run(&format!("test --target binaries --version v8.5.4 {flags}"), 0);
     let tikv = program(&tiup.read("runs/latest/plan.json"), "tikv-server");
     assert!(tikv.ends_with("components/tikv/v8.5.4/tikv-server"), "{tikv:?}");

@@ -20,11 +20,11 @@ fn only_the_direct_client_of_a_real_run_has_the_batch_transport() {
 #[ignore = "long: runs a real cluster"]
 fn batched_writes_stay_valid_when_their_streams_break() {
     let place = Place::new();
-    let (code, said) = place.run(
+    place.valid_under(
         "test --transport batch --workload register --stores 3 --nemesis kill-one,partition-leader \
-         --time 8 --rate 300 --nemesis-interval 1 --pause-ms-max 1500 --seed 1",
+         --rate 60 --nemesis-interval 1 --pause-ms-max 1500 --seed 1",
+        &[("kill-one", ""), ("partition-leader", "")],
     );
-    assert_eq!(code, Some(0), "{said}");
     let verdict = std::fs::read(place.latest().join("verdict.json")).expect("a verdict");
     let mode = &serde_json::from_slice::<Value>(&verdict).expect("JSON")["modes"][0];
     assert!(mode["name"] == "--transport batch" && mode["times"].as_u64() > Some(0), "{mode}");

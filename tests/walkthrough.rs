@@ -8,6 +8,7 @@
 //! that would take minutes are shortened by [`SHORTER`]; nothing else is changed. Taken ports do no
 //! harm: a process takes the next free one, and later commands find the cluster by its directory.
 
+use crate::place::tester;
 use std::{
     path::Path,
     process::{Command, Output},
@@ -79,11 +80,7 @@ fn missing<'a>(output: &str, shows: &'a [String]) -> Option<&'a str> {
 fn run(directory: &Path, command: &str) -> Output {
     let mut words = command.split_whitespace();
     assert_eq!(words.next(), Some("jepsen-tikv"), "{command}");
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(words)
-        .current_dir(directory)
-        .output()
-        .expect("the binary runs")
+    tester().args(words).current_dir(directory).output().expect("the binary runs")
 }
 
 /// Runs the document's own line with the store's port.

@@ -143,9 +143,11 @@ jobs:
       - uses: actions/checkout@v4
       - name: Rust
         run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
-      - name: TiKV, PD and the programs that faults need
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest@0.9.132
+      - name: TiKV and PD
         run: |
-          sudo apt-get update && sudo apt-get install -y iproute2 nftables
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           "$HOME/.tiup/bin/tiup" install tikv pd
       - name: The suite
@@ -154,8 +156,17 @@ jobs:
           PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
           export TIKV_SERVER PD_SERVER
           # A release has no failpoints.
-          sudo --preserve-env env "PATH=$PATH" cargo test --locked --test program real_tikv:: \
-            -- --ignored --test-threads 2 --skip real_tikv::failpoints::
+          sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" TESTS='not test(failpoints::)' .ci/run real-tikv
+
+  histories:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - name: Rust
+        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - name: A million random histories against the exhaustive oracles
+        run: CHECKER_HISTORIES=1000000 .ci/run histories
 
   # Everything that reads what others wrote, a minute each (fuzz/Cargo.toml).
   fuzz:

@@ -36,14 +36,14 @@ impl Bystander {
 
     /// Runs the tester, and checks the data meanwhile and the whole cluster afterwards.
     #[track_caller]
-    pub fn run(&self, line: &str, exit_codes: &[i32]) -> String {
+    pub fn run(&self, line: &str, exit_code: i32) -> String {
         let mut tester = self.place.start(&self.expand(line));
         self.place.await_that(line, || {
             self.assert_data();
             tester.try_wait().expect("a status").is_some()
         });
         let (code, output) = (tester.wait().expect("a status").code(), self.place.said());
-        assert!(code.is_some_and(|it| exit_codes.contains(&it)), "{line}: {code:?}\n{output}");
+        assert_eq!(code, Some(exit_code), "{line}: {output}");
         self.assert_data();
         assert_eq!(self.servers.boundaries(), Vec::<Vec<u8>>::new(), "{line}\n{output}");
         let direct = DirectClient::new(vec![self.servers.pd.clone()], DirectOptions::default());

@@ -11,12 +11,13 @@ use bystander::Bystander;
 use servers::Servers;
 use std::fs;
 
-const SMALL: &str = "--keys 20 --concurrency 4 --rate 100 --seed 1";
-/// A short run on a busy machine may test too little to be valid.
-const NOT_INVALID: &[i32] = &[0, 2];
+const SMALL: &str = "--keys 20 --concurrency 4 --rate 40 --seed 1";
+/// The rest of a profile for `fuzz`, whose runs are short but have time for a fault.
+const PROFILE: &str = "keys = [20, 20]\nclients = [2, 2]\nidle-clients = [0, 0]\nrate = [100, 100]\n\
+    time-ms = [4000, 4000]\ninterval-ms = [500, 500]\nfaults = ['split']";
 
 fn assert_rejected(bystander: &Bystander, line: &str, advised_workload: &str) {
-    let output = bystander.run(line, &[64]).split_whitespace().collect::<Vec<_>>().join(" ");
+    let output = bystander.run(line, 64).split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         output.contains(&format!("--workload {advised_workload} --nemesis none`")),
         "{line}: {output}"
@@ -27,24 +28,26 @@ fn assert_rejected(bystander: &Bystander, line: &str, advised_workload: &str) {
 fn every_command(bystander: &Bystander, fitting: &str, other: &str) {
     let file = |name: &str| bystander.place.0.path().join(name);
     let commands = |workload: &str| {
-        let profile = format!("workloads = ['{workload}']\nkeys = [5, 20]\nfaults = ['split']");
+        let profile = format!("workloads = ['{workload}']\n{PROFILE}");
         fs::write(file("fuzz.toml"), profile).expect("written");
         [
             format!(
                 "test ATTACH {SMALL} --workload {workload} --regions 3 --nemesis none --time 2"
             ),
-            format!("monitor ATTACH --workload {workload} --part 3 --parts 1"),
-            "fuzz ATTACH --profile fuzz.toml --runs 1 --time-max 2s --seed 1".to_owned(),
+            format!(
+                "monitor ATTACH --workload {workload} --rate 40 --concurrency 2 --part 3 --parts 1"
+            ),
+            "fuzz ATTACH --profile fuzz.toml --runs 1 --seed 1".to_owned(),
         ]
     };
     let [test, monitor, fuzz] = commands(fitting);
-    assert!(bystander.run(&test, &[0]).contains("merged back 2 region splits"));
+    assert!(bystander.run(&test, 0).contains("merged back 2 region splits"));
     let plan = fs::read_to_string(bystander.place.latest().join("plan.json")).expect("a plan");
-    bystander.run("replay runs/latest PD --allow-faults", &[0]);
-    let output = bystander.run(&monitor, NOT_INVALID);
+    bystander.run("replay runs/latest PD --allow-faults", 0);
+    let output = bystander.run(&monitor, 0);
     assert!(!output.contains("part 1: failed"), "{output}");
-    bystander.run(&fuzz, NOT_INVALID);
-    bystander.run("target-check ATTACH", &[0]);
+    bystander.run(&fuzz, 0);
+    bystander.run("target-check ATTACH", 0);
 
     for line in commands(other) {
         assert_rejected(bystander, &line, fitting);
@@ -63,7 +66,7 @@ fn heal_after_a_kill(bystander: &Bystander, flags: &str) {
     bystander.place.await_that("a split fault", || bystander.servers.boundaries().len() > 1);
     tester.kill().expect("killed");
     tester.wait().expect("a status");
-    assert!(bystander.run("heal", &[0]).contains("merged back"));
+    assert!(bystander.run("heal", 0).contains("merged back"));
 }
 
 fn transactional_bystander(servers: Servers) {
@@ -81,8 +84,8 @@ fn transactional_bystander(servers: Servers) {
 fn raw_bystander(servers: Servers) {
     let bystander = Bystander::new(servers, false);
     every_command(&bystander, "register", "bank");
-    bystander.run("load -P workloada -p recordcount=20 PD", &[0]);
-    bystander.run("ycsb -P workloada -p recordcount=20 -p operationcount=20 PD", &[0]);
+    bystander.run("load -P workloada -p recordcount=20 PD", 0);
+    bystander.run("ycsb -P workloada -p recordcount=20 -p operationcount=20 PD", 0);
     heal_after_a_kill(&bystander, "--nemesis split");
 }
 

@@ -2,6 +2,7 @@
 
 mod runner;
 
+use crate::place::BINARY;
 use runner::{Runner, source, yaml};
 use yaml_rust2::Yaml;
 
@@ -52,7 +53,7 @@ fn the_action_rejects_wrong_inputs_and_shows_no_older_summary() {
         (("targets", "attach"), "--pd"),
         (("config", "nightly.toml"), "::error::give either config, or targets and time"),
     ] {
-        let mut runner = runner_with(concat!("'", env!("CARGO_BIN_EXE_jepsen-tikv"), "' \"$@\""));
+        let mut runner = runner_with(&format!("'{BINARY}' \"$@\""));
         assert_eq!(runner.action(&[input, ("time", "5")]), USAGE, "{}", runner.log);
         assert!(runner.log.contains(message), "{}", runner.log);
         assert_eq!(runner.read("summary"), "");

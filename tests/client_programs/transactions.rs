@@ -6,7 +6,7 @@ use crate::{
     place::{BINARY, Place},
 };
 
-const TEST: &str = "test --stores 3 --rate 200 --concurrency 4 --seed 1";
+const TEST: &str = "test --stores 3 --rate 60 --concurrency 4 --seed 1";
 
 #[test]
 #[ignore = "needs Go and its module proxy"]
@@ -46,9 +46,9 @@ fn a_program_that_exits_leaves_only_its_commits_unknown() {
         let place = Place::new();
         let program = format!("bash -c 'exec sed -u {lines}q < <({} <&0)'", go_worker());
         // A timeout, as after a slow restart of the program, would also leave a commit unknown.
-        let flags = "--workload set --txn-mode optimistic --nemesis none --time 5 --op-timeout 30";
-        let (code, said) = with_program(&place, &format!("{TEST} {flags}"), &program);
-        assert_ne!(code, Some(1), "{said}");
+        let flags = "--workload set --txn-mode optimistic --nemesis none --op-timeout 30";
+        let (code, said) = transact(&place, &format!("{TEST} {flags}"), &program, 0, 60);
+        assert_eq!(code, Some(0), "{said}");
         let counts = &place.judgement().operations["txn"];
         assert!(counts.ok > 0 && (has_unknown || counts.fail > 0), "{said}");
         assert_eq!(counts.info > 0, has_unknown, "{said}");

@@ -1,63 +1,46 @@
 //! The folder in which documented commands are run, with everything that they name.
 //!
-//! In: a shell's command line. Out: its exit code, and what it said. A cluster of three stores runs
-//! in it; it ends with this.
+//! In: a shell's command line. Out: its exit code and output.
 
-use crate::place::STAND_IN;
+use super::shortened::Way;
+use crate::place::{
+    BINARY, Place,
+    cluster::{pd_address, port_offset},
+    end_by,
+    tested::{is_invalid, is_tested},
+};
+use nix::sys::signal::Signal;
 use std::{
     fs,
-    io::Read,
     os::unix::fs::{PermissionsExt, symlink},
-    path::Path,
-    process::{Command, Stdio},
-    time::{Duration, Instant},
 };
-use tempfile::TempDir;
-
-const BINARY: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
-/// The time after which a command that goes on until Ctrl-C is ended.
-const GOES_ON: Duration = Duration::from_secs(4);
-/// The longest time for any command, beyond which it counts as hanging and is reported.
-const HANGS: Duration = Duration::from_mins(5);
 
 /// A profile for `fuzz` with small plans.
-const PROFILE: &str = "stores = [1, 3]\nkeys = [1, 5]\nclients = [2, 4]\ntime-ms = [1000, 2000]\n";
+const PROFILE: &str = "stores = [3, 3]\nkeys = [20, 20]\nclients = [2, 2]\nidle-clients = [0, 0]\n\
+    rate = [100, 100]\ntime-ms = [3000, 3000]\ninterval-ms = [500, 500]\npause-ms = [300, 500]\n\
+    workloads = ['register']\nfaults = ['pause-one']\n";
 /// A history of a register, as Jepsen writes it.
 const EDN: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
                    {:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 1}\n";
 
-/// The end of a command.
-#[derive(Debug)]
-pub struct Ended {
-    /// The exit code, if no signal ended it.
-    pub code: Option<i32>,
-    /// Its stdout and stderr.
-    pub said: String,
-}
-
 /// The folder.
-#[derive(Debug)]
-pub struct Place {
-    folder: TempDir,
+pub struct Fixture {
+    place: Place,
     /// The run that `runs/latest` is, for every command anew.
-    run: String,
-    /// PD's address.
-    pub pd: String,
+    run: std::path::PathBuf,
 }
 
-impl Place {
+impl Fixture {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let at = |name: &str| folder.path().join(name);
+        let place = Place::new();
+        let at = |name: &str| place.at(name);
         for folder in
             ["bin", "home/.local/share/bash-completion/completions", "home/.zfunc", "docs"]
         {
             fs::create_dir_all(at(folder)).expect("made");
         }
         symlink(BINARY, at("bin/jepsen-tikv")).expect("a link");
-        for name in ["tikv-server", "pd-server"] {
-            symlink(STAND_IN, at(name)).expect("a link");
-        }
+        place.programs();
         let tiup = include_str!("../stand_ins/tiup");
         for (name, text) in [("tiup", tiup), ("xdg-open", "#!/bin/sh\n")] {
             let program = at("bin").join(name);
@@ -74,122 +57,64 @@ impl Place {
         ] {
             fs::write(at(name), text).expect("written");
         }
-        let mut place = Self { folder, run: String::new(), pd: String::new() };
         // `coverage` counts only runs on correct clusters.
-        let valid = "jepsen-tikv simulate --nemesis pause-leader --keys 20 --time 16 --rate 200 \
-                     --seed 1 --stores 3";
-        let ended = place.run(valid);
-        assert_eq!(ended.code, Some(0), "{}", ended.said);
-        let failing = "jepsen-tikv simulate --workload register --defect failed-cas-writes --seed 1 --keys 2 --time 3 \
-                       --rate 200 --stores 3 --nemesis none";
-        let ended = place.run(failing);
-        assert_eq!(ended.code, Some(1), "{}", ended.said);
-        let latest = fs::canonicalize(place.path().join("runs/latest")).expect("it was made");
-        let runs = fs::canonicalize(place.path().join("runs")).expect("a folder");
-        place.run = latest.strip_prefix(runs).expect("inside").display().to_string();
+        let simulate = "simulate --rate 200 --seed 1 --stores 3";
+        place.expect(&format!("{simulate} --nemesis pause-leader --keys 20 --time 16"), 0);
+        let defect = "--workload register --defect failed-cas-writes --keys 2 --nemesis none";
+        place.expect(&format!("{simulate} {defect} --time 3"), 1);
+        let fixture = Self { run: fs::read_link(place.latest()).expect("a link"), place };
         // The folder that docs/nightly.md unpacks, and plan.json, which others write.
-        let unpacked =
-            format!("cp -r runs/{} register.pause-leader.embedded.fast.direct", place.run);
-        assert_eq!(place.run(&unpacked).code, Some(0));
-        assert_eq!(place.run("cp runs/latest/plan.json plan.json").code, Some(0));
-        place.up();
-        place
+        fixture.expect("cp -rL runs/latest register.pause-leader.embedded.fast.direct", 0);
+        fixture.expect("cp runs/latest/plan.json plan.json", 0);
+        fixture
     }
 
-    fn path(&self) -> &Path {
-        self.folder.path()
-    }
-
-    /// Makes everything as a command expects it.
-    pub fn before(&mut self, command: &str) {
-        if !self.run.is_empty() {
-            let latest = self.path().join("runs/latest");
-            let _ = fs::remove_file(&latest);
-            symlink(&self.run, latest).expect("a link");
-        }
-        // `minimize` overwrites no file, so the file of an earlier command is removed.
-        let _ = fs::remove_file(self.path().join("minimal.jsonl"));
+    /// Makes everything as a command expects it. Returns PD's address if it needs a cluster.
+    pub fn prepare(&self, command: &str) -> Option<String> {
+        let _ = fs::remove_file(self.place.latest());
+        symlink(&self.run, self.place.latest()).expect("a link");
+        self.place.run("cluster down --all");
+        let needs_cluster = command.contains(":2379")
+            || command.starts_with("jepsen-tikv cluster") && !command.contains(" up ");
+        let up = || format!("cluster up --kv 3 --detach --port-offset {}", port_offset());
+        let pd = needs_cluster.then(|| pd_address(&self.place.expect(&up(), 0)).expect("PD"));
         if command.starts_with("jepsen-tikv cluster start") {
-            self.run("jepsen-tikv cluster kill store-2");
-        } else if command.starts_with("jepsen-tikv cluster up") {
-            self.run("jepsen-tikv cluster down");
+            self.place.expect("cluster kill store-2", 0);
         } else if command.starts_with("jepsen-tikv check --merge") {
             for shard in [1, 2] {
                 let check = format!("jepsen-tikv check runs/latest --json --shard {shard}/2");
-                self.run(&format!("{check} > shard-{shard}.json"));
+                self.execute(&format!("{check} > shard-{shard}.json"), Way::Run);
+            }
+        }
+        pd
+    }
+
+    /// Runs a command through a shell, and ends it in this way.
+    pub fn execute(&self, command: &str, way: Way) -> (Option<i32>, String) {
+        let (place, inherited) = (&self.place, std::env::var("PATH").unwrap_or_default());
+        let mut shell = place.wrapper("sh");
+        shell.args(["-c", &format!("exec {command}")]);
+        shell.env("PATH", format!("{}:{inherited}", place.at("bin").display()));
+        let mut child = place.spawn(shell.env("HOME", place.at("home")).env("BIN", place.path()));
+        match way {
+            Way::Run => place.await_exit(child),
+            Way::UntilTested => place.interrupt_when(child, is_tested),
+            Way::UntilInvalid => place.interrupt_when(child, is_invalid),
+            Way::UntilPrinted(words) => {
+                place.await_output(&mut child, words);
+                (end_by(Signal::SIGINT, &mut child), place.said())
             }
         }
     }
 
-    /// The cluster is there again, whatever became of it.
-    pub fn after(&mut self, command: &str) {
-        if command.starts_with("jepsen-tikv cluster") {
-            self.run("jepsen-tikv cluster down");
-            self.up();
-        }
-    }
-
-    fn up(&mut self) {
-        // No other test takes the port of a store that is killed here.
-        let up = self.run("jepsen-tikv cluster up --kv 3 --detach --port-offset 12300");
-        let line = up.said.lines().find(|line| line.starts_with("PD client endpoints:"));
-        let pd = line.and_then(|line| line.split(['[', ']']).nth(1));
-        pd.unwrap_or_else(|| panic!("{}", up.said)).clone_into(&mut self.pd);
-    }
-
-    /// Runs a command to its end.
-    pub fn run(&self, command: &str) -> Ended {
-        self.execute(command, None)
-    }
-
-    /// Runs a command, and ends it by Ctrl-C after a while.
-    pub fn interrupt(&self, command: &str) -> Ended {
-        self.execute(command, Some(GOES_ON))
-    }
-
-    fn execute(&self, command: &str, ctrl_c_after: Option<Duration>) -> Ended {
-        let inherited = std::env::var("PATH").unwrap_or_default();
-        // The outputs go to a file: a pipe might be held open by a cluster that stays.
-        let output = self.path().join("output");
-        let file = fs::File::create(&output).expect("a file");
-        let mut child = Command::new("sh")
-            .args(["-c", &format!("exec {command}")])
-            .current_dir(self.path())
-            .env("PATH", format!("{}:{inherited}", self.path().join("bin").display()))
-            .env("HOME", self.path().join("home"))
-            .env("XDG_STATE_HOME", self.path().join("home/state"))
-            .env("BIN", self.path())
-            .stdin(Stdio::null())
-            .stdout(file.try_clone().expect("a second handle"))
-            .stderr(file)
-            .spawn()
-            .expect("a shell");
-        let began = Instant::now();
-        let pid = nix::unistd::Pid::from_raw(child.id() as i32);
-        let mut interrupted = false;
-        let code = loop {
-            if let Some(status) = child.try_wait().expect("a child of ours") {
-                break status.code();
-            }
-            if !interrupted && ctrl_c_after.is_some_and(|after| began.elapsed() >= after) {
-                interrupted = nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGINT).is_ok();
-            }
-            if began.elapsed() > HANGS {
-                let _ = child.kill();
-                let _ = child.wait();
-                break None;
-            }
-            std::thread::sleep(Duration::from_millis(20));
-        };
-        let mut said = Vec::new();
-        let file = fs::File::open(output).and_then(|mut file| file.read_to_end(&mut said));
-        file.expect("readable");
-        Ended { code, said: String::from_utf8_lossy(&said).into_owned() }
+    fn expect(&self, command: &str, code: i32) {
+        let (ended, said) = self.execute(command, Way::Run);
+        assert_eq!(ended, Some(code), "{command}: {said}");
     }
 }
 
-impl Drop for Place {
+impl Drop for Fixture {
     fn drop(&mut self) {
-        self.run("jepsen-tikv cluster down --all");
+        self.place.run("cluster down --all");
     }
 }

@@ -2,23 +2,16 @@
 //!
 //! Each command runs through a shell in a folder with the things that it names ([`fixture`]): runs,
 //! settings, a cluster, stand-ins for TiKV's programs. Commands that would take minutes are
-//! [shortened](shortened). Commands that go on until somebody ends them are ended by Ctrl-C. A
-//! command passes if it was carried out: its exit code is a verdict that it may give, and nothing
-//! panicked. `tests/walkthrough.rs` executes docs/walkthrough.md in order, and compares its output.
+//! [shortened](shortened). Commands that go on until somebody ends them are ended by Ctrl-C. Each
+//! has one expected exit code. `tests/walkthrough.rs` executes docs/walkthrough.md in order, and
+//! compares its output.
 
 mod fixture;
 mod shortened;
 
-use fixture::Place;
-use shortened::{Way, shortened};
+use fixture::Fixture;
+use shortened::{ending, shortened, tested_elsewhere};
 use std::{collections::BTreeSet, path::Path};
-
-/// The exit codes on a correct cluster: valid, or unknown because the run was shortened.
-const OF_CORRECT: &[i32] = &[0, 2];
-/// The exit codes of a command with a defect or a failing run, which a shortened run may miss.
-const OF_FAULTY: &[i32] = &[0, 1, 2];
-/// The exit code of a command that was ended before it had a verdict.
-const INTERRUPTED: i32 = 130;
 
 /// Returns the commands in the code blocks of a document.
 fn commands(document: &str) -> Vec<String> {
@@ -54,35 +47,78 @@ fn documented() -> BTreeSet<String> {
     all.into_iter().filter(|command| !walked.contains(command)).collect()
 }
 
-#[test]
-#[ignore = "long: runs every documented command"]
-fn every_command_of_the_documents_is_carried_out() {
-    let documented = documented();
-    assert!(documented.len() > 60, "only {} commands were found", documented.len());
-    let mut place = Place::new();
-    let mut failed = Vec::new();
-    for (number, command) in documented.iter().enumerate() {
-        let (line, way) = shortened(command, &place.pd, number);
-        place.before(command);
-        let ended = match way {
-            Way::Run => place.run(&line),
-            Way::Interrupt => place.interrupt(&line),
-            Way::Elsewhere(test) => {
-                println!("{command}: {test}");
-                continue;
-            }
-        };
-        place.after(command);
-        println!("{command}\n  as {line}: {:?}", ended.code);
-        let is_interrupted = matches!(way, Way::Interrupt) && ended.code == Some(INTERRUPTED);
-        let is_faulty = ["--defect", "--lie", "runs/latest", "--merge", "replay"]
-            .iter()
-            .any(|it| command.contains(it));
-        let expected = if is_faulty { OF_FAULTY } else { OF_CORRECT };
-        let carried_out = is_interrupted || ended.code.is_some_and(|code| expected.contains(&code));
-        if !carried_out || ended.said.contains("panicked") {
-            failed.push(format!("{command}\n  as {line}: {:?}\n{}", ended.code, ended.said));
+/// The commands that one test runs in order, because some read the files of earlier ones.
+#[derive(PartialEq, Clone, Copy)]
+enum Group {
+    Defects,
+    OtherTargets,
+    Workloads,
+    Faults,
+    Searches,
+    Others,
+}
+
+fn group(command: &str) -> Group {
+    match command.split(' ').nth(1).unwrap_or_default() {
+        "test" if command.contains("--defect") => Group::Defects,
+        "test" if command.contains("--target") => Group::OtherTargets,
+        "test" if command.contains("--workload") => Group::Workloads,
+        "test" => Group::Faults,
+        "fuzz" | "monitor" | "target-check" => Group::Searches,
+        _ => Group::Others,
+    }
+}
+
+fn run_commands(wanted: Group) {
+    let mut commands = documented();
+    assert!(commands.len() > 60, "only {} commands were found", commands.len());
+    commands.retain(|it| group(it) == wanted && tested_elsewhere(it).is_none());
+    assert!(!commands.is_empty());
+    let (fixture, mut failed) = (Fixture::new(), Vec::new());
+    for command in &commands {
+        let line = shortened(command, &fixture.prepare(command).unwrap_or_default());
+        let ((way, expected), began) = (ending(command), std::time::Instant::now());
+        let (code, said) = fixture.execute(&line, way);
+        println!("{code:?} after {:.0?}: {line}", began.elapsed());
+        if code != Some(expected) || said.contains("panicked") {
+            failed.push(format!("{command}\n  as {line}: {code:?}, not {expected}\n{said}"));
         }
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn tests_with_defects() {
+    run_commands(Group::Defects);
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn tests_of_other_targets() {
+    run_commands(Group::OtherTargets);
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn tests_of_workloads() {
+    run_commands(Group::Workloads);
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn tests_of_faults() {
+    run_commands(Group::Faults);
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn searches_and_checks_of_targets() {
+    run_commands(Group::Searches);
+}
+
+#[test]
+#[ignore = "long: runs documented commands"]
+fn other_commands() {
+    run_commands(Group::Others);
 }

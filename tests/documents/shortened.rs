@@ -1,27 +1,30 @@
 //! Shortens documented commands, so that they run quickly.
 //!
-//! In: a command, and the address of a cluster. Out: the command to run, and the way in which it
-//! ends.
+//! In: a command, and the address of a cluster. Out: the command to run, the way in which it
+//! ends, and its exit code.
+
+use crate::place::cluster::port_offset;
 
 /// The way in which a command ends.
 #[derive(Debug, Clone, Copy)]
 pub enum Way {
     /// It ends by itself.
     Run,
-    /// It is ended by Ctrl-C after a while.
-    Interrupt,
-    /// It is not run by this test, but by the one named here.
-    Elsewhere(&'static str),
+    /// It is ended by Ctrl-C once its history has tested enough.
+    UntilTested,
+    /// It is ended by Ctrl-C once its history has a violation.
+    UntilInvalid,
+    /// It is ended by Ctrl-C once it has printed these words.
+    UntilPrinted(&'static str),
 }
 
 /// Flags whose values are times and counts, with their values in this test.
-const LESS: [(&str, &str); 9] = [
-    ("--time", "2"),
+const LESS: [(&str, &str); 8] = [
     ("--for", "1s"),
     ("--runs", "1"),
     ("--times", "2"),
     ("--keys", "50"),
-    ("--rate", "200"),
+    ("--rate", "40"),
     ("--kv", "3"),
     ("--rotate-keys", "5"),
     ("--nemesis-interval", "1"),
@@ -36,10 +39,15 @@ const WORDS: [(&str, &str); 6] = [
     ("./target/release/tikv-server", "./tikv-server"),
 ];
 
-/// Returns the command to run, and the way in which it ends. `number` makes names unique.
-pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
+/// Returns the command to run.
+pub fn shortened(command: &str, pd: &str) -> String {
     let given = |word: &str| command.split(' ').any(|it| it == word);
     let subcommand = command.split(' ').nth(1).unwrap_or_default();
+    let time = match (ending(command).0, subcommand) {
+        (Way::Run, "simulate") => "12",
+        (Way::Run, _) if !given("--fail-fast") => "5",
+        _ => "600",
+    };
     let mut words: Vec<String> = command.split_whitespace().map(str::to_owned).collect();
     for at in 1..words.len() {
         let before = words[at - 1].clone();
@@ -48,6 +56,8 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
             (*less).clone_into(word);
         } else if let Some((_, other)) = WORDS.iter().find(|(it, _)| it == word) {
             (*other).clone_into(word);
+        } else if before == "--time" {
+            time.clone_into(word);
         } else if word == "PATH" {
             // The program has the flag's name.
             *word = before.replace("--", "./");
@@ -59,11 +69,8 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
     let mut add = |flags: &str| more.push(flags.to_owned());
     match subcommand {
         "test" | "simulate" => {
-            if given("--rotate-keys") {
-                // A part is as long as all of it.
-                words.iter_mut().filter(|word| *word == "2").for_each(|word| "5".clone_into(word));
-            } else if !given("--time") {
-                add("--time 2");
+            if !given("--time") {
+                add(&format!("--time {time}"));
             }
             if !given("--seed") {
                 add("--seed 1");
@@ -73,60 +80,88 @@ pub fn shortened(command: &str, pd: &str, number: usize) -> (String, Way) {
                 add("--keys 50");
             }
             if has_workload && !given("--rate") {
-                add("--rate 200");
+                add(if given("--defect") { "--rate 200" } else { "--rate 40" });
+            }
+            if has_workload
+                && !given("--concurrency")
+                && !given("--defect")
+                && !given("--raft-faults")
+            {
+                add("--concurrency 4");
+            }
+            if given("--rotate-keys") {
+                add("--nemesis-interval 500ms --pause-ms-max 500");
             }
             if given("attach") {
-                add(&format!("--allow-faults --prefix docs-{number}/"));
+                add("--allow-faults");
             } else if !given("--stores") {
                 add("--stores 3");
             }
         }
-        "fuzz" if given("--simulate") => add("--time-max 2s"),
-        // The seed rules out faults that change the set of stores: the stand-ins for PD and TiKV
-        // cannot, so such a fault waits for minutes.
-        "fuzz" if given("binaries") => add("--time-max 1s --profile small.toml --seed 1"),
-        "fuzz" => add("--time-max 1s --profile small.toml --seed 1"),
+        "fuzz" if given("--seed") => add("--profile small.toml"),
+        "fuzz" => add("--profile small.toml --seed 1"),
         "scenario" => add("--window 1 --gap-max 5m --keys 100"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),
         "when" => add("--branches 2 --moments 2"),
-        "monitor" => add(&format!("--prefix docs-{number}/")),
+        "monitor" => add("--rate 40 --concurrency 2 --part 3 --parts 1"),
+        "cluster" if given("up") => add(&format!("--port-offset {}", port_offset())),
         "target-check" if given("attach") => add("--allow-faults"),
         "target-check" => add("--stores 3"),
         "nightly" if !given("merge") => add("--fresh"),
         _ => {}
     }
-    let way = match subcommand {
-        _ if given("--kubernetes") => {
-            Way::Elsewhere("tests/kubernetes runs it with a mock kubectl")
+    words.extend(more);
+    words.join(" ")
+}
+
+/// Returns the way in which a shortened command ends, and its exit code.
+pub fn ending(command: &str) -> (Way, i32) {
+    const INTERRUPTED: i32 = 130;
+    let given = |word: &str| command.split(' ').any(|it| it == word);
+    match command.split(' ').nth(1).unwrap_or_default() {
+        "test" if given("--defect") && given("--fail-fast") => (Way::Run, 1),
+        "test" if given("--defect") || given("--lie") => (Way::UntilInvalid, 1),
+        // The stand-ins have no change feed.
+        "test" if given("--change-feed") => (Way::Run, 2),
+        "test" if given("--rotate-keys") || given("--interleave") || given("lose-store") => {
+            (Way::Run, 0)
         }
+        "test" => (Way::UntilTested, 0),
+        // Nine shards are missing.
+        "nightly" if given("merge") => (Way::Run, 2),
+        "nightly" | "self-test" => (Way::UntilPrinted("seed "), INTERRUPTED),
+        "serve" => (Way::UntilPrinted("http://"), 0),
+        "cluster" if given("--watch") => (Way::UntilPrinted("store-1"), 0),
+        "check" if given("history.edn") => (Way::Run, 0),
+        // These get the fixture's failed run.
+        "check" | "minimize" | "replay" | "shrink" => (Way::Run, 1),
+        _ => (Way::Run, 0),
+    }
+}
+
+/// Names the test of a command that needs more than the fixture has.
+pub fn tested_elsewhere(command: &str) -> Option<&'static str> {
+    let given = |word: &str| command.split(' ').any(|it| it == word);
+    match command.split(' ').nth(1).unwrap_or_default() {
+        _ if given("--kubernetes") => Some("tests/kubernetes runs it with a mock kubectl"),
         _ if given("--tiup-cluster") || given("--topology") => {
-            Way::Elsewhere("tests/hosts runs it on hosts made of namespaces")
+            Some("tests/hosts runs it on hosts made of namespaces")
         }
-        "test" | "monitor" if given("attach") && given("bank") => {
-            Way::Elsewhere("tests/attach runs it on a cluster without raw keys")
+        "test" if given("--read-paths") => Some("tests/real_tikv runs it on real TiKV"),
+        "test" if given("--recovery-max") => {
+            Some("a baseline cannot be shortened; tests/experiments.rs has runs with bounds")
         }
-        "test" if given("--read-paths") => Way::Elsewhere("tests/real_tikv runs it on real TiKV"),
-        "test" if given("--recovery-max") => Way::Elsewhere(
-            "a baseline cannot be shortened; tests/experiments.rs checks recorded runs",
-        ),
-        "test" if given("--ssh") => Way::Elsewhere("tests/targets.rs tests a host behind ssh"),
-        "test" if given("--kill-command") => {
-            Way::Elsewhere("tests/left_behind.rs tests commands that kill")
-        }
+        "test" if given("--ssh") => Some("tests/targets.rs tests a host behind ssh"),
+        "test" if given("--kill-command") => Some("tests/left_behind.rs tests commands that kill"),
         "test" if command.contains("--network namespaces") => {
-            Way::Elsewhere("tests/namespaces.rs runs it where the system allows it")
+            Some("tests/namespaces.rs runs it where the system allows it")
         }
         "test" if command.contains("--client-command") => {
-            Way::Elsewhere("tests/embedded_cluster/stock_clients.rs runs clients of others")
+            Some("tests/embedded_cluster/stock_clients.rs runs clients of others")
         }
         "export" if command.ends_with(".parquet") => {
-            Way::Elsewhere("src/commands/parquet_file.rs tests it, if it is built")
+            Some("src/commands/parquet_file.rs tests it, if it is built")
         }
-        "nightly" if given("merge") => Way::Run,
-        "serve" | "nightly" | "self-test" | "monitor" => Way::Interrupt,
-        "cluster" if given("--watch") || given("up") && !given("--detach") => Way::Interrupt,
-        _ => Way::Run,
-    };
-    words.extend(more);
-    (words.join(" "), way)
+        _ => None,
+    }
 }

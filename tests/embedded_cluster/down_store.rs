@@ -2,10 +2,8 @@
 //! a healthy store. When it comes back, its old peers learn that they were removed, and destroy
 //! themselves.
 
-use super::{
-    cluster::{Cluster, until},
-    durability::{OP_TIMEOUT, client, lost, put_of},
-};
+use super::durability::{OP_TIMEOUT, client, lost, put_of};
+use crate::place::{cluster::Cluster, until};
 use ::client::{PdHttp, RawKv, RequestOutcome, pd_http::PdRegion};
 use std::{
     collections::BTreeSet,
@@ -76,7 +74,7 @@ async fn write(pd: &str, keys: &BTreeSet<String>) {
 #[ignore = "long: runs real clusters"]
 fn replicas_of_a_store_that_is_down_move_away_and_its_old_peers_end_when_told() {
     let runtime = Runtime::new().expect("a runtime");
-    let cluster = Cluster::of_stores(STORES);
+    let cluster = Cluster::up(&format!("--kv {STORES} --enable-ttl"));
     let pd = PdHttp::new(&cluster.pd, OP_TIMEOUT).expect("an address");
     let keys: BTreeSet<String> =
         (0..30).map(|n| format!("{}{n}", ["a", "s", "z"][n % 3])).collect();

@@ -1,6 +1,6 @@
 //! Every process, PD among them, is killed at any instant, and no acknowledged write is lost.
 
-use super::cluster::{Cluster, PATIENCE, until};
+use crate::place::{PATIENCE, cluster::Cluster, until};
 use client::{Answer, DirectClient, DirectOptions, Operation, RawKv, RequestOutcome};
 use std::{
     collections::BTreeSet,
@@ -105,7 +105,7 @@ pub async fn lost(pd: &str, written: &BTreeSet<String>) -> Vec<String> {
 #[ignore = "long: runs real clusters"]
 fn no_kill_of_all_stores_and_pd_loses_an_acknowledged_write() {
     let runtime = Runtime::new().expect("a runtime");
-    let mut cluster = Cluster::start();
+    let mut cluster = Cluster::up("--kv 3 --enable-ttl");
     let mut written = BTreeSet::new();
     for round in 0..ROUNDS {
         let load = Load::start(&runtime, &cluster.pd, round);

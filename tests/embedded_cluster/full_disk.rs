@@ -3,10 +3,8 @@
 //!
 //! The disk is a small tmpfs, which only root can mount.
 
-use super::{
-    cluster::{Cluster, PATIENCE},
-    durability::{OP_TIMEOUT, client, lost, put_of},
-};
+use super::durability::{OP_TIMEOUT, client, lost, put_of};
+use crate::place::{PATIENCE, cluster::Cluster};
 use client::{Answer, Operation, RawKv, RequestOutcome};
 use std::{
     collections::BTreeSet,
@@ -90,7 +88,7 @@ async fn put_until(
 fn a_full_disk_refuses_writes_and_recovers() {
     let disk = SmallDisk::mount().expect("root can mount a tmpfs");
     let runtime = Runtime::new().expect("a runtime");
-    let mut cluster = Cluster::start_in(disk.path());
+    let mut cluster = Cluster::up_in(disk.path(), "--kv 3 --enable-ttl");
     let mut written = BTreeSet::new();
     runtime.block_on(put_until(&cluster.pd, "before", &mut written, |outcome| {
         matches!(outcome, RequestOutcome::Ok(_))

@@ -6,5 +6,4 @@ mod durability;
 mod full_disk;
 mod stock_clients;
 
-use crate::place::cluster;
 pub use stock_clients::go_worker;

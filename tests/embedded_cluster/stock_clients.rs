@@ -6,7 +6,13 @@
 //! The other programs are in `tests/stock_clients/`. Python's libraries are installed into a venv
 //! below `target/tmp`, which is used again; Go's program is built there.
 
-use super::cluster::{Cluster, PATIENCE, until};
+use crate::place::{
+    PATIENCE, Place,
+    cluster::Cluster,
+    outcome,
+    tested::{LONG_TIME, has_lasted, is_tested},
+    until,
+};
 use client::PdHttp;
 use std::{
     io::{BufRead, BufReader},
@@ -24,8 +30,6 @@ use tokio::runtime::Runtime;
 const PYTHON_LIBRARIES: [&str; 2] = ["tikv-client==0.0.4", "tikv-python==0.1.1"];
 /// The number of acknowledged puts that show a client's progress.
 const PROGRESS: usize = 20;
-/// Held while a Go program is built, so that the second build uses the cache of the first.
-static BUILDING: Mutex<()> = Mutex::new(());
 
 fn programs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stock_clients")
@@ -40,6 +44,13 @@ fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stock-clients").join(name);
     std::fs::create_dir_all(&folder).expect("the build's own folder");
     folder
+}
+
+/// Locks a build against the tests of all processes, so that only the first does the work.
+fn lock(name: &str) -> std::fs::File {
+    let file = std::fs::File::create(folder("locks").join(name)).expect("a file");
+    file.lock().expect("a lock");
+    file
 }
 
 /// Runs a program. Returns the reason if it cannot be run or fails.
@@ -64,6 +75,7 @@ fn must(command: &mut Command) {
 /// Returns a Python with both libraries.
 fn python() -> &'static Path {
     static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
+        let _turn = lock("venv");
         let venv = folder("venv");
         let python = venv.join("bin/python");
         let has_both = || succeed(Command::new(&python).args(["-c", "import tikv, tikv_client"]));
@@ -79,12 +91,14 @@ fn python() -> &'static Path {
 
 /// Builds the Go program of this source, and returns its path.
 fn go(source: &Path) -> PathBuf {
-    let _turn = BUILDING.lock();
+    let _turn = lock("go");
     let name = if source.starts_with(workers()) { "worker" } else { "stock-client" };
     let program = folder("go").join(name);
     let mut go = Command::new("go");
     // A Go that is older than go.mod says fetches that toolchain. It does not change go.mod.
-    go.env("GOTOOLCHAIN", "auto").env("GOFLAGS", "-mod=readonly").current_dir(source);
+    go.env("GOTOOLCHAIN", "auto")
+        .env("GOFLAGS", "-mod=readonly -buildvcs=false")
+        .current_dir(source);
     // Without optimisation and debug information, which cost more than these short runs.
     go.args(["build", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-w", "-o"]);
     must(go.arg(&program).arg("."));
@@ -185,7 +199,7 @@ fn until_exit(process: &mut Child, name: &str) -> std::process::ExitStatus {
 #[ignore = "needs Python, Go and their registries"]
 fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
     let (python, go) = (python(), go(&programs().join("go")));
-    let cluster = Cluster::start();
+    let cluster = Cluster::up("--kv 3 --enable-ttl");
     let mut loads = Vec::new();
     let of_python = |script: &str| {
         let mut command = Command::new(python);
@@ -228,7 +242,7 @@ fn python_clients_execute_a_run_in_which_a_leader_is_paused() {
     for library in ["tikv-client", "tikv-python"] {
         let command = format!("{} {} {library}", python().display(), worker.display());
         assert_valid(PAUSED_LEADER, &command);
-        let (code, said) = carried_out(API_V2, &command);
+        let (code, said) = outcome(&mut test(&Place::new(), API_V2, &command));
         assert_eq!(code, Some(74), "{library}: {said}");
         assert!(said.contains("speaks version 1 of TiKV's API only"), "{library}: {said}");
     }
@@ -250,22 +264,23 @@ fn client_java_executes_a_run_in_which_a_leader_is_paused() {
 }
 
 /// These clients are linearizable where every value is unique.
-const PAUSED_LEADER: &str = "--nemesis pause-leader --nemesis-interval 2 --time 12";
-const API_V2: &str = "--nemesis none --time 3 --api-version 2";
+const PAUSED_LEADER: &str = "--nemesis pause-leader --nemesis-interval 2";
+const API_V2: &str = "--nemesis none --api-version 2";
 
 fn assert_valid(flags: &str, command: &str) {
-    let (code, said) = carried_out(flags, command);
+    let place = Place::new();
+    let tester = place.spawn(&mut test(&place, flags, command));
+    let (code, said) = place.interrupt_when(tester, |it| {
+        let has_recovered = it.confirmed_faults().any(|it| it.first_success_after_ns.is_some());
+        is_tested(it) && (flags != PAUSED_LEADER || has_recovered && has_lasted(it, 10))
+    });
     assert_eq!(code, Some(0), "{command}: {said}");
 }
 
-/// Runs a test whose clients are this program. Returns its exit code and output.
-fn carried_out(flags: &str, command: &str) -> (Option<i32>, String) {
-    let dir = tempfile::tempdir().expect("a directory");
-    let line = "--stores 3 --keys 50 --concurrency 4 --rate 100 --seed 1 --client-command";
-    let mut test = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"));
-    test.arg("test").args(flags.split(' ')).args(line.split(' ')).arg(command);
-    test.env("XDG_STATE_HOME", dir.path().join("state")).stdin(Stdio::null());
-    let ended = test.current_dir(dir.path()).output().expect("it runs");
-    let said = String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()).into_owned();
-    (ended.status.code(), said)
+/// Returns the command of a test whose clients are this program.
+fn test(place: &Place, flags: &str, program: &str) -> Command {
+    let small = "--stores 3 --keys 50 --concurrency 4 --rate 40 --seed 1";
+    let mut test = place.command(&format!("test {flags} {small} {LONG_TIME}"));
+    test.args(["--client-command", program]);
+    test
 }

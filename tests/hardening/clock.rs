@@ -1,9 +1,13 @@
 //! The wall clock of the whole run, tester and cluster, is set back and forth. Measured times come
 //! from another clock.
 
-use super::tester::{PROGRAM, Tester, judged, words};
-use crate::place::await_history_time;
+use super::tester::{end, judged};
+use crate::place::{
+    BINARY, Place, await_history_time, end_by,
+    tested::{await_assessment, is_tested},
+};
 use cluster::process_clock::Bend;
+use nix::sys::signal::Signal;
 use std::{path::Path, process::Command, time::Duration};
 use targets::clocks::Preloaded;
 
@@ -11,10 +15,10 @@ const TROUBLE: i32 = 74;
 const HOUR_MS: i64 = 3_600_000;
 
 /// Returns a command of the tester that uses this clock, as do the processes that it starts.
-fn command_with(clock: &Preloaded) -> Command {
+fn command_with(place: &Place, clock: &Preloaded, line: &str) -> Command {
     let words = clock.command();
-    let mut command = Command::new(&words[0]);
-    command.args(&words[1..]).arg(PROGRAM);
+    let mut command = place.wrapper(&words[0]);
+    command.args(&words[1..]).arg(BINARY).args(line.split(' '));
     command
 }
 
@@ -35,9 +39,9 @@ fn jump_max_ms(run: &Path) -> i64 {
 #[expect(clippy::disallowed_methods, reason = "the offset is relative to the wall clock")]
 fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
     let clock = Preloaded::new().expect("memory");
-    let dir = tempfile::tempdir().expect("a directory");
+    let place = Place::new();
     set(&clock, -jiff::Timestamp::now().as_millisecond() - 5_000 * HOUR_MS);
-    let run = |line: &str| Tester::start(dir.path(), command_with(&clock).args(words(line))).end();
+    let run = |line: &str| end(&place, place.spawn(&mut command_with(&place, &clock, line)));
     for line in [
         "test --nemesis none --time 2 --keys 5 --stores 1 --replicas 1",
         "cluster up --kv 1 -d --without-monitor",
@@ -63,20 +67,18 @@ fn a_wall_clock_before_1970_ends_no_process_by_a_signal() {
 #[ignore = "long: runs the tester with an altered clock"]
 fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     let clock = Preloaded::new().expect("memory");
-    let dir = tempfile::tempdir().expect("a directory");
-    let arguments = words(
-        "test --workload register --nemesis pause-one,kill-one --nemesis-interval 1 --time 600 --rate 200 --keys 50 --stores 3 --seed 3",
-    );
-    let mut tester = Tester::start(dir.path(), command_with(&clock).args(arguments));
-    tester.await_output("clients and faults");
+    let place = Place::new();
+    let arguments = "test --workload register --nemesis pause-one,kill-one --nemesis-interval 1 --time 600 --rate 30 --concurrency 4 --keys 50 --stores 3 --seed 3";
+    let mut tester = place.spawn(&mut command_with(&place, &clock, arguments));
+    place.await_output(&mut tester, "clients and faults");
     for hours in [1, -1, 2, 0, -24, 1] {
-        await_history_time(&dir.path().join("runs/latest"), Duration::from_millis(1_500));
+        await_history_time(&place.latest(), Duration::from_millis(1_500));
         set(&clock, hours * HOUR_MS);
     }
-    tester.await_tested();
-    tester.interrupt();
-    let ended = tester.end();
-    let run = std::fs::canonicalize(dir.path().join("runs/latest")).expect("a run");
+    assert_eq!(await_assessment(&place.latest(), &mut tester, is_tested), Ok(()));
+    end_by(Signal::SIGINT, &mut tester);
+    let ended = end(&place, tester);
+    let run = std::fs::canonicalize(place.latest()).expect("a run");
     assert!(jump_max_ms(&run) > HOUR_MS / 2, "the clock was never set: {}", ended.said);
     assert_eq!(ended.code, Some(0), "{}", ended.said);
     judged(&run, 0);

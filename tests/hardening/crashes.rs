@@ -5,7 +5,7 @@ use crate::place::{BINARY, Place, STAND_IN};
 use serde_json::{Value, json};
 use std::{fs, os::unix::fs::PermissionsExt};
 
-const SMALL: &str = "--stores 3 --keys 20 --concurrency 4 --rate 100 --seed 3";
+const SMALL: &str = "--stores 3 --keys 20 --concurrency 4 --rate 40 --seed 3";
 
 /// Replaces a stand-in by a script, and returns the flags that name the programs. The script has
 /// `$data`, `fatal FIELDS`, and `$serve "$@"`, which runs the stand-in for as long as it lives.

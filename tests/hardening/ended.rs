@@ -1,20 +1,21 @@
 //! A process of the cluster ends though no fault killed it, or the run ends before its time. The
 //! history, the judge and the report say so.
 
-use super::tester::{PROGRAM, Tester, judged, words};
-use crate::place::{STAND_IN, await_history_time};
+use super::tester::{end, judged};
+use crate::place::{
+    Place, end_by,
+    tested::{await_assessment, is_tested},
+};
 use nix::sys::signal::Signal;
 use serde_json::Value;
 use std::{
-    os::unix::fs::symlink,
     path::Path,
-    process::Command,
     time::{Duration, Instant},
 };
 
 const UNKNOWN: i32 = 2;
 const INTERRUPTED: i32 = 130;
-/// The longest wait for the process that gets the signal.
+/// The longest wait for a run that need not wait for its stores.
 const PATIENCE: Duration = Duration::from_mins(1);
 
 fn verdict(dir: &Path) -> Value {
@@ -25,28 +26,23 @@ fn verdict(dir: &Path) -> Value {
 /// Runs a test in which the process whose command line has this word gets a signal once clients
 /// work.
 fn signalled(flags: &str, word: &str, signal: Signal, name: &str) {
-    let dir = tempfile::tempdir().expect("a directory");
-    for program in ["tikv-server", "pd-server"] {
-        symlink(STAND_IN, dir.path().join(program)).expect("a link");
-    }
-    let line = format!("test --time 8 --keys 50 --stores 3 --concurrency 4 --seed 3 {flags}");
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(&line)));
-    tester.await_output("clients and faults");
+    let place = Place::new();
+    place.programs();
+    let line =
+        format!("test --time 4 --keys 50 --stores 3 --concurrency 4 --rate 20 --seed 3 {flags}");
+    let mut tester = place.start(&line);
+    place.await_output(&mut tester, "clients and faults");
     // The process may be down at the moment because of a fault.
-    let until = Instant::now() + PATIENCE;
-    while tester.signal_processes(word, signal) == 0 {
-        assert!(Instant::now() < until, "no {name}: {}", tester.said());
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    let ended = tester.end();
+    place.await_during(&mut tester, name, || place.signal_servers(word, signal) > 0);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    let verdict = verdict(dir.path());
+    let verdict = verdict(place.path());
     assert_eq!(verdict["validity"], "unknown");
     let reported = &verdict["ended-by-themselves"][0];
     // A real store is named for the id that PD gave it.
     let called = reported["process"].as_str().expect("a name");
     assert_eq!(reported["log"], format!("logs/{called}.log"));
-    let log = |name: &str| dir.path().join(format!("runs/latest/logs/{name}.log")).canonicalize();
+    let log = |name: &str| place.path().join(format!("runs/latest/logs/{name}.log")).canonicalize();
     assert_eq!(log(name).expect("the first name"), log(called).expect("the store's name"));
     assert!(
         called == name || name.starts_with("tikv-") && called.starts_with("store-"),
@@ -57,7 +53,7 @@ fn signalled(flags: &str, word: &str, signal: Signal, name: &str) {
     let is_reason =
         |line: &str| line.strip_prefix("why?     ").is_some_and(|it| it.starts_with(&sentence));
     assert!(ended.said.lines().any(is_reason), "{}", ended.said);
-    let latest = dir.path().join("runs/latest");
+    let latest = place.latest();
     assert!(judged(&latest, UNKNOWN).contains(&sentence));
     let report = std::fs::read_to_string(latest.join("report.html")).expect("a report");
     assert!(report.contains(&sentence), "{name}");
@@ -89,18 +85,18 @@ fn pd_and_stores_of_real_binaries_are_watched_too() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn pd_that_somebody_kills_while_stores_are_down_is_the_reason() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let place = Place::new();
     let line = "test --nemesis kill-all --nemesis-interval 1 --pause-ms-min 4000 --pause-ms-max 5000 --time 8 --keys 50 \
-                --stores 3 --concurrency 4 --seed 3";
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_output("killed stores 1–3");
+                --stores 3 --concurrency 4 --rate 20 --seed 3";
+    let mut tester = place.start(line);
+    place.await_output(&mut tester, "killed stores 1–3");
     let begun = Instant::now();
-    assert_eq!(tester.kill_processes("internal-pd"), 1);
-    let ended = tester.end();
+    assert_eq!(place.signal_servers("internal-pd", Signal::SIGKILL), 1);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(begun.elapsed() < PATIENCE, "a store was waited for in vain: {}", ended.said);
     assert!(ended.said.contains("pd1 is not running, and stores need it"), "{}", ended.said);
-    assert_eq!(verdict(dir.path())["ended-by-themselves"][0]["process"], "pd1");
+    assert_eq!(verdict(place.path())["ended-by-themselves"][0]["process"], "pd1");
 }
 
 /// Returns a text without its line breaks and columns.
@@ -114,12 +110,12 @@ const LONG_LOAD: &str = "test --nemesis none --time 8 --keys 200000 --stores 3 -
 #[test]
 #[ignore = "long: runs real clusters"]
 fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(LONG_LOAD)));
-    tester.await_output("loading the keys");
+    let place = Place::new();
+    let mut tester = place.start(LONG_LOAD);
+    place.await_output(&mut tester, "loading the keys");
     let begun = Instant::now();
-    assert_eq!(tester.kill_processes("internal-pd"), 1);
-    let ended = tester.end();
+    assert_eq!(place.signal_servers("internal-pd", Signal::SIGKILL), 1);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
     assert!(begun.elapsed() < PATIENCE * 2, "the load goes on without need");
     let flat = flat(&ended.said);
@@ -131,29 +127,30 @@ fn pd_that_somebody_kills_while_keys_are_loaded_is_the_reason() {
         assert!(flat.contains(words), "{words}: {}", ended.said);
     }
     assert!(!ended.said.contains("disk"), "{}", ended.said);
-    let verdict = verdict(dir.path());
+    let verdict = verdict(place.path());
     assert_eq!(verdict["ended-early"]["why"], "not-loaded");
     assert_eq!(verdict["ended-by-themselves"][0]["process"], "pd1");
-    let said = judged(&dir.path().join("runs/latest"), UNKNOWN);
+    let said = judged(&place.latest(), UNKNOWN);
     assert!(said.contains("pd1 exited unexpectedly"), "{said}");
 }
 
 /// Runs a test in which the process whose command line has this word is stopped by somebody once
 /// clients work, and never resumed.
 fn paused(word: &str, name: &str) {
-    let dir = tempfile::tempdir().expect("a directory");
-    let line = "test --nemesis none --time 5 --keys 50 --stores 3 --concurrency 4 --seed 3";
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_output("clients and faults");
-    assert_eq!(tester.signal_processes(word, Signal::SIGSTOP), 1);
-    let ended = tester.end();
+    let place = Place::new();
+    let line =
+        "test --nemesis none --time 5 --keys 50 --stores 3 --concurrency 4 --rate 20 --seed 3";
+    let mut tester = place.start(line);
+    place.await_output(&mut tester, "clients and faults");
+    assert_eq!(place.signal_servers(word, Signal::SIGSTOP), 1);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(UNKNOWN), "{}", ended.said);
-    let verdict = verdict(dir.path());
+    let verdict = verdict(place.path());
     assert_eq!(verdict["not-whole"]["stopped"], serde_json::json!([name]), "{}", ended.said);
     let sentence = format!("; {name} is paused by a signal that the nemesis did not send");
     let reasons = verdict["reasons"].to_string();
     assert!(reasons.contains("after the faults ") && reasons.contains(&sentence), "{reasons}");
-    let latest = dir.path().join("runs/latest");
+    let latest = place.latest();
     assert!(flat(&judged(&latest, UNKNOWN)).contains(&sentence));
     assert!(flat(&ended.said).contains(&format!("find out what paused {name}")), "{}", ended.said);
     let report = std::fs::read_to_string(latest.join("report.html")).expect("a report");
@@ -175,46 +172,46 @@ fn a_store_that_hangs_is_a_reason() {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn an_interrupted_run_says_how_much_of_it_there_was() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let line = "test --nemesis none --time 60 --keys 50 --stores 3 --concurrency 4 --seed 3";
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_output("clients and faults");
-    await_history_time(&dir.path().join("runs/latest"), Duration::from_secs(2));
-    tester.interrupt();
-    let ended = tester.end();
+    let place = Place::new();
+    let line =
+        "test --nemesis none --time 60 --keys 50 --stores 3 --concurrency 4 --rate 20 --seed 3";
+    let mut tester = place.start(line);
+    place.await_output(&mut tester, "clients and faults");
+    assert_eq!(await_assessment(&place.latest(), &mut tester, is_tested), Ok(()));
+    end_by(Signal::SIGINT, &mut tester);
+    let ended = end(&place, tester);
     let at = ended.said.find("ended early: ").unwrap_or_else(|| panic!("{}", ended.said));
     let words = ended.said[at..].split_whitespace().take(6).collect::<Vec<_>>().join(" ");
     assert!(words.ends_with(" of 60 s"), "{words}");
-    let early = verdict(dir.path())["ended-early"].clone();
+    let early = verdict(place.path())["ended-early"].clone();
     assert_eq!((&early["of-ms"], &early["why"]), (&60_000.into(), &"interrupted".into()));
-    let code = ended.code.expect("it ended by itself");
-    assert!(judged(&dir.path().join("runs/latest"), code).contains(" of 60 s"));
+    assert_eq!(ended.code, Some(0), "{}", ended.said);
+    assert!(judged(&place.latest(), 0).contains(" of 60 s"));
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn what_an_interrupted_search_did_is_said() {
-    let dir = tempfile::tempdir().expect("a directory");
+    let place = Place::new();
     let line = "fuzz --simulate --seed 1 --runs 1000 --time-max 5";
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_output(": valid\n");
-    tester.interrupt();
-    let ended = tester.end();
+    let mut tester = place.start(line);
+    place.await_output(&mut tester, ": valid\n");
+    end_by(Signal::SIGINT, &mut tester);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(INTERRUPTED), "{}", ended.said);
     let last = ended.said.lines().last().unwrap_or_default();
     assert!(last.contains("interrupted after ") && last.contains(" of 1000 plans: "), "{last}");
     assert!(last.contains(" valid"), "{last}");
 
-    let draw = words(
-        "plan draw --workload register --keys 3 --seed 1 --nemesis none --time 20 --rate 100",
-    );
-    let plan = Command::new(PROGRAM).args(draw).output().expect("it runs").stdout;
-    std::fs::write(dir.path().join("plan.json"), plan).expect("written");
+    let draw =
+        "plan draw --workload register --keys 3 --seed 1 --nemesis none --time 20 --rate 100";
+    let plan = place.command(draw).output().expect("it runs").stdout;
+    std::fs::write(place.path().join("plan.json"), plan).expect("written");
     let line = "replay plan.json --simulate --times 1000";
-    let mut tester = Tester::start(dir.path(), Command::new(PROGRAM).args(words(line)));
-    tester.await_output("   1: ");
-    tester.interrupt();
-    let ended = tester.end();
+    let mut tester = place.start(line);
+    place.await_output(&mut tester, "   1: ");
+    end_by(Signal::SIGINT, &mut tester);
+    let ended = end(&place, tester);
     assert_eq!(ended.code, Some(INTERRUPTED), "{}", ended.said);
     let last = ended.said.lines().last().unwrap_or_default();
     assert!(last.contains("interrupted after ") && last.contains(" of 1000 times: "), "{last}");

@@ -1,77 +1,55 @@
 //! A night whose machine goes down: the same command continues it, and finished runs are not
 //! repeated.
 
-use super::tester::{Ended, PROGRAM, Tester, processes, words};
-use crate::excerpt;
+use super::tester::{Ended, jepsen_tikv};
+use crate::{
+    excerpt,
+    place::{Place, end_by},
+};
 use insta::assert_snapshot;
-use nix::{
-    sys::signal::{Signal, kill},
-    unistd::Pid,
-};
-use std::{
-    fs::{File, OpenOptions},
-    io::Write,
-    os::unix::fs::PermissionsExt,
-    path::Path,
-    process::Command,
-    time::{Duration, Instant},
-};
+use nix::sys::signal::Signal;
+use std::{fs::OpenOptions, io::Write, os::unix::fs::PermissionsExt, path::Path};
 
 const SETTINGS: &str =
-    "budget = \"60\"\ntime = \"5\"\nworkloads = [\"register --keys 20\"]\nnemeses = [\"none\"]
+    "budget = \"60\"\ntime = \"5\"\nworkloads = [\"register --keys 20 --rate 20 --concurrency 4\"]\nnemeses = [\"none\"]
 targets = [\"embedded --stores 3\"]\nprofiles = [\"fast\"]\nclients = [\"direct\"]\n";
 
-fn night(dir: &Path) -> Command {
-    let mut command = Command::new(PROGRAM);
-    command.args(words("nightly --config nightly.toml --seed 7 --out nights")).current_dir(dir);
-    command
-}
+const NIGHT: &str = "nightly --config nightly.toml --seed 7 --out nights";
 
 fn journal(dir: &Path) -> String {
     std::fs::read_to_string(dir.join("nights/latest/journal.jsonl")).unwrap_or_default()
 }
 
 /// Starts the night, and kills it with SIGKILL once its self-test has a cluster.
-fn killed_in_its_self_test(dir: &Path) {
-    let said = File::create(dir.join("first.txt")).expect("a file");
-    let mut first = night(dir).stdout(said).spawn().expect("it starts");
-    let until = Instant::now() + Duration::from_mins(1);
-    let has_cluster = || processes(dir).iter().any(|(_, it)| it.contains("internal-store"));
-    while !has_cluster() && Instant::now() < until {
-        std::thread::sleep(Duration::from_millis(20));
-    }
-    let pid = Pid::from_raw(first.id().cast_signed());
-    kill(pid, Signal::SIGKILL).expect("it runs");
-    first.wait().expect("it can be waited for");
-    while !processes(dir).is_empty() && Instant::now() < until {
-        std::thread::sleep(Duration::from_millis(20));
-    }
-    assert_eq!(processes(dir), [], "they outlive the night");
+fn killed_in_its_self_test(place: &Place) {
+    let mut first = place.start(NIGHT);
+    place.await_during(&mut first, "a store", || place.servers().len() > 1);
+    end_by(Signal::SIGKILL, &mut first);
+    place.await_that("the end of its processes", || place.all_processes().is_empty());
 }
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_night_that_was_killed_goes_on_and_does_nothing_twice() {
-    let dir = tempfile::tempdir().expect("a directory");
-    std::fs::write(dir.path().join("nightly.toml"), SETTINGS).expect("written");
-    killed_in_its_self_test(dir.path());
-    assert!(journal(dir.path()).ends_with("{\"begun\":\"self-test-1\"}\n"));
+    let place = Place::new();
+    std::fs::write(place.path().join("nightly.toml"), SETTINGS).expect("written");
+    killed_in_its_self_test(&place);
+    assert!(journal(place.path()).ends_with("{\"begun\":\"self-test-1\"}\n"));
 
     // The journal is extended to look like a later interruption: the self-test had ended, and the
     // machine went down while a line was written.
     let row = r#"{"ended":{"label":"self-test-1","kind":"self-test","command":"jepsen-tikv self-test --quick --seed 7",
         "seed":7,"outcome":"valid","exit_code":0,"reasons":[],"seconds":1.0,"measured":null,"run":null,"archive":null}}"#;
     let row = row.split_whitespace().collect::<Vec<_>>().join(" ");
-    let path = std::fs::canonicalize(dir.path().join("nights/latest")).expect("a night");
+    let path = std::fs::canonicalize(place.path().join("nights/latest")).expect("a night");
     let mut file =
         OpenOptions::new().append(true).open(path.join("journal.jsonl")).expect("a journal");
     write!(file, "{row}\n{{\"begun\":\"regis").expect("written");
 
-    let Ended { code, said } = Tester::start(dir.path(), &mut night(dir.path())).end();
+    let Ended { code, said } = jepsen_tikv(&place, NIGHT);
     assert_snapshot!("resumed", excerpt::message(&said, "interruption"));
-    // A run this short may test too little, depending on the machine.
-    assert!(matches!(code, Some(0 | 2)), "{code:?}: {said}");
-    let journal = journal(dir.path());
+    assert_eq!(code, Some(0), "{said}");
+    let journal = journal(place.path());
     assert_eq!(journal.matches("\"begun\":\"self-test-1\"").count(), 1, "{journal}");
     assert_eq!(journal.matches("\"ended\":").count(), 2, "{journal}");
     let last = journal.lines().last().expect("lines");
@@ -80,15 +58,13 @@ fn a_night_that_was_killed_goes_on_and_does_nothing_twice() {
     let summary = std::fs::read(path.join("summary.json")).expect("a summary");
     let summary: serde_json::Value = serde_json::from_slice(&summary).expect("JSON");
     assert_eq!(summary["rows"].as_array().map(Vec::len), Some(2), "{summary}");
-    let coverage = std::fs::read(dir.path().join("runs/coverage.json")).expect("it is counted");
+    let coverage = std::fs::read(place.path().join("runs/coverage.json")).expect("it is counted");
     let coverage: serde_json::Value = serde_json::from_slice(&coverage).expect("JSON");
     assert_eq!(coverage["targets"]["embedded"]["runs"], 1, "{coverage}");
 
     // The night's folder alone gives a merge its coverage.
-    let mut merge = Command::new(PROGRAM);
-    merge.args(words("nightly merge nights --out merged")).current_dir(dir.path());
-    assert_eq!(Tester::start(dir.path(), &mut merge).end().code, code);
-    let read = |folder: &str| std::fs::read(dir.path().join(folder).join("coverage.json")).ok();
+    place.expect("nightly merge nights --out merged", 0);
+    let read = |folder: &str| std::fs::read(place.path().join(folder).join("coverage.json")).ok();
     assert_eq!([read("merged"), read("merged/latest")], [read("runs"), read("runs")]);
 }
 
@@ -114,8 +90,8 @@ fn past_its_self_test(dir: &Path, out: &str, shard: &str) -> String {
 #[test]
 #[ignore = "long: runs real clusters"]
 fn shards_of_a_night_say_together_what_one_machine_says() {
-    let dir = tempfile::tempdir().expect("a directory");
-    let dir = dir.path();
+    let place = Place::new();
+    let dir = place.path();
     std::fs::write(dir.join("ends"), "#!/bin/sh\nexit 1\n").expect("written");
     std::fs::set_permissions(dir.join("ends"), std::fs::Permissions::from_mode(0o755))
         .expect("executable");
@@ -124,11 +100,7 @@ fn shards_of_a_night_say_together_what_one_machine_says() {
     // Strings and lists of them are written alike in TOML.
     let lines: Vec<String> = settings.iter().map(|(name, it)| format!("{name} = {it}")).collect();
     std::fs::write(dir.join("nightly.toml"), lines.join("\n")).expect("written");
-    let run = |arguments: &str| {
-        let mut command = Command::new(PROGRAM);
-        command.args(words(arguments)).current_dir(dir);
-        Tester::start(dir, &mut command).end()
-    };
+    let run = |arguments: &str| jepsen_tikv(&place, arguments);
     let summary = |night: &str| -> serde_json::Value {
         let text = std::fs::read(dir.join(night).join("summary.json")).expect("a summary");
         serde_json::from_slice(&text).expect("JSON")

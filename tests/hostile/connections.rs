@@ -1,12 +1,13 @@
 //! Somebody opens connections without sending a request, or sends one under a foreign host name.
 //! Later clients are still answered, and nobody else gets a page.
 
-use super::{PROGRAM, files::Server};
+use super::files::Server;
+use crate::place::tester;
 use std::{
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
     path::Path,
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     time::Duration,
 };
 
@@ -80,7 +81,7 @@ impl Shown {
     /// Starts a run, and returns the addresses of its live page and of its metrics.
     fn start(runs: &Path) -> (Self, [String; 2]) {
         let flags = "test --nemesis none --time 1200 --stores 1 --replicas 1 --keys 5 --concurrency 1 --rate 5 --live --metrics";
-        let mut child = Command::new(PROGRAM)
+        let mut child = tester()
             .args(flags.split(' '))
             .arg("--runs-dir")
             .arg(runs)

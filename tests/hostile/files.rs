@@ -1,13 +1,14 @@
 //! Links, FIFOs, devices and files with giant holes under the names of a run's files.
 
-use super::{LOST_WRITE, PROGRAM, Place, assert_ended_well, run};
+use super::{LOST_WRITE, PRECIOUS, assert_ended_well, assert_untouched, run, users_place};
+use crate::place::{BINARY, Place, tester, wrapper};
 use std::{
     fs::{self, File},
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
     os::unix::fs::symlink,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     time::Duration,
 };
 
@@ -71,46 +72,40 @@ impl Obstacle {
 fn make_run(run: &Path) {
     fs::create_dir_all(run.join("logs")).expect("made");
     fs::write(run.join("history.jsonl"), LOST_WRITE.replace("KEY", "k")).expect("written");
-    let drawn = Command::new(PROGRAM).args(["plan", "draw", "--seed", "1"]).output().expect("runs");
+    let drawn = tester().args(["plan", "draw", "--seed", "1"]).output().expect("runs");
     fs::write(run.join("plan.json"), drawn.stdout).expect("written");
 }
 
-impl Place {
-    /// Makes a run for each file and each obstacle in its place.
-    fn runs(&self) -> Vec<(String, PathBuf)> {
-        let mut runs = Vec::new();
-        let whole = self.dir.path().join("whole");
-        make_run(&whole);
-        for file in FILES {
-            for obstacle in OBSTACLES {
-                let name = format!("{obstacle:?}-{file}");
-                let run = self.dir.path().join("runs/t").join(&name);
-                fs::create_dir_all(&run).expect("made");
-                for file in ["history.jsonl", "plan.json"] {
-                    fs::copy(whole.join(file), run.join(file)).expect("copied");
-                }
-                obstacle.put(&run.join(file), &self.precious);
-                runs.push((name, run));
+/// Makes a run for each file and each obstacle in its place.
+fn runs(place: &Place) -> Vec<(String, PathBuf)> {
+    let mut runs = Vec::new();
+    let whole = place.path().join("whole");
+    make_run(&whole);
+    for file in FILES {
+        for obstacle in OBSTACLES {
+            let name = format!("{obstacle:?}-{file}");
+            let run = place.path().join("runs/t").join(&name);
+            fs::create_dir_all(&run).expect("made");
+            for file in ["history.jsonl", "plan.json"] {
+                fs::copy(whole.join(file), run.join(file)).expect("copied");
             }
+            obstacle.put(&run.join(file), &place.at(PRECIOUS));
+            runs.push((name, run));
         }
-        runs
     }
-
-    fn assert_untouched(&self, what: &str) {
-        assert_eq!(fs::read_to_string(&self.precious).expect("there"), "mine", "{what}");
-    }
+    runs
 }
 
 #[test]
 fn what_reads_and_writes_a_run_waits_for_nothing_and_overwrites_nothing_outside() {
-    let place = Place::new();
-    for (name, run_dir) in place.runs() {
+    let place = users_place();
+    for (name, run_dir) in runs(&place) {
         let path = run_dir.to_str().expect("text");
         for command in ["check", "report"] {
-            let output = run(place.dir.path(), &[command, path]);
+            let output = run(place.path(), &[command, path]);
             let what = format!("{command} {name}");
             assert_ended_well(&output, &what);
-            place.assert_untouched(&what);
+            assert_untouched(&place, &what);
             if name.contains("history.jsonl") {
                 assert!(matches!(output.status.code(), Some(65 | 66)), "{what}: {output:?}");
             }
@@ -120,29 +115,29 @@ fn what_reads_and_writes_a_run_waits_for_nothing_and_overwrites_nothing_outside(
 
 #[test]
 fn plans_histories_and_exports_are_held_to_the_same() {
-    let place = Place::new();
-    let obstacle_runs = place.runs();
+    let place = users_place();
+    let obstacle_runs = runs(&place);
     for (name, run_dir) in &obstacle_runs {
         let path = run_dir.to_str().expect("text");
         if name.ends_with("plan.json") {
             // A refused plan starts nothing.
-            let output = run(place.dir.path(), &["replay", path]);
+            let output = run(place.path(), &["replay", path]);
             assert!(matches!(output.status.code(), Some(65 | 66)), "replay {name}: {output:?}");
         }
         if name.ends_with("history.jsonl") {
-            let output = run(place.dir.path(), &["export", path, "--key", "k"]);
+            let output = run(place.path(), &["export", path, "--key", "k"]);
             assert!(matches!(output.status.code(), Some(65 | 66)), "export {name}: {output:?}");
         }
     }
-    let run_dir = place.dir.path().join("whole");
+    let run_dir = place.path().join("whole");
     let out = run_dir.join("edn");
     for obstacle in [Obstacle::Link, Obstacle::Device, Obstacle::Fifo] {
         fs::create_dir_all(&out).expect("made");
-        obstacle.put(&out.join("0-k.edn"), &place.precious);
+        obstacle.put(&out.join("0-k.edn"), &place.at(PRECIOUS));
         let (path, out) = (run_dir.to_str().expect("text"), out.to_str().expect("text"));
-        let output = run(place.dir.path(), &["export", path, "--out", out]);
+        let output = run(place.path(), &["export", path, "--out", out]);
         assert_eq!(output.status.code(), Some(0), "{output:?}");
-        place.assert_untouched("export");
+        assert_untouched(&place, "export");
         let written = fs::symlink_metadata(run_dir.join("edn/0-k.edn")).expect("there");
         assert!(written.is_file() && written.len() > 10);
     }
@@ -155,8 +150,8 @@ fn what_the_user_names_may_be_a_pipe_or_a_link() {
     fs::write(&history, LOST_WRITE.replace("KEY", "k")).expect("written");
     symlink(&history, dir.path().join("link.jsonl")).expect("made");
     assert_eq!(run(dir.path(), &["check", "link.jsonl"]).status.code(), Some(1));
-    let piped = Command::new("bash")
-        .args(["-c", "\"$0\" check <(cat history.jsonl)", PROGRAM])
+    let piped = wrapper("bash")
+        .args(["-c", "\"$0\" check <(cat history.jsonl)", BINARY])
         .current_dir(dir.path())
         .output()
         .expect("bash runs");
@@ -190,7 +185,7 @@ impl Drop for Server {
 
 impl Server {
     pub fn start(runs: &Path) -> Self {
-        let mut child = Command::new(PROGRAM)
+        let mut child = tester()
             .arg("serve")
             .arg(runs)
             .args(["--port", "0"])
@@ -219,9 +214,9 @@ impl Server {
 
 #[test]
 fn the_list_of_runs_is_there_whatever_they_hold() {
-    let place = Place::new();
-    let runs = place.runs();
-    let server = Server::start(&place.dir.path().join("runs"));
+    let place = users_place();
+    let runs = runs(&place);
+    let server = Server::start(&place.path().join("runs"));
     assert!(server.get("/").starts_with("HTTP/1.1 200"));
     let list = server.get("/runs.json");
     for (name, _) in &runs {
@@ -233,7 +228,7 @@ fn the_list_of_runs_is_there_whatever_they_hold() {
         assert!(archive.len() < 10 << 20, "{name}: {} bytes", archive.len());
         assert!(!archive.contains("mine") && !page.contains("mine"), "{name}");
     }
-    place.assert_untouched("serve");
+    assert_untouched(&place, "serve");
     let status = fs::read_to_string(format!("/proc/{}/status", server.0.id())).expect("it lives");
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("a peak");
     let peak_kib: u64 = peak.trim().trim_end_matches(" kB").parse().expect("a number");

@@ -9,14 +9,13 @@ mod numbers;
 mod printed;
 mod state;
 
+use crate::place::{BINARY, Place, wrapper};
 use std::{
-    path::{Path, PathBuf},
-    process::{Command, Output, Stdio},
+    path::Path,
+    process::{Output, Stdio},
     time::{Duration, Instant},
 };
 
-/// The built program.
-pub const PROGRAM: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
 /// The time after which a command counts as hanging. An unoptimized build on a busy machine needs a
 /// minute at most.
 const HANGING: Duration = Duration::from_mins(10);
@@ -32,30 +31,25 @@ pub const LOST_WRITE: &str = r#"{"format":"jepsen-tikv history","version":1}
 {"index":3,"time":3000000,"process":1,"type":"ok","f":"get","key":"KEY","value":null}
 "#;
 
-/// A directory for one test, with a user's file that no command may change.
-struct Place {
-    dir: tempfile::TempDir,
-    precious: PathBuf,
+/// A user's file that no command may change.
+const PRECIOUS: &str = "precious";
+
+/// Returns a place with the user's file.
+fn users_place() -> Place {
+    let place = Place::new();
+    std::fs::write(place.at(PRECIOUS), "mine").expect("written");
+    place
 }
 
-impl Place {
-    fn new() -> Self {
-        let dir = tempfile::tempdir().expect("a directory");
-        let precious = dir.path().join("precious");
-        std::fs::write(&precious, "mine").expect("written");
-        Self { dir, precious }
-    }
-
-    fn at(&self, name: &str) -> PathBuf {
-        self.dir.path().join(name)
-    }
+fn assert_untouched(place: &Place, what: &str) {
+    assert_eq!(std::fs::read_to_string(place.at(PRECIOUS)).expect("there"), "mine", "{what}");
 }
 
 /// Runs the program with bounded memory, and ends it if it hangs.
 pub fn run(dir: &Path, arguments: &[&str]) -> Output {
     let output = |name: &str| std::fs::File::create(dir.join(name)).expect("a file");
-    let mut child = Command::new("sh")
-        .args(["-c", &format!("ulimit -v {MEMORY_KIB}; exec \"$0\" \"$@\""), PROGRAM])
+    let mut child = wrapper("sh")
+        .args(["-c", &format!("ulimit -v {MEMORY_KIB}; exec \"$0\" \"$@\""), BINARY])
         .args(arguments)
         .current_dir(dir)
         .env("MALLOC_ARENA_MAX", "2")

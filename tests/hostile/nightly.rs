@@ -1,6 +1,6 @@
 //! Journals and settings of nightly runs with hostile names and numbers.
 
-use super::{Place, assert_ended_well, run};
+use super::{assert_ended_well, run, users_place};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
@@ -23,13 +23,13 @@ fn write(path: &Path, contents: impl AsRef<[u8]>) {
 
 /// Merges one shard with this journal, and asserts that its invalid run counts and keeps its files.
 fn merge(journal: &[u8], what: &str) {
-    let place = Place::new();
+    let place = users_place();
     write(&place.at("shard/journal.jsonl"), journal);
     let failed = &lines()[FAILED]["ended"];
     let path = |field: &str| place.at("shard").join(failed[field].as_str().expect("a path"));
     write(&path("run").join("plan.json"), "{}");
     write(&path("archive"), "zip");
-    let output = run(place.dir.path(), &["nightly", "merge", "shard", "--out", "a/nights"]);
+    let output = run(place.path(), &["nightly", "merge", "shard", "--out", "a/nights"]);
     assert_ended_well(&output, what);
     assert_eq!(output.status.code(), Some(1), "{what}: {output:?}");
     for folder in ["a", "a/nights/failing-plans", "a/nights/latest/failing"] {
@@ -65,7 +65,7 @@ fn a_shard_that_is_cut_inside_a_character_keeps_its_earlier_runs() {
 #[test]
 #[ignore = "long: a run on the embedded cluster for each name"]
 fn any_name_of_a_known_issue_works_and_stays_in_the_output_directory() {
-    let place = Place::new();
+    let place = users_place();
     let names = ["a", "a/../../../../mine", "tikv/tikv#20000", &"x".repeat(260)];
     let flags = "--workload register --nemesis none --stores 3 --concurrency 4 --rate 50 --time 3 \
                  --defect failed-cas-writes --prefix 'p;q&r/'";
@@ -78,7 +78,7 @@ fn any_name_of_a_known_issue_works_and_stays_in_the_output_directory() {
     write(&place.at("nights/1/journal.jsonl"), text(&lines));
     write(&place.at("mine/file"), "mine");
 
-    let output = run(place.dir.path(), &["nightly", "--config", "nightly.toml", "--seed", "7"]);
+    let output = run(place.path(), &["nightly", "--config", "nightly.toml", "--seed", "7"]);
     assert_eq!(output.status.code(), Some(1), "{output:?}");
     assert!(place.at("mine/file").is_file());
     assert_eq!(fs::read_dir(place.at("nights/1/runs")).expect("runs").count(), names.len());

@@ -215,7 +215,8 @@ impl Drop for Cluster<'_> {
 fn keys_are_counted_and_listed_as_escapes() {
     let dir = tempfile::tempdir().expect("a directory");
     let cluster = Cluster(dir.path());
-    let up = ["cluster", "up", "--kv", "1", "-d", "--without-monitor", "--port-offset", "15500"];
+    let offset = crate::place::cluster::port_offset().to_string();
+    let up = ["cluster", "up", "--kv", "1", "-d", "--without-monitor", "--port-offset", &offset];
     assert_eq!(run(cluster.0, &up).status.code(), Some(0));
     let table = format!("table={HOSTILE}");
     let (records, other) = (["-p", "recordcount=3"], ["-p", &table]);

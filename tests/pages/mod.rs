@@ -10,12 +10,12 @@ mod served;
 mod transactions;
 mod watched;
 
+use crate::place::tester;
 use browser::Browser;
 use serde_json::json;
 use std::{
     fmt::Write,
     path::{Path, PathBuf},
-    process::Command,
 };
 
 /// A page is at most so large.
@@ -34,7 +34,7 @@ fn make_run(runs: &Path, name: &str, history: &str) -> PathBuf {
 /// Makes a run directory of these lines and its report; the page.
 fn report(runs: &Path, name: &str, history: &str) -> PathBuf {
     let run = make_run(runs, name, history);
-    Command::new(env!("CARGO_BIN_EXE_jepsen-tikv")).arg("report").arg(&run).output().expect("runs");
+    tester().arg("report").arg(&run).output().expect("runs");
     let page = run.join("report.html");
     let length = std::fs::metadata(&page).unwrap_or_else(|error| panic!("{name}: {error}")).len();
     assert!(length <= BYTES_MAX, "{name}: {length} bytes");

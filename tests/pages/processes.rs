@@ -1,9 +1,10 @@
 //! Processes of the built binary that serve pages: `serve`, and a run.
 
+use crate::place::tester;
 use std::{
     io::{BufRead, BufReader, Read},
     path::Path,
-    process::{Child, ChildStdout, Command, Stdio},
+    process::{Child, ChildStdout, Stdio},
 };
 
 /// A server over a folder of runs. It ends with this value.
@@ -16,7 +17,7 @@ pub struct Server {
 impl Server {
     /// Starts a server on any port.
     pub fn start(runs: &Path) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+        let mut child = tester()
             .arg("serve")
             .arg(runs)
             .args(["--port", "0"])
@@ -49,7 +50,7 @@ pub struct Run {
 impl Run {
     /// Starts the program with these flags.
     pub fn of(flags: &str, runs: &Path) -> Self {
-        let mut child = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
+        let mut child = tester()
             .args(flags.split(' '))
             .arg("--runs-dir")
             .arg(runs)

@@ -2,11 +2,11 @@
 //! files.
 
 use super::{axe, browser::Browser, busy, look_at, make_run, processes::Server, screenshots};
+use crate::place::tester;
 use serde_json::json;
 use std::{
     io::{Read, Write},
     net::TcpStream,
-    process::Command,
     time::Duration,
 };
 
@@ -132,8 +132,7 @@ fn what_cannot_be_served_is_one_sentence() {
         (vec![&*folder, "--port", "6000"], 64, "browsers block port 6000"),
         (vec!["/nothing/there"], 66, "--runs-dir"),
     ] {
-        let ended =
-            Command::new(env!("CARGO_BIN_EXE_jepsen-tikv")).arg("serve").args(&arguments).output();
+        let ended = tester().arg("serve").args(&arguments).output();
         let ended = ended.expect("runs");
         let said = String::from_utf8_lossy(&ended.stderr).into_owned();
         assert_eq!(ended.status.code(), Some(code), "{arguments:?}: {said}");
@@ -152,10 +151,7 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
         [("good", busy(4_000, false)), ("bad", busy(4_000, true)), (nasty, busy(40, false))]
     {
         let run = make_run(runs.path(), name, &history);
-        let judged = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .args(["check", "--json"])
-            .arg(&run)
-            .output();
+        let judged = tester().args(["check", "--json"]).arg(&run).output();
         std::fs::write(run.join("verdict.json"), judged.expect("runs").stdout).expect("written");
     }
     let torn = make_run(runs.path(), "torn", &busy(40, false));

@@ -2,12 +2,13 @@
 //! and Grafana ask for them.
 
 use super::{axe, browser::Browser, look_at, processes::Run};
+use crate::place::{BINARY, wrapper};
 use serde_json::Value;
 use std::{
     collections::BTreeSet,
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
-    process::{Child, Command, Stdio},
+    process::{Child, Stdio},
     time::Duration,
 };
 
@@ -15,7 +16,7 @@ const HANGING: Duration = Duration::from_mins(2);
 
 /// The flags of a run that lasts until it is interrupted.
 const WATCHED: &str = "test --nemesis pause-one --time 900 --stores 3 --keys 200 --concurrency 4 \
-                       --seed 3 --live --metrics";
+                       --rate 40 --seed 3 --live --metrics";
 
 /// Returns the answer to `http://host:port/path`, or an empty text if nobody serves it.
 fn fetch(url: &str) -> String {
@@ -185,13 +186,13 @@ impl Drop for Terminal {
 fn a_screen_gives_the_terminal_back_when_ctrl_c_ends_the_run() {
     let runs = tempfile::tempdir().expect("a directory");
     let line = format!(
-        "trap : INT; stty rows 30 cols 100; {} test --tui --nemesis none --time 120 --stores 3 --keys 100 --concurrency 4 --seed 3 \
+        "trap : INT; stty rows 30 cols 100; {} test --tui --nemesis none --time 120 --stores 3 --keys 100 --rate 20 --concurrency 4 --seed 3 \
          --runs-dir {}; stty -a",
-        env!("CARGO_BIN_EXE_jepsen-tikv"),
+        BINARY,
         runs.path().display()
     );
     // Ctrl-C reaches the shell, too: some shells end with it unless they are told otherwise.
-    let child = Command::new("script")
+    let child = wrapper("script")
         .env("SHELL", "/bin/sh")
         .args(["-qfec", &line, "/dev/null"])
         .stdin(Stdio::piped())

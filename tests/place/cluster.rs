@@ -1,61 +1,54 @@
-//! A cluster that a test owns: started by `cluster up`, disturbed by its other commands, ended with
-//! the test.
+//! An embedded cluster that a test owns: started by `cluster up`, disturbed by its other commands,
+//! ended with the test. To a tester in another place, it is somebody else's cluster.
 
+use super::{Place, end_by};
+use nix::sys::signal::Signal;
 use std::{
-    io::{BufRead, BufReader, Read},
+    cell::RefCell,
+    net::TcpListener,
     path::{Path, PathBuf},
-    process::{Child, ChildStdout, Command, Stdio},
-    sync::atomic::{AtomicU16, Ordering},
-    thread::sleep,
-    time::{Duration, Instant},
+    process::Child,
 };
-use tempfile::TempDir;
 
-/// The longest wait for an expected event, on a machine that others use too.
-pub const PATIENCE: Duration = Duration::from_mins(2);
 const TAG: &str = "test";
-/// The port offset of the next cluster. A port that a dead store has left must not belong to
-/// another cluster when the store comes back.
-static PORT_OFFSET: AtomicU16 = AtomicU16::new(1_000);
-const PORT_OFFSET_STEP: u16 = 500;
+/// The port below that of a cluster's first store.
+const CLAIM_PORT: u16 = 20_159;
+
+thread_local! {
+    static CLAIMS: RefCell<Vec<TcpListener>> = const { RefCell::new(Vec::new()) };
+}
 
 pub struct Cluster {
-    supervisor: Child,
-    /// Held open, so that the supervisor can print further lines.
-    stdout: BufReader<ChildStdout>,
     /// PD's address.
     pub pd: String,
+    /// Where the servers run.
+    pub place: Place,
+    supervisor: Child,
     runs: PathBuf,
-    stores: u32,
-    port_offset: u16,
-    /// The folder of the data, removed with the cluster.
-    own_folder: Option<TempDir>,
+    up: String,
 }
 
 impl Cluster {
-    /// Starts a cluster of three stores.
-    pub fn start() -> Self {
-        Self::of_stores(3)
+    /// Starts a cluster with these flags of `cluster up`.
+    pub fn up(flags: &str) -> Self {
+        Self::up_in(Path::new("runs"), flags)
     }
 
-    /// Starts a cluster of this many stores.
-    pub fn of_stores(stores: u32) -> Self {
-        let runs = tempfile::tempdir().expect("a folder");
-        let mut cluster = Self::begin(runs.path(), stores);
-        cluster.own_folder = Some(runs);
-        cluster
+    /// Like [`Self::up`], with the data in that folder.
+    pub fn up_in(runs: &Path, flags: &str) -> Self {
+        let (place, offset) = (Place::new(), port_offset());
+        let runs = place.path().join(runs);
+        let up = format!(
+            "cluster up --without-monitor --port-offset {offset} --tag {TAG} --runs-dir {} {flags}",
+            runs.display()
+        );
+        let (supervisor, pd) = start(&place, &up);
+        Self { pd, place, supervisor, runs, up }
     }
 
-    /// Starts a cluster of three stores, with its data in that folder.
-    pub fn start_in(runs: &Path) -> Self {
-        Self::begin(runs, 3)
-    }
-
-    fn begin(runs: &Path, stores: u32) -> Self {
-        let port_offset = PORT_OFFSET.fetch_add(PORT_OFFSET_STEP, Ordering::Relaxed);
-        let (supervisor, stdout, pd) = up(runs, stores, port_offset);
-        let runs = runs.to_owned();
-        Self { supervisor, stdout, pd, runs, stores, port_offset, own_folder: None }
+    /// Returns the flags that name this cluster in the commands of its place.
+    pub fn flags(&self) -> String {
+        format!("--tag {TAG} --runs-dir {}", self.runs.display())
     }
 
     /// Returns the whole log of a process, over all its restarts.
@@ -66,65 +59,46 @@ impl Cluster {
 
     /// Runs `cluster kill`, `start`, `pause` or `resume`.
     pub fn act(&self, verb: &str, whom: &[&str]) {
-        let done = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-            .args(["cluster", verb, "--tag", TAG, "--runs-dir"])
-            .arg(&self.runs)
-            .args(whom)
-            .output()
-            .expect("the binary starts");
-        let said = String::from_utf8_lossy(&done.stderr);
-        assert!(done.status.success(), "cluster {verb} {whom:?}: {said}");
+        self.place.expect(&format!("cluster {verb} {} {}", self.flags(), whom.join(" ")), 0);
     }
 
     /// Kills the supervisor with SIGKILL. The kernel then kills every process of the cluster.
     pub fn kill_everything(&mut self) {
-        self.supervisor.kill().expect("it runs");
-        self.supervisor.wait().expect("it is ours");
+        end_by(Signal::SIGKILL, &mut self.supervisor);
     }
 
     /// Starts the cluster again on its data.
     pub fn start_again(&mut self) {
-        (self.supervisor, self.stdout, self.pd) = up(&self.runs, self.stores, self.port_offset);
+        (self.supervisor, self.pd) = start(&self.place, &self.up);
     }
 }
 
 impl Drop for Cluster {
     fn drop(&mut self) {
         // After SIGTERM the supervisor ends its stores itself.
-        let _ = Command::new("kill").arg(self.supervisor.id().to_string()).status();
-        let _ = self.supervisor.wait();
-    }
-}
-
-fn up(runs: &Path, stores: u32, port_offset: u16) -> (Child, BufReader<ChildStdout>, String) {
-    let mut process = Command::new(env!("CARGO_BIN_EXE_jepsen-tikv"))
-        .args(["cluster", "up", "--without-monitor", "--enable-ttl", "--kv", &stores.to_string()])
-        .args(["--port-offset", &port_offset.to_string(), "--tag", TAG, "--runs-dir"])
-        .arg(runs)
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("the binary starts");
-    let mut stdout = BufReader::new(process.stdout.take().expect("stdout is piped"));
-    let pd = stdout
-        .by_ref()
-        .lines()
-        .map_while(Result::ok)
-        .find_map(|line| {
-            let endpoints = line.strip_prefix("PD client endpoints: [")?;
-            Some(endpoints.trim_end_matches(']').to_owned())
-        })
-        .expect("the cluster becomes whole and says where PD is");
-    (process, stdout, pd)
-}
-
-/// Repeats a look until it returns a value.
-pub fn until<T>(what: &str, look: impl Fn() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        if let Some(found) = look() {
-            return found;
+        if let Ok(None) = self.supervisor.try_wait() {
+            end_by(Signal::SIGTERM, &mut self.supervisor);
         }
-        assert!(Instant::now() < deadline, "never: {what}");
-        sleep(Duration::from_millis(50));
     }
+}
+
+/// Returns a `--port-offset` that no other test gets, in any process, until this test ends. Its
+/// ports are below those that the kernel hands out, so a killed store finds its own port free.
+pub fn port_offset() -> u16 {
+    let claim =
+        |offset| Some((offset, TcpListener::bind(("127.0.0.1", CLAIM_PORT + offset)).ok()?));
+    let (offset, claim) = (5_000..12_000).step_by(100).find_map(claim).expect("a free offset");
+    CLAIMS.with_borrow_mut(|claims| claims.push(claim));
+    offset
+}
+
+/// Returns PD's address from the output of `cluster up`.
+pub fn pd_address(output: &str) -> Option<String> {
+    Some(output.split_once("PD client endpoints: [")?.1.split_once(']')?.0.to_owned())
+}
+
+fn start(place: &Place, up: &str) -> (Child, String) {
+    let mut supervisor = place.start(up);
+    place.await_during(&mut supervisor, "PD's address", || pd_address(&place.said()).is_some());
+    (supervisor, pd_address(&place.said()).expect("it was printed"))
 }

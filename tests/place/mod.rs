@@ -1,26 +1,34 @@
-//! A folder in which tests run the built binary, and the processes that it starts there.
+//! The harness: every test starts the tester through this module.
+//!
+//! A [`Place`] is a folder in which a test runs commands, with the runs and processes that they
+//! start. A test that needs none of that takes a bare command from [`tester`].
 
+mod admission;
 pub mod cluster;
+mod launch;
+mod processes;
 pub mod tested;
+
+pub use launch::{BINARY, tester, wrapper};
+pub use processes::end_by;
 
 use judge::Assessment;
 use run_directory::RunDirectory;
 use serde_json::Value;
 use std::{
-    fs::{self, DirEntry, File},
+    ffi::OsStr,
+    fs::{self, File},
     os::unix::fs::symlink,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
+    process::{Child, Command},
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
 
-/// The built binary.
-pub const BINARY: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
 /// The binary that serves as PD or TiKV if it is called `pd-server` or `tikv-server`.
 pub const STAND_IN: &str = env!("CARGO_BIN_EXE_stand-in");
 /// The longest wait for anything here before it counts as hanging.
-const PATIENCE: Duration = Duration::from_mins(4);
+pub const PATIENCE: Duration = Duration::from_mins(4);
 
 /// The folder.
 pub struct Place(pub TempDir);
@@ -28,33 +36,52 @@ pub struct Place(pub TempDir);
 impl Place {
     /// An empty folder.
     pub fn new() -> Self {
+        admission::admit();
         Self(tempfile::tempdir().expect("a directory"))
+    }
+
+    /// Returns the folder's path.
+    pub fn path(&self) -> &Path {
+        self.0.path()
+    }
+
+    /// Returns the path of a file in the folder.
+    pub fn at(&self, name: &str) -> PathBuf {
+        self.path().join(name)
     }
 
     /// Returns a command of the binary, which keeps its state here.
     pub fn command(&self, arguments: &str) -> Command {
-        let mut command = Command::new(BINARY);
-        command.args(arguments.split_whitespace()).current_dir(self.0.path()).stdin(Stdio::null());
-        command.env("XDG_STATE_HOME", self.0.path().join("state"));
+        let mut command = self.wrapper(BINARY);
+        command.args(arguments.split_whitespace());
+        command
+    }
+
+    /// Like [`wrapper`], for a program that works and keeps its state here.
+    pub fn wrapper(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = wrapper(program);
+        command.current_dir(self.path()).env("XDG_STATE_HOME", self.at("state"));
         command
     }
 
     /// Runs a command to its end. Returns its exit code and output.
     pub fn run(&self, arguments: &str) -> (Option<i32>, String) {
-        let output = self.command(arguments).output().expect("it runs");
-        let said = [output.stdout, output.stderr].concat();
-        (output.status.code(), String::from_utf8_lossy(&said).into_owned())
+        outcome(&mut self.command(arguments))
+    }
+
+    /// Runs a command that must exit with this code. Returns its output.
+    #[track_caller]
+    pub fn expect(&self, arguments: &str, code: i32) -> String {
+        let (ended, said) = self.run(arguments);
+        assert_eq!(ended, Some(code), "{arguments}: {said}");
+        said
     }
 
     /// Like [`Self::run`], in a private mount namespace after `mount` with these arguments. Needs
     /// root.
     pub fn run_with_mount(&self, mount: &str, arguments: &str) -> (Option<i32>, String) {
         let script = format!("mount {mount} && exec \"$0\" {arguments} 2>&1");
-        let mut command = Command::new("unshare");
-        command.args(["-m", "sh", "-c", &script, BINARY]).current_dir(self.0.path());
-        command.env("XDG_STATE_HOME", self.0.path().join("state"));
-        let output = command.output().expect("it runs");
-        (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
+        outcome(self.wrapper("unshare").args(["-m", "sh", "-c", &script, BINARY]))
     }
 
     /// Starts a command, whose output is that of [`Self::said`].
@@ -109,12 +136,6 @@ impl Place {
         faults.map(|it| it["effects"].to_string()).collect()
     }
 
-    /// Draws a plan without faults, gives it this schedule, and replays it.
-    pub fn replay(&self, arguments: &str, schedule: &Value) -> (Option<i32>, String) {
-        self.plan(arguments, schedule);
-        self.run("replay plan.json")
-    }
-
     /// Draws a plan and gives it this schedule. It is in `plan.json`.
     pub fn plan(&self, arguments: &str, schedule: &Value) {
         let (code, drawn) = self.run(&format!("plan draw --nemesis clock-jump {arguments}"));
@@ -122,26 +143,6 @@ impl Place {
         let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
         plan["schedule"] = schedule.clone();
         fs::write(self.0.path().join("plan.json"), plan.to_string()).expect("written");
-    }
-
-    /// Returns the command lines of this place's PD and stores.
-    pub fn servers(&self) -> Vec<String> {
-        self.processes().into_iter().map(|(_, line)| line).collect()
-    }
-
-    /// Returns the id and the command line of each process of this place's PD and stores.
-    pub fn processes(&self) -> Vec<(String, String)> {
-        let needle = self.0.path().to_string_lossy().into_owned();
-        let server = |entry: DirEntry| {
-            let line = fs::read(entry.path().join("cmdline")).ok()?;
-            let line = String::from_utf8_lossy(&line).replace('\0', " ");
-            let here = fs::read_link(entry.path().join("cwd"));
-            let is_here = here.is_ok_and(|it| it.to_string_lossy().starts_with(&needle));
-            let pid = entry.file_name().to_string_lossy().into_owned();
-            (line.contains("--data-dir") && (is_here || line.contains(&needle)))
-                .then_some((pid, line))
-        };
-        fs::read_dir("/proc").expect("/proc").flatten().filter_map(server).collect()
     }
 
     /// Waits until the latest run has recorded events for this much longer. Unlike a sleep, this
@@ -157,6 +158,45 @@ impl Place {
             assert!(Instant::now() < until, "{what} does not come: {}", self.said());
             std::thread::sleep(Duration::from_millis(100));
         }
+    }
+
+    /// Like [`Self::await_that`], but fails at once if the started command exits before.
+    pub fn await_during(&self, child: &mut Child, what: &str, mut holds: impl FnMut() -> bool) {
+        self.await_that(what, || {
+            let (status, holds) = (child.try_wait().expect("a child"), holds());
+            assert!(holds || status.is_none(), "{status:?} before {what}: {}", self.said());
+            holds
+        });
+    }
+
+    /// Waits until the started command has printed these words.
+    pub fn await_output(&self, child: &mut Child, words: &str) {
+        self.await_during(child, words, || self.said().contains(words));
+    }
+
+    /// Waits until the started command exits. Returns its exit code and output.
+    pub fn await_exit(&self, mut child: Child) -> (Option<i32>, String) {
+        self.await_that("its exit", || child.try_wait().expect("a child").is_some());
+        (child.wait().expect("it has exited").code(), self.said())
+    }
+}
+
+/// Runs a command to its end. Returns its exit code, and its stdout followed by its stderr.
+pub fn outcome(command: &mut Command) -> (Option<i32>, String) {
+    let output = command.output().expect("it runs");
+    let said = [output.stdout, output.stderr].concat();
+    (output.status.code(), String::from_utf8_lossy(&said).into_owned())
+}
+
+/// Repeats a look until it returns a value.
+pub fn until<T>(what: &str, look: impl Fn() -> Option<T>) -> T {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        if let Some(found) = look() {
+            return found;
+        }
+        assert!(Instant::now() < deadline, "never: {what}");
+        std::thread::sleep(Duration::from_millis(50));
     }
 }
 

@@ -3,9 +3,9 @@
 //! A test starts a run with [`LONG_TIME`] and states a condition on the assessment of the growing
 //! history. The run is interrupted once the condition holds, so it has one possible exit code.
 
-use super::{PATIENCE, Place};
+use super::{PATIENCE, Place, assert_confirmed};
 use findings::Kind;
-use judge::{Assessment, Judging};
+use judge::{Assessment, Judging, RunVerdict};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -32,6 +32,34 @@ impl Place {
         self.interrupt_when(self.start(&format!("{arguments} {LONG_TIME}")), holds)
     }
 
+    /// Runs a test until each of these faults has had its effect. Asserts that it is valid and
+    /// leaves no server. Returns its output.
+    #[track_caller]
+    pub fn valid_under(&self, test: &str, effects: &[(&str, &str)]) -> String {
+        self.ends_valid(self.start(&format!("{test} {LONG_TIME}")), effects)
+    }
+
+    /// Like [`Self::valid_under`], for a started run.
+    #[track_caller]
+    pub fn ends_valid(&self, tester: Child, effects: &[(&str, &str)]) -> String {
+        let (code, said) = self.interrupt_when(tester, |it| {
+            is_tested(it) && effects.iter().all(|(kind, effect)| has_confirmed(it, kind, effect))
+        });
+        assert_eq!(code, Some(0), "{said}");
+        assert_confirmed(self, effects, &said);
+        assert_eq!(self.servers(), [""; 0], "{said}");
+        said
+    }
+
+    /// Runs a test until its history has a violation, and asserts that it is invalid. Returns its
+    /// output.
+    #[track_caller]
+    pub fn catches(&self, test: &str) -> String {
+        let (code, said) = self.run_until(test, is_invalid);
+        assert_eq!(code, Some(1), "{test}: {said}");
+        said
+    }
+
     /// Sends SIGINT to a started run once `holds`. Returns its exit code and output. If the
     /// condition never holds there is no code, so that the caller can clean up before it fails.
     pub fn interrupt_when(
@@ -43,7 +71,7 @@ impl Place {
             return (None, format!("{why}\n{}", self.said()));
         }
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
-        (tester.wait().expect("it exits").code(), self.said())
+        self.await_exit(tester)
     }
 }
 
@@ -66,7 +94,19 @@ pub fn await_assessment(
             // The history may not exist yet, or end within a line.
             match judge::assess_file(&run.history(), &Judging::default()) {
                 Ok(assessment) if holds(&assessment) => return Ok(()),
-                Ok(assessment) => last = format!("{:?}", assessment.reasons),
+                Ok(assessment) => {
+                    last = {
+                        let faults = assessment
+                            .faults
+                            .iter()
+                            .map(|it| (&it.seen.name, it.seen.confirmed, &it.seen.effects));
+                        format!(
+                            "{:?}, {:?}",
+                            assessment.reasons,
+                            faults.take(40).collect::<Vec<_>>()
+                        )
+                    }
+                }
                 Err(error) => last = error.to_string(),
             }
         }
@@ -80,6 +120,11 @@ pub fn await_assessment(
 /// Returns true if no check finds the history vacuous.
 pub fn is_tested(assessment: &Assessment) -> bool {
     assessment.details.findings.iter().all(|it| it.kind != Kind::Vacuous)
+}
+
+/// Returns true if the history has a violation.
+pub fn is_invalid(assessment: &Assessment) -> bool {
+    assessment.verdict() == RunVerdict::Invalid
 }
 
 /// Like [`is_tested`], for faults that are still active: their duration and most of their effects

@@ -1,0 +1,132 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# The stages of .ci/run, which provides $scratch and $target. A stage names in $left_out what it
+# could not check.
+
+# Rejects a stage that cannot pass, before the earlier ones have taken their time.
+check_requirements() {
+  case $1 in
+  long | real-tikv | kubernetes)
+    [ "$EUID" = 0 ] || fail "the stage $1 needs root; name other stages, as in: .ci/run lints quick"
+    ;;&
+  real-tikv | kubernetes)
+    [[ -x ${TIKV_SERVER:-} && -x ${PD_SERVER:-} ]] ||
+      fail "the stage $1 needs the paths of both binaries in TIKV_SERVER and PD_SERVER"
+    ;;
+  esac
+}
+
+# Runs the ignored tests that match a filter, and $TESTS if that is set.
+ignored_tests() {
+  cargo_tool cargo-nextest
+  [ -z "${TESTS:-}" ] || left_out="${left_out:+$left_out and }the tests that TESTS excludes"
+  cargo nextest run --workspace --locked --run-ignored only --test-threads $(($(nproc) * 4)) \
+    -E "($1) & (${TESTS:-all()})" 2>&1 | tee -a "$scratch/tests.txt"
+}
+
+# The tests' own build of the program, so that it is not compiled a second time.
+tester() {
+  cargo test --locked --test program --no-run --quiet
+  "$target/debug/jepsen-tikv" "$@" --runs-dir "$scratch/$stage"
+}
+
+stage_format() { cargo fmt --all --check; }
+
+stage_scripts() {
+  from_apt shellcheck:shellcheck
+  shellcheck -x .ci/run .ci/*.sh .cargo/runner tests/kubernetes/*.sh
+  shellcheck -s dash crates/targets/src/{kubernetes/launcher/tester,host_shell/scripts/pods}.sh
+
+  # The clock library has no warnings, and no import that could allocate.
+  local clocks=crates/targets/src/clocks
+  local warnings=(-std=gnu11 -O2 -Wall -Wextra -Wconversion -Wshadow -Werror)
+  cc "${warnings[@]}" -fsyntax-only $clocks/library/reader.c
+  cc "${warnings[@]}" -shared -fPIC -nostdlib -fno-stack-protector $clocks/preload.c -o "$scratch/clocks.so"
+  nm --dynamic --undefined-only "$scratch/clocks.so" >"$scratch/imports.txt"
+  ! grep -vE ' (dlsym|dlvsym|getenv|__errno_location|__aarch64_.*)$' "$scratch/imports.txt"
+}
+
+stage_dependencies() {
+  cargo_tool cargo-deny
+  cargo deny --locked check licenses sources bans
+  # The database of advisories is on GitHub, which only the workflow is sure to reach.
+  if [ -n "${ADVISORIES:-}" ]; then
+    cargo deny --locked check advisories
+  else
+    left_out="advisories (set ADVISORIES=1)"
+  fi
+}
+
+stage_go() (
+  from_apt go:golang-go
+  cd clients/go || exit
+  # A distribution's Go, from 1.21 on, fetches the toolchain that go.mod asks for.
+  export GOTOOLCHAIN=auto GOFLAGS="-mod=readonly -buildvcs=false"
+  unformatted=$("$(go env GOROOT)/bin/gofmt" -l .)
+  [ -z "$unformatted" ] || { echo "gofmt would change: $unformatted" && exit 1; }
+  # With the flags of the long tier, client-go is compiled only once.
+  unoptimised='-gcflags=all=-N -l -dwarf=false'
+  go vet "$unoptimised" .
+  go test "$unoptimised" .
+)
+
+stage_lints() {
+  cargo clippy --workspace --all-targets --all-features --locked --quiet -- -D warnings
+  RUSTDOCFLAGS="-D warnings" \
+    cargo doc --workspace --all-features --no-deps --document-private-items --locked --quiet
+  # This sees what users build, without the features that only tests need.
+  cargo check --locked --quiet
+  # With the workspace's versions and profiles, the fuzz targets share its build.
+  cp Cargo.lock fuzz/Cargo.lock
+  sed -n '/^\[profile\./,$p' Cargo.toml >"$scratch/profiles.toml"
+  cargo check --manifest-path fuzz/Cargo.toml --target-dir "$target" --config "$scratch/profiles.toml" --quiet
+}
+
+stage_build() { cargo test --workspace --locked --no-run --quiet; }
+
+stage_histories() (
+  count=100000
+  base=$(git merge-base HEAD "${CI_BASE:-"@{upstream}"}" 2>/dev/null) || base=HEAD
+  git diff --quiet "$base" -- checker/src histories/src || count=1000000
+  export CHECKER_HISTORIES=${CHECKER_HISTORIES:-$count}
+  echo "$CHECKER_HISTORIES random histories"
+  cargo test -p checker --locked --quiet --lib -- --include-ignored engine:: counterexample::tests near_linear::tests
+  cargo test -p checker --locked --quiet --test library -- --include-ignored exhaustive:: transactions::
+)
+
+stage_end-to-end() {
+  tester test --nemesis pause-two --time 15 --seed 1
+  tester test --nemesis mix --time 20 --keys 1000 --seed $((RANDOM * 32768 + RANDOM))
+}
+
+stage_quick() { cargo test --workspace; }
+
+stage_self-test() { tester self-test --quick --jobs $(($(nproc) * 2)) --seed 1; }
+
+stage_long() {
+  from_apt nft:nftables tc:iproute2 lsof:lsof ssh:openssh-client /usr/sbin/sshd:openssh-server \
+    /lib/systemd/systemd:systemd mkfs.ext4:e2fsprogs script:bsdutils node:nodejs npm:npm \
+    go:golang-go javac:default-jdk-headless mvn:maven c++:g++
+  command -v chromium chromium-browser google-chrome >/dev/null || apt_install chromium
+  python3 -c 'import ensurepip' 2>/dev/null || apt_install python3-venv
+
+  local others='test(real_tikv::) | test(kubernetes::testbed::)' suites=$PWD/../shared/data/histories
+  if [ -n "${JEPSEN_TIKV_HISTORY_SUITES:-}" ] || [ -d "$suites" ]; then
+    export JEPSEN_TIKV_HISTORY_SUITES=${JEPSEN_TIKV_HISTORY_SUITES:-$suites}
+  else
+    left_out="external suites (set JEPSEN_TIKV_HISTORY_SUITES)"
+    others+=' | test(external_suites::)'
+  fi
+  ignored_tests "not ($others)"
+}
+
+stage_real-tikv() {
+  from_apt nft:nftables tc:iproute2
+  ignored_tests 'test(real_tikv::)'
+}
+
+stage_kubernetes() {
+  from_apt containerd:containerd runc:runc nft:nftables ip:iproute2 openssl:openssl curl:curl wget:wget jq:jq
+  from_conda kubelet kubernetes-{server,node,client} etcd coredns cni-plugins ||
+    fail "install the programs that tests/kubernetes/testbed.sh lists, or micromamba"
+  ignored_tests 'test(kubernetes::testbed::)'
+}
