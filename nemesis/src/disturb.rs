@@ -206,11 +206,7 @@ impl Injection {
     ) -> Result<(Region, Vec<StoreId>, Disturbance), Ended> {
         let stores: Vec<StoreId> =
             self.shared.target.stores().await?.iter().map(|store| store.id).collect();
-        let pds = match aim {
-            Aim::Pd => self.shared.target.pds().await?,
-            Aim::Store(_) | Aim::Cluster => Pds { count: 1, leader: Some(1) },
-        };
-        self.find(|shared, regions, random| {
+        self.find_with_pds(matches!(aim, Aim::Pd), |shared, regions, pds, random| {
             let (region, victims) = match aim {
                 Aim::Store(whom) => choose(whom, regions, &shared.down(), random)?,
                 Aim::Pd | Aim::Cluster => {

@@ -10,7 +10,7 @@ use crate::{
     disturbance::Disturbance,
     record::{FaultRecord, Hurt, StoreRole},
     shared_state::{CutShort, Down, POLL, SharedState},
-    target::{Region, SeenProcess, StoreId, TargetError},
+    target::{Pds, Region, SeenProcess, StoreId, TargetError},
 };
 use histories::{
     FaultEvent, FaultStep, What,
@@ -98,17 +98,33 @@ impl Injection {
         &mut self,
         mut pick: impl FnMut(&SharedState, &[Region], &mut ChaCha8Rng) -> Option<T>,
     ) -> Result<T, Ended> {
+        self.find_with_pds(false, |shared, regions, _, random| pick(shared, regions, random)).await
+    }
+
+    /// Like [`Self::find`]. If `is_of_pd`, it also polls PD's leader, which may still be in its
+    /// election after an earlier fault.
+    pub(crate) async fn find_with_pds<T>(
+        &mut self,
+        is_of_pd: bool,
+        mut pick: impl FnMut(&SharedState, &[Region], Pds, &mut ChaCha8Rng) -> Option<T>,
+    ) -> Result<T, Ended> {
         let deadline = Instant::now() + CHOICE_PATIENCE;
         loop {
+            let pds = if is_of_pd {
+                self.shared.in_time(self.shared.target.pds()).await?
+            } else {
+                Ok(Pds { count: 1, leader: Some(1) })
+            };
             let regions = self.shared.in_time(self.shared.target.regions()).await?;
-            if let Ok(regions) = &regions
-                && let Some(found) = pick(&self.shared, regions, &mut self.random)
+            if let (Ok(regions), Ok(pds)) = (&regions, &pds)
+                && let Some(found) = pick(&self.shared, regions, *pds, &mut self.random)
             {
                 self.before.clone_from(regions);
                 return Ok(found);
             }
             if Instant::now() >= deadline {
-                return Err(match regions {
+                return Err(match regions.and(pds) {
+                    Ok(Pds { leader: None, .. }) => Ended::Error("PD has no leader".into()),
                     Ok(_) => Ended::Error(
                         "no region had both a leader and the required stores up".into(),
                     ),

@@ -43,6 +43,8 @@ pub struct Cluster {
     pub calls: Vec<String>,
     /// The time that PD takes to list the regions.
     pub pd_delay: Duration,
+    /// If set, PD has three members, and no leader until the second is elected at this time.
+    pub pd_elected_at: Option<Instant>,
     /// The stores that every `kill-one` kills together.
     pub zone: Option<Vec<StoreId>>,
     /// Calls of this name fail.
@@ -84,6 +86,7 @@ impl Fake {
             indivisible: false,
             calls: Vec::new(),
             pd_delay: Duration::ZERO,
+            pd_elected_at: None,
             zone: None,
             broken: None,
             unstoppable: None,
@@ -221,6 +224,14 @@ impl Target for Fake {
         let store = |id| Store { id, address: format!("127.0.0.1:{}", 20_160 + id), pid: pid(id) };
         let stores = (1..=6).map(store).collect();
         Box::pin(async { Ok(stores) })
+    }
+
+    fn pds(&self) -> Pending<'_, nemesis::Pds> {
+        let (count, leader) = match self.now().pd_elected_at {
+            Some(at) => (3, (Instant::now() >= at).then_some(2)),
+            None => (1, Some(1)),
+        };
+        Box::pin(async move { Ok(nemesis::Pds { count, leader }) })
     }
 
     fn regions(&self) -> Pending<'_, Vec<Region>> {

@@ -69,6 +69,20 @@ async fn an_election_that_ends_just_after_the_fault_is_its_effect() {
     assert_eq!(record.ended_ns, Some(1_400_000_000), "in force until it was resumed");
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_fault_on_the_leader_of_pd_waits_for_its_election() {
+    for (election_s, begun_s, error) in [(3, Some(3), None), (600, None, Some("PD has no leader"))]
+    {
+        let fake = Arc::new(Fake::of_six());
+        fake.now().pd_elected_at =
+            Some(tokio::time::Instant::now() + Duration::from_secs(election_s));
+        let what = Action::PausePd { leader: true, length_ms: 500 };
+        let record = run_one(&fake, planned(0, FaultKind::PausePdLeader, what)).await;
+        assert_eq!(record.error.as_deref(), error);
+        assert_eq!(record.begun_ns.map(|ns| ns / 1_000_000_000), begun_s);
+    }
+}
+
 /// Returns the start in seconds of the second of two pauses. It is due at 2 s, and clients succeed
 /// from `serves_after_s` on.
 async fn second_begins_s(serves_after_s: u64, overlaps: bool) -> f64 {
