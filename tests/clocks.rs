@@ -23,7 +23,7 @@ fn fault(begin_ms: u64, kind: &str, what: &Value) -> Value {
 
 /// Replays this schedule until all of its faults are confirmed.
 fn replay(place: &Place, arguments: &str, schedule: &Value) -> (Option<i32>, String) {
-    place.plan(&format!("{arguments} {LONG_TIME}"), schedule);
+    place.plan(&format!("--nemesis clock-jump {arguments} {LONG_TIME}"), schedule);
     let faults = schedule.as_array().expect("faults").len();
     let tester = place.start("replay plan.json");
     place.interrupt_when(tester, |it| is_tested(it) && it.confirmed_faults().count() == faults)
@@ -127,7 +127,9 @@ fn only_the_victim_has_a_wrong_clock_and_a_killed_tester_leaves_nothing() {
     let programs = place.programs();
     let jump = json!({"action": "clock-jump", "whom": "leader", "wall_offset_ms": DAY_S * 1_000,
                       "length_ms": 500_000});
-    let arguments = format!("{programs} --stores 3 --regions 1 --keys 20 --rate 40 --time 600");
+    let arguments = format!(
+        "{programs} --nemesis clock-jump --stores 3 --regions 1 --keys 20 --rate 40 --time 600"
+    );
     place.plan(&arguments, &json!([fault(1_000, "clock-jump", &jump)]));
     let replay = format!("replay plan.json {}", programs.trim_start_matches("--target binaries"));
     let mut tester = place.start(&replay);

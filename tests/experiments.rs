@@ -69,11 +69,11 @@ const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
         &[
             ("pause@store-1", ""),
             ("kill@store-2", ""),
-            ("restart@store-3", ""),
-            ("freeze@store-1", ""),
-            ("cpu-pressure@store-2=10%", ""),
+            ("restart@store-3", "after SIGTERM"),
+            ("freeze@store-1", "was frozen"),
+            ("cpu-pressure@store-2=10%", "throttled"),
             ("clock-jump@store-3=-5s", "behind"),
-            ("clock-skew@store-1", " ended "),
+            ("clock-skew@store-1", "wall clock was"),
         ],
     ),
     (

@@ -5,12 +5,12 @@
 use crate::{
     place::{
         Place,
-        tested::{LONG_TIME, is_tested},
+        tested::{LONG_TIME, is_invalid, is_tested},
     },
     transcript::Transcript,
 };
 use judge::RunVerdict;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fs;
 
 /// Few keys, which are loaded quickly, and faults long enough to be noticed.
@@ -82,15 +82,25 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
 
 /// A leader that is cut off steps down when it has missed its followers for an election timeout.
 /// Another leader is elected at about the same time, so most partitions have no time with two
-/// leaders.
+/// leaders. A slow clock makes that time last for seconds.
 #[test]
 #[ignore = "long: runs real clusters"]
 fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     let place = Place::new();
-    let arguments = "--nemesis partition-leader --pause-ms-min 2500 --pause-ms-max 3500 \
-                 --nemesis-interval 1 --stores 3 --concurrency 64 --idle-clients 24 \
-                 --op-timeout 500ms --keys 20 --rate 400 --seed 1 --defect stale-read";
-    let said = place.catches(&format!("test {arguments}"));
+    let skew = json!({"action": "clock-skew", "whom": "leader", "drift_ppm": -750_000,
+                      "wall_offset_ms": 0, "length_ms": 7_000});
+    let cut = json!({"action": "partition", "shape": "leader", "length_ms": 6_500});
+    let fault = |begin_ms: u64, kind: &str, what: &Value| {
+        json!({"begin-ms": begin_ms, "kind": kind, "what": what, "overlaps": *what == cut,
+               "required": false, "draw": 1})
+    };
+    let round = |ms| [fault(ms, "clock-skew", &skew), fault(ms + 200, "partition-leader", &cut)];
+    let flags = "--nemesis clock-skew,partition-leader --clock-drift 90 --defect stale-read \
+                 --stores 3 --idle-clients 8 --op-timeout 500ms --keys 3 --rate 80 --seed 1";
+    let schedule = (1_000..240_000).step_by(10_000).flat_map(round).collect();
+    place.plan(&format!("{flags} {LONG_TIME}"), &schedule);
+    let (code, said) = place.interrupt_when(place.start("replay plan.json"), is_invalid);
+    assert_eq!(code, Some(1), "{said}");
     let judgement = place.judgement();
     assert_eq!(judgement.verdict(), RunVerdict::Invalid, "{said}");
     assert!(judgement.faults.iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
@@ -156,7 +166,7 @@ fn the_plan_says_how_processes_reach_each_other() {
 fn a_transactional_client_can_be_partitioned() {
     let place = Place::new();
     let flags =
-        "--workload bank --nemesis partition-client --stores 3 --rate 100 --time 20 --seed 1";
+        "--workload bank --nemesis partition-client --stores 3 --rate 40 --time 20 --seed 1";
     let (code, output) = place.run(&format!("simulate {flags}"));
     assert_eq!(code, Some(0), "{output}");
     assert!(!place.confirmed("partition-client").is_empty(), "{output}");

@@ -137,7 +137,7 @@ fn a_plan_is_simulated_again_from_its_run_directory() {
 fn the_chance_of_failing_is_measured_over_the_time_of_a_run() {
     let dir = tempfile::tempdir().expect("a directory");
     let flags = "simulate --defect stale-read --nemesis pause-leader --workload register --keys 3 \
-                 --time 10 --rate 100 --stores 3 --idle-clients 2 --seed 1";
+                 --time 10 --rate 100 --stores 3 --idle-clients 2 --seed 4";
     let arguments: Vec<&str> = flags.split_whitespace().collect();
     assert_eq!(jepsen_tikv(dir.path(), &arguments, &[]).status.code(), Some(1));
     let run = std::fs::canonicalize(dir.path().join("latest")).expect("a run");

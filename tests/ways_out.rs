@@ -81,7 +81,7 @@ fn has_paused(place: &Place) -> bool {
 
 fn signal_pd(place: &Place, signal: Signal) {
     let pd = place.processes().into_iter().find(|it| it.1.contains("internal-pd")).expect("a PD");
-    kill(Pid::from_raw(pd.0.parse().expect("a PID")), signal).expect("PD runs");
+    kill(Pid::from_raw(pd.0), signal).expect("PD runs");
 }
 
 /// Asserts that the regions were probed after healing, and that no other check is missing.

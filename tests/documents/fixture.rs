@@ -7,7 +7,7 @@ use crate::place::{
     BINARY, Place,
     cluster::{pd_address, port_offset},
     end_by,
-    tested::{is_invalid, is_tested},
+    tested::{is_invalid, is_tested, transactions_ok},
 };
 use nix::sys::signal::Signal;
 use std::{
@@ -99,6 +99,9 @@ impl Fixture {
         match way {
             Way::Run => place.await_exit(child),
             Way::UntilTested => place.interrupt_when(child, is_tested),
+            Way::UntilTransactions(count) => {
+                place.interrupt_when(child, |it| is_tested(it) && transactions_ok(it) >= count)
+            }
             Way::UntilInvalid => place.interrupt_when(child, is_invalid),
             Way::UntilPrinted(words) => {
                 place.await_output(&mut child, words);

@@ -12,6 +12,8 @@ pub enum Way {
     Run,
     /// It is ended by Ctrl-C once its history has tested enough.
     UntilTested,
+    /// The same, but only after so many transactions that each of their rare features was used.
+    UntilTransactions(u64),
     /// It is ended by Ctrl-C once its history has a violation.
     UntilInvalid,
     /// It is ended by Ctrl-C once it has printed these words.
@@ -44,7 +46,7 @@ pub fn shortened(command: &str, pd: &str) -> String {
     let given = |word: &str| command.split(' ').any(|it| it == word);
     let subcommand = command.split(' ').nth(1).unwrap_or_default();
     let time = match (ending(command).0, subcommand) {
-        (Way::Run, "simulate") => "12",
+        (Way::Run, "simulate") => "30",
         (Way::Run, _) if !given("--fail-fast") => "5",
         _ => "600",
     };
@@ -103,7 +105,7 @@ pub fn shortened(command: &str, pd: &str) -> String {
         "scenario" => add("--window 1 --gap-max 5m --keys 100"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),
         "when" => add("--branches 2 --moments 2"),
-        "monitor" => add("--rate 40 --concurrency 2 --part 3 --parts 1"),
+        "monitor" => add("--concurrency 1 --part 5 --parts 1"),
         "cluster" if given("up") => add(&format!("--port-offset {}", port_offset())),
         "target-check" if given("attach") => add("--allow-faults"),
         "target-check" => add("--stores 3"),
@@ -126,13 +128,15 @@ pub fn ending(command: &str) -> (Way, i32) {
         "test" if given("--rotate-keys") || given("--interleave") || given("lose-store") => {
             (Way::Run, 0)
         }
+        "test" if command.contains("--workload table") => (Way::UntilTransactions(300), 0),
         "test" => (Way::UntilTested, 0),
         // Nine shards are missing.
         "nightly" if given("merge") => (Way::Run, 2),
         "nightly" | "self-test" => (Way::UntilPrinted("seed "), INTERRUPTED),
         "serve" => (Way::UntilPrinted("http://"), 0),
         "cluster" if given("--watch") => (Way::UntilPrinted("store-1"), 0),
-        "check" if given("history.edn") => (Way::Run, 0),
+        // The second shard has none of the invalid keys.
+        "check" if given("history.edn") || given("2/2") => (Way::Run, 0),
         // These get the fixture's failed run.
         "check" | "minimize" | "replay" | "shrink" => (Way::Run, 1),
         _ => (Way::Run, 0),

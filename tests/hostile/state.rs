@@ -206,7 +206,7 @@ fn clusters_of_others_are_neither_waited_for_nor_started() {
         assert!(said.contains("cannot start "), "{said}");
     }
     let (code, said) = ends(&place, &["cluster", "clean", "--all"]);
-    assert_eq!(code, Some(UNKNOWN), "{said}");
+    assert_eq!(code, Some(TROUBLE), "{said}");
 }
 
 #[test]

@@ -119,7 +119,11 @@ pub fn await_assessment(
 
 /// Returns true if no check finds the history vacuous.
 pub fn is_tested(assessment: &Assessment) -> bool {
-    assessment.details.findings.iter().all(|it| it.kind != Kind::Vacuous)
+    // A pause of a leader that causes no election makes a run vacuous only once it has ended.
+    let first_pause = assessment.faults.iter().find(|it| it.seen.name == "pause-leader");
+    first_pause
+        .is_none_or(|it| it.seen.last_resume_ns.is_some() && it.first_success_after_ns.is_some())
+        && assessment.details.findings.iter().all(|it| it.kind != Kind::Vacuous)
 }
 
 /// Returns true if the history has a violation.

@@ -213,10 +213,12 @@ fn a_monitor_continues_its_old_counts() {
         cluster.up(0);
         let monitor = cluster.0.sibling("monitor");
         let old = monitor.json("monitor/monitor.json");
-        let arguments = format!("monitor --target attach --pd {} --part 5 --parts 1", cluster.pd());
+        let arguments = format!(
+            "monitor --target attach --pd {} --concurrency 1 --part 5 --parts 1",
+            cluster.pd()
+        );
         let (code, output) = monitor.place.run(&arguments);
-        // A busy machine may serve too few operations for a verdict.
-        assert!(matches!(code, Some(0 | UNKNOWN)), "{output}");
+        assert_eq!(code, Some(0), "{output}");
         let new = monitor.json("monitor/monitor.json");
         assert_fields_kept(release, &old.to_string(), &new.to_string());
         assert_eq!((&new["seed"], &new["parts"]), (&old["seed"], &json!(2)));
