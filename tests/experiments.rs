@@ -83,22 +83,22 @@ const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
             ("isolate@store-2", "held back "),
             ("delay@store-3=400ms", " ms longer on average"),
             ("loss@store-1=30%", "were lost and retransmitted"),
-            ("slow-network@store-2=1KiB", "KiB/s at most"),
+            ("slow-network@store-2=1KiB", "the busiest link carried "),
         ],
     ),
     (
         "--value-bytes 20000 --workload register",
         &[
-            ("slow-disk@store-1=200ms", ""),
+            ("slow-disk@store-1=200ms", " ms longer on average"),
             ("hung-disk@store-2", " waited"),
-            ("disk-full@store-3", ""),
+            ("disk-full@store-3", "ENOSPC"),
             ("disk-error@store-1", " failed"),
-            ("power-failure@store-2", ""),
+            ("power-failure@store-2", " unsynced "),
             ("flip-bit@store-3", " returned a flipped bit"),
         ],
     ),
     // A FUSE disk would hold the pages that the store must do without.
-    ("--value-bytes 20000", &[("memory-pressure@store-2", "")]),
+    ("--value-bytes 20000", &[("memory-pressure@store-2", "hit the memory limit")]),
 ];
 
 #[test]
@@ -124,7 +124,6 @@ fn every_aimed_action_has_its_effect_on_its_victim() {
         );
         place.valid_under(&test, effects);
         for fault in place.judgement().confirmed_faults().map(|it| &it.seen) {
-            println!("{} {:?}", fault.name, fault.effects);
             // The Nth store logs to tikv-N.log, which is also linked under the id that PD gave it.
             let log = |name| {
                 place.latest().join(format!("logs/{name}.log")).canonicalize().expect("a log")

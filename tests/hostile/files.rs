@@ -96,6 +96,12 @@ fn runs(place: &Place) -> Vec<(String, PathBuf)> {
     runs
 }
 
+/// Returns the exit code for a run's obstacle: a file with a hole is malformed, and the others are
+/// not opened.
+fn rejection(name: &str) -> i32 {
+    if name.starts_with("Hole") { 65 } else { 66 }
+}
+
 #[test]
 fn what_reads_and_writes_a_run_waits_for_nothing_and_overwrites_nothing_outside() {
     let place = users_place();
@@ -107,7 +113,7 @@ fn what_reads_and_writes_a_run_waits_for_nothing_and_overwrites_nothing_outside(
             assert_ended_well(&output, &what);
             assert_untouched(&place, &what);
             if name.contains("history.jsonl") {
-                assert!(matches!(output.status.code(), Some(65 | 66)), "{what}: {output:?}");
+                assert_eq!(output.status.code(), Some(rejection(&name)), "{what}: {output:?}");
             }
         }
     }
@@ -122,11 +128,11 @@ fn plans_histories_and_exports_are_held_to_the_same() {
         if name.ends_with("plan.json") {
             // A refused plan starts nothing.
             let output = run(place.path(), &["replay", path]);
-            assert!(matches!(output.status.code(), Some(65 | 66)), "replay {name}: {output:?}");
+            assert_eq!(output.status.code(), Some(rejection(name)), "replay {name}: {output:?}");
         }
         if name.ends_with("history.jsonl") {
             let output = run(place.path(), &["export", path, "--key", "k"]);
-            assert!(matches!(output.status.code(), Some(65 | 66)), "export {name}: {output:?}");
+            assert_eq!(output.status.code(), Some(rejection(name)), "export {name}: {output:?}");
         }
     }
     let run_dir = place.path().join("whole");
@@ -169,7 +175,7 @@ fn what_the_user_names_may_be_a_pipe_or_a_link() {
     ] {
         let output = run(dir.path(), arguments);
         assert_ended_well(&output, &format!("{arguments:?}"));
-        assert!(matches!(output.status.code(), Some(65 | 66)), "{arguments:?}: {output:?}");
+        assert_eq!(output.status.code(), Some(65), "{arguments:?}: {output:?}");
     }
 }
 
