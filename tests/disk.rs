@@ -291,7 +291,8 @@ fn a_mix_has_faults_of_disks_only_where_they_are_asked_for() {
 fn writes_acknowledged_before_their_sync_are_caught_by_a_power_failure() {
     let place = with_mounts();
     let arguments = "test --stores 3 --keys 200 --nemesis-interval 1 --pause-ms-max 1500 \
-                 --rate 80 --disk-faults fuse --defect ack-before-fsync";
+                 --op-timeout 10 --client direct --rate 80 \
+                 --disk-faults fuse --defect ack-before-fsync";
     // A kill leaves to the disk what the system had, so the loss is no imitation.
     let (code, said) = place.run_until(&format!("{arguments} --nemesis kill-all --seed 1"), |it| {
         is_tested(it) && it.confirmed_faults().count() >= 2

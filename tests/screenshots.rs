@@ -12,7 +12,6 @@ mod browser;
 #[path = "pages/processes.rs"]
 mod processes;
 /// The part of the harness that starts the tester.
-#[expect(dead_code, reason = "the tests use the rest")]
 mod place {
     mod admission;
     mod launch;

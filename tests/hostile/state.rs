@@ -98,7 +98,7 @@ fn records_that_are_no_plain_files_hold_up_neither_heal_nor_a_run() {
             obstacles += 1;
         }
     }
-    symlink(&place.at(PRECIOUS), whole.with_file_name("a-link")).expect("made");
+    symlink(place.at(PRECIOUS), whole.with_file_name("a-link")).expect("made");
     Obstacle::Fifo.put(&whole.with_file_name("a-fifo"), &place.at(PRECIOUS));
     let (code, said) = ends(&place, &RUN);
     assert_eq!(code, Some(0), "{said}");

@@ -174,7 +174,7 @@ fn abandon_faults(testbed: &Testbed) {
     let nemesis = "pause@follower,kill@follower,slow-disk,kill@pd-follower,partition-pd";
     let steps = ["pause", "kill", "start-slow-disk", "kill-pd", "start-partition"];
     let mut tester = testbed.replay(nemesis, &faults);
-    await_steps(testbed, &mut tester, &Vec::from_iter(steps.into_iter().enumerate()));
+    await_steps(testbed, &mut tester, &steps.into_iter().enumerate().collect::<Vec<_>>());
     // The stores of host 4 are cut off from PD, but other programs there reach its live members.
     assert!(HOSTS.iter().all(|host| testbed.on(*host, "nft list tables").contains("jepsen_tikv")));
     let reach =
