@@ -29,11 +29,11 @@ tester() {
   "$target/debug/jepsen-tikv" "$@" --runs-dir "$scratch/$stage"
 }
 
-stage_format() { cargo fmt --all --check; }
+stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
   from_apt shellcheck:shellcheck
-  shellcheck -x .ci/run .ci/*.sh .cargo/runner tests/kubernetes/*.sh
+  shellcheck -ax .ci/run .cargo/runner tests/drivers/*.sh tests/kubernetes/*.sh
   shellcheck -s dash crates/targets/src/{kubernetes/launcher/tester,host_shell/scripts/pods}.sh
 
   # The clock library has no warnings, and no import that could allocate.
@@ -42,7 +42,9 @@ stage_scripts() {
   cc "${warnings[@]}" -fsyntax-only $clocks/library/reader.c
   cc "${warnings[@]}" -shared -fPIC -nostdlib -fno-stack-protector $clocks/preload.c -o "$scratch/clocks.so"
   nm --dynamic --undefined-only "$scratch/clocks.so" >"$scratch/imports.txt"
-  ! grep -vE ' (dlsym|dlvsym|getenv|__errno_location|__aarch64_.*)$' "$scratch/imports.txt"
+  if grep -vE ' (dlsym|dlvsym|getenv|__errno_location|__aarch64_.*)$' "$scratch/imports.txt"; then
+    echo "the clock library must not import these symbols" && exit 1
+  fi
 }
 
 stage_dependencies() {
@@ -85,12 +87,13 @@ stage_build() { cargo test --workspace --locked --no-run --quiet; }
 
 stage_histories() (
   count=100000
-  base=$(git merge-base HEAD "${CI_BASE:-"@{upstream}"}" 2>/dev/null) || base=HEAD
+  base=$(git merge-base HEAD "${CI_BASE:-"@{upstream}"}" 2>/dev/null) || base=${CI_BASE:-HEAD}
+  # A base that is not in the repository counts as different.
   git diff --quiet "$base" -- checker/src histories/src || count=1000000
   export CHECKER_HISTORIES=${CHECKER_HISTORIES:-$count}
-  echo "$CHECKER_HISTORIES random histories"
-  cargo test -p checker --locked --quiet --lib -- --include-ignored engine:: counterexample::tests near_linear::tests
-  cargo test -p checker --locked --quiet --test library -- --include-ignored exhaustive:: transactions::
+  echo "$CHECKER_HISTORIES random histories, for the changes since $base"
+  timeout --foreground 30m cargo test -p checker --locked --quiet --lib -- --include-ignored engine:: counterexample::tests near_linear::tests
+  timeout --foreground 30m cargo test -p checker --locked --quiet --test library -- --include-ignored exhaustive:: transactions::
 )
 
 stage_end-to-end() {
@@ -126,7 +129,7 @@ stage_real-tikv() {
 
 stage_kubernetes() {
   from_apt containerd:containerd runc:runc nft:nftables ip:iproute2 openssl:openssl curl:curl wget:wget jq:jq
-  from_conda kubelet kubernetes-{server,node,client} etcd coredns cni-plugins ||
+  from_conda cnitool kubernetes-{server,node,client} etcd coredns cni-plugins ||
     fail "install the programs that tests/kubernetes/testbed.sh lists, or micromamba"
   ignored_tests 'test(kubernetes::testbed::)'
 }

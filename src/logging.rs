@@ -82,6 +82,7 @@ mod tests {
         let logging = folders.filter(|folder| {
             let manifest = fs::read_to_string(folder.path().join("Cargo.toml"));
             manifest.is_ok_and(|it| it.contains("tracing.workspace"))
+                && folder.file_name() != "workspace-hack"
         });
         let names = logging.map(|folder| folder.file_name().to_string_lossy().replace('-', "_"));
         let mut names: Vec<String> = names.chain(["jepsen_tikv".into()]).collect();
