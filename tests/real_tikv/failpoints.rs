@@ -25,7 +25,7 @@ const CRASHES: Case = Case {
     faults: &[
         (Failpoint, "point=raft_between_save delay_ms=null", "crashed at raft_between_save"),
         (Failpoint, "point=apply_before_split delay_ms=null", "crashed at apply_before_split"),
-        (Failpoint, "point=region_apply_snap_before_write delay_ms=null", "crashed at region_"),
+        (Failpoint, "point=apply_snap_cleanup_range delay_ms=null", "crashed at apply_snap_"),
     ],
 };
 
