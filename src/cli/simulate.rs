@@ -16,8 +16,8 @@ use std::{
 pub struct SimulateArgs {
     /// A plan.json or a run directory, in place of the flags below
     ///
-    /// Without it, the plan is generated from the flags below. With it, only --seed and --runs-dir
-    /// apply.
+    /// Without it, the plan is generated from the flags below. With it, only --seed, --fail-fast
+    /// and --runs-dir apply.
     pub plan: Option<PathBuf>,
     /// Number of runs, with consecutive seeds from --seed; prints how many failed
     #[arg(long, value_name = "N", conflicts_with_all = ["json", "details", "per_key"])]
@@ -65,8 +65,7 @@ impl SimulateArgs {
 }
 
 /// Flags of `test` that make sense only for runs in real time.
-const OF_REAL_RUNS: [&str; 6] =
-    ["rotate_keys", "history_segment", "fail_fast", "live", "metrics", "tui"];
+const OF_REAL_RUNS: [&str; 5] = ["rotate_keys", "history_segment", "live", "metrics", "tui"];
 
 /// Hides flags that do not apply to a simulation from the short help.
 pub fn hide_flags_of_real_runs(command: Command) -> Command {
@@ -106,12 +105,22 @@ pub fn refuse_flags_with_a_plan(command: &Command, matches: &ArgMatches) -> Resu
     let foreign = command.get_arguments().find(|argument| {
         let id = argument.get_id().as_str();
         let is_about_saying = argument.is_global_set();
-        let own = ["plan", "seed", "runs_dir", "details", "json", "per_key", "runs", "shard"];
+        let own = [
+            "plan",
+            "seed",
+            "runs_dir",
+            "details",
+            "json",
+            "per_key",
+            "runs",
+            "shard",
+            "fail_fast",
+        ];
         !own.contains(&id) && !is_about_saying && is_given(id)
     });
     let Some(flag) = foreign.and_then(clap::Arg::get_long) else { return Ok(()) };
     Err(Failure::usage(format!(
-        "--{flag} cannot be used with a plan (only --seed and --runs-dir can): edit the plan, or \
-         omit it"
+        "--{flag} cannot be used with a plan (only --seed, --fail-fast and --runs-dir can): edit \
+         the plan, or omit it"
     )))
 }

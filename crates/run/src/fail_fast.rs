@@ -12,7 +12,7 @@
 //! wrong. After each look it rests nine times as long as the look took, so it uses at most a tenth
 //! of a core. If too many operations are open to be forgotten, it gives up and says so.
 
-#![expect(clippy::disallowed_types, reason = "only real runs are checked while they go")]
+#![expect(clippy::disallowed_types, reason = "only real runs use the thread")]
 
 use checker::{Budget, Collector, Options};
 use findings::Subject;
@@ -67,7 +67,7 @@ pub async fn broken(looking: Option<&FailFast>) -> String {
 
 fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String>>) {
     let Ok(pool) = rayon::ThreadPoolBuilder::new().num_threads(1).build() else { return };
-    let mut collector = Collector::settling(HELD_CALLS).holding_transactions();
+    let mut collector = collector();
     let mut next = Instant::now() + REST_MIN;
     let mut fresh = false;
     while !violation_sender.is_closed() {
@@ -91,26 +91,44 @@ fn look(events: &Receiver<Event>, violation_sender: &watch::Sender<Option<String
             continue;
         }
         if std::mem::take(&mut fresh) {
-            let given_up = if collector.is_late() {
-                "an operation was recorded too far out of order"
-            } else if collector.held() > HELD_CALLS_MAX {
-                "too many operations on the same keys overlap"
-            } else if let Some(said) = pool.install(|| violation(&collector)) {
-                // The receiver may be gone.
-                let _ = violation_sender.send(Some(said));
-                return;
-            } else {
-                ""
-            };
-            if !given_up.is_empty() {
-                terminal::note(format_args!(
-                    "--fail-fast is disabled, the verdict comes at the end: {given_up}"
-                ));
-                return;
+            match pool.install(|| look_at(&collector)) {
+                Look::Nothing => {}
+                Look::Violation(said) => {
+                    // The receiver may be gone.
+                    let _ = violation_sender.send(Some(said));
+                    return;
+                }
+                Look::GivenUp => return,
             }
         }
         next = Instant::now() + REST_MIN.max(began.elapsed() * REST);
     }
+}
+
+/// The result of checking the history so far.
+pub enum Look {
+    Nothing,
+    Violation(String),
+    /// The history cannot be checked while it grows. The user has been told.
+    GivenUp,
+}
+
+/// Returns an empty history that forgets what has been checked.
+pub fn collector() -> Collector {
+    Collector::settling(HELD_CALLS).holding_transactions()
+}
+
+/// Checks the history so far.
+pub fn look_at(so_far: &Collector) -> Look {
+    let reason = if so_far.is_late() {
+        "an operation was recorded too far out of order"
+    } else if so_far.held() > HELD_CALLS_MAX {
+        "too many operations on the same keys overlap"
+    } else {
+        return violation(so_far).map_or(Look::Nothing, Look::Violation);
+    };
+    terminal::note(format_args!("--fail-fast is disabled, the verdict comes at the end: {reason}"));
+    Look::GivenUp
 }
 
 /// Describes a violation in the history so far, or returns None if there is none.
@@ -154,7 +172,7 @@ mod tests {
             ("invoke", "get", "null"),
             ("ok", "get", "null"),
         ]);
-        let mut collector = Collector::settling(HELD_CALLS).holding_transactions();
+        let mut collector = collector();
         for event in &all[..3] {
             collector.push(event.clone()).expect("taken");
         }
@@ -177,7 +195,7 @@ mod tests {
         let header = r#"{"format":"jepsen-tikv history","version":2}"#.to_owned();
         let text = [header, line(0, "invoke", "null"), line(1, "ok", r#""1""#), String::new()];
         let text = text.join("\n");
-        let mut collector = Collector::settling(HELD_CALLS).holding_transactions();
+        let mut collector = collector();
         for event in Reader::new(text.as_bytes()).expect("a header") {
             assert_eq!(violation(&collector), None);
             collector.push(event.expect("well-formed")).expect("taken");

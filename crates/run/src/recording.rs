@@ -20,6 +20,7 @@ use std::{
     sync::{
         Arc, Mutex, OnceLock, PoisonError, Weak,
         atomic::{AtomicBool, AtomicU64, Ordering},
+        mpsc::{self, Receiver, Sender},
     },
     time::Duration,
 };
@@ -35,6 +36,8 @@ const FRESH_KEYS_MAX: usize = 32;
 pub struct Recording {
     clock: Clock,
     recorder: RecorderHandle,
+    /// Receives a copy of every event.
+    copies: OnceLock<Sender<RecordedEvent>>,
     /// False only while the cost of recording is measured.
     records: AtomicBool,
     next_client: AtomicU64,
@@ -74,6 +77,7 @@ impl Recording {
         Arc::new(Self {
             clock,
             recorder,
+            copies: OnceLock::new(),
             records: AtomicBool::new(true),
             next_client: AtomicU64::new(0),
             completed: AtomicU64::new(0),
@@ -88,6 +92,22 @@ impl Recording {
             fresh_keys: Mutex::default(),
             written_keys: Mutex::default(),
         })
+    }
+
+    /// Returns a copy of every event from now on, to the first caller. Unlike the recorder's
+    /// listener, it does not lag behind.
+    pub(crate) fn copies(&self) -> Receiver<RecordedEvent> {
+        let (sender, receiver) = mpsc::channel();
+        let _ = self.copies.set(sender);
+        receiver
+    }
+
+    fn record(&self, event: RecordedEvent) {
+        if let Some(copies) = self.copies.get() {
+            // The receiver may be gone.
+            let _ = copies.send(event.clone());
+        }
+        self.recorder.record(event);
     }
 
     /// Creates a client with a fresh id.
@@ -203,7 +223,7 @@ impl Recording {
     /// Records an event of the nemesis now and returns its time.
     pub fn nemesis(&self, what: What) -> u64 {
         let now_ns = self.clock.now_ns();
-        self.recorder.record(RecordedEvent::new(now_ns, Process::Nemesis, what));
+        self.record(RecordedEvent::new(now_ns, Process::Nemesis, what));
         now_ns
     }
 
@@ -215,7 +235,7 @@ impl Recording {
                 .fetch_add(u64::from(matches!(outcome, Outcome::Ok(_))), Ordering::Relaxed);
         }
         let recorded = RecordedEvent::new(event.time_ns, event.process, event.what);
-        self.recorder.record(RecordedEvent { error: event.error, ..recorded });
+        self.record(RecordedEvent { error: event.error, ..recorded });
     }
 
     /// The key of one of the last acknowledged writes. A store with old state answers wrongly about
@@ -358,7 +378,7 @@ impl Client {
         let records = self.shared.records.load(Ordering::Relaxed);
         if records {
             let (process, invoke) = (Process::Client(self.id), What::Invoke(operation.clone()));
-            self.shared.recorder.record(RecordedEvent::new(invoked_ns, process, invoke));
+            self.shared.record(RecordedEvent::new(invoked_ns, process, invoke));
         }
         records
     }
@@ -394,7 +414,7 @@ impl Client {
             error,
         };
         if records {
-            shared.recorder.record(completion);
+            shared.record(completion);
         }
 
         let latency = Duration::from_nanos(returned_ns - invoked_ns);

@@ -4,7 +4,7 @@
 //! of healing. It waits in virtual time only.
 
 use super::{
-    interrupted_with,
+    fail_fast, interrupted_with,
     recovery::{RecoveryObserver, RecoveryTimes},
     target::{SimulatedTarget, slower_by},
 };
@@ -101,6 +101,7 @@ impl SimulatedCourse<'_> {
     ) -> Result<Option<NemesisReport>, RunError> {
         let (stop, stop_signal) = watch::channel(false);
         let time_ms = self.stage.plan.config.time_ms;
+        let events = self.stage.plan.execution.fail_fast.then(|| workers.recording.copies());
         if self.stage.workload.loads() {
             let missing = tokio::select! {
                 biased;
@@ -131,6 +132,10 @@ impl SimulatedCourse<'_> {
                     workers.recording.ended_early(early);
                 }
                 () = sleep(Duration::from_millis(time_ms)) => {}
+                () = fail_fast::violation(&workers.recording, events) => {
+                    let early = EndedEarly::now(began.elapsed(), Some(time_ms), Why::BrokenPromise);
+                    workers.recording.ended_early(early);
+                }
             }
             // Both tasks wait for it; if both are gone, nobody needs it.
             let _ = stop.send(true);

@@ -7,6 +7,7 @@
 
 mod course;
 mod disturbances;
+mod fail_fast;
 mod recovery;
 mod target;
 mod wire;
