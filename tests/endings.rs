@@ -34,14 +34,19 @@ fn an_ending_fits_a_screen_and_is_all_that_is_said_if_nothing_else_is_wanted() {
     assert_eq!(output.status.code(), Some(0), "{said}");
     assert_eq!(text(&output.stderr), "");
     assert!(said.starts_with("VALID    "), "{said}");
-    assert!(said.lines().count() <= 20, "{said}");
+    assert!(said.lines().count() <= 10, "{said}");
     assert!(said.lines().all(|line| line.chars().count() <= 100), "{said}");
     for row in ["target", "faults", "clients", "keys", "report", "repeat"] {
         assert!(said.lines().any(|line| line.starts_with(row)), "{row}: {said}");
     }
     let all = verdict(dir.path());
     let keys = |all: &serde_json::Value| all["keys-judged"]["total"].as_u64().expect("a number");
-    assert!(keys(&all) > 50, "{all}");
+    assert_eq!(all["auxiliary-keys"]["total"], keys(&all) - 50);
+    assert_eq!(all["load"]["put"]["ok"], 50);
+    let served = format!("served for {} % of 12 s", all["served-percent"]);
+    for words in [" on 50 keys ", "not TiKV", &served] {
+        assert!(said.contains(words), "{words}: {said}");
+    }
     assert_eq!(all["checked"]["keys"].as_array().map(Vec::len), Some(0), "plainly valid");
 
     let output = simulate(dir.path(), &["-q", "--defect", "ack-before-commit", "--per-key"]);
@@ -79,4 +84,22 @@ fn everything_is_said_on_demand() {
     assert_snapshot!("details", excerpt::without_numbers(&rows.join("\n")));
     let output = simulate(dir.path(), &["--details", "--json"]);
     assert_eq!(output.status.code(), Some(64), "one or the other");
+}
+
+#[test]
+fn a_run_whose_faults_stop_all_service_is_valid_and_charted_without_its_load() {
+    let place = crate::place::Place::new();
+    place.expect(
+        "simulate --nemesis kill-all --stores 3 --keys 500 --rate 20 --time 10 --seed 1",
+        0,
+    );
+    assert_eq!(place.judgement().confirmed_faults().map(|it| it.ok_during).max(), Some(0));
+    let run = run_directory::RunDirectory::at(place.latest());
+    let charts = report::html::panels_of(&run).expect("a history");
+    assert!(charts["start"].as_f64() > Some(0.0), "{}", charts["start"]);
+    let list = |it: &serde_json::Value| it.as_array().expect("a list").clone();
+    let latency = list(&charts["panels"]).into_iter().find(|it| it["id"] == "latency");
+    let series = list(&latency.expect("a panel")["series"]);
+    let points: usize = series.iter().map(|it| list(&it["values"]).len()).sum();
+    assert!((1..500).contains(&points), "{points}");
 }

@@ -16,8 +16,9 @@ fn a_correct_cluster_is_valid_and_a_damaged_replica_is_found() {
     let (code, said) = place.run_until(test, |it| is_tested(it) && begun() >= 24);
     assert_eq!(code, Some(0), "{said}");
     let (code, checked) = place.run("check runs/latest --json");
-    assert_eq!(code, Some(0), "{checked}");
+    assert_eq!(code, Some(2), "{checked}");
     let checked: Value = serde_json::from_str(&checked).expect("JSON");
+    assert_eq!(checked["findings"], serde_json::json!(place.judgement().findings()));
     for counted in ["messages", "episodes", "filters"] {
         assert!(checked["raft-faults"]["counts"][counted].as_u64() > Some(0), "{said}");
     }

@@ -111,7 +111,10 @@ fn one_signal_heals_and_skips_no_check() {
     let mut tester = Tester::with_a_store_paused(&place);
     await_assessment(&place.latest(), &mut tester.1, is_tested_once_healed).expect("clients work");
     tester.send(Signal::SIGINT);
-    tester.assert_clean_exit(0);
+    tester.assert_clean_exit(2);
+    assert_eq!(place.apart_from_interruption(Some(2)), Some(0), "{}", place.said());
+    let headline = excerpt::message(&place.said(), "UNKNOWN ");
+    assert_snapshot!("interrupted_headline", excerpt::without_numbers(&headline));
     assert_checked_after_healing(&place);
 }
 

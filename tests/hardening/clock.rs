@@ -80,8 +80,8 @@ fn a_wall_clock_that_steps_by_hours_changes_nothing() {
     let ended = end(&place, tester);
     let run = std::fs::canonicalize(place.latest()).expect("a run");
     assert!(jump_max_ms(&run) > HOUR_MS / 2, "the clock was never set: {}", ended.said);
-    assert_eq!(ended.code, Some(0), "{}", ended.said);
-    judged(&run, 0);
+    assert_eq!(place.apart_from_interruption(ended.code), Some(0), "{}", ended.said);
+    judged(&run, 2);
     let history = std::fs::read_to_string(run.join("history.jsonl")).expect("a history");
     let last = history.lines().next_back().expect("an event");
     let last: serde_json::Value = serde_json::from_str(last).expect("JSON");

@@ -185,8 +185,8 @@ fn an_interrupted_run_says_how_much_of_it_there_was() {
     assert!(words.ends_with(" of 60 s"), "{words}");
     let early = verdict(place.path())["ended-early"].clone();
     assert_eq!((&early["of-ms"], &early["why"]), (&60_000.into(), &"interrupted".into()));
-    assert_eq!(ended.code, Some(0), "{}", ended.said);
-    assert!(judged(&place.latest(), 0).contains(" of 60 s"));
+    assert_eq!(place.apart_from_interruption(ended.code), Some(0), "{}", ended.said);
+    assert!(judged(&place.latest(), 2).contains(" of 60 s"));
 }
 
 #[test]

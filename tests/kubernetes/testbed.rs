@@ -129,7 +129,7 @@ fn servers_are_found_paused_killed_deleted_and_restarted_and_nothing_is_left() {
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
         let code = tester.wait().expect("it exits").code();
         println!("{}", place.said());
-        assert_eq!(code, Some(0));
+        assert_eq!(place.apart_from_interruption(code), Some(0));
         assert!(is_done(place.judgement()));
 
         assert_ne!(bed.pods("tikv", "metadata.uid"), store_pods);

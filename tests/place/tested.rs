@@ -2,6 +2,7 @@
 //!
 //! A test starts a run with [`LONG_TIME`] and states a condition on the assessment of the growing
 //! history. The run is interrupted once the condition holds, so it has one possible exit code.
+//! An interrupted run never exits with 0: see [`Place::apart_from_interruption`].
 
 use super::{PATIENCE, Place, assert_confirmed};
 use findings::Kind;
@@ -32,7 +33,7 @@ impl Place {
         self.interrupt_when(self.start(&format!("{arguments} {LONG_TIME}")), holds)
     }
 
-    /// Runs a test until each of these faults has had its effect. Asserts that it is valid and
+    /// Runs a test until each of these faults has had its effect. Asserts that it finds nothing and
     /// leaves no server. Returns its output.
     #[track_caller]
     pub fn valid_under(&self, test: &str, effects: &[(&str, &str)]) -> String {
@@ -60,8 +61,9 @@ impl Place {
         said
     }
 
-    /// Sends SIGINT to a started run once `holds`. Returns its exit code and output. If the
-    /// condition never holds there is no code, so that the caller can clean up before it fails.
+    /// Sends SIGINT to a started run once `holds`. Returns its output, and its exit code
+    /// [apart from the interruption](Self::apart_from_interruption). If the condition never holds
+    /// there is no code, so that the caller can clean up before it fails.
     pub fn interrupt_when(
         &self,
         mut tester: Child,
@@ -71,7 +73,20 @@ impl Place {
             return (None, format!("{why}\n{}", self.said()));
         }
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
-        self.await_exit(tester)
+        let (code, said) = self.await_exit(tester);
+        (self.apart_from_interruption(code), said)
+    }
+
+    /// Translates the exit code of the latest run, which was interrupted. The result is 0 only if
+    /// it exited with 2 and the interruption is its only finding. There is none if it exited with 0.
+    pub fn apart_from_interruption(&self, code: Option<i32>) -> Option<i32> {
+        let has_no_other_finding =
+            || self.judgement().findings().iter().map(|it| it.kind).eq([Kind::Interrupted]);
+        match code? {
+            0 => None,
+            2 if has_no_other_finding() => Some(0),
+            other => Some(other),
+        }
     }
 }
 

@@ -37,12 +37,14 @@ pub fn run(case: &Case) {
     let plan = case.write_plan(&place, &format!("--target binaries {binaries}"));
     place.0.disable_cleanup(true);
     let mut tester = place.start(&format!("replay plan.json {binaries}"));
-    if !case.faults.is_empty() && await_fault(&place, &mut tester, case.faults.len()) {
+    let interrupts = !case.faults.is_empty() && await_fault(&place, &mut tester, case.faults.len());
+    if interrupts {
         kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGINT).expect("it runs");
     }
-    let status = tester.wait().expect("it exits");
+    let code = tester.wait().expect("it exits").code();
+    let code = if interrupts { place.apart_from_interruption(code) } else { code };
     println!("{}\nrun directory: {}", place.said(), place.latest().display());
-    let unmet = effects::unmet(case, &plan, &place.latest(), status.code());
+    let unmet = effects::unmet(case, &plan, &place.latest(), code);
     assert!(unmet.is_empty(), "{}", unmet.join("\n"));
     assert_eq!(place.servers(), Vec::<String>::new());
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));

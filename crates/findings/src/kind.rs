@@ -96,6 +96,8 @@ pub enum Kind {
     AfterExit,
     /// The cluster stayed unhealthy, and no exit explains that.
     Unhealthy,
+    /// A signal ended the run before its planned time.
+    Interrupted,
 }
 
 impl Kind {
@@ -125,7 +127,8 @@ impl Kind {
             | Self::MissingEvidence
             | Self::Exit
             | Self::AfterExit
-            | Self::Unhealthy => Severity::Undecided,
+            | Self::Unhealthy
+            | Self::Interrupted => Severity::Undecided,
         }
     }
 

@@ -4,19 +4,27 @@
 //! are here. The findings decide: the judgement's validity and reasons are derived from them.
 
 use crate::{
-    JudgeError, Judgement, KeysListed,
+    AuxiliaryKeys, JudgeError, Judgement, KeysListed,
     checks::operations,
     compat,
     experiment::{ExperimentResult, Weight},
     interleavings::Interleavings,
     judgement::read_bounded,
     observers::ObserverReport,
+    traffic::{OutcomeCounts, Served},
 };
 use checker::Validity;
 use findings::{Coverage, Failure, Finding, Kind, RunVerdict, Severity};
 use run_directory::{RunDirectory, plain_file, write_whole};
 use serde::{Deserialize, Serialize};
-use std::{borrow::Cow, collections::BTreeSet, fs::File, io::Seek, ops::Deref, path::Path};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+    fs::File,
+    io::Seek,
+    ops::Deref,
+    path::Path,
+};
 
 /// A judgement and the details that it has no field for.
 #[derive(Debug, Serialize)]
@@ -41,6 +49,15 @@ pub struct Details {
     /// What each check was obliged to see, and what it covered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<Coverage>,
+    /// Those of the judgement's operations that loaded the keys, by kind.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub load: BTreeMap<String, OutcomeCounts>,
+    /// Those of the checked keys that the user did not ask for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auxiliary_keys: Option<AuxiliaryKeys>,
+    /// The share of the workload's time in which clients were served.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub served_percent: Option<u64>,
     /// The findings of scheduled interleavings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interleavings: Option<Interleavings>,
@@ -145,6 +162,7 @@ impl Assessment {
         details.findings = findings::ranked(&details.findings).into_iter().cloned().collect();
         judgement.validity = validity(details.verdict());
         judgement.vacuous = details.is_vacuous();
+        details.served_percent = judgement.served.map(Served::percent);
         let others = details.findings.iter().filter(|it| has_reason(it));
         let of_checker = judgement.checked.reasons.iter().cloned();
         judgement.reasons = of_checker.chain(others.clone().map(Finding::reason)).collect();
@@ -158,6 +176,13 @@ impl Assessment {
             }
         }
         Self { judgement, details }
+    }
+
+    /// The assessment of a run that is meant to go on until it is interrupted.
+    #[must_use]
+    pub fn without_interruption(mut self) -> Self {
+        self.details.findings.retain(|it| it.kind != Kind::Interrupted);
+        Self::concluded(self.judgement, self.details)
     }
 
     /// Reads a run's verdict, if it can be read and has no numbers that no run can have.

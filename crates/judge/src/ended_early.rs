@@ -1,13 +1,17 @@
 //! Detects from its history that a run ended early.
 //!
 //! In: the pair of events `ended-early`, whose value has the milliseconds worked and planned
-//! (`after_ms`, `of_ms`: none if the run ends by itself) and `why`. Out: an [`EndedEarly`]. It
-//! makes no verdict worse: the history up to then was judged.
+//! (`after_ms`, `of_ms`: none if the run ends by itself) and `why`. Out: an [`EndedEarly`]. An
+//! interrupted run can be invalid, but never valid.
 
+use findings::{Finding, Kind};
 pub use histories::fault::field::EarlyEnd as Why;
 use histories::{EventRef, FaultEvent, FaultStep, What, fault::field};
 use serde::{Deserialize, Serialize};
 use std::{fmt, time::Duration};
+
+/// The name of the check that reports an interruption.
+pub(crate) const CHECK: &str = "end";
 
 /// A run that ended early.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +38,16 @@ impl EndedEarly {
             .with(field::OF_MS, self.of_ms)
             .with(field::WHY, self.why);
         seen.pair()
+    }
+
+    /// The finding of a run that was interrupted.
+    pub(crate) fn finding(self) -> Option<Finding> {
+        let of = self.of_ms.map(|ms| format!(" of {:.0}", ms as f64 / 1e3)).unwrap_or_default();
+        let sentence =
+            format!("the run was interrupted after {:.0}{of} s", self.after_ms as f64 / 1e3);
+        let mut finding = Finding::new(Kind::Interrupted, "interrupted", sentence);
+        finding.check = CHECK.into();
+        (self.why == Why::Interrupted).then_some(finding)
     }
 
     fn read(seen: &FaultEvent) -> Option<Self> {

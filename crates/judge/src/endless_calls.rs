@@ -111,7 +111,7 @@ impl EndlessFinder {
     pub fn finish(self, faults: &[FaultJudged]) -> Vec<EndlessCalls> {
         let at_peace = |call: &&LateCall| {
             let touches = |fault: &FaultJudged| {
-                let recovered_ns = fault.seen.end_ns.saturating_add(RECOVERY_NS);
+                let recovered_ns = fault.seen.settled_ns().saturating_add(RECOVERY_NS);
                 fault.seen.begin_ns <= call.end_ns && call.begin_ns <= recovered_ns
             };
             call.others >= OTHERS_MIN && !faults.iter().any(touches)

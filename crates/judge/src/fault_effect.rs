@@ -10,7 +10,7 @@ pub struct FaultJudged {
     /// The fault.
     #[serde(flatten)]
     pub seen: FaultSeen,
-    /// Operations that succeeded while the fault was in force, at least partly.
+    /// Operations that completed successfully after its injection and before its healing began.
     pub ok_during: u64,
     /// The longest time without a success that touches the fault, in nanoseconds.
     pub longest_gap_ns: u64,
@@ -30,7 +30,7 @@ impl FaultJudged {
 pub(crate) fn judged(seen: FaultSeen, traffic: &Traffic) -> FaultJudged {
     let window = seen.window();
     FaultJudged {
-        ok_during: traffic.ok_during(window),
+        ok_during: traffic.completed_ok_in(seen.active()) as u64,
         longest_gap_ns: traffic.longest_gap_ns(window),
         first_success_after_ns: traffic
             .first_success_invoked_after(seen.begin_ns)

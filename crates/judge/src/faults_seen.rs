@@ -9,6 +9,7 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, RegionChange, StoreRole, StoreSaid},
 };
+use liveness::FaultSpan;
 use plan::{Confirmation, FaultKind};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,7 +33,7 @@ pub struct FaultSeen {
     pub name: String,
     /// The time when the fault began, in nanoseconds since the run's start.
     pub begin_ns: u64,
-    /// The time when everything was healed, or of the fault's last event.
+    /// The time when everything was healed, or of the last event of a fault that never was.
     pub end_ns: u64,
     /// The time when a paused store was resumed while others stayed paused, in nanoseconds since
     /// the run's start.
@@ -76,6 +77,9 @@ pub struct FaultSeen {
     /// The number of voters among its stores, if some had no role in the region.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     voters_hit: Option<u64>,
+    /// Its times so far.
+    #[serde(skip)]
+    span: FaultSpan,
     /// The effects so far, each once; they become `effects` at the end.
     #[serde(skip)]
     seen: BTreeSet<String>,
@@ -127,6 +131,17 @@ impl FaultSeen {
     /// Returns the fault's kind. Those of foreign histories may have none.
     pub fn kind(&self) -> Option<FaultKind> {
         FaultKind::named(&self.name)
+    }
+
+    /// The time when the fault was healed and the elections that it caused had been seen.
+    pub fn settled_ns(&self) -> u64 {
+        self.leader_moves.iter().map(|it| it.seen_ns).fold(self.end_ns, u64::max)
+    }
+
+    /// The time from the end of its injection to the start of its healing. Verdicts do not store it.
+    pub(crate) fn active(&self) -> Window {
+        let (begin_ns, end_ns) = self.span.active();
+        Window { begin_ns, end_ns }
     }
 
     /// The time in which the fault was in force.
@@ -204,10 +219,12 @@ impl FaultFinder {
         let Some(number) = step.get(field::FAULT) else { return };
         let fault = self.faults.entry(number).or_insert_with(|| FaultSeen {
             fault: number,
-            begin_ns: event.time_ns,
+            span: FaultSpan::beginning(event.time_ns),
             ..FaultSeen::default()
         });
-        fault.end_ns = fault.end_ns.max(event.time_ns);
+        let is_completion = matches!(event.what, WhatRef::FaultComplete(_));
+        fault.span.observe(&step.step, is_completion, event.time_ns);
+        (fault.begin_ns, fault.end_ns) = fault.span.whole();
         match event.what {
             WhatRef::FaultInvoke(_) => {
                 fault.begun(step);

@@ -1,7 +1,7 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, Assumptions, Details, JudgeError, assumptions,
+    Assessment, Assumptions, AuxiliaryKeys, Details, JudgeError, assumptions,
     check::{self, Check, Explanation, Facts},
     checks,
     clock_drift::DriftFinder,
@@ -24,7 +24,7 @@ use crate::{
     not_whole::NotWholeFinder,
     raft_episodes::EpisodeFinder,
     recovery::RecoveryFinder,
-    servers,
+    servers, stale_or_lost,
     timestamps::TimestampFinder,
     traffic::Traffic,
     transaction_evidence::{self, Evidence},
@@ -132,10 +132,7 @@ pub fn assess_assuming(
     let mut experiment = ExperimentFinder::of(&header);
     // A scenario is short, and asks for times that are no marks.
     let mut traffic = if experiment.is_some() { Traffic::default() } else { Traffic::summed_up() };
-    let range = header.fields.get("key-count").cloned();
-    let mut counts = range
-        .and_then(|range| serde_json::from_value::<CountedRange>(range).ok())
-        .map(CountFinder::new);
+    let mut counts = counted_range(&header).map(CountFinder::new);
     let mut idle_clients = BTreeSet::new();
     let visited = source.visit_with_assumptions(|event| {
         if let WhatRef::Invoke(operation) = event.what
@@ -172,9 +169,10 @@ pub fn assess_assuming(
     });
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
     let traffic = traffic.finish();
-    let checked = checked(path, judging, assumptions, collector)?;
+    let mut checked = checked(path, judging, assumptions, collector)?;
     let faults: Vec<FaultJudged> =
         faults.finish().into_iter().map(|seen| judged(seen, &traffic)).collect();
+    stale_or_lost::rename(&mut checked, &faults, || reopened(path, judging, assumptions));
     // Only a run of ours says when its faults struck.
     let of_ours = header.fields.contains_key("nemesis");
     let coverage = if of_ours { coverage.finish(&faults) } else { RunCoverage::default() };
@@ -245,6 +243,9 @@ impl Readers {
         judgement.server_activity = self.internals.activity.take();
         let (facts, mut details) =
             (Facts { header, traffic, judgement: &judgement }, Details::default());
+        details.load = traffic.load();
+        details.auxiliary_keys =
+            counted_range(header).map(|it| AuxiliaryKeys::of(&judgement.checked, &it));
         check::conclude(std::mem::take(&mut self.checks), &facts, &mut details);
         known::mark_registered(&facts, &mut details);
         Assessment::concluded(judgement, details)
@@ -270,7 +271,7 @@ fn explained(
         return Err(JudgeError::MalformedHistory(format!("{}: {ambiguity}", path.display())));
     }
     if let Some(transactions) = &mut judgement.checked.transactions {
-        let again = || can_reread(path).then(|| opened(path, judging, assumptions).ok())?;
+        let again = || reopened(path, judging, assumptions);
         failed_transactions::add_errors(&mut transactions.anomalies, again);
     }
     assumptions::disclose(header, assumed, &mut assessment);
@@ -353,6 +354,14 @@ fn opened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Result<So
     conventions.literal_values = true;
     let source = open(path, judging.reading).map(|source| source.assuming(conventions));
     source.map_err(|error| refused(path, &Refusal::Read(error)))
+}
+
+fn reopened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Option<Source> {
+    can_reread(path).then(|| opened(path, judging, assumptions).ok())?
+}
+
+fn counted_range(header: &Header) -> Option<CountedRange> {
+    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
 }
 
 /// The settings for a source. Real time cannot be demanded of a file that has none.

@@ -7,7 +7,10 @@
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::merged_shards as merged;
 
-use crate::{Assessment, JudgeError, Judgement, KeysJudged, check::missing, checks::operations};
+use crate::{
+    Assessment, AuxiliaryKeys, JudgeError, Judgement, KeysJudged, check::missing,
+    checks::operations,
+};
 use checker::{Options, Verdict};
 use findings::Finding;
 use histories::Shard;
@@ -47,6 +50,8 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
     let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.judgement.checked)).collect();
     let checked = Verdict::of_shards(verdicts, options);
     let findings = findings(&shards, &checked);
+    let auxiliary_keys =
+        shards.iter().filter_map(|it| it.details.auxiliary_keys).reduce(AuxiliaryKeys::and);
     // Only a shard with an anomaly has traced it to episodes.
     let traced = shards.iter().find(|it| !it.details.raft_episodes.is_empty());
     let traced = traced.map(|it| it.details.clone());
@@ -54,7 +59,7 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
     let mut details = traced.unwrap_or(details);
-    details.findings = findings;
+    (details.findings, details.auxiliary_keys) = (findings, auxiliary_keys);
     for absent in first.shard.all().filter(|shard| !given.contains(shard)) {
         let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
         let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));

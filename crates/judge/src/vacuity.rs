@@ -44,6 +44,8 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
         if ok < least {
             let noun = if ok == 1 { "operation" } else { "operations" };
             reasons.push(format!("only {ok} {noun} succeeded, fewer than {least}"));
+        } else if traffic.has_fruitless_workload() {
+            reasons.push("no operation succeeded apart from loading and counting the keys".into());
         }
         if traffic.ok_of(&["get", "scan", "batch-get", TRANSACTION]) == 0 {
             reasons.push("nothing was read".into());
@@ -67,13 +69,14 @@ fn has_faults(header: &Header) -> bool {
     header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
 }
 
-fn faults(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
+fn faults(Facts { header, judgement, traffic }: &Facts<'_>) -> Outcome {
     let confirmed = judgement.confirmed_faults().count() as u64;
     let reason = if confirmed == 0 {
         Some("no fault was confirmed")
     } else {
-        let is_idle = judgement.confirmed_faults().all(|fault| fault.ok_during == 0);
-        is_idle.then_some("no operation succeeded during a fault, not even partially")
+        // A fault that leaves no majority allows no success until it is healed.
+        let is_idle = !judgement.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
+        is_idle.then_some("no fault had both a request during it and a success during or after it")
     };
     Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
 }

@@ -50,7 +50,7 @@ impl Checker {
             (Process::Nemesis, WhatRef::FaultInvoke(step)) if self.setup.is_some() => {
                 let watches_pd = self.setup.as_ref().is_some_and(|it| it.pd_members.is_some());
                 self.impairments.invoked(step, event.time_ns, watches_pd);
-                self.periods.observe(step, event.time_ns);
+                self.periods.observe(step, false, event.time_ns);
             }
             (Process::Nemesis, WhatRef::FaultComplete(step)) => {
                 let malformed = |error| format!("event {}: liveness: {error}", event.index);
@@ -66,7 +66,7 @@ impl Checker {
                     Some(Observation::Service(sample)) => self.series.add(*sample),
                     None => {
                         self.impairments.completed(step, event.time_ns);
-                        self.periods.observe(step, event.time_ns);
+                        self.periods.observe(step, true, event.time_ns);
                         self.issued.observe(step);
                     }
                 }

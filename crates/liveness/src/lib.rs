@@ -11,6 +11,7 @@
 
 mod checker;
 mod eviction;
+mod fault_span;
 mod fault_times;
 mod gaps;
 mod impairments;
@@ -27,6 +28,7 @@ mod timing;
 
 pub use checker::Checker;
 pub use eviction::Eviction;
+pub use fault_span::FaultSpan;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
 pub use service::{FaultService, Level, Sample, Series, ServiceBounds};

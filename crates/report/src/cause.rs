@@ -19,7 +19,7 @@ use checker::{
     CallKind, Content, Finding, FindingKind, FindingRole, KeyVerdict, Participant, Validity,
 };
 use findings::{Kind, Severity};
-use histories::{FaultStep, jsonl::Text};
+use histories::{FaultStep, StepKind, jsonl::Text};
 use judge::{
     Details, Judgement,
     counterexamples::{places, size_note},
@@ -58,6 +58,17 @@ impl Clock {
                 && judgement.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX),
             is_fine: judgement.ended_ns.is_some_and(|ns| ns < 1_000_000_000),
         }
+    }
+
+    /// Returns the start and the end of an operation, or an empty text without a clock.
+    fn between(self, invoke_ns: u64, finish_ns: Option<u64>) -> String {
+        let Some(finish_ns) = finish_ns.filter(|_| self.is_real) else { return self.at(invoke_ns) };
+        let [from, to] = if self.is_fine {
+            [invoke_ns, finish_ns].map(|ns| format!("{:.6}", ns as f64 / 1e9))
+        } else {
+            moments(invoke_ns, finish_ns)
+        };
+        if from == to { self.at(invoke_ns) } else { format!(" between {from} and {to}{JOINT}s") }
     }
 
     /// Returns "at" and a moment, or an empty text without a clock.
@@ -141,7 +152,7 @@ pub fn headline(judgement: &Judgement, details: &Details) -> String {
     let total = match keys.total {
         // A verdict on parts does not count keys.
         0 => String::new(),
-        total => format!(" of {}", counted(total, "key")),
+        _ => format!(" of {}", crate::tested::keys(judgement, details)),
     };
     match groups.as_slice() {
         [] => {}
@@ -363,7 +374,7 @@ fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
         label,
         format!(
             "the scan{} {verb} {} that {were} known to be {state}: {}{more}",
-            Clock::of(judgement).at(scan.finish_ns),
+            Clock::of(judgement).between(scan.invoke_ns, Some(scan.finish_ns)),
             counted(keys.len() as u64, "key"),
             named.join(", ")
         ),
@@ -451,7 +462,7 @@ fn what(finding: &Finding, clock: Clock) -> String {
                 Some(before) => format!(
                     "{saw}, after it had read the newer value {}{}",
                     before.found.as_ref().map(value).unwrap_or_default(),
-                    clock.at(before.invoke_ns)
+                    clock.between(before.invoke_ns, before.finish_ns)
                 ),
                 None => saw,
             }
@@ -460,10 +471,10 @@ fn what(finding: &Finding, clock: Clock) -> String {
     }
 }
 
-/// Returns the observer's answer, and the time of its request.
+/// Returns the observer's answer, and the times of its request and response.
 fn saw(observer: &Participant, clock: Clock) -> String {
     let found = observer.found.as_ref().map(value).unwrap_or_default();
-    let at = clock.at(observer.invoke_ns);
+    let at = clock.between(observer.invoke_ns, observer.finish_ns);
     let client = observer.client;
     match (observer.call, &observer.wrote) {
         (CallKind::Cas, Some(wrote)) => {
@@ -496,11 +507,11 @@ fn when(judgement: &Judgement, group: &Group<'_>) -> String {
     let last_ns = invoked.max().unwrap_or(0);
     let [first, last] = moments(first_ns, last_ns);
     let mut parts = vec![match group.findings.len() {
-        1 => format!("at {first}{JOINT}s"),
-        2 if first == last => format!("both at {first}{JOINT}s"),
-        number if first == last => format!("all {} at {first}{JOINT}s", count(number as u64)),
-        2 => format!("at {first} and {last}{JOINT}s"),
-        number => format!("all {} between {first} and {last}{JOINT}s", count(number as u64)),
+        1 => format!("began at {first}{JOINT}s"),
+        2 if first == last => format!("both began at {first}{JOINT}s"),
+        number if first == last => format!("all {} began at {first}{JOINT}s", count(number as u64)),
+        2 => format!("began at {first} and {last}{JOINT}s"),
+        number => format!("all {} began between {first} and {last}{JOINT}s", count(number as u64)),
     }];
     parts.extend(after_steps(judgement, observers().map(|it| it.finish_ns)));
     let clients: BTreeSet<i64> = observers().map(|it| it.client).collect();
@@ -576,16 +587,17 @@ fn answered_ns(finding: &Finding) -> u64 {
 /// Returns the fault that was in force at an answer or had just ended.
 pub fn fault_near(judgement: &Judgement, span: Span) -> Option<&FaultSeen> {
     let near = judgement.faults.iter().map(|fault| &fault.seen).filter(|seen| {
-        !seen.only_replicas
-            && seen.begin_ns <= span.answered_ns
-            && span.invoked_ns <= seen.end_ns + BEFORE_NS
+        let is_unhealed = seen.steps.last().is_some_and(|it| it.f.kind() == StepKind::Hurts);
+        seen.begin_ns <= span.answered_ns
+            && (is_unhealed || span.invoked_ns <= seen.settled_ns().saturating_add(BEFORE_NS))
     });
-    // Of overlapping faults, the one that acted last before the answer.
+    // Of overlapping faults, the one that acted last before the answer. A change of the number of
+    // replicas is named only if there is no other.
     let last_act_ns = |seen: &FaultSeen| {
         let steps = seen.steps.iter().map(|step| step.at_ns);
         steps.filter(|at_ns| *at_ns <= span.answered_ns).fold(seen.begin_ns, u64::max)
     };
-    near.max_by_key(|seen| last_act_ns(seen))
+    near.max_by_key(|seen| (!seen.only_replicas, last_act_ns(seen)))
 }
 
 /// Returns the store that gave a finding's answer, where the client recorded it, and the leaders of
@@ -630,7 +642,8 @@ pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
             return "episodes of Raft faults were running".to_owned();
         }
         let when = if judgement.faults.is_empty() { "" } else { " at that time or shortly before" };
-        return format!("no fault was active{when}");
+        // An excerpt or an import may lack the faults of its run.
+        return format!("the history records no fault{when}");
     };
     preceded(fault, answered_ns).unwrap_or_else(|| {
         let stores = match fault.store_names().as_slice() {

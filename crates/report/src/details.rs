@@ -8,7 +8,7 @@ use super::{
     faults::{effects, never_led},
     figures::counted,
     frame::{Form, JOINT, wrapped},
-    notes, verdict_with,
+    verdict_with,
 };
 use judge::{Details, FaultJudged, Judgement, counterexamples};
 
@@ -18,7 +18,7 @@ const FAULTS_LISTED_MAX: usize = 1_000;
 /// Returns all lines, wrapped to the width of the form.
 pub fn lines(judgement: &Judgement, details: &Details, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
-    lines.push(operations(judgement));
+    lines.push(operations(judgement, details));
     lines.extend(judgement.faults.iter().take(FAULTS_LISTED_MAX).map(fault));
     if let Some(more @ 1..) = judgement.faults.len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
@@ -32,7 +32,7 @@ pub fn lines(judgement: &Judgement, details: &Details, form: Form) -> Vec<String
     }
     lines.push(String::new());
     lines.extend(verdict_with(judgement, details));
-    lines.extend(notes(judgement));
+    lines.extend(judgement.ended_early.map(|early| early.to_string()));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));
     lines.extend(counterexamples::lines(judgement));
@@ -52,8 +52,8 @@ fn fitted(line: &str, form: Form) -> Vec<String> {
     lines.map(|(line, hanging)| format!("{indent}{hanging}{line}")).collect()
 }
 
-fn operations(judgement: &Judgement) -> String {
-    let kinds = judgement.operations.iter().map(|(kind, counts)| {
+fn operations(judgement: &Judgement, details: &Details) -> String {
+    let kinds = details.after_load(judgement).into_iter().map(|(kind, counts)| {
         format!("{kind} {} ok, {} fail, {} info", counts.ok, counts.fail, counts.info)
     });
     format!("operations: {}", kinds.collect::<Vec<_>>().join("; "))

@@ -5,13 +5,12 @@
 //! the same judgement gives the same rows. It decides nothing.
 
 use super::{
-    cause, crashes,
-    faults::{summary, table},
+    cause, crashes, faults,
     figures::{about, count, counted, listed},
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
     interleavings, internals,
     larger_budget::larger_budget,
-    little, progress, transactions,
+    progress, tested, transactions,
 };
 use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
@@ -48,6 +47,24 @@ pub struct RunContext {
     pub troubles: Vec<String>,
 }
 
+/// How much a summary says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    /// What was tested, what held, and where the report is.
+    Brief,
+    /// Also the circumstances that may explain a finding.
+    Explained,
+    /// Also the measurements that no verdict depends on.
+    Everything,
+}
+
+impl Extent {
+    /// The extent without `--details`.
+    pub(crate) fn of(judgement: &Judgement) -> Self {
+        if judgement.validity == Validity::Valid { Self::Brief } else { Self::Explained }
+    }
+}
+
 /// Returns the ending in lines.
 pub fn ending_with(
     judgement: &Judgement,
@@ -55,8 +72,18 @@ pub fn ending_with(
     around: &RunContext,
     form: Form,
 ) -> Vec<String> {
+    of_extent(judgement, details, around, form, Extent::of(judgement))
+}
+
+pub(crate) fn of_extent(
+    judgement: &Judgement,
+    details: &Details,
+    around: &RunContext,
+    form: Form,
+    extent: Extent,
+) -> Vec<String> {
     let rooms = Rooms { drawing: form.room(), columns: form.room() };
-    lines(&rows(judgement, &details.of(judgement), around, rooms), form)
+    lines(&rows(judgement, &details.of(judgement), around, rooms, extent), form)
 }
 
 /// Returns the lines that describe one finding of interleavings in full.
@@ -71,9 +98,22 @@ pub fn html(
     around: &RunContext,
 ) -> (String, maud::Markup) {
     // A page has no columns of letters to align a table with.
-    let mut rows = rows(judgement, details, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 });
+    let mut rows = rows(
+        judgement,
+        details,
+        around,
+        Rooms { drawing: DRAWING_ON_PAGE, columns: 0 },
+        Extent::of(judgement),
+    );
     let first = rows.remove(0);
     (first.text().replace(JOINT, " "), frame::html(&rows))
+}
+
+/// Returns all measurements of a run as HTML, including those that its summary leaves out.
+pub(crate) fn measurements_html(judgement: &Judgement, details: &Details) -> maud::Markup {
+    let mut rows = measurements(judgement, details, 0, Extent::Everything);
+    rows.extend(internals::rows(judgement, Extent::Everything));
+    frame::html(&rows)
 }
 
 /// Returns the reason behind a verdict, as the ending's first line has it.
@@ -103,6 +143,7 @@ fn rows(
     details: &Details,
     around: &RunContext,
     room: Rooms,
+    extent: Extent,
 ) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judgement, details)];
     if let Some(episodes) = &details.interleavings
@@ -173,20 +214,13 @@ fn rows(
         rows.extend(labelled("seen", experiment(judgement)));
     }
     rows.extend(crate::observers::totals(details));
-    let faults = match judgement.validity {
-        Validity::Valid => table(judgement, room.columns),
-        _ => summary(judgement),
-    };
-    rows.extend(labelled("faults", faults).filter(|_| details.raft_faults.is_none()));
-    rows.extend(liveness.into_iter().flat_map(|it| progress::times(it, judgement)));
-    rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
-    rows.push(EndingRow::prose("clients", clients(judgement)));
+    rows.extend(measurements(judgement, details, room.columns, extent));
     if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
         let text = format!("{}, then {} after one more put", count(before), count(after));
         rows.push(EndingRow::prose("keys", text));
     }
     rows.extend(transactions::promise(judgement));
-    rows.extend(internals::rows(judgement));
+    rows.extend(internals::rows(judgement, extent));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
     let allowed: Vec<String> = allowed.map(|anomaly| anomaly.kind.to_string()).collect();
     if !allowed.is_empty() {
@@ -201,11 +235,25 @@ fn rows(
         );
         rows.push(EndingRow::prose("note", text));
     }
-    // Its advice is wrong if the cluster did not fail over.
-    if liveness.is_none_or(|it| it.violations.is_empty() && it.no_failover.is_none()) {
-        rows.extend(labelled("note", little(judgement).into_iter().collect()));
-    }
     rows.extend(files(around));
+    rows
+}
+
+/// Returns the rows on the faults, and on how the cluster and its clients fared under them.
+fn measurements(
+    judgement: &Judgement,
+    details: &Details,
+    columns: usize,
+    extent: Extent,
+) -> Vec<EndingRow> {
+    let mut rows = Vec::new();
+    if details.raft_faults.is_none() {
+        rows.extend(labelled("faults", faults::lines(judgement, columns, extent)));
+        rows.extend(faults::untested(judgement).map(|it| EndingRow::prose("untested", it)));
+    }
+    rows.extend(details.liveness.iter().flat_map(|it| progress::rows(it, judgement, extent)));
+    rows.extend(labelled("modes", judgement.modes.iter().map(mode).collect()));
+    rows.extend(tested::clients(judgement, details, extent));
     rows
 }
 
@@ -214,7 +262,7 @@ fn context(judgement: &Judgement) -> impl Iterator<Item = EndingRow> {
     let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
     let versions =
         (!versions.is_empty()).then(|| EndingRow::prose("versions", versions.join(" · ")));
-    std::iter::once(EndingRow::prose("target", target(judgement))).chain(versions)
+    std::iter::once(EndingRow::prose("target", tested::target(judgement))).chain(versions)
 }
 
 /// Returns the target's troubles, the run's files and the command that repeats it.
@@ -253,10 +301,12 @@ fn verdict(judgement: &Judgement, details: &Details) -> EndingRow {
     let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, details));
     let of_liveness = || details.liveness.as_ref().and_then(progress::headline);
     let (tone, reason) = match details.verdict() {
-        RunVerdict::Valid if details.unchecked.is_empty() => (Tone::Good, valid(judgement)),
+        RunVerdict::Valid if details.unchecked.is_empty() => {
+            (Tone::Good, valid(judgement, details))
+        }
         RunVerdict::Valid => (
             Tone::Good,
-            format!("{}; not checked: {}", valid(judgement), listed(&details.unchecked)),
+            format!("{}; not checked: {}", valid(judgement, details), listed(&details.unchecked)),
         ),
         RunVerdict::Unknown => {
             (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judgement, details)))
@@ -276,36 +326,47 @@ fn mode(mode: &ModeEffect) -> String {
     format!("{} took effect {}{of}", mode.name, counted(mode.times, "time"))
 }
 
-fn valid(judgement: &Judgement) -> String {
-    let operations = judgement.checked.operations;
-    let number = operations.ok + operations.fail + operations.info;
+fn valid(judgement: &Judgement, details: &Details) -> String {
+    let number = tested::operations(judgement, details);
     let number = number.saturating_sub(judgement.unchecked_reads.unwrap_or(0));
     let (total, are) = (counted(number, "operation"), if number == 1 { "is" } else { "are" });
     if let Some(parts) = judgement.parts {
         return format!("{}, each checked separately; {total}", counted(parts.total(), "part"));
     }
     if let Some(transactions) = &judgement.checked.transactions {
-        return transactions::valid(judgement, transactions);
+        return transactions::valid(judgement, details, transactions);
     }
     let counts = judgement.key_counts;
     let are_counted = counts.before.is_some() && counts.after.is_some();
     let counted_too = if are_counted { ", and every key is accounted for" } else { "" };
-    let keys = counted(judgement.keys_judged().total, "key");
+    let keys = tested::keys(judgement, details);
     if !judgement.shard.is_whole() {
         return format!("operations on this shard's {keys} are linearizable; {total} in total");
     }
     format!("{total} on {keys} {are} linearizable{counted_too}")
 }
 
+/// Returns the interruption of a run, if it explains all other findings.
+fn interruption(details: &Details) -> Option<&Finding> {
+    let follows = |it: &Finding| {
+        matches!(it.kind, Kind::Interrupted | Kind::Vacuous) || it.severity == Severity::Leak
+    };
+    details.of_kind(Kind::Interrupted).next().filter(|_| details.findings.iter().all(follows))
+}
+
 /// Returns the reason for an unknown verdict, in a few words.
 fn unknown(judgement: &Judgement, details: &Details) -> String {
+    if let Some(interrupted) = interruption(details) {
+        let operations = counted(tested::operations(judgement, details), "operation");
+        return format!("{}; no violation in {operations}", interrupted.sentence);
+    }
     let keys = judgement.keys_judged();
     if let Some(parts) = judgement.parts {
         let unknown = parts.unknown;
         return format!("{unknown} of {} could not be decided", counted(parts.total(), "part"));
     }
     if keys.unknown > 0 {
-        let total = counted(keys.total, "key");
+        let total = tested::keys(judgement, details);
         let how = if is_near_linear(judgement) {
             "by the near-linear check alone"
         } else {
@@ -357,6 +418,9 @@ fn is_near_linear(judgement: &Judgement) -> bool {
 
 /// Returns the next step for a user with an unknown verdict.
 fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Option<String> {
+    if interruption(details).is_some() {
+        return Some("let the run finish".to_owned());
+    }
     let run = around.run.as_deref();
     let logs = run
         .map_or_else(|| "the logs".to_owned(), |run| format!("{}/logs", run.trim_end_matches('/')));
@@ -440,9 +504,6 @@ fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Opti
         format!("see {logs} for why the cluster was unavailable")
     } else if !judgement.planned.is_empty() && confirmed().next().is_none() {
         "run it longer (--time): no fault was confirmed".to_owned()
-    } else if confirmed().next().is_some() && confirmed().all(|fault| fault.ok_during == 0) {
-        "keep a majority available during faults: --replicas 5, or --nemesis replicas,pause-two"
-            .to_owned()
     } else if let Some(mode) = judgement.modes.iter().find(|mode| mode.times == 0) {
         if mode.name.starts_with("--failpoint ") {
             format!(
@@ -457,25 +518,14 @@ fn remedy(judgement: &Judgement, details: &Details, around: &RunContext) -> Opti
     })
 }
 
-/// Returns the target and the length of the run.
-fn target(judgement: &Judgement) -> String {
-    let target = &judgement.target;
-    if let Some(early) = judgement.ended_early {
-        return format!("{target} · {}", early.to_string().replacen(" s", &format!("{JOINT}s"), 1));
-    }
-    // Other programs' histories may have no clock, or one that began in 1970.
-    match judgement.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns)) {
-        Some(ended_ns) => format!("{target} · ran {:.0}{JOINT}s", ended_ns as f64 / 1e9),
-        None => target.clone(),
-    }
-}
-
 /// Returns the findings that have no rows of their own.
 fn reasons(judgement: &Judgement, details: &Details, label: &'static str) -> Vec<EndingRow> {
     let is_invalid = judgement.validity == Validity::Invalid;
     let is_listed = |it: &&Finding| match it.kind {
         _ if it.check == judge::OPERATIONS || it.severity == Severity::Leak => it.part.is_some(),
-        Kind::Crash | Kind::Exit | Kind::ReplicaDivergence | Kind::Stall => false,
+        Kind::Crash | Kind::Exit | Kind::ReplicaDivergence | Kind::Stall | Kind::Interrupted => {
+            false
+        }
         Kind::Violation | Kind::Episode => it.part.is_some(),
         Kind::Vacuous => !is_invalid,
         _ => judgement.experiment.iter().all(|result| result.said != it.sentence),
@@ -542,16 +592,4 @@ fn experiment(judgement: &Judgement) -> Vec<String> {
         format!("{word}{}", finding.said)
     };
     findings.iter().map(said).collect()
-}
-
-/// Returns the operations by kind. Zero failures are not mentioned.
-fn clients(judgement: &Judgement) -> String {
-    let kinds = judgement.operations.iter().map(|(kind, counts)| {
-        let others = [(counts.fail, "failed"), (counts.info, "unknown")];
-        let others = others.into_iter().filter(|(number, _)| *number > 0);
-        let others = others.map(|(number, word)| format!(", {}{JOINT}{word}", count(number)));
-        format!("{kind}{JOINT}{}{JOINT}ok{}", count(counts.ok), others.collect::<String>())
-    });
-    let kinds: Vec<String> = kinds.collect();
-    if kinds.is_empty() { "no operations".to_owned() } else { kinds.join(" · ") }
 }

@@ -1,16 +1,23 @@
 //! The faults of a run, grouped by kind: their number, their effects, the longest gap of each kind,
 //! and the planned faults that did not happen.
 //!
-//! In: a judgement. Out: text for the row "faults". Changes of the number of replicas that belong
+//! In: a judgement. Out: text for the rows "faults" and "untested". Changes of the number of replicas that belong
 //! to an experiment are its setting and no faults. A gap is called expected where the fault left no
 //! majority, and its absence where it left one.
 
-use super::figures::{count, counted, length};
+use super::{
+    ending::Extent,
+    figures::{count, counted, length},
+    frame::JOINT,
+};
+use checker::Validity;
 use judge::{FaultJudged, Judgement};
 use std::collections::BTreeMap;
 
-/// The maximal number of kinds with a row of their own.
-const ROWS_MAX: usize = 6;
+/// The maximal number of kinds that are named.
+const ROWS_MAX: usize = 10;
+/// A brief summary has a row for each kind up to this number of kinds.
+const BRIEF_ROWS_MAX: usize = 2;
 /// The columns between two columns of the table.
 const GUTTER: usize = 2;
 /// Shorter times without a success do not count as gaps: a user would not notice them.
@@ -39,6 +46,15 @@ fn kinds(judgement: &Judgement) -> Vec<(&str, Vec<&FaultJudged>)> {
     let longest = |faults: &[&FaultJudged]| faults.iter().map(|it| it.longest_gap_ns).max();
     kinds.sort_by_key(|(_, faults)| std::cmp::Reverse(longest(faults)));
     kinds
+}
+
+/// Returns the confirmed faults.
+pub(crate) fn lines(judgement: &Judgement, room: usize, extent: Extent) -> Vec<String> {
+    match extent {
+        Extent::Brief if kinds(judgement).len() <= BRIEF_ROWS_MAX => table(judgement, room),
+        Extent::Brief | Extent::Explained => summary(judgement),
+        Extent::Everything => table(judgement, room),
+    }
 }
 
 /// Returns a line for each kind, in columns. Without room for columns they are parts of a sentence.
@@ -70,12 +86,6 @@ pub fn table(judgement: &Judgement, room: usize) -> Vec<String> {
         .map(|line| line.trim_end().to_owned())
         .collect();
     lines.extend(others(&kinds).map(|others| format!("and {others}")));
-    lines.extend(not_happened(judgement));
-    // Stores that never led weaken a good verdict only.
-    lines
-        .extend(never_led(judgement).map(|stores| {
-            format!("not tested as leader (never led when a fault began): {stores}")
-        }));
     lines
 }
 
@@ -93,53 +103,46 @@ pub fn summary(judgement: &Judgement) -> Vec<String> {
     let mut lines = Vec::new();
     if !kinds.is_empty() {
         let each = kinds.iter().take(ROWS_MAX);
-        let each = each.map(|(kind, faults)| format!("{kind} ×{}", faults.len()));
+        let each = each.map(|(kind, faults)| format!("{kind}{JOINT}×{}", faults.len()));
         let each = each.chain(others(&kinds));
         let longest = kinds.iter().flat_map(|(_, faults)| faults).map(|it| it.longest_gap_ns).max();
         let longest = length(longest.unwrap_or(0));
-        lines.push(format!("{}, longest gap {longest}", each.collect::<Vec<_>>().join(", ")));
+        lines.push(format!(
+            "{}, longest{JOINT}gap{JOINT}{longest}",
+            each.collect::<Vec<_>>().join(", ")
+        ));
     }
-    lines.extend(not_happened(judgement));
     lines
 }
 
-/// Returns the faults that were tried without an observed effect.
-fn unconfirmed(judgement: &Judgement) -> Option<String> {
-    let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
-    let tried =
-        judgement.faults.iter().filter(|it| !it.seen.confirmed && !is_setting(judgement, it));
-    for fault in tried {
-        *kinds.entry(&fault.seen.name).or_default() += 1;
-    }
-    let each = kinds.iter().take(ROWS_MAX).map(|(kind, times)| format!("{times} {kind}"));
-    let each: Vec<String> = each.chain((kinds.len() > ROWS_MAX).then(|| "…".into())).collect();
-    (!each.is_empty()).then(|| format!("not confirmed, so not counted: {}", each.join(", ")))
-}
-
-/// Returns the planned faults that had no effect or did not happen.
-fn not_happened(judgement: &Judgement) -> Vec<String> {
-    let mut happened: BTreeMap<&str, u64> = BTreeMap::new();
+/// Returns the planned faults that had no effect or did not happen, and the stores that never led.
+pub(crate) fn untested(judgement: &Judgement) -> Option<String> {
+    // For each kind: the faults that began, and those of them without an observed effect.
+    let mut kinds: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
     for fault in &judgement.faults {
-        *happened.entry(&fault.seen.name).or_default() += 1;
+        let (begun, unconfirmed) = kinds.entry(&fault.seen.name).or_default();
+        *begun += 1;
+        *unconfirmed += u64::from(!fault.seen.confirmed && !is_setting(judgement, fault));
     }
-    let times = |kind: &str| happened.get(kind).copied().unwrap_or(0);
-    let never: Vec<&str> =
-        judgement.planned.keys().map(String::as_str).filter(|kind| times(kind) == 0).collect();
-    let missing =
-        judgement.planned.iter().map(|(kind, planned)| planned.saturating_sub(times(kind)));
-    let missing: u64 = missing.fold(0, u64::saturating_add);
-    let mut lines = Vec::from_iter(unconfirmed(judgement));
-    // A run that stopped at its first violation has no use for the other faults.
-    let stopped_at_violation =
-        judgement.validity == checker::Validity::Invalid && judgement.ended_early.is_some();
-    if missing > 0 && !stopped_at_violation {
-        let never = match never.as_slice() {
-            [] => String::new(),
-            kinds => format!("; never injected: {}", kinds.join(", ")),
-        };
-        lines.push(format!("{} did not happen{never}", counted(missing, "planned fault")));
+    // That a run which ended early left out faults goes without saying.
+    let planned = judgement.planned.iter().filter(|_| judgement.ended_early.is_none());
+    let missing = planned.map(|(kind, all)| all.saturating_sub(kinds.entry(kind).or_default().0));
+    let missing = missing.fold(0, u64::saturating_add);
+    let unconfirmed = kinds.values().map(|it| it.1).sum();
+    let numbers = [(missing, "not injected"), (unconfirmed, "not confirmed")].into_iter();
+    let numbers = numbers.filter(|it| it.0 > 0);
+    let mut parts =
+        numbers.map(|it| format!("{} {}", counted(it.0, "fault"), it.1)).collect::<Vec<_>>();
+    let never = kinds.iter().filter(|(_, (begun, unconfirmed))| begun == unconfirmed);
+    let mut never: Vec<&str> = never.map(|(kind, _)| *kind).collect();
+    if never.len() > ROWS_MAX {
+        never.splice(ROWS_MAX.., ["…"]);
     }
-    lines
+    parts.extend((!never.is_empty()).then(|| format!("never took effect: {}", never.join(", "))));
+    // Stores that never led weaken a good verdict only.
+    let stores = never_led(judgement).filter(|_| judgement.validity == Validity::Valid);
+    parts.extend(stores.map(|stores| format!("as leader: {stores}")));
+    (!parts.is_empty()).then(|| parts.join(" · "))
 }
 
 /// Returns the stores that never led when a fault began, if the run has faults that test the
@@ -158,6 +161,9 @@ pub fn effects(fault: &FaultJudged) -> Vec<String> {
         effects.insert(0, "not confirmed".to_owned());
     } else if effects.is_empty() {
         let none = match (seen.hit_leader, seen.leaves_majority()) {
+            (_, Some(false)) if fault.unavailable() => {
+                "unavailable, as expected without a majority"
+            }
             _ if fault.unavailable() => "unavailable for most of the fault",
             (true, _) => "leader unchanged",
             (false, Some(true)) => "none, as expected with a majority running",
@@ -196,7 +202,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
     }
     let without = of(|fault| fault.seen.leaves_majority() == Some(false));
     if without > 0 {
-        parts.push(format!("no majority{}", times(without)));
+        parts.push(format!("took down a majority{}", times(without)));
     }
     if parts.is_empty() {
         let seen = faults.iter().filter_map(|fault| fault.seen.effects.first());

@@ -89,9 +89,12 @@ fn unconfirmed_faults_are_not_counted() {
     judgement.faults[1].seen.confirmed = false;
     let name = &judgement.faults[0].seen.name;
     for lines in [crate::faults::table(&judgement, 100), crate::faults::summary(&judgement)] {
-        assert!(lines[0].starts_with(&format!("{name} ×2")), "{lines:?}");
-        assert_eq!(lines[1], format!("not confirmed, so not counted: 1 {name}"));
+        let line = lines[0].replace(crate::frame::JOINT, " ");
+        assert!(line.starts_with(&format!("{name} ×2")), "{lines:?}");
     }
+    judgement.planned.clear();
+    let untested = crate::faults::untested(&judgement).expect("a fault");
+    assert_eq!(untested.replace(crate::frame::JOINT, " "), "1 fault not confirmed");
 }
 
 fn judgement(name: &str) -> judge::Judgement {
@@ -167,4 +170,58 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
         let outside = html.split("<pre").map(|part| part.split("</pre>").last().unwrap_or(part));
         assert!(outside.into_iter().all(|part| !part.contains("  ")), "{html}");
     }
+}
+
+#[test]
+fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_ten_lines() {
+    let text = std::fs::read_to_string(folder().join("many-kinds.json")).expect("a verdict");
+    let details: judge::Details = serde_json::from_str(&text).expect("details");
+    let mut judgement = judgement("many-kinds");
+    let kinds = "replicas pause-one pause-two pause-two-any pause-leader pause-overlap \
+                 move-replica transfer-leader";
+    let faults = judgement.faults.iter().cloned().cycle().zip(kinds.split(' ').cycle());
+    let named = faults.take(60).map(|(mut fault, kind)| {
+        fault.seen.name = kind.into();
+        fault
+    });
+    judgement.faults = named.collect();
+    judgement.faults[0].seen.confirmed = false;
+    judgement.planned = [("pause-one".into(), 12)].into();
+    let around = RunContext {
+        report: Some("runs/ycsb-a-pause-two/20261130T194924.938Z/report.html".into()),
+        repeat: Some("jepsen-tikv test --nemesis pause-two --time 300 --seed 216569346".into()),
+        ..RunContext::default()
+    };
+    let lines = ending_with(&judgement, &details, &around, Form { width: 100, colour: false });
+    let labels = lines.iter().map(|it| it[..9].trim()).collect::<Vec<_>>().join(",");
+    let expected = "VALID,target,faults,,untested,liveness,clients,keys,report,repeat";
+    assert_eq!(labels, expected, "{lines:#?}");
+}
+
+#[test]
+fn auxiliary_keys_are_in_a_headline_only_if_one_has_a_violation() {
+    for (not_valid, keys) in [(0, "of 2,000 keys"), (1, "of 2,000 keys and 1 auxiliary key")] {
+        let details =
+            serde_json::json!({ "auxiliary-keys": { "total": 1, "not-valid": not_valid } });
+        let details: judge::Details = serde_json::from_value(details).expect("details");
+        let judgement = judgement("invalid");
+        let headline = crate::headline_with(&judgement, &details.of(&judgement));
+        assert!(headline.ends_with(keys), "{headline}");
+    }
+}
+
+#[test]
+fn an_explanation_overlooks_neither_a_change_of_replicas_nor_an_unhealed_fault() {
+    let mut judgement = judgement("invalid");
+    judgement.faults.retain(|it| !it.seen.steps.is_empty());
+    judgement.faults.truncate(1);
+    let is_near = |judgement: &judge::Judgement, after_s: u64| {
+        let at_ns = judgement.faults[0].seen.end_ns + after_s * 1_000_000_000;
+        let span = crate::cause::Span { invoked_ns: at_ns, answered_ns: at_ns };
+        crate::cause::fault_near(judgement, span).is_some()
+    };
+    judgement.faults[0].seen.only_replicas = true;
+    assert!(is_near(&judgement, 0) && !is_near(&judgement, 60));
+    judgement.faults[0].seen.steps.truncate(1);
+    assert!(is_near(&judgement, 60));
 }

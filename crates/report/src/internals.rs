@@ -3,6 +3,7 @@
 //! In: a judgement. Out: rows. Decides nothing.
 
 use super::{
+    ending::Extent,
     figures::{count, counted},
     frame::{EndingRow, JOINT, cut},
 };
@@ -25,12 +26,13 @@ pub fn differences(judgement: &Judgement) -> Vec<EndingRow> {
 }
 
 /// Returns the rows about stress, activity and the extent of the comparison.
-pub fn rows(judgement: &Judgement) -> Vec<EndingRow> {
+pub fn rows(judgement: &Judgement, detail: Extent) -> Vec<EndingRow> {
     let activity = judgement.server_activity.clone().unwrap_or_default();
     let stress = stress(&activity);
     let mut counts = activity.counts;
     let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
-    let events = counts.iter().filter(|(_, times)| **times > 0);
+    let shows_work = detail != Extent::Brief || !stress.is_empty();
+    let events = counts.iter().filter(|(_, times)| shows_work && **times > 0);
     let events = events.map(|(event, times)| format!("{event}{JOINT}{}", count(*times)));
     let mut replicas: Vec<String> = judgement.replica_comparison.iter().flat_map(extent).collect();
     replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));

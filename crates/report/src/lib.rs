@@ -25,11 +25,12 @@ mod larger_budget;
 mod observers;
 mod progress;
 mod service;
+mod tested;
 mod transactions;
 
 #[expect(deprecated, reason = "their released paths")]
 pub use compat::{conclude, ending, headline, in_short, print, verdict};
-use ending::html as ending_html;
+use ending::{Extent, html as ending_html};
 pub use ending::{
     RunContext, ending_with, finding_lines, headline as headline_with, in_short as in_short_with,
 };
@@ -72,27 +73,10 @@ pub fn print_with(judgement: &Judgement, more: &Details, around: &RunContext, ou
     if std::io::stdout().is_terminal() {
         terminal::result("");
     }
-    for line in ending_with(judgement, more, around, Form::of_stdout()) {
+    let extent = if output.details { Extent::Everything } else { Extent::of(judgement) };
+    for line in ending::of_extent(judgement, more, around, Form::of_stdout(), extent) {
         terminal::prepared(&line);
     }
-}
-
-/// The remarks on a run that belong next to its verdict.
-fn notes(judgement: &Judgement) -> Vec<String> {
-    let early = judgement.ended_early.map(|early| early.to_string());
-    early.into_iter().chain(little(judgement)).collect()
-}
-
-/// A note if clients were served for little of the time.
-fn little(judgement: &Judgement) -> Option<String> {
-    judgement.served.filter(|served| served.is_little()).map(|served| {
-        format!(
-            "low availability: clients were served for {} % of the time they spent waiting (under \
-             a third); use a longer --nemesis-interval or shorter faults so the cluster can \
-             recover",
-            served.percent()
-        )
-    })
 }
 
 /// A finding of an experiment, as one line.
@@ -114,8 +98,7 @@ fn counted_parts(judgement: &Judgement) -> String {
 
 /// The verdict in words, and its reasons.
 pub fn verdict_with(judgement: &Judgement, details: &Details) -> Vec<String> {
-    let operations = judgement.checked.operations;
-    let number = operations.ok + operations.fail + operations.info;
+    let number = tested::operations(judgement, details);
     let total = format!("{number} operation{}", if number == 1 { "" } else { "s" });
     let (about, headline) = (&judgement.target, || headline_with(judgement, details));
     let mut lines = match judgement.validity {
@@ -128,6 +111,9 @@ pub fn verdict_with(judgement: &Judgement, details: &Details) -> Vec<String> {
             "VALID: {}, each checked separately, {total}. Target: {about}.",
             counted_parts(judgement)
         )],
+        Validity::Unknown if details.of_kind(Kind::Interrupted).next().is_some() => {
+            vec![format!("UNKNOWN: {}. Target: {about}.", headline())]
+        }
         Validity::Unknown if judgement.parts.is_some() => vec![format!(
             "UNKNOWN: at least one of {} could not be decided. Target: {about}.",
             counted_parts(judgement)
@@ -143,7 +129,7 @@ pub fn verdict_with(judgement: &Judgement, details: &Details) -> Vec<String> {
             let counts = judgement.key_counts;
             let are_counted = counts.before.is_some() && counts.after.is_some();
             let counted = if are_counted { ", and every key is accounted for" } else { "" };
-            let keys = judgement.keys_judged().total;
+            let keys = details.user_keys(judgement);
             let keys = format!("{keys} key{}", if keys == 1 { "" } else { "s" });
             let are = if number == 1 { "is" } else { "are" };
             vec![format!("VALID: {total} on {keys} {are} linearizable{counted}. Target: {about}.")]

@@ -1,6 +1,7 @@
 //! The liveness checks in the summary: what was stuck, and the times next to their bounds.
 
 use crate::{
+    ending::Extent,
     figures::{about, counted},
     frame::EndingRow,
 };
@@ -56,8 +57,37 @@ pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
     all.map(|text| EndingRow::prose("warning", text))
 }
 
+/// The results of the checks, and the service if the user has asked about it.
+pub(crate) fn rows(it: &Liveness, judgement: &judge::Judgement, extent: Extent) -> Vec<EndingRow> {
+    // These times are the purpose of a run that loses a store or has bounds.
+    let has_bounds = it.service_bounds.is_some();
+    let repairs = it.passed.iter().any(|(check, _)| *check == liveness::Check::SelfRepair);
+    let is_brief = extent == Extent::Brief && !has_bounds && !repairs;
+    let mut rows = if is_brief { Vec::from_iter(in_short(it)) } else { times(it, judgement) };
+    let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
+    rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
+    if has_bounds || extent == Extent::Everything {
+        rows.extend(crate::service::rows(it, judgement));
+    }
+    rows
+}
+
+/// The worst times of a run that kept its bounds.
+fn in_short(it: &Liveness) -> Option<EndingRow> {
+    let worst = |name, spread: Option<Spread>, bound: &Bound| {
+        Some(format!("{name} ≤ {} (bound {})", seconds(spread?.worst_ms), seconds(bound.ms)))
+    };
+    let parts = [
+        worst("failover", it.failover(), &it.failover_bound),
+        worst("recovery", it.recovery(), &it.recovery_bound),
+        (it.served_regions > 0).then(|| "healthy at the end".to_owned()),
+    ];
+    let parts = parts.into_iter().flatten().collect::<Vec<_>>();
+    (!parts.is_empty()).then(|| EndingRow::prose("liveness", parts.join(" · ")))
+}
+
 /// The measured times.
-pub(crate) fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRow> {
+fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRow> {
     let is_real = !judgement.versions.is_empty();
     let row = |label, spread: Spread, noun, bound: &Bound| {
         let [median, worst, bound] = [spread.median_ms, spread.worst_ms, bound.ms].map(seconds);
@@ -86,9 +116,6 @@ pub(crate) fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRo
             format!("{} served; checks passed: {passed}", counted(it.served_regions, "region"));
         rows.push(EndingRow::prose("at end", text));
     }
-    let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
-    rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
-    rows.extend(crate::service::rows(it, judgement));
     rows
 }
 

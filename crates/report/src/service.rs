@@ -52,7 +52,7 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
             }
             Some(ms) => format!("back after {}", seconds(ms)),
             // Recovery is measured over windows of five seconds.
-            None if it.after.length_ms < 5_000 => "too short a rest to show recovery".into(),
+            None if it.after.length_ms < 5_000 => "under 5 s observed after healing".into(),
             None => "no stable recovery seen".into(),
         };
         format!("{}, {back}", phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0))))

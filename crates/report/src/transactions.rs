@@ -22,8 +22,12 @@ const SENTENCE_MAX: usize = 400;
 const LABELS: [&str; 2] = ["also", ""];
 
 /// Returns the reason for a valid verdict.
-pub fn valid(judgement: &Judgement, transactions: &TransactionsVerdict) -> String {
-    let number = transactions.committed;
+pub fn valid(
+    judgement: &Judgement,
+    details: &Details,
+    transactions: &TransactionsVerdict,
+) -> String {
+    let number = transactions.committed.saturating_sub(details.load_total().ok);
     let keep = if number == 1 { "satisfies" } else { "satisfy" };
     let seen = if transactions.real_time { " and real-time order" } else { "" };
     let keys = counted(transactions.keys, "key");

@@ -143,6 +143,8 @@ impl Monitor {
         troubles: &[String],
     ) -> Result<Option<Validity>, Failure> {
         let number = self.folder.state.parts;
+        // A signal is the ordinary end of a monitor.
+        let judged = judged.map(Assessment::without_interruption);
         let (word, said, validity) = match &judged {
             Ok(judgement) => {
                 let operations = judgement.checked.operations;

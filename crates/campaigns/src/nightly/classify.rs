@@ -9,9 +9,8 @@ use crate::{
     attempts::children::{ChildEnd, last_line},
     self_test::{TaskOutcome, TaskRow},
 };
-use judge::{Judgement, RunVerdict, parts::PartsJudged, traffic::OutcomeCounts};
+use judge::{Judgement, RunVerdict, traffic::OutcomeCounts};
 use plan::Plan;
-use workload::Workload;
 
 /// The number of reasons kept of a run; the rest is in its verdict.json.
 const REASONS_MAX: usize = 5;
@@ -73,22 +72,15 @@ pub fn measure(
     (judgement, details): (&Judgement, &judge::Details),
     checked: &ChildEnd,
 ) -> Measurements {
-    let sum =
-        |part: fn(&OutcomeCounts) -> u64| judgement.operations.values().map(part).sum::<u64>();
-    let ok = sum(|counts| counts.ok);
-    // Loading is not part of the time with faults, and every part loads.
-    let loadings = judgement.parts.map_or(1, PartsJudged::total);
-    let workload = &plan.config.workload;
-    let loads = Workload::of(&plan.config).loads();
-    let after_loading = ok.saturating_sub(if loads { workload.keys * loadings } else { 0 });
+    let counts: OutcomeCounts = details.after_load(judgement).into_values().sum();
     let worked_ms = judgement.ended_early.map_or(plan.config.time_ms, |early| early.after_ms);
     let under_test_s = worked_ms as f64 / 1e3;
     let gap = judgement.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
-        operations: ok + sum(|counts| counts.fail + counts.info),
+        operations: counts.total(),
         faults: judgement.confirmed_faults().count() as u64,
         under_test_s,
-        ok_per_second: if worked_ms == 0 { 0.0 } else { after_loading as f64 / under_test_s },
+        ok_per_second: if worked_ms == 0 { 0.0 } else { counts.ok as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
         failover: details.liveness.as_ref().and_then(liveness::Liveness::failover),

@@ -341,7 +341,7 @@ fn a_run_that_stopped_at_its_violation_has_not_tested_too_little() {
     use crate::ended_early::Why;
     for (read, why, expected) in [
         (true, Why::BrokenPromise, &[Kind::Isolation][..]),
-        (true, Why::Interrupted, &[Kind::Isolation, Kind::Vacuous]),
+        (true, Why::Interrupted, &[Kind::Isolation, Kind::Vacuous, Kind::Interrupted]),
         (false, Why::BrokenPromise, &[Kind::Vacuous]),
     ] {
         let early = nemesis(9, "ended-early", json!({ "after_ms": 1, "why": why }));

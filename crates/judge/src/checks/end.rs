@@ -1,15 +1,16 @@
-//! The end of a run. A history that was cut off can be invalid, but never valid.
+//! The end of a run. A history that was interrupted or cut off can be invalid, but never valid.
 
 use crate::{
     Details,
     check::{Check, Facts, Outcome, announced, missing},
+    ended_early::EndedEarly,
 };
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 
 /// The header field by which a run promises to record its end.
 pub const FIELD: &str = "records-end";
 /// The name of the check.
-pub const NAME: &str = "end";
+pub const NAME: &str = crate::ended_early::CHECK;
 const EVENT: &str = "run-ended";
 
 /// The last events of a history.
@@ -42,6 +43,8 @@ impl Check for EndCheck {
         let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
-        Outcome::of(is_cut.then(|| missing(cut))).covering("ends", self.has_ended.into())
+        let interrupted = facts.judgement.ended_early.and_then(EndedEarly::finding);
+        Outcome::of(is_cut.then(|| missing(cut)).into_iter().chain(interrupted))
+            .covering("ends", self.has_ended.into())
     }
 }

@@ -4,6 +4,8 @@
 mod cases;
 pub(crate) mod end;
 pub(crate) mod exits;
+#[cfg(test)]
+mod figures;
 pub(crate) mod guarantees;
 pub(crate) mod operations;
 #[cfg(test)]

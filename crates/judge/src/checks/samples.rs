@@ -26,7 +26,7 @@ pub(crate) struct Sample {
 }
 
 impl Run {
-    fn new(header: Value, events: &[&[Value]]) -> Self {
+    pub fn new(header: Value, events: &[&[Value]]) -> Self {
         let Value::Object(header) = header else { panic!("an object") };
         Self { header, events: events.concat(), feed: Vec::new() }
     }
@@ -60,7 +60,13 @@ impl Run {
     }
 }
 
-fn pair(at_s: u64, process: &Value, f: &str, key: &Value, values: [Value; 2]) -> Vec<Value> {
+pub(super) fn pair(
+    at_s: u64,
+    process: &Value,
+    f: &str,
+    key: &Value,
+    values: [Value; 2],
+) -> Vec<Value> {
     let done = if process.is_string() { "info" } else { "ok" };
     let event = |((kind, value), ns): ((&str, Value), u64)| json!({ "time": at_s * SECOND + ns, "process": process, "type": kind, "f": f, "key": key, "value": value });
     ["invoke", done].into_iter().zip(values).zip(0..).map(event).collect()
@@ -71,11 +77,11 @@ pub(crate) fn nemesis(at_s: u64, f: &str, value: Value) -> Vec<Value> {
     pair(at_s, &"nemesis".into(), f, &Value::Null, [value.clone(), value])
 }
 
-fn put(at_s: u64, key: &str) -> Vec<Value> {
+pub(super) fn put(at_s: u64, key: &str) -> Vec<Value> {
     pair(at_s, &0.into(), "put", &key.into(), ["v".into(), "v".into()])
 }
 
-fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
+pub(super) fn scan(at_s: u64, pairs: Value) -> Vec<Value> {
     let page =
         json!({ "start": "k", "end": "l", "limit": 5000, "reverse": false, "key_only": false });
     pair(at_s, &0.into(), "scan", &Value::Null, [page, pairs])
@@ -95,7 +101,7 @@ pub(crate) fn exit(at_s: u64, kind: &str, message: &str) -> Vec<Value> {
     )
 }
 
-fn pause(from_s: u64, to_s: u64) -> Vec<Value> {
+pub(super) fn pause(from_s: u64, to_s: u64) -> Vec<Value> {
     let stores = |state| json!({ "fault": 0, "name": "pause-leader", "stores": [{ "id": 1, "state": state }] });
     [nemesis(from_s, "pause", stores("stopped")), nemesis(to_s, "resume", stores("running"))]
         .concat()

@@ -54,7 +54,7 @@ impl ServerEventTimes {
         let mut counts = ServerEventCounts::new();
         for fault in faults {
             let of_fault = counts.entry(fault.name.clone()).or_default();
-            let until_ns = fault.end_ns.saturating_add(RECOVERY_NS);
+            let until_ns = fault.settled_ns().saturating_add(RECOVERY_NS);
             for event in self.0.keys() {
                 let count = self.between(*event, fault.begin_ns, until_ns);
                 if count > 0 {

@@ -16,6 +16,13 @@ pub(super) struct Shift {
 
 pub(super) fn add(whole: &mut Details, part: &Details, shift: Shift) {
     whole.excessive_drift = whole.excessive_drift.max(part.excessive_drift);
+    if let Some(keys) = part.auxiliary_keys {
+        whole.auxiliary_keys = Some(keys.and(whole.auxiliary_keys.unwrap_or_default()));
+    }
+    for (kind, counts) in &part.load {
+        let sum = whole.load.entry(kind.clone()).or_default();
+        *sum = [*sum, *counts].into_iter().sum();
+    }
     for finding in &part.findings {
         // Repetitions are limited, so that they cannot crowd out another finding.
         let is_first = whole.findings.iter().all(|it| {

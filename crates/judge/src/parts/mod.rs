@@ -131,11 +131,16 @@ impl Merged {
     }
 
     /// The verdict on all parts.
-    pub fn assessment(self) -> Assessment {
+    pub fn assessment(mut self) -> Assessment {
         let Some(merged) = self.verdict else {
             let nothing = Judgement::of_nothing("no part was checked");
             return Judgement { parts: Some(self.parts), ..nothing }.into();
         };
+        if let Some(interrupted) = self.early.and_then(EndedEarly::finding) {
+            // The last part's own finding has only that part's times.
+            self.details.findings.retain(|it| it.kind != interrupted.kind);
+            self.details.findings.push(interrupted);
+        }
         let checked =
             Verdict { validity: self.checked.unwrap_or(Validity::Unknown), ..merged.checked };
         let whole = Judgement {

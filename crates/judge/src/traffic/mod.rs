@@ -36,6 +36,16 @@ impl OutcomeCounts {
     }
 }
 
+impl std::iter::Sum for OutcomeCounts {
+    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
+        all.fold(Self::default(), |sum, it| Self {
+            ok: sum.ok.saturating_add(it.ok),
+            fail: sum.fail.saturating_add(it.fail),
+            info: sum.info.saturating_add(it.info),
+        })
+    }
+}
+
 /// A window of time, in nanoseconds since the run's start, both ends included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Window {
@@ -53,6 +63,10 @@ pub struct Traffic {
     /// Reads that succeeded and assert nothing, which only imported histories have.
     silent: u64,
     successes: Successes,
+    /// The times of the operations that failed or have an unknown outcome.
+    failures: Successes,
+    /// The operations before the workload began; none until it has.
+    load: Option<BTreeMap<&'static str, OutcomeCounts>>,
     work_period: WorkPeriod,
     service: ServiceGaps,
     open: HashMap<u64, Open, FxBuildHasher>,
@@ -66,18 +80,6 @@ struct WorkPeriod {
 }
 
 impl WorkPeriod {
-    fn observe(&mut self, event: EventRef<'_>) {
-        match event.what {
-            WhatRef::FaultInvoke(seen) if seen.step == FaultStep::ClientsWork => {
-                self.from_ns = event.time_ns;
-            }
-            WhatRef::FaultComplete(seen) if seen.step == FaultStep::ClientsWork => {
-                self.until_ns = Some(event.time_ns);
-            }
-            _ => {}
-        }
-    }
-
     fn window(self) -> Window {
         Window { begin_ns: self.from_ns, end_ns: self.until_ns.unwrap_or(u64::MAX) }
     }
@@ -94,14 +96,19 @@ impl Traffic {
     /// A counter whose memory does not grow with the operations. Only windows that begin and end
     /// with an event of the nemesis are answered exactly then.
     pub fn summed_up() -> Self {
-        Self { successes: Successes::summed_up(), ..Self::default() }
+        Self {
+            successes: Successes::summed_up(),
+            failures: Successes::summed_up(),
+            ..Self::default()
+        }
     }
 
     /// Takes one event of the history, in order. Returns the begin of the operation that it ends.
     pub fn observe(&mut self, event: EventRef<'_>) -> Option<u64> {
         let Process::Client(client) = event.process else {
             self.successes.mark(event.time_ns);
-            self.work_period.observe(event);
+            self.failures.mark(event.time_ns);
+            self.observe_work(event);
             return None;
         };
         match event.what {
@@ -115,7 +122,11 @@ impl Traffic {
             }
             WhatRef::Complete(operation, outcome) => {
                 let Open { kind, invoked_ns } = self.open.remove(&client)?;
-                self.service.answered(event.time_ns, matches!(outcome, OutcomeRef::Ok(_)));
+                let is_success = matches!(outcome, OutcomeRef::Ok(_));
+                self.service.answered(event.time_ns, is_success);
+                if !is_success {
+                    self.failures.push(invoked_ns, event.time_ns);
+                }
                 let counts = &mut self.by_kind[kind].1;
                 match outcome {
                     // The file has such a CAS as failed, although it observed a value.
@@ -135,6 +146,21 @@ impl Traffic {
                 Some(invoked_ns)
             }
             WhatRef::FaultInvoke(_) | WhatRef::FaultComplete(_) => None,
+        }
+    }
+
+    fn observe_work(&mut self, event: EventRef<'_>) {
+        match event.what {
+            WhatRef::FaultInvoke(seen) if seen.step == FaultStep::ClientsWork => {
+                self.work_period.from_ns = event.time_ns;
+                self.service = ServiceGaps::beginning(event.time_ns);
+                self.load = self.load.take().or_else(|| Some(self.by_kind()));
+            }
+            WhatRef::FaultComplete(seen) if seen.step == FaultStep::ClientsWork => {
+                self.work_period.until_ns = Some(event.time_ns);
+                self.service.stop(event.time_ns);
+            }
+            _ => {}
         }
     }
 
@@ -171,11 +197,24 @@ impl Traffic {
 
     /// The outcomes of all operations.
     pub fn total(&self) -> OutcomeCounts {
-        self.by_kind.iter().fold(OutcomeCounts::default(), |sum, (_, counts)| OutcomeCounts {
-            ok: sum.ok + counts.ok,
-            fail: sum.fail + counts.fail,
-            info: sum.info + counts.info,
-        })
+        self.by_kind.iter().map(|(_, counts)| *counts).sum()
+    }
+
+    /// The operations that loaded the keys, by kind.
+    pub(crate) fn load(&self) -> BTreeMap<String, OutcomeCounts> {
+        self.load.iter().flatten().map(|(kind, counts)| ((*kind).to_owned(), *counts)).collect()
+    }
+
+    /// Returns true if the workload began, and none of its operations succeeded.
+    pub(crate) fn has_fruitless_workload(&self) -> bool {
+        self.load.is_some() && self.successes.first_invoked_in(self.work_period.window()).is_none()
+    }
+
+    /// Returns true if an operation was open in a window, and one succeeded in it or after it.
+    pub(crate) fn exercises(&self, window: Window) -> bool {
+        self.ok_during(window) > 0
+            || self.failures.during(window) > 0
+                && self.completed_ok_in(Window { end_ns: u64::MAX, ..window }) > 0
     }
 
     /// The part of the time in which clients were served; none if there were no operations.

@@ -1,9 +1,9 @@
 //! Measures the part of the time in which the cluster served its clients.
 //!
-//! In: invocations and completions, in the order of recording. Out: [`Served`]. A moment counts
-//! only if a client then waits for an answer, so pauses of clients, and the time before and after
-//! their work, do not count. The cluster serves at a moment if the wait for the next success of any
-//! client is no longer than [`OUTAGE_NS`].
+//! In: invocations and completions, in the order of recording. Out: [`Served`]. The time is that of
+//! the workload, or from the first request to the last response if the history does not mark it. An
+//! outage lasts from the first request after a success to the next success of any client, if that
+//! is longer than [`OUTAGE_NS`]. So the figure depends neither on the rate nor on how requests fail.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ const OUTAGE_NS: u64 = 1_000_000_000;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Served {
-    /// Milliseconds in which a client waited for an answer.
+    /// Milliseconds in which the clients worked.
     #[serde(rename = "asked-ms")]
     pub demanded_ms: u64,
     /// Milliseconds of these in which the cluster served.
@@ -45,43 +45,62 @@ impl Served {
 /// Measures the service.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ServiceGaps {
-    /// Clients that wait for an answer.
-    waiting: u64,
-    /// The time since when nothing succeeded though some client waited.
-    since_ns: u64,
-    demanded_ns: u64,
+    /// The time so far.
+    begin_ns: Option<u64>,
+    end_ns: u64,
+    is_stopped: bool,
+    /// The first request since the last success.
+    unserved_since_ns: Option<u64>,
     outage_ns: u64,
 }
 
 impl ServiceGaps {
+    /// A measurement from this time on.
+    pub fn beginning(at_ns: u64) -> Self {
+        Self { begin_ns: Some(at_ns), end_ns: at_ns, ..Self::default() }
+    }
+
+    /// Ends the measurement.
+    pub fn stop(&mut self, at_ns: u64) {
+        self.advance(at_ns);
+        self.is_stopped = true;
+    }
+
     /// Notes that a client asks.
     pub fn requested(&mut self, at_ns: u64) {
-        if self.waiting == 0 {
-            self.since_ns = self.since_ns.max(at_ns);
-        }
-        self.waiting += 1;
+        self.advance(at_ns);
+        self.begin_ns.get_or_insert(self.end_ns);
+        self.unserved_since_ns.get_or_insert(self.end_ns);
     }
 
     /// Notes that a client is answered.
     pub fn answered(&mut self, at_ns: u64, is_success: bool) {
-        self.waiting = self.waiting.saturating_sub(1);
-        if is_success || self.waiting == 0 {
-            // Completions may be recorded a little out of order.
-            let waited_ns = at_ns.saturating_sub(self.since_ns);
-            self.demanded_ns += waited_ns;
-            if waited_ns > OUTAGE_NS {
-                self.outage_ns += waited_ns;
-            }
-            self.since_ns = self.since_ns.max(at_ns);
+        self.advance(at_ns);
+        if is_success {
+            self.end_outage();
         }
     }
 
-    /// The measurement; none if no client asked.
-    pub fn served(self) -> Option<Served> {
-        (self.demanded_ns > 0).then(|| Served {
-            demanded_ms: self.demanded_ns / 1_000_000,
-            served_ms: (self.demanded_ns - self.outage_ns) / 1_000_000,
+    /// The measurement; none if it covers no time.
+    pub fn served(mut self) -> Option<Served> {
+        self.end_outage();
+        let length_ns = self.end_ns - self.begin_ns?;
+        (length_ns > 0).then(|| Served {
+            demanded_ms: length_ns / 1_000_000,
+            served_ms: (length_ns - self.outage_ns) / 1_000_000,
         })
+    }
+
+    /// Events may be recorded a little out of order.
+    fn advance(&mut self, at_ns: u64) {
+        if !self.is_stopped {
+            self.end_ns = self.end_ns.max(at_ns);
+        }
+    }
+
+    fn end_outage(&mut self) {
+        let waited_ns = self.unserved_since_ns.take().map(|since_ns| self.end_ns - since_ns);
+        self.outage_ns += waited_ns.filter(|it| *it > OUTAGE_NS).unwrap_or(0);
     }
 }
 
@@ -91,33 +110,29 @@ mod tests {
 
     const S: u64 = 1_000_000_000;
 
-    #[test]
-    fn what_nobody_asked_for_is_no_outage() {
-        let mut service = ServiceGaps::default();
-        assert_eq!(service.served(), None);
-        for second in [0, 100, 200] {
-            service.requested(second * S);
-            service.answered(second * S + S / 2, true);
+    /// The share of 100 s, given each request's start, end and success.
+    fn percent(requests: impl IntoIterator<Item = (u64, u64, bool)>) -> u64 {
+        let mut service = ServiceGaps::beginning(0);
+        for (from_s, to_s, is_success) in requests {
+            service.requested(from_s * S);
+            service.answered(to_s * S, is_success);
         }
-        let served = service.served().expect("somebody asked");
-        assert_eq!(served, Served { demanded_ms: 1_500, served_ms: 1_500 });
-        assert_eq!((served.percent(), served.is_little()), (100, false));
+        service.stop(100 * S);
+        service.requested(200 * S);
+        service.answered(300 * S, true);
+        service.served().expect("time has passed").percent()
     }
 
     #[test]
-    fn a_long_wait_for_a_success_is_an_outage_whoever_fails_meanwhile() {
-        let mut service = ServiceGaps::default();
-        service.requested(0);
-        service.requested(0);
-        service.answered(S, true);
-        for second in 1..9 {
-            service.requested(second * S);
-            service.answered((second + 1) * S, false);
-        }
-        service.answered(10 * S, true);
-        let served = service.served().expect("somebody asked");
-        assert_eq!(served, Served { demanded_ms: 10_000, served_ms: 1_000 });
-        assert!(served.is_little());
-        assert_eq!(served.and(served).percent(), 10);
+    fn what_nobody_asked_for_is_no_outage() {
+        assert_eq!(ServiceGaps::default().served(), None);
+        assert_eq!(percent([(0, 0, true), (50, 51, true)]), 100);
+    }
+
+    #[test]
+    fn an_outage_has_its_length_whether_requests_hang_or_fail_at_once() {
+        assert_eq!(percent([(0, 0, true), (10, 40, true)]), 70);
+        assert_eq!(percent((0..100).map(|at| (at, at, !(10..40).contains(&at)))), 70);
+        assert_eq!(percent([(0, 0, true), (70, 71, false)]), 70);
     }
 }

@@ -4,7 +4,7 @@ use super::{
     ServiceBounds,
     series::{Level, Series, start_ns},
 };
-use crate::checker::NS_PER_MS;
+use crate::{FaultSpan, checker::NS_PER_MS};
 use histories::{FaultEvent, fault::field};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};
@@ -51,6 +51,7 @@ pub(crate) struct Period {
     pub begin_ns: u64,
     pub end_ns: u64,
     pub next_ns: u64,
+    span: FaultSpan,
 }
 
 /// Collects the times of faults, including those that impair no server.
@@ -58,11 +59,12 @@ pub(crate) struct Period {
 pub(crate) struct Periods(BTreeMap<u64, Period>);
 
 impl Periods {
-    pub(crate) fn observe(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub(crate) fn observe(&mut self, step: &FaultEvent, is_completion: bool, at_ns: u64) {
         let Some(fault) = step.get(field::FAULT) else { return };
-        let it =
-            self.0.entry(fault).or_insert(Period { fault, begin_ns: at_ns, ..Period::default() });
-        it.end_ns = at_ns.max(it.end_ns);
+        let span = FaultSpan::beginning(at_ns);
+        let it = self.0.entry(fault).or_insert(Period { fault, span, ..Period::default() });
+        it.span.observe(&step.step, is_completion, at_ns);
+        (it.begin_ns, it.end_ns) = it.span.whole();
         if let Some(name) = step.get(field::NAME) {
             it.name = name;
         }
@@ -142,10 +144,17 @@ pub(crate) fn measured(
     let measure = |it: &Period| {
         let slices = Some(series.within((it.begin_ns, it.next_ns))).filter(|it| !it.is_empty())?;
         let end_ns = it.end_ns.min(it.next_ns);
-        let phases = [(it.calm_ns, it.begin_ns), (it.begin_ns, end_ns), (end_ns, it.next_ns)];
+        let active = (it.span.active().0, it.span.active().1.min(it.next_ns));
+        let phases = [(it.calm_ns, it.begin_ns), active, (end_ns, it.next_ns)];
         let [before, during, after] = phases.map(|phase| series.level(series.within(phase)));
         let [throughput_back_ms, p99_back_ms] = goals(usual, bounds).map(|goal| {
-            let back = goal.met_from(series, slices.clone())?;
+            let mut back = goal.met_from(series, slices.clone())?;
+            // An outage that is shorter than a window can vanish in the window's average.
+            if back == slices.start && during.length_ms > 0 && goal.is_missed(during) {
+                let is_met = |at: &u32| !goal.is_missed(series.level(*at..*at + 1));
+                let last_missed = series.within(active).rfind(|at| !is_met(at))?;
+                back = (last_missed..slices.end).find(is_met)?;
+            }
             let ms = start_ns(back).saturating_sub(it.begin_ns) / NS_PER_MS;
             Some(if back == slices.start { 0 } else { ms })
         });

@@ -129,3 +129,11 @@ fn timestamps_and_regions_must_return_only_while_a_majority_of_pd_is_healthy() {
         assert_eq!(with(25).outage([10, 91], |_| {}).stuck(), expected(Check::Service), "{value}");
     }
 }
+
+#[test]
+fn throughput_has_not_held_if_a_short_fault_stopped_it() {
+    let of = |at_s| (at_s, if at_s == 20 { (0, 0, 10) } else { USUAL });
+    let history = History::new(|_| ()).pause("pause-two", 1, [20, 21]);
+    let it = &sampled(history, (0..40).map(of)).checked().service[0];
+    assert_eq!((it.during.successes, it.throughput_back_ms), (0, Some(1_000)));
+}

@@ -5,7 +5,7 @@
 
 use super::{errors::ErrorKind, facts::Facts, transactions, violations};
 use crate::{RunContext, faults::effects, figures::count};
-use judge::{FaultJudged, Judgement};
+use judge::{FaultJudged, Judgement, traffic::OutcomeCounts};
 use maud::{Markup, html};
 use pages::parts::{
     self,
@@ -52,7 +52,10 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             (transactions::html(page.judgement, page.facts))
             (tried(page))
             h2 id="over-time" { "Over time" }
-            p.dim { "Pink bands: active faults. Red lines: violations, if any." }
+            p.dim {
+                "Pink bands: active faults. Red lines: violations, if any."
+                @if page.facts.loaded_ns.is_some() { " The charts start after the keys were loaded." }
+            }
             (parts::cursor("Hover over a panel to read its values; drag to zoom, double-click to reset."))
             div id="panels" {}
             noscript { p { "The panels need JavaScript; the rest of the report works without it." } }
@@ -70,7 +73,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             }
             (faults(&page.judgement.faults))
             (errors(page.errors))
-            (checks(page.details))
+            (super::checks::html(page.details))
             h2 { "Files of this run" }
             ul { @for file in page.files { li { a href=(file) { (file) } } } }
             p.dim {
@@ -105,30 +108,9 @@ fn verdict(page: &PageContent<'_>) -> Markup {
                     }
                 }
             }
-            // The ending has the other notes already.
             @if let Some(early) = &judgement.ended_early { p { (early) } }
             @if let Some(torn) = &page.facts.torn {
                 p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
-            }
-        }
-    }
-}
-
-/// Returns what each check covered, and how many findings it has.
-fn checks(details: &judge::Details) -> Markup {
-    html! {
-        @if !details.checks.is_empty() {
-            h2 { "Checks" }
-            ul {
-                @for it in &details.checks {
-                    @let found = details.findings.iter().filter(|own| own.check == it.check).count();
-                    @let covered = crate::observers::counts(&it.covered);
-                    li {
-                        strong { (it.check) } ": "
-                        (if covered.is_empty() { "nothing was checked" } else { &covered })
-                        @if found > 0 { "; " (crate::figures::counted(found as u64, "finding")) }
-                    }
-                }
             }
         }
     }
@@ -144,10 +126,10 @@ fn tried(page: &PageContent<'_>) -> Markup {
         Some(other) => other.to_string(),
         None => String::new(),
     };
-    let counts = page.judgement.operations.values();
-    let sum =
-        counts.fold([0; 3], |[ok, fail, info], it| [ok + it.ok, fail + it.fail, info + it.info]);
-    let [ok, fail, info] = sum.map(count);
+    let kinds = page.details.after_load(page.judgement);
+    let sum: OutcomeCounts = kinds.values().copied().sum();
+    let [ok, fail, info] = [sum.ok, sum.fail, sum.info].map(count);
+    let load = Some(page.details.load_total().total()).filter(|it| *it > 0);
     let keys = &page.judgement.key_counts;
     let keys = match (keys.before, keys.after, &page.judgement.transactions) {
         (.., Some(seen)) => {
@@ -163,9 +145,8 @@ fn tried(page: &PageContent<'_>) -> Markup {
         _ => "count incomplete".to_owned(),
     };
     let confirmed = page.judgement.faults.iter().filter(|fault| fault.seen.confirmed).count();
-    let kinds = page.judgement.operations.iter();
     let kinds: Vec<String> =
-        kinds.map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
+        kinds.iter().map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
     let facts = [
         ("Target", page.judgement.target.clone()),
         ("Workload", text("workload")),
@@ -178,6 +159,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
         ("Duration", format!("{:.1} s", page.facts.end_s())),
         ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
         ("By kind", kinds.join(", ")),
+        ("Operations of the load", load.map(count).unwrap_or_default()),
         ("Keys", keys),
         ("Version", text("tool-version")),
     ];
@@ -186,6 +168,12 @@ fn tried(page: &PageContent<'_>) -> Markup {
         dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
             div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
         } }
+        @if page.judgement.served.is_some() {
+            details {
+                summary { "All measurements" }
+                (crate::ending::measurements_html(page.judgement, page.details))
+            }
+        }
         @if let Some(repeat) = page.repeat { p { "Run it again: " code { (repeat) } } }
     }
 }
@@ -218,10 +206,6 @@ fn faults(faults: &[FaultJudged]) -> Markup {
 fn fault_row(fault: &FaultJudged) -> Vec<String> {
     let seen = &fault.seen;
     let stores = seen.store_names().join(", ");
-    let mut effects = effects(fault);
-    if fault.ok_during == 0 {
-        effects.push("no operation succeeded during it".to_owned());
-    }
     let first = fault
         .first_success_after_ns
         .map_or_else(|| "–".to_owned(), |ns| format!("{:.0}", ns as f64 / 1e6));
@@ -231,7 +215,7 @@ fn fault_row(fault: &FaultJudged) -> Vec<String> {
         stores,
         format!("{:.2}", seen.begin_ns as f64 / 1e9),
         format!("{:.2}", seen.end_ns.saturating_sub(seen.begin_ns) as f64 / 1e9),
-        effects.join("; "),
+        effects(fault).join("; "),
         first,
         format!("{:.0}", fault.longest_gap_ns as f64 / 1e6),
         fault.ok_during.to_string(),

@@ -120,7 +120,9 @@ pub struct Selection {
 pub struct Facts {
     /// The history's header.
     pub header: Header,
-    /// Every completed operation.
+    /// The end of the initial load, if there was one.
+    pub loaded_ns: Option<u64>,
+    /// Every completed operation after the load.
     pub done: Thinned,
     /// The samples of the service.
     pub service: liveness::Series,
@@ -228,6 +230,11 @@ impl Facts {
                 }
             }
             (Process::Nemesis, WhatRef::FaultInvoke(step)) => {
+                let has_operations = self.done.few().is_none_or(|it| !it.is_empty());
+                if step.step == FaultStep::ClientsWork && self.loaded_ns.is_none() && has_operations
+                {
+                    (self.loaded_ns, self.done) = (Some(event.time_ns), Thinned::default());
+                }
                 let begun = (step.get(field::FAULT), step.step.clone());
                 self.begun.insert(begun, event.time_ns);
             }
@@ -286,6 +293,11 @@ impl Facts {
                 self.processes.push(ProcessChange { at_ns, confirmed_ns, store, state });
             }
         }
+    }
+
+    /// Returns the time at which the charts start, in seconds: that of the load's end, rounded down.
+    pub fn start_s(&self) -> f64 {
+        (self.loaded_ns.unwrap_or(0) / 100_000_000) as f64 / 10.0
     }
 
     /// Returns the last event's time in seconds, at least a thousandth.

@@ -5,6 +5,7 @@
 //! right and wrong comes from the judgement. Operations are thinned, evidence is not; see `panels`.
 
 mod body;
+mod checks;
 mod cluster_panels;
 mod episodes;
 mod errors;
@@ -152,7 +153,7 @@ impl Shown {
         drawn.extend(panels::key_counts(judgement));
         let data = serde_json::json!({
             "panels": drawn, "bands": panels::bands(judgement), "marks": panels::marks(judgement, facts),
-            "end": facts.end_s()
+            "start": facts.start_s(), "end": facts.end_s()
         });
         Self { data, left_out: idle.into_iter().chain(unchanged).collect() }
     }

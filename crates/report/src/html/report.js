@@ -4,7 +4,7 @@
   const byId = id => document.getElementById(id);
   const drawn = [];
   const hint = byId("cursor").textContent;
-  const panels = Panels(byId("panels"), { label: "The run over time", from: 0, to: DATA.end,
+  const panels = Panels(byId("panels"), { label: "The run over time", from: DATA.start, to: DATA.end,
     cursor: (x, clock, faults) => {
       byId("cursor").textContent = x === null ? hint : clock + (faults.length ? " · active: " + faults.map(f => f.label).join("; ") : "");
     } });

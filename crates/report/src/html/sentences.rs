@@ -110,9 +110,14 @@ pub fn paragraph(
 /// Returns the sentences on a read of a value that had been replaced.
 fn stale(facts: &Facts, clash: &ShownClash<'_>, read: &WholeOperation) -> Option<String> {
     let fate = match clash.finding.map(|finding| finding.kind) {
-        Some(FindingKind::StaleRead | FindingKind::LostWrite | FindingKind::Resurrected) => {
+        Some(
+            kind @ (FindingKind::StaleRead | FindingKind::LostWrite | FindingKind::Resurrected),
+        ) => {
             let seen = clash.finding.and_then(|finding| finding.older_state);
-            match seen.unwrap_or_default() {
+            let mut seen = seen.unwrap_or_default();
+            // Repeated reads during a fault do not show that the old value persisted.
+            seen.stayed &= kind != FindingKind::StaleRead;
+            match seen {
                 OlderState { newer_seen_afterwards: true, .. } => {
                     " was seen again afterwards, so the write had taken effect"
                 }

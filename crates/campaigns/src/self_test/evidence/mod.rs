@@ -101,7 +101,7 @@ pub fn of(defect: Defect) -> Accepted {
             |judgement| absent_after(judgement, "replicas"),
         ),
         Defect::TornMembership => (
-            "a read that misses a write that was acknowledged after `move-replica` started and not observed again; no store was paused, or the older value persisted",
+            "a read that misses a write that was acknowledged after `move-replica` started and not observed again; no store was paused, or successive reads saw the older value",
             "one of two disjoint quorums acknowledged the write; no store serves stale state while all are running, so the write is lost",
             torn,
         ),
@@ -308,7 +308,7 @@ fn served_alone(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -> Optio
                 older.observer.finish_ns.is_some_and(|finish_ns| finish_ns >= alone_ns)
             });
             resumed
-                && older.observer.invoke_ns <= fault.end_ns
+                && older.observer.invoke_ns <= fault.settled_ns()
                 && older.newer.finish_ns.is_some_and(|finish_ns| finish_ns >= fault.begin_ns)
         })
     };
@@ -328,7 +328,7 @@ fn never_committed(
     let during = |older: &Older<'_>| {
         let Some(finish_ns) = older.newer.finish_ns else { return false };
         faults(judgement, "kill-followers").any(|fault| {
-            let (begin_ns, end_ns) = (fault.seen.begin_ns, fault.seen.end_ns);
+            let (begin_ns, end_ns) = (fault.seen.begin_ns, fault.seen.settled_ns());
             (begin_ns..=end_ns + DEPOSED_WITHIN_NS).contains(&finish_ns) && accepts(older, fault)
         })
     };
@@ -343,7 +343,7 @@ fn undone_by(
     let undone = |older: &Older<'_>| {
         let Some(finish_ns) = older.newer.finish_ns else { return false };
         faults(judgement, fault).any(|it| {
-            finish_ns <= it.seen.end_ns
+            finish_ns <= it.seen.settled_ns()
                 && older.observer.invoke_ns >= it.seen.begin_ns
                 && accepts(older, it)
         })
@@ -380,7 +380,7 @@ fn lost_in_merge(judgement: &Judgement) -> Option<String> {
 
 fn torn(judgement: &Judgement) -> Option<String> {
     let gone = |older: &Older<'_>| {
-        let stayed = older.finding.kind != FindingKind::StaleRead;
+        let stayed = older.state.stayed || older.finding.kind != FindingKind::StaleRead;
         let is_gone = !older.state.newer_seen_afterwards
             && (stayed || !older.finding.faults.iter().any(|name| name == OVERLAP));
         is_gone

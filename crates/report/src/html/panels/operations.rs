@@ -12,6 +12,7 @@ const BUCKETS: f64 = 300.0;
 pub fn throughput(facts: &Facts) -> Value {
     let (width, end_s) = (bucket_s(facts.end_s()), facts.end_s());
     let buckets = (end_s / width).ceil().max(1.0) as usize;
+    let first = (facts.start_s() / width) as usize;
     let counts = facts.done.counts(width_ns(width));
     let kinds: BTreeSet<&str> = counts.keys().map(|(_, kind)| *kind).collect();
     let series: Vec<Value> = counts
@@ -23,7 +24,7 @@ pub fn throughput(facts: &Facts) -> Value {
                 OperationEnd::Info => ("unknown", 2),
             };
             let last_width = (end_s - (buckets - 1) as f64 * width).clamp(width / 10.0, width);
-            let points = (0..buckets).map(|bucket| {
+            let points = (first..buckets).map(|bucket| {
                 let wide = if bucket + 1 == buckets { last_width } else { width };
                 // Operations that completed at the very end are in one more bucket, which joins the
                 // last one.

@@ -1,0 +1,61 @@
+//! The table of a run's checks: what each requires, its result, and how much evidence it had.
+
+use crate::figures::count;
+use findings::{Coverage, Severity};
+use judge::Details;
+use maud::{Markup, html};
+use pages::parts::{self, TableColumn::Prose};
+
+pub(super) fn html(details: &Details) -> Markup {
+    let row = |it: &Coverage| {
+        let own = details.findings.iter().filter(|own| own.check == it.check);
+        let result = match own.map(|it| it.severity).min() {
+            Some(worst) if worst.is_failure() => "violated",
+            Some(Severity::Undecided) => "undecided",
+            _ if it.covered.is_empty() => "not checked",
+            _ => "held",
+        };
+        let covered = it.covered.iter().filter(|_| it.check != judge::promises::END_CHECK);
+        let covered = covered.map(|(name, number)| format!("{name}: {}", count(*number)));
+        vec![
+            it.check.clone(),
+            requirement(it),
+            result.into(),
+            covered.collect::<Vec<_>>().join(", "),
+        ]
+    };
+    let columns = ["Check", "Requirement", "Result", "Evidence, with the load"].map(Prose);
+    html! { @if !details.checks.is_empty() {
+        h2 { "Checks" }
+        (parts::cards("Checks", &columns, details.checks.iter().map(row)))
+    } }
+}
+
+fn requirement(it: &Coverage) -> String {
+    match &*it.check {
+        "operations" => "Each key is linearizable, and transactions satisfy snapshot isolation.",
+        "processes" => "No server exits unless a fault kills it.",
+        "scenario" => "Each step of the scenario has its expected result.",
+        "recovery" => "After healing, every region serves and has all its replicas.",
+        "timestamps" => "PD's timestamps never repeat or go back.",
+        "traffic" => "Enough reads and writes succeed for a verdict.",
+        "faults" => "Faults take effect while clients send requests.",
+        "key-count" => "All keys are scanned after healing, before and after one more put.",
+        "transactions" => "The workload's invariant holds, and every written key is read again.",
+        "modes" => "Each requested mode takes effect.",
+        "replicas" => "All replicas of a region hold the same data.",
+        "interleavings" => "Transactions stay atomic and isolated in each order of requests tried.",
+        "raft-faults" => "The stores' messages keep Raft's invariants.",
+        "read-paths" => "Each read path returns the data that was committed at its timestamp.",
+        "liveness" => "Regions with a majority fail over and recover within their bounds.",
+        "change-feed" => "The change feed delivers every committed change, and no other.",
+        "end" => "The run is not interrupted, and its history is complete.",
+        _ => {
+            return it
+                .obliged
+                .as_ref()
+                .map_or_else(String::new, |it| format!("The run records {it}."));
+        }
+    }
+    .to_owned()
+}

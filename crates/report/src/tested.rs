@@ -1,0 +1,82 @@
+//! What a run tested, in words: its target, its operations and keys, and the service of its clients.
+//!
+//! The initial load and the tester's auxiliary keys are never counted as part of the test.
+
+use crate::{
+    ending::Extent,
+    figures::{count, counted},
+    frame::{EndingRow, JOINT},
+};
+use judge::{Details, Judgement, traffic::OutcomeCounts};
+use plan::config::TargetConfig;
+
+/// Returns the number of checked operations after the load.
+pub(crate) fn operations(judgement: &Judgement, details: &Details) -> u64 {
+    let all = judgement.checked.operations;
+    (all.ok + all.fail + all.info).saturating_sub(details.load_total().total())
+}
+
+/// Returns the user's keys, such as `10,000 keys`. Auxiliary keys are named only if a finding is
+/// about one, or if there are no others.
+pub(crate) fn keys(judgement: &Judgement, details: &Details) -> String {
+    let auxiliary = details.auxiliary_keys.unwrap_or_default();
+    let others = counted(auxiliary.total, "auxiliary key");
+    match details.user_keys(judgement) {
+        0 if auxiliary.total > 0 => others,
+        own if auxiliary.not_valid > 0 => format!("{} and {others}", counted(own, "key")),
+        own => counted(own, "key"),
+    }
+}
+
+/// Returns the target, the length of the run unless the row `clients` has it, and a warning if no
+/// TiKV ran.
+pub(crate) fn target(judgement: &Judgement) -> String {
+    // Other programs' histories may have no clock, or one that began in 1970.
+    let ran = judgement.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
+    let ran = ran.filter(|_| judgement.served.is_none());
+    let time = match judgement.ended_early {
+        Some(early) => Some(early.to_string().replacen(" s", &format!("{JOINT}s"), 1)),
+        None => ran.map(|ns| format!("ran {:.0}{JOINT}s", ns as f64 / 1e9)),
+    };
+    let stand_ins = [
+        (TargetConfig::Embedded, "not TiKV; use --target binaries"),
+        (TargetConfig::Simulated, "not TiKV; see test --target"),
+    ];
+    let warning = stand_ins.iter().find(|it| judgement.target.starts_with(&it.0.described()));
+    let warning = warning.map(|it| it.1.replace(' ', &JOINT.to_string()));
+    let parts = [Some(judgement.target.clone()), time, warning];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+}
+
+/// Returns the share of the time in which clients were served, and their operations.
+pub(crate) fn clients(judgement: &Judgement, details: &Details, extent: Extent) -> Vec<EndingRow> {
+    let kinds = details.after_load(judgement);
+    let Some(served) = judgement.served else {
+        return vec![EndingRow::prose("clients", by_kind(kinds))];
+    };
+    let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
+    let all = outcomes(kinds.values().copied().sum());
+    let text = format!("served for {} % of {seconds} s · {all}", served.percent());
+    let mut rows = vec![EndingRow::prose("clients", text)];
+    if extent == Extent::Everything {
+        rows.push(EndingRow::prose("", by_kind(kinds)));
+        let load = details.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
+        rows.extend((!details.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))));
+    }
+    rows
+}
+
+fn by_kind<'a>(kinds: impl IntoIterator<Item = (&'a str, OutcomeCounts)>) -> String {
+    let kinds = kinds.into_iter().map(|(kind, it)| format!("{kind}{JOINT}{}", outcomes(it)));
+    let kinds: Vec<String> = kinds.collect();
+    if kinds.is_empty() { "no operations".to_owned() } else { kinds.join(" · ") }
+}
+
+/// Zero failures are not mentioned.
+fn outcomes(counts: OutcomeCounts) -> String {
+    let others = [(counts.fail, "failed"), (counts.info, "unknown")];
+    let all = [(counts.ok, "ok")].into_iter().chain(others.into_iter().filter(|it| it.0 > 0));
+    all.map(|(number, word)| format!("{}{JOINT}{word}", count(number)))
+        .collect::<Vec<_>>()
+        .join(", ")
+}
