@@ -29,6 +29,7 @@ pub fn main() -> ExitCode {
         if !cli.command.logs_by_itself() {
             logging::begin(&cli.verbosity);
         }
+        commands::named_run::resolve(&mut cli.command)?;
         commands::in_pod::command(&mut cli)?.map_or_else(|| dispatch(cli.command), Ok)
     });
     match ended {
@@ -69,11 +70,14 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Verify(args) => commands::verify::command(&args),
         cli::Command::Replay(args) => {
             let mut plan = args.plan()?.on(|config| surveyed(config.clone()))?;
+            let fail_fast = args.fails_fast(&plan);
             if let Some(times) = args.times {
+                plan.execution.fail_fast = fail_fast;
                 return ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir));
             }
             plan.execution = args.watching.execution(args.ending);
-            commands::test::replay(&plan, &args.run, &args.runs_dir)
+            plan.execution.fail_fast = fail_fast;
+            commands::test::carry_out_from(&plan, Some(&args.run), &args.runs_dir)
         }
         cli::Command::Scenario(args) => {
             let (scenario, runs_dir) = (args.scenario()?, args.runs_dir.clone());
@@ -108,7 +112,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
                     &args.runs_dir(),
                 ));
             }
-            commands::test::carry_out(&plan, &args.runs_dir())
+            commands::test::carry_out_from(&plan, args.plan.as_deref(), &args.runs_dir())
         }
         cli::Command::Shrink(args) => match args.shrinking()? {
             shrinking if shrinking.plan.interleave.is_some() => {

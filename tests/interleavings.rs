@@ -68,6 +68,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
 
     let (code, said) = place.run(&format!("shrink runs/latest/episode-{}.json", found["number"]));
     assert_eq!(code, Some(1), "{said}");
+    place.follow_newest();
     let mut shrunk = interleavings(&place)["findings"][0].take();
     assert_eq!(shrunk["symptom"], found["symptom"], "{said}");
     let clients = plan_of(&shrunk).1["interleave"]["episodes"][0]["clients"].take();
@@ -76,6 +77,7 @@ fn a_finding_is_checked_again_replayed_and_shrunk() {
 
     let (code, said) = place.run("replay runs/latest");
     assert_eq!(code, Some(1), "{said}");
+    place.follow_newest();
     assert_eq!(interleavings(&place)["findings"][0]["sequence"], shrunk);
 }
 

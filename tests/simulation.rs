@@ -209,7 +209,8 @@ fn fuzzing_finds_a_defect_remembers_its_seed_and_tries_it_first_next_time() {
     let said = String::from_utf8_lossy(&minimized.stdout).into_owned();
     assert_eq!(minimized.status.code(), Some(1), "{said}");
     assert_eq!(on(&["check".as_ref(), minimal.as_os_str()]).status.code(), Some(1));
-    let lines = std::fs::read_to_string(&minimal).expect("written").lines().count();
+    let lines = std::fs::read_to_string(&minimal).expect("written");
+    let lines = lines.lines().filter(|it| !it.contains(r#""process":"nemesis""#)).count();
     assert!(lines <= 13, "a header and at most six operations: {lines} lines");
     // An existing file is not overwritten.
     assert_eq!(on(&["minimize".as_ref(), history.as_os_str()]).status.code(), Some(64));

@@ -11,8 +11,8 @@ use std::path::PathBuf;
 #[command(after_long_help = Exit::table())]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckArgs {
-    /// Run directories, history files (- for stdin; plain, zstd or gzip), or directories from
-    /// Jepsen (history.edn) or etcd's robustness tests (client-*/operations.json)
+    /// Run directories or archives, history files (- for stdin; plain, zstd or gzip), or
+    /// directories from Jepsen (history.edn) or etcd's robustness tests (client-*/operations.json)
     #[arg(required = true, value_name = "PATH")]
     pub paths: Vec<PathBuf>,
     /// The flags for reading the histories

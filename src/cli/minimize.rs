@@ -13,6 +13,9 @@ pub struct MinimizeArgs {
     /// The flags for reading the history
     #[command(flatten)]
     pub reading: ReadArgs,
+    /// Minimize this key, or this anomaly of transactions [default: the summary's example]
+    #[arg(long)]
+    pub key: Option<String>,
     /// File for the smallest sub-history; it must not exist yet
     #[arg(long, short, value_name = "FILE", default_value = "minimal.jsonl")]
     pub output: PathBuf,

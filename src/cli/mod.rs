@@ -73,6 +73,7 @@ pub use monitor::MonitorArgs;
 pub use nightly::NightlyArgs;
 pub use pd::PdFlags;
 pub use plan::PlanArgs;
+pub use reading::ReadArgs;
 pub use replay::ReplayArgs;
 pub use report::ReportArgs;
 pub use scenario::ScenarioArgs;
@@ -168,7 +169,7 @@ pub enum Command {
     When(WhenArgs),
     /// Find the smallest part of a history that is still not linearizable
     Minimize(MinimizeArgs),
-    /// Regenerate a run's report.html, and optionally open it
+    /// Write the report of a run or a history, or list its operations and faults
     Report(ReportArgs),
     /// Browse and compare runs in a browser
     Serve(ServeArgs),

@@ -68,6 +68,20 @@ pub enum FormatName {
 }
 
 impl ReadArgs {
+    /// Returns the flags that were given, each after a space, for another command.
+    pub fn flags(self) -> String {
+        fn flag(name: &str, value: Option<impl ValueEnum>) -> Option<String> {
+            Some(format!(" --{name} {}", value?.to_possible_value()?.get_name()))
+        }
+        let flags = [
+            flag("format", self.format),
+            self.independent.map(|it| format!(" --independent={it}")),
+            flag("order", self.order),
+            flag("nil-reads", self.nil_reads),
+        ];
+        flags.into_iter().flatten().collect()
+    }
+
     /// Returns the user's choices on the meaning of an imported file.
     pub fn conventions(self) -> Conventions {
         let mut conventions = Conventions::default();

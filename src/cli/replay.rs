@@ -3,17 +3,19 @@
 use super::{EndingArgs, named::NamedArgs, watching::WatchingArgs};
 use crate::failure::{Exit, Failure};
 use clap::Args;
+use judge::Assessment;
 use plan::{
     Plan,
     config::{ClientName, TargetConfig},
 };
+use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
 
 /// The flags of `replay`.
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ReplayArgs {
-    /// A run directory, or its plan.json
+    /// A run (its directory, one of its files or its archive), or a plan
     pub run: PathBuf,
     /// Number of runs; prints how many of them failed, and whether in the same way as the given run
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
@@ -22,6 +24,10 @@ pub struct ReplayArgs {
     /// Run in virtual time, regardless of the plan's target
     #[arg(long, conflicts_with_all = ["live", "metrics", "tui"])]
     pub simulate: bool,
+    /// Stop at the first violation; =false to run the whole plan [default: as the given run did]
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
+    #[arg(default_missing_value = "true")]
+    pub fail_fast: Option<bool>,
     /// Programs and hosts of the plan
     #[command(flatten)]
     pub named: NamedArgs,
@@ -37,6 +43,14 @@ pub struct ReplayArgs {
 }
 
 impl ReplayArgs {
+    /// Returns true if the replay stops at its first violation. Episodes are all replayed.
+    pub fn fails_fast(&self, plan: &Plan) -> bool {
+        self.fail_fast.unwrap_or_else(|| {
+            let original = Assessment::read(&RunDirectory::at(self.run.clone()));
+            !plan.runs_episodes() && original.as_ref().is_some_and(campaigns::replay::failed_fast)
+        })
+    }
+
     /// Returns the plan to execute.
     pub fn plan(&self) -> Result<Plan, Failure> {
         let mut plan = Plan::named(&self.run)?;

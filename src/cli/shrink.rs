@@ -16,18 +16,18 @@ const IN_VIRTUAL_TIME: u32 = 10;
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
 pub struct ShrinkArgs {
-    /// The directory of a failed run, or a plan.json
+    /// A failed run (its directory, one of its files or its archive), or a plan
     pub run: PathBuf,
     /// Attempts before a smaller plan counts as passing [default: 3; in virtual time 10, each with
     /// a different seed]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub attempts_per_step: Option<u32>,
-    /// Time limit (seconds, or with a unit: 30m); rerun the same command to continue
+    /// Time limit for the whole command (seconds, or with a unit: 30m); rerun it to continue
     #[arg(long = "for", value_name = "TIME", value_parser = parse_ms)]
     pub for_ms: Option<u64>,
-    /// Number of runs of the smallest plan at the end, to measure its failure rate. A plan that
-    /// fails less than half as often as the given plan is replaced by its predecessor. In virtual
-    /// time there is one run
+    /// Number of runs of the smallest plan at the end, to measure its failure rate, as far as
+    /// --for allows. A plan that fails too rarely is replaced by its predecessor. A simulation
+    /// needs none
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     #[arg(value_name = "N")]
     pub times: u32,

@@ -4,10 +4,13 @@
 //! table for several, or JSON; counterexamples as files; and the exit code of the worst verdict. A
 //! malformed history is refused, and its exit code outranks every verdict.
 
+use super::named_run;
 use crate::{
-    cli::{CheckArgs, EngineName},
+    cli::{CheckArgs, EngineName, ReadArgs},
     failure::{Exit, Failure},
 };
+use campaigns::next::{Next, path_word};
+use histories::Source;
 use judge::{Assessment, Judgement, Judging, counterexamples, parts::kept::Kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, larger_budget};
@@ -65,7 +68,7 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         // All paths are runs in parts of which only the recorded verdicts are left.
     } else if let ([(path, judgement)], []) = (judgements.as_slice(), refused.as_slice()) {
         let check_again = again(args, judgement, env::args_os());
-        let around = RunContext { check_again, ..around(path) };
+        let around = RunContext { check_again, ..around(path, judgement) };
         let output = Output { details: args.details, ..Output::default() };
         report::print_with(judgement, &judgement.details, &around, output);
     } else {
@@ -76,18 +79,45 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         complain(write_whole(file, &proof));
     }
     for ((path, judgement), directory) in judgements.iter().take(judged_here).zip(directories) {
+        let again = || reopen(path, args.reading);
         if let Some(directory) = directory
-            && let Some(number) = complain(counterexamples::write(judgement, &directory))
+            && let Some(number) =
+                complain(counterexamples::write_with_faults(judgement, &directory, again))
             && args.counterexamples.is_some()
         {
             say_where(path, judgement, number, &directory, args.json);
         }
+    }
+    let failed = judgements.iter().find(|(_, it)| it.failure().is_some());
+    if let Some((path, judgement)) = failed.filter(|(path, _)| !args.json && can_reread(path)) {
+        let next = next(args, path, judgement);
+        // Scripts read the table, which has a line for each history.
+        if paths.len() > 1 { next.note() } else { next.print() }
     }
     if let Some((_, failure)) = refused.into_iter().next() {
         return Err(failure);
     }
     judgements.append(&mut recorded);
     Ok(worst(&judgements))
+}
+
+/// Returns the steps after a history that failed.
+fn next(args: &CheckArgs, path: &Path, judgement: &Assessment) -> Next {
+    let run = RunDirectory::open(path).or_else(|| named_run::run_of(path));
+    let words = path_word(path) + &args.reading.flags();
+    // `minimize` has no flags for these.
+    let is_usual = args.initial.is_none() && args.real_time && args.session_order;
+    match (run, named_run::is_counterexample(path)) {
+        (Some(run), true) => Next::default().list(path).shrink(run.path()),
+        (None, true) => Next::default().list(path),
+        (Some(run), false) => Next::after_check(&run, judgement),
+        (None, false) if is_usual && report::html::example(judgement).is_some() => {
+            let arguments = format!("minimize {words}");
+            Next::default().step("Extract the conflicting operations and their faults:", &arguments)
+        }
+        (None, false) => Next::default()
+            .step("List the operations and faults:", &format!("report {words} --list")),
+    }
 }
 
 /// Puts the judgements of one history's shards together.
@@ -151,12 +181,14 @@ fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
 
 /// Returns the files that belong to a judged path: a run's report and the command that repeats it,
 /// or the history file.
-fn around(path: &Path) -> RunContext {
+fn around(path: &Path, judgement: &Assessment) -> RunContext {
     let shown = path.display().to_string();
     let Some(run) = RunDirectory::open(path) else {
         return RunContext { history: Some(shown), ..RunContext::default() };
     };
     let repeat = Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(&run.plan()));
+    let flag = if campaigns::replay::failed_fast(judgement) { " --fail-fast" } else { "" };
+    let repeat = repeat.map(|it| it + flag);
     let report = run.html().is_file().then(|| run.html().display().to_string());
     RunContext { run: Some(shown), report, repeat: repeat.ok(), ..RunContext::default() }
 }
@@ -334,4 +366,27 @@ pub fn history(path: &Path) -> Result<PathBuf, Failure> {
             path.display()
         ),
     ))
+}
+
+/// Opens the history that a path names.
+pub fn open(path: &Path, reading: ReadArgs) -> Result<Source, Failure> {
+    let history = history(path)?;
+    let open =
+        if path.is_dir() { histories::source::stream_found } else { histories::source::stream };
+    let source =
+        open(&history, reading.options()).map_err(|it| judge::unreadable(&history, &it))?;
+    // Values are spelled as in the verdict.
+    let mut conventions = reading.conventions();
+    conventions.literal_values = true;
+    Ok(source.assuming(conventions))
+}
+
+/// Opens a history that was read before, unless it is a pipe.
+pub fn reopen(path: &Path, reading: ReadArgs) -> Option<Source> {
+    can_reread(path).then(|| open(path, reading).ok())?
+}
+
+/// Returns false for a pipe, which can be read only once.
+pub fn can_reread(path: &Path) -> bool {
+    (path.is_file() || path.is_dir()) && path != Path::new("-")
 }

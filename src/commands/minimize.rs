@@ -3,20 +3,19 @@
 //!
 //! In: a history. Out: a file that `check` judges invalid and that a person can read, its drawing,
 //! and the reason. Removing any operation from the file makes it linearizable, unless the work was
-//! used up before all were looked at, which is said. Of several invalid keys (the first hundred)
-//! and anomalies of transactions the one with the fewest operations is taken.
+//! used up before all were looked at, which is said. Of several invalid keys and anomalies of
+//! transactions, the summary's example is taken. The file keeps the faults around its operations.
 
 use crate::{
     cli::MinimizeArgs,
-    commands::check,
+    commands::{check, named_run},
     failure::{Exit, Failure},
 };
+use campaigns::next::Next;
 use judge::{Judging, counterexamples};
+use run_directory::RunDirectory;
 use std::sync::OnceLock;
 use terminal::complain;
-
-/// At most this many invalid keys are minimized.
-const KEYS_MAX: u32 = 100;
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
@@ -31,16 +30,31 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         named: !args.history.is_dir(),
         ..Judging::default()
     };
-    judging.options.counterexamples_max = KEYS_MAX;
+    if args.key.is_some() {
+        judging.options.counterexamples_max = u32::MAX;
+    }
     let (history, assumptions) = (check::history(&args.history)?, args.reading.assumptions());
     let judgement = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
     let all = counterexamples::all(&judgement);
-    let Some((of, found)) = all.into_iter().min_by_key(|(_, found)| found.events.len()) else {
+    let example = report::html::example(&judgement);
+    let chosen = all.iter().find(|(of, found)| match &args.key {
+        Some(key) => of == key,
+        None => example.is_none_or(|it| std::ptr::eq(it, *found)),
+    });
+    if let (None, Some(key), Some((other, _))) = (chosen, &args.key, all.first()) {
+        let other = terminal::shell::shell_word(other);
+        return Err(Failure::usage(format!(
+            "no violation was found on {key}: omit --key, or pass another, such as --key {other}"
+        )));
+    }
+    let run = RunDirectory::open(&args.history).or_else(|| named_run::run_of(&args.history));
+    let Some((of, found)) = chosen.cloned() else {
         terminal::result(format_args!(
             "{}: no violation found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
             judgement.validity
         ));
+        run.map(|run| Next::after_check(&run, &judgement)).unwrap_or_default().print();
         return Ok(Exit::from(judgement.verdict()));
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
@@ -56,6 +70,8 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     if let Some(note) = counterexamples::size_note(found) {
         terminal::result(note);
     }
+    let again = || check::reopen(&args.history, args.reading);
+    let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
     let written =
         counterexamples::write_one(&of, found, &judgement.places, &args.output).map_err(|error| {
             Failure::target_or_disk(format!("cannot write {}: {error}", args.output.display()))
@@ -70,6 +86,11 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             all,
             args.output.display()
         ));
+        let next = Next::default().list(&args.output);
+        match run {
+            Some(run) => next.shrink(run.path()).print(),
+            None => next.print(),
+        }
     }
     Ok(Exit::Invalid)
 }

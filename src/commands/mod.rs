@@ -13,8 +13,10 @@ pub mod export;
 pub mod in_pod;
 pub mod internal_client;
 pub mod internal_run;
+mod listing;
 pub mod minimize;
 pub mod monitor;
+pub mod named_run;
 pub mod nemeses;
 #[cfg(feature = "parquet")]
 mod parquet_file;

@@ -1,22 +1,34 @@
 //! `report RUN`: writes report.html, prints its path, and opens it if asked to.
 
+use super::{check, listing, named_run};
 use crate::{
     cli::ReportArgs,
     failure::{Exit, Failure},
 };
+use judge::Judging;
 use report::{
     Output, RunContext,
-    html::{assessed, write_report},
+    html::{assessed, of_history, write_report},
 };
-use run_directory::RunDirectory;
-use std::path::Path;
+use run_directory::{RunDirectory, write_whole};
+use std::{
+    path::{Path, PathBuf},
+    sync::OnceLock,
+};
 use terminal::complain;
 
 /// `report RUN`: writes the page, prints its path, and opens it if asked to.
 pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
+    if args.lists() {
+        return listing::command(args);
+    }
     let run = RunDirectory::open(&args.run)
         .or_else(|| judge::parts::kept::open(&args.run))
-        .ok_or_else(|| no_run(&args.run))?;
+        .or_else(|| named_run::run_of(&args.run).filter(|_| args.run.ends_with("history.jsonl")));
+    let Some(run) = run else {
+        show(&write_for_history(args)?, args);
+        return Ok(Exit::Valid);
+    };
     let judged = assessed(&run);
     let path = match (write_report(&run, judged.as_ref()), &judged) {
         (Ok(path), _) => path,
@@ -32,14 +44,42 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             return Ok(judged.map(|_| Exit::Valid)?);
         }
     };
+    show(&path, args);
+    Ok(judged.map(|_| Exit::Valid)?)
+}
+
+/// Writes the page of a history without a run. It goes to the working directory, because the
+/// history's own may belong to another project.
+fn write_for_history(args: &ReportArgs) -> Result<PathBuf, Failure> {
+    let path = &args.run;
+    if !check::can_reread(path) {
+        if !path.exists() && path != Path::new("-") {
+            return Err(no_run(path));
+        }
+        let sentence = "a page cannot be made from a pipe: save the history to a file, or use \
+                        `jepsen-tikv check` or `jepsen-tikv report --list`";
+        return Err(Failure::new(Exit::NoInput, sentence));
+    }
+    let history = check::history(path).map_err(|_| no_run(path))?;
+    let judging =
+        Judging { reading: args.reading.options(), named: !path.is_dir(), ..Judging::default() };
+    let assumptions = args.reading.assumptions();
+    let judged = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
+    let page = of_history(&history, check::open(path, args.reading)?, &judged)?;
+    let name = path.file_name().unwrap_or("history".as_ref()).display();
+    let file = Path::new(".").join(format!("{name}.report.html"));
+    write_whole(&file, page.as_bytes())?;
+    Ok(file)
+}
+
+fn show(path: &Path, args: &ReportArgs) {
     terminal::result(path.display());
     if args.open
-        && let Err(sentence) = open(&path)
+        && let Err(sentence) = open(path)
     {
         // The page is written: a machine without a browser is no failure of the report.
         terminal::note(sentence);
     }
-    Ok(judged.map(|_| Exit::Valid)?)
 }
 
 fn no_run(path: &Path) -> Failure {
@@ -50,7 +90,7 @@ fn no_run(path: &Path) -> Failure {
             format!("the run in {shown} ended before it had a history: pass an earlier run")
         } else {
             format!(
-                "there is no run in {shown}: pass a directory with a history.jsonl, or run \
+                "there is no run in {shown}: pass a run directory or a history, or run \
                  `jepsen-tikv test`"
             )
         },

@@ -17,8 +17,13 @@ use targets::{
 };
 use terminal::{progress::Progress, shell::shell_command};
 
-/// Creates the run directory with its plan.json, once the machine allows the run.
-pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Failure> {
+/// Creates the run directory with its plan.json, once the machine allows the run. It may repeat
+/// the run or the plan `from`.
+pub fn create_directory(
+    plan: &Plan,
+    from: Option<&Path>,
+    runs_dir: &Path,
+) -> Result<RunDirectory, Failure> {
     let name = if is_simulated(plan) {
         format!("simulated-{}", plan.config.name)
     } else {
@@ -27,7 +32,10 @@ pub fn create_directory(plan: &Plan, runs_dir: &Path) -> Result<RunDirectory, Fa
         reject_bad_settings(&plan.started())?;
         plan.config.name.clone()
     };
-    let files = RunDirectory::create(runs_dir, &name)?;
+    let files = match from {
+        Some(from) => RunDirectory::create_derived(runs_dir, &name, from)?,
+        None => RunDirectory::create(runs_dir, &name)?,
+    };
     write_whole(&files.plan(), &plan.to_json()?)?;
     Ok(files)
 }
@@ -105,7 +113,10 @@ fn real(plan: &Plan, files: &RunDirectory, page: &mut EndedPage) -> Result<Vec<S
 pub fn repeated_by(plan: &Plan, files: &RunDirectory) -> String {
     let read = Plan::read(&files.plan());
     let repeated = read.as_ref().unwrap_or(plan).repeated_by(&files.plan());
+    // `scenario` has no such flag.
+    let fails_fast = plan.execution.fail_fast && plan.scenario.is_none();
     repeated.unwrap_or_else(|_| shell_command(["jepsen-tikv", "replay", &shown(files)]))
+        + if fails_fast { " --fail-fast" } else { "" }
 }
 
 /// Measures the cost of recording: windows of work with and without it in turn, in one run.

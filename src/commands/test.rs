@@ -9,7 +9,14 @@ use crate::{
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
-use campaigns::{attempts::RunOptions, coverage, parts, replay, shrink::Shrinking};
+use campaigns::{
+    attempts::RunOptions,
+    coverage,
+    next::Next,
+    parts, replay,
+    shrink::{SMALLEST_PLAN, Shrinking},
+};
+use judge::RunVerdict;
 use plan::Plan;
 use run::{consent, pace};
 use run_directory::RunDirectory;
@@ -42,33 +49,43 @@ pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
     };
     interleave.shrink = true;
     plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
-    carry_out(&plan, &shrinking.runs_dir)
-}
-
-/// Runs a plan once more, and notes if it fails otherwise than the run that it is `from`.
-pub fn replay(plan: &Plan, from: &Path, runs_dir: &Path) -> Result<Exit, Failure> {
-    // The link `latest` is about to point to the new run.
-    let original = replay::failure_of(from);
-    let (plan, files) = begin(plan, runs_dir)?;
-    let exit = carry_out_in(&plan, &files, Some(runs_dir));
-    original.inspect(|original| replay::note_other_failure(original, &files));
-    exit
+    carry_out_from(&plan, Some(&shrinking.run), &shrinking.runs_dir)
 }
 
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
 /// cluster that somebody else started.
 pub fn carry_out(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
-    let (plan, files) = begin(plan, runs_dir)?; // → plan.json
-    carry_out_in(&plan, &files, Some(runs_dir))
+    carry_out_from(plan, None, runs_dir)
 }
 
-fn begin(plan: &Plan, runs_dir: &Path) -> Result<(Plan, RunDirectory), Failure> {
+/// Like [`carry_out`]. Notes if the plan fails otherwise than the run that it is `from`.
+pub fn carry_out_from(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Exit, Failure> {
+    let original = from.and_then(replay::failure_of);
+    let (plan, files) = begin(plan, from, runs_dir)?; // → plan.json
+    let exit = carry_out_in(&plan, &files, Some(runs_dir))?;
+    original.inspect(|original| replay::note_other_failure(original, &files));
+    if matches!(exit, Exit::Invalid | Exit::Stuck)
+        && !plan.execution.json
+        && let Some(judged) = judge::Assessment::read(&files)
+    {
+        let next = Next::default().examine(&files, &judged);
+        let is_shrunk = from.is_some_and(|it| it.ends_with(SMALLEST_PLAN));
+        (if is_shrunk { next } else { next.shrink(files.path()) }).print();
+    }
+    Ok(exit)
+}
+
+fn begin(
+    plan: &Plan,
+    from: Option<&Path>,
+    runs_dir: &Path,
+) -> Result<(Plan, RunDirectory), Failure> {
     watching::check(&plan.execution)?;
     if plan.execution.json {
         terminal::results_to_stderr();
     }
     let plan = consent::obtain(&pace::before_consent(plan)?)?;
-    let files = create_directory(&plan, runs_dir)?;
+    let files = create_directory(&plan, from, runs_dir)?;
     Ok((plan, files))
 }
 
@@ -90,7 +107,7 @@ pub fn carry_out_in(
     // → verdict.json, report.html, the terminal
     let verdict =
         report::conclude_with(files, judged, &troubles, &repeated_by(plan, files), options.output);
-    if plan.interleave.is_some() || plan.raft_faults.is_some() || plan.change_feed {
+    if matches!(verdict, Ok(RunVerdict::Invalid | RunVerdict::Stuck)) {
         terminal::complain(campaigns::bug_report::write(files));
     }
     drop(quits);

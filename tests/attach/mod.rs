@@ -157,7 +157,7 @@ mod real_tikv {
         for line in [&test, &test, &format!("replay runs/latest {target}")] {
             let (code, output) = place.run(line);
             assert_eq!(code, Some(0), "{line}: {output}");
-            assert!(!place.latest().join("pd-changes.txt").exists(), "{output}");
+            assert!(!place.newest().join("pd-changes.txt").exists(), "{output}");
         }
     }
 

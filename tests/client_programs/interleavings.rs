@@ -30,6 +30,7 @@ fn client_go_confirms_a_finding_of_the_direct_client_but_no_plan_starts_it() {
     let words: Vec<_> = said.split_whitespace().filter(|it| *it != "\\").collect();
     assert!(words.join(" ").contains("/episode-1.json --client-command"), "{said}");
 
+    place.follow_newest();
     let plan = std::fs::read_to_string(place.latest().join("episode-1.json")).expect("a plan");
     assert!(plan.contains(go_worker()), "{plan}");
     let (code, said) = place.run("replay runs/latest/episode-1.json");

@@ -121,7 +121,7 @@ pub fn ending(command: &str) -> (Way, i32) {
     const INTERRUPTED: i32 = 130;
     let given = |word: &str| command.split(' ').any(|it| it == word);
     match command.split(' ').nth(1).unwrap_or_default() {
-        "test" if given("--defect") && given("--fail-fast") => (Way::Run, 1),
+        "test" | "simulate" if given("--defect") && given("--fail-fast") => (Way::Run, 1),
         "test" if given("--defect") || given("--lie") => (Way::UntilInvalid, 1),
         // The stand-ins have no change feed.
         "test" if given("--change-feed") => (Way::Run, 2),

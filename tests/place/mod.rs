@@ -117,6 +117,22 @@ impl Place {
         self.0.path().join("runs/latest")
     }
 
+    /// Returns the run that began last. After a replay, that is not the one of [`Self::latest`].
+    pub fn newest(&self) -> PathBuf {
+        let list = |it: PathBuf| std::fs::read_dir(it).into_iter().flatten().flatten();
+        let runs = list(self.at("runs")).flat_map(|test| list(test.path())).map(|it| it.path());
+        // Stored runs may be dated later than this machine's clock.
+        let begun =
+            |run: PathBuf| Some((run.join("plan.json").metadata().ok()?.modified().ok()?, run));
+        runs.filter_map(begun).max().expect("a run").1.canonicalize().expect("a directory")
+    }
+
+    /// Makes the [newest](Self::newest) run the latest.
+    pub fn follow_newest(&self) {
+        let run = run_directory::RunDirectory::at(self.newest());
+        run.become_latest(&self.at("runs")).expect("a link");
+    }
+
     /// Returns the verdict of the latest run.
     pub fn judgement(&self) -> Assessment {
         judgement(&self.latest())

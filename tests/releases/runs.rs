@@ -107,6 +107,7 @@ fn assert_replay_keeps_fields(fixture: &Fixture, files: &[&str], replay: impl Fn
     let old: Vec<String> = files.iter().map(read).collect();
     let old_plan = fixture.json("runs/latest/plan.json");
     replay();
+    fixture.place.follow_newest();
     assert_eq!(fixture.json("runs/latest/plan.json")["schedule"], old_plan["schedule"]);
     for (file, old) in files.iter().zip(&old) {
         let what = format!("{file} of {}", fixture.release);

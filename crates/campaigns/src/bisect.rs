@@ -76,7 +76,7 @@ pub fn search(
     let attempts = Attempts::new()?;
     let mut failure = None;
     let found = first_bad(versions.len(), runs_max, |place| {
-        let attempt = match attempts.run(&plans[place], runs_dir) {
+        let attempt = match attempts.run_apart(&plans[place], runs_dir) {
             Ok(attempt) => attempt,
             Err(error) => {
                 failure = Some(error);

@@ -5,6 +5,7 @@
 use crate::{
     CampaignError,
     markdown_text::{Place, literal},
+    shrink::SMALLEST_PLAN,
 };
 use cluster::profile::Profile;
 use episodes::Episode;
@@ -27,7 +28,6 @@ use std::{
 };
 
 const FILE: &str = "bug-report.md";
-const SMALLEST_PLAN: &str = "smallest-plan.json";
 const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;
@@ -37,12 +37,11 @@ pub(crate) fn path(run: &RunDirectory) -> PathBuf {
     run.path().join(FILE)
 }
 
-/// Writes the report of a failed run, if that ran on real TiKV.
+/// Writes the report of a run, if it failed.
 pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     // The plan in the directory has the key prefix that the run used.
     let plan = Plan::read(&run.plan())?;
-    let is_real = plan.config.target.capabilities().has_dedicated_tikv();
-    let has_failed = |it: &Assessment| is_real && it.failure().is_some();
+    let has_failed = |it: &Assessment| it.failure().is_some();
     let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
     Ok(write_whole(&path(run), text(&plan, &judged, &judged.details, &log_lines(run)).as_bytes())?)
 }
@@ -78,7 +77,12 @@ fn replace_steps(run: &Path, steps: &str) -> Result<(), CampaignError> {
 fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
     let mut block = vec![plan.describe()];
     block.extend(rate.iter().cloned());
-    block.push(format!("jepsen-tikv replay {file} --times 10 --tikv-server PATH --pd-server PATH"));
+    let target = match plan.config.target.capabilities() {
+        it if it.has_dedicated_tikv() => " --tikv-server PATH --pd-server PATH",
+        it if it.shared => " --pd ADDRESS",
+        _ => "",
+    };
+    block.push(format!("jepsen-tikv replay {file} --times 10{target}"));
     let advice = if rate.is_empty() {
         " It failed in its only run. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
     } else {
@@ -147,9 +151,13 @@ pub(crate) fn text(
         Profile::Fast => "100 ms Raft ticks, no hibernation",
         Profile::Tikv => "TiKV's own timing",
     };
-    let defaults = format!(
-        "The tester's defaults (small caches, {timing}), plus the following. `N:` is the N-th store."
-    );
+    let defaults = match plan.config.target.capabilities() {
+        it if it.shared => "The cluster was already running, so add its own settings.".to_owned(),
+        it if it.real_tikv => format!(
+            "The tester's defaults (small caches, {timing}), plus the following. `N:` is the N-th store."
+        ),
+        _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
+    };
     let findings = details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     let mut parts = vec![
         format!(

@@ -20,6 +20,7 @@ mod journal;
 mod known;
 mod markdown_text;
 mod merged_shards;
+pub mod next;
 pub mod nightly;
 pub mod parts;
 mod plural;

@@ -13,16 +13,22 @@ use crate::{
     attempts::{Attempt, Attempts},
     bug_report,
     coverage::RunsCounted,
+    next::Next,
     seed_shards::SeedRecord,
 };
 use checker::Validity;
 use findings::{Failure, Finding};
 use histories::Shard;
-use judge::{Assessment, RunVerdict};
+use judge::{Assessment, RunVerdict, ended_early::EndedEarly};
 use plan::Plan;
 use run::{consent, interrupt};
 use run_directory::{RunDirectory, shown};
-use std::{collections::BTreeSet, fmt::Write as _, io::BufRead, path::Path};
+use std::{
+    collections::BTreeSet,
+    fmt::Write as _,
+    io::BufRead,
+    path::{Path, PathBuf},
+};
 use targets::heal;
 
 /// Executes a plan several times, and reports how many runs failed. `from` is the run or the plan
@@ -33,7 +39,7 @@ pub fn many(
     times: u32,
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
-    // The link `latest` will point to another run later.
+    // The link `latest` may point to another run later.
     let from = &std::fs::canonicalize(from).unwrap_or_else(|_| from.to_owned());
     let plan = &consent::obtain(plan)?;
     heal::before_a_run()?;
@@ -54,7 +60,8 @@ pub fn many(
     let (mut rate, original) = (Rate::default(), failure_of(from));
     let mut counted = RunsCounted::new(runs_dir);
     for number in 1..=times {
-        let attempt = attempts.run(plan, runs_dir)?;
+        let run = RunDirectory::create_derived(runs_dir, &plan.config.name, from)?;
+        let attempt = attempts.make_in(run, plan, None)?;
         if attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
             break;
         }
@@ -72,6 +79,7 @@ pub fn many(
         let lines = rate.lines(original.as_ref());
         lines.iter().for_each(terminal::result);
         terminal::complain(bug_report::note_rate(from, plan, &lines));
+        rate.print_next();
     }
     if attempts.are_interrupted() {
         let said = rate.interrupted(times);
@@ -124,6 +132,7 @@ pub fn seeds(
     }
     record.end(attempts.are_interrupted());
     rate.lines(None).iter().for_each(terminal::result);
+    rate.print_next();
     if attempts.are_interrupted() && rate.failed.is_empty() {
         return Err(CampaignError::Interrupted("interrupted: the other seeds were not run".into()));
     }
@@ -132,9 +141,19 @@ pub fn seeds(
 
 /// Returns the failure of the run in a directory; `None` if it is no run or did not fail.
 pub fn failure_of(run: &Path) -> Option<Failure> {
+    recorded(run)?.failure()
+}
+
+/// Returns the verdict of the run in a directory; `None` if it is no run.
+pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
     let run = RunDirectory::at(run.to_owned());
     let again = || judge::assess_run(&run, &judge::Judging::default()).ok();
-    Assessment::read(&run).or_else(again)?.failure()
+    Assessment::read(&run).or_else(again)
+}
+
+/// Returns true if `--fail-fast` ended a run.
+pub fn failed_fast(run: &Assessment) -> bool {
+    run.ended_early.is_some_and(EndedEarly::is_at_violation)
 }
 
 /// Prints a note if a replay failed, but not as its original did.
@@ -153,6 +172,7 @@ pub struct Rate {
     /// The findings of each run that failed, and the names of all their failures.
     failed: Vec<Vec<Finding>>,
     names: BTreeSet<String>,
+    first_failed: Option<PathBuf>,
     /// Hashes of the histories, in virtual time, where they must be equal.
     histories: BTreeSet<u32>,
 }
@@ -181,6 +201,9 @@ impl Rate {
     /// Counts one more attempt.
     pub(crate) fn add(&mut self, attempt: &Attempt, compare: bool) -> Result<(), CampaignError> {
         self.add_findings(attempt.validity(), attempt.findings());
+        if attempt.validity() == Validity::Invalid {
+            self.first_failed.get_or_insert_with(|| attempt.run.path().to_owned());
+        }
         if compare { self.add_history(&attempt.run) } else { Ok(()) }
     }
 
@@ -198,6 +221,12 @@ impl Rate {
     pub(crate) fn add_history(&mut self, run: &RunDirectory) -> Result<(), CampaignError> {
         self.histories.insert(hash(&run.history()).map_err(CampaignError::System)?);
         Ok(())
+    }
+
+    fn print_next(&self) {
+        if let Some(run) = &self.first_failed {
+            Next::default().check(run).print();
+        }
     }
 
     /// The number of attempts that were counted.

@@ -31,6 +31,11 @@ impl EndedEarly {
         Self { after_ms: after.as_millis() as u64, of_ms, why }
     }
 
+    /// Returns true if `--fail-fast` ended the run.
+    pub fn is_at_violation(self) -> bool {
+        self.why == Why::BrokenPromise
+    }
+
     /// The pair of events for the history.
     pub fn events(self) -> [What; 2] {
         let seen = FaultEvent::new(FaultStep::EndedEarly)

@@ -200,6 +200,7 @@ pub fn assess_assuming(
     let mut judgement = collected(&header, &traffic, found, checked);
     judgement.shard = judging.shard;
     judgement.idle_clients = idle_clients;
+    explain_each_kind(path, judging, assumptions, &mut judgement.checked);
     judgement.places = places_of(&judgement.checked, &positions);
     judgement.lacks_times = lacks_times;
     let assessment = readers.conclude(&header, &traffic, judgement);
@@ -407,14 +408,7 @@ fn checked(
     let verdict = checker::check(&history, &judging.options);
     let again = history.read_again(&verdict, &judging.options);
     drop(history);
-    let collect = |collector: Collector| {
-        let source = opened(path, judging, assumptions)?;
-        let mut collector = prepared(collector, &source, assumptions);
-        let visited = source
-            .visit(|event| collector.observe(event).map_err(Refusal::Event))
-            .map_err(|refusal| refused(path, &refusal));
-        visited.map(|()| checker::check(&collector.finish(), &judging.options))
-    };
+    let collect = |collector| checked_again(path, judging, assumptions, collector);
     match again {
         None => Ok(verdict),
         Some(ReadAgain::Keys(keys)) => {
@@ -422,6 +416,28 @@ fn checked(
             Ok(verdict.with_keys_of(again, &judging.options))
         }
         Some(ReadAgain::Everything) => collect(Collector::new().of_shard(judging.shard)),
+    }
+}
+
+fn checked_again(
+    path: &Path,
+    judging: &Judging,
+    assumptions: Assumptions,
+    collector: Collector,
+) -> Result<Verdict, JudgeError> {
+    let source = opened(path, judging, assumptions)?;
+    let mut collector = prepared(collector, &source, assumptions);
+    let visited = source
+        .visit(|event| collector.observe(event).map_err(Refusal::Event))
+        .map_err(|refusal| refused(path, &refusal));
+    visited.map(|()| checker::check(&collector.finish(), &judging.options))
+}
+
+fn explain_each_kind(path: &Path, judging: &Judging, assumptions: Assumptions, all: &mut Verdict) {
+    // A merge expects the first keys of each shard, and a reading of some keys has no initial value.
+    if can_reread(path) && judging.shard.is_whole() && judging.initial.is_none() {
+        let check = |keys| checked_again(path, judging, assumptions, Collector::of_keys(keys)).ok();
+        crate::counterexamples::each_kind::spread(all, check);
     }
 }
 

@@ -250,7 +250,7 @@ pub fn rows(judgement: &Judgement, details: &Details, room: usize) -> Vec<Ending
         rows.extend(of_key(judgement, key));
     }
     for group in groups.iter().skip(1).take(2) {
-        let example = group.findings[0];
+        let example = example(judgement, group);
         let number = group.findings.len();
         rows.push(EndingRow::prose(
             "also",

@@ -193,7 +193,7 @@ pub fn conclude_with(
     let _ = std::fs::remove_file(run.refusal());
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
     complain(judgement.write(&run.verdict(), listed));
-    complain(counterexamples::write(&judgement, run.path()));
+    complain(counterexamples::write_with_faults(&judgement, run.path(), || html::open(run).ok()));
     complain(html::write_report(run, Ok(&judgement)));
     match (judgement.verdict(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.

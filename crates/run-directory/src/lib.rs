@@ -9,6 +9,7 @@ pub mod file_name;
 pub mod plain_file;
 pub mod run_archive;
 pub mod run_files;
+pub mod unpacking;
 
 pub use crate::plain_file::write_whole;
 pub use error::RunDirectoryError;
@@ -31,6 +32,21 @@ impl RunDirectory {
         run.become_latest(runs_dir)
             .map_err(|error| RunDirectoryError::Latest(runs_dir.into(), error))?;
         Ok(run)
+    }
+
+    /// Makes a new directory for a run that repeats a run or a plan. If that `source` lies below
+    /// `runs_dir`, `latest` stays as it is, so that it names one run throughout an investigation.
+    pub fn create_derived(
+        runs_dir: &Path,
+        test_name: &str,
+        source: &Path,
+    ) -> Result<Self, RunDirectoryError> {
+        match (source.canonicalize(), runs_dir.canonicalize()) {
+            (Ok(source), Ok(runs)) if source.starts_with(&runs) => {
+                Self::create_apart(runs_dir, test_name)
+            }
+            _ => Self::create(runs_dir, test_name),
+        }
     }
 
     /// Links `latest` to this run.

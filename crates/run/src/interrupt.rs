@@ -132,6 +132,22 @@ impl SignalListener {
         self.interrupt.clone()
     }
 
+    /// Like [`Self::interrupt`], but it also asks for an end at once when this time has passed.
+    pub fn interrupt_within(&self, time: std::time::Duration) -> Interrupt {
+        let (sender, urgency) = watch::channel(Urgency::None);
+        let signals = self.interrupt();
+        self.runtime.spawn(async move {
+            let forward = async {
+                signals.at_least(Urgency::Early).await;
+                sender.send_replace(Urgency::Early);
+                signals.at_least(Urgency::Now).await;
+            };
+            let _ = tokio::time::timeout(time, forward).await;
+            sender.send_replace(Urgency::Now);
+        });
+        Interrupt { urgency }
+    }
+
     /// Calls `act` at the first signal, unless the listener is dropped before.
     pub fn at_first_signal(&self, act: impl FnOnce() + Send + 'static) {
         let interrupt = self.interrupt();

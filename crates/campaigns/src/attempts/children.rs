@@ -133,8 +133,9 @@ impl Children {
                 _ if overdue <= CHECKS_WITHIN => Urgency::Early,
                 _ => Urgency::Now,
             });
-            while signalled < wanted {
-                signalled = if signalled == Urgency::None { Urgency::Early } else { Urgency::Now };
+            // Signals in quick succession may arrive as one, so the second is repeated.
+            if signalled < wanted || wanted == Urgency::Now {
+                signalled = wanted;
                 signal(child, Signal::SIGINT);
             }
             if overdue > CHECKS_WITHIN + END_WITHIN && !killed {

@@ -75,8 +75,14 @@ impl Attempts {
     /// Prepares for attempts. From now on an interrupt ends the current attempt, and no other
     /// begins.
     pub fn new() -> Result<Self, CampaignError> {
+        Self::within(None)
+    }
+
+    /// Like [`Self::new`], and the end of this time acts like a second interrupt.
+    pub(crate) fn within(time: Option<Duration>) -> Result<Self, CampaignError> {
         let listener = SignalListener::start()?;
-        let interrupt = listener.interrupt();
+        let interrupt =
+            time.map_or_else(|| listener.interrupt(), |time| listener.interrupt_within(time));
         Ok(Self { children: Children::new(interrupt.clone())?, interrupt, _listener: listener })
     }
 
@@ -89,14 +95,8 @@ impl Attempts {
         &self.children
     }
 
-    /// Executes a plan in a new run directory. After an interrupt, the attempt covers the run until
-    /// then.
-    pub(crate) fn run(&self, plan: &Plan, runs_dir: &Path) -> Result<Attempt, CampaignError> {
-        self.make_in(RunDirectory::create(runs_dir, &plan.config.name)?, plan, None)
-    }
-
-    /// Executes a plan in a run directory that is discarded afterwards: `latest` stays at another
-    /// run.
+    /// Executes a plan in a new run directory, and leaves `latest` at another run. After an
+    /// interrupt, the attempt covers the run until then.
     pub(crate) fn run_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<Attempt, CampaignError> {
         self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, None)
     }

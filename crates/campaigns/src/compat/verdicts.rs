@@ -84,7 +84,8 @@ impl Attempts {
     /// Executes a plan in a new run directory.
     #[deprecated(note = "use the functions of `replay`")]
     pub fn make(&self, plan: &Plan, runs_dir: &Path) -> Result<PlanAttempt, CampaignError> {
-        self.run(plan, runs_dir).map(PlanAttempt::of)
+        let run = run_directory::RunDirectory::create(runs_dir, &plan.config.name)?;
+        self.make_in(run, plan, None).map(PlanAttempt::of)
     }
 
     /// Like `make`, but `latest` stays at another run.

@@ -122,10 +122,7 @@ pub fn failure(
             RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
         report::print_with(judgement, &judgement.details, &around, Output::default());
     }
-    let shrink = format!("jepsen-tikv shrink {}", plan.named_again(run.path()));
-    for line in report::command_lines("shrink", &shrink, Form::of_stdout()) {
-        terminal::prepared(&line);
-    }
+    crate::next::Next::after(run).print();
     if let Label::Random { run } | Label::Guided { run } = label {
         let seconds = after.as_secs_f64();
         terminal::result(format_args!("run {run} (seed {seed}) failed after {seconds:.1} s"));

@@ -124,6 +124,8 @@ impl Tally {
                 Output::default(),
             );
             write(&mut merged);
+            complain(crate::bug_report::write(&part));
+            crate::next::Next::after(&part).print();
             return Ok(verdict?);
         }
         let around = RunContext {

@@ -1,17 +1,19 @@
 //! The journal of a shrinking: the tried plans and their results, so that an interrupted shrinking
 //! can continue.
 //!
-//! The file `journal.jsonl`, format version 3: a header line, an object with `format` ("jepsen-tikv
+//! The file `journal.jsonl`, format version 4: a header line, an object with `format` ("jepsen-tikv
 //! shrink journal"), `version`, `tool-version`, `plan-hash` (of the plan that is shrunk),
 //! `attempts-per-step` and `wanted` (the failure that every kept step must show; version 2 has
-//! classes of anomalies instead). Then
+//! classes of anomalies instead), and since version 4 the `clue` to when it happened. Then
 //! a line for each step: `number`, `purpose`, `plan-hash`, `attempts` made, `failed` of them, the
 //! `seed` of one that failed, and the plan `in-words`. Purposes are `step` (is this smaller plan
 //! kept?) and `rate` (how often does a kept one fail?). A rate outranks the step of the same plan,
 //! which may have failed by luck. A plan in the journal is not tried again: equal answers lead to
-//! equal steps. [`crate::journal`] reads and writes the lines.
+//! equal steps. Version 4 adds the purposes `probe` (one attempt at suspected faults, with the
+//! `clue` of its failure) and `reference` (the rate that smaller plans are compared with).
+//! [`crate::journal`] reads and writes the lines.
 
-use super::plan_hash::PlanText;
+use super::{clue::Clue, plan_hash::PlanText};
 use crate::{
     CampaignError,
     journal::{Contents, Format, Journal},
@@ -24,7 +26,7 @@ use std::{collections::BTreeMap, marker::PhantomData, path::Path};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",
-    version: 3,
+    version: 4,
     oldest_version: 2,
     bytes_max: JOURNAL_BYTES_MAX,
     noun: "shrink journal",
@@ -46,7 +48,12 @@ pub struct Head {
     /// The failure of the plan's run.
     #[serde(deserialize_with = "crate::compat::failure_or_anomalies")]
     pub wanted: Failure,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    clue: Option<Clue>,
 }
+
+/// The failure that is shrunk, and when it happened.
+pub type Wanted = (Failure, Option<Clue>);
 
 /// The purpose of trying a plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -56,6 +63,10 @@ pub enum TrialPurpose {
     Step,
     /// To measure how often it fails.
     Rate,
+    /// To see in one attempt if the suspected faults are enough.
+    Probe,
+    /// To measure the rate that smaller plans are compared with.
+    Reference,
 }
 
 /// One plan that was tried.
@@ -77,6 +88,9 @@ pub struct ShrinkStep {
     /// The plan's size.
     #[serde(rename = "in-words")]
     pub description: String,
+    /// When a probe failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clue: Option<Clue>,
 }
 
 /// The steps so far, written to disk as they are made.
@@ -92,10 +106,10 @@ type Steps = BTreeMap<(String, TrialPurpose), ShrinkStep>;
 
 impl Head {
     /// The header of a new shrinking.
-    pub fn new(plan_hash: String, attempts_per_step: u32, wanted: Failure) -> Self {
+    pub fn new(plan_hash: String, attempts_per_step: u32, (wanted, clue): Wanted) -> Self {
         let tool_version = env!("CARGO_PKG_VERSION").into();
         let (format, version) = (FORMAT.name.into(), FORMAT.version);
-        Self { format, version, tool_version, plan_hash, attempts_per_step, wanted }
+        Self { format, version, tool_version, plan_hash, attempts_per_step, wanted, clue }
     }
 
     /// Checks that the journal is about this plan, with the same number of attempts; the error says
@@ -118,7 +132,7 @@ impl ShrinkJournal {
         path: &Path,
         plan: &Plan,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Failure, CampaignError>,
+        begin: impl FnOnce() -> Result<Wanted, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let found = FORMAT.read(path)?;
         let plan_text = match &found {
@@ -134,7 +148,7 @@ impl ShrinkJournal {
         found: Option<Contents<Head, ShrinkStep>>,
         plan_hash: &str,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Failure, CampaignError>,
+        begin: impl FnOnce() -> Result<Wanted, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let (head, steps) = match found {
             Some(Contents { header, records }) => (header, records),
@@ -160,6 +174,16 @@ impl ShrinkJournal {
         &self.head.wanted
     }
 
+    /// Returns the clue of the failure that is shrunk.
+    pub fn clue(&self) -> Option<&Clue> {
+        self.head.clue.as_ref()
+    }
+
+    /// Returns all steps.
+    pub fn steps(&self) -> impl Iterator<Item = &ShrinkStep> {
+        self.steps.values()
+    }
+
     /// Returns the number of attempts for a plan.
     pub fn attempts_per_step(&self) -> u32 {
         self.head.attempts_per_step
@@ -181,7 +205,8 @@ impl ShrinkJournal {
         rate.or_else(|| self.tried(plan_hash, TrialPurpose::Step))
     }
 
-    /// Returns the failures and attempts of the plan that is shrunk; `None` in virtual time.
+    /// Returns the failures and attempts of the plan that is shrunk, if an earlier release
+    /// measured them.
     pub fn reference(&self) -> Option<(u32, u32)> {
         let whole = self.tried(&self.head.plan_hash, TrialPurpose::Step)?;
         Some((whole.failed, whole.attempts))
@@ -204,13 +229,22 @@ mod tests {
         let plan_hash = plan_hash.to_owned();
         let failed = u32::from(seed.is_some());
         let (purpose, description) = (TrialPurpose::Step, "small".into());
-        ShrinkStep { number, purpose, plan_hash, attempts: 3, failed, seed, description }
+        ShrinkStep {
+            number,
+            purpose,
+            plan_hash,
+            attempts: 3,
+            failed,
+            seed,
+            description,
+            clue: None,
+        }
     }
 
     fn open(path: &Path) -> Result<ShrinkJournal, CampaignError> {
         ShrinkJournal::open(path, FORMAT.read(path)?, "aa", 3, || {
-            Ok(Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")])
-                .expect("a failure"))
+            let failure = Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")]);
+            Ok((failure.expect("a failure"), None))
         })
     }
 

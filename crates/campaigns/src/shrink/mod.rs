@@ -1,34 +1,45 @@
 //! `shrink`: finds the smallest plan that still fails as a run did.
 //!
 //! In: a run directory or a plan. Out: a folder beside it with a journal of steps and the smallest
-//! plan so far; at the end its rate, and the command that repeats it. The steps are proptest's.
-//! Each part of the plan has a value tree (`trees`), which is simplified while its plan still fails
-//! (`trial`) and complicated when it does not. Part follows part until a whole round changes
-//! nothing. The results are in the `journal`, from which the same command continues. On real
-//! processes the smallest plan's rate is measured at the end. If the plan hardly fails, that result
-//! replaces its step, and the steps are repeated from the journal without it.
+//! plan so far; at the end a failed run of that plan, its rate, and the command that repeats it.
+//! `search` chooses the plans, and `trial` runs them until the `deadline`. The results are in the
+//! `journal`, from which the same command continues.
 
+mod clue;
+mod deadline;
 pub(crate) mod journal;
 mod plan_hash;
+mod search;
+mod suspects;
 mod trees;
 mod trial;
 
-use crate::{CampaignError, attempts::Attempts, bug_report, plural::counted, replay};
-use checker::Validity;
-use findings::Failure;
-use journal::ShrinkJournal;
-use judge::{Judging, RunVerdict, counterexamples};
+use crate::{
+    CampaignError,
+    attempts::Attempt,
+    bug_report,
+    next::Next,
+    plural::counted,
+    replay::{self, runs},
+};
+use clue::Clue;
+use deadline::Deadline;
+use journal::{ShrinkJournal, Wanted};
+use judge::{Assessment, Judging, RunVerdict};
 use plan::Plan;
-use report::{Output, conclude_with};
+use report::{Form, Output, RunContext, conclude_with};
 use run::{consent, interrupt};
-use run_directory::{shown, shown_path, write_whole};
+use run_directory::{shown, shown_path};
+use search::Search;
 use std::{
     path::{Path, PathBuf},
     time::Duration,
 };
 use targets::{heal, survey::surveyed};
-use trees::PlanPart;
-use trial::{Rated, Stop, Trial};
+use trial::{Runner, Stop, Trial};
+
+/// The name of the file with the result.
+pub const SMALLEST_PLAN: &str = "smallest-plan.json";
 
 /// A plan to shrink.
 #[derive(Debug)]
@@ -39,7 +50,7 @@ pub struct Shrinking {
     pub plan: Plan,
     /// The number of attempts for one smaller plan.
     pub attempts_per_step: u32,
-    /// The time for the search; `None` = until nothing more can be left out.
+    /// The time for the whole command; `None` = until nothing more can be left out.
     pub time: Option<Duration>,
     /// The number of runs of the smallest plan at the end.
     pub times: u32,
@@ -55,83 +66,92 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
             "a scenario is a fixed script and cannot be shrunk".into(),
         ));
     }
-    let plan = consent::obtain(&plan)?;
+    let mut plan = consent::obtain(&plan)?;
+    let deadline = Deadline::within(args.time);
     let folder = folder(&args.run)?;
-    // The link `latest` will point to another run later.
+    // The link `latest` may point to another run later.
     let run = std::fs::canonicalize(&args.run).map_err(CampaignError::Io)?;
-    let virtual_time = plan.config.target.capabilities().virtual_time;
-    let runs_dir = if virtual_time { folder.join("attempts") } else { args.runs_dir.clone() };
+    let recorded = replay::recorded(&run);
+    plan.execution.fail_fast = !recorded.as_ref().is_some_and(has_unwanted_violation);
     heal::before_a_run()?;
-    let attempts = Attempts::new()?;
-    let per_step = args.attempts_per_step;
-    let journal = ShrinkJournal::of_plan(&folder.join("journal.jsonl"), &plan, per_step, || {
-        wanted(args, &plan, &attempts, &runs_dir, per_step)
+    let mut runner = Runner::new(&args.runs_dir, deadline)?;
+    let (journal_file, file) = (folder.join("journal.jsonl"), folder.join(SMALLEST_PLAN));
+    let journal = ShrinkJournal::of_plan(&journal_file, &plan, args.attempts_per_step, || {
+        let wanted = recorded.and_then(|it| wanted_of(&plan, &it));
+        wanted.map_or_else(|| first_failure(&plan, &mut runner, args.attempts_per_step), Ok)
     })?;
-    terminal::result(format_args!("shrinking {}", plan.describe()));
-    terminal::result(format_args!(
-        "journal {}, {} so far",
-        shown_path(&folder.join("journal.jsonl")),
-        counted(journal.len(), "step")
-    ));
-    let mut trial = Trial::new(&attempts, journal, runs_dir.clone(), args.time);
-    let file = folder.join("smallest-plan.json");
-    let (smallest, stop_reason, rated) = if virtual_time {
-        let (smallest, stop_reason) = smallest(&mut trial, plan, &file)?;
-        (smallest, stop_reason, None)
-    } else {
-        smallest_that_fails_often(&mut trial, &plan, &file, args.times)?
-    };
-    let steps = trial.journal.len();
-    let verdict = trial.journal.wanted().verdict();
-    drop(trial);
-    print_end(stop_reason, steps, &file)?;
-    terminal::result(format_args!("smallest plan: {}: {}", shown_path(&file), smallest.describe()));
-    if let Some(rated) = rated {
-        print_rate(&rated);
-        terminal::complain(bug_report::note_smallest(&run, &smallest, &rated.description));
-    } else {
-        print_report(&smallest, &attempts, &args.runs_dir)?;
-        terminal::result(if virtual_time {
-            "the smallest plan failed again, and always will: the run is deterministic"
-        } else {
-            "the smallest plan failed again, in 1 of 1 run"
-        });
-        // The folder of the attempts is no longer needed.
-        let _ = std::fs::remove_dir_all(&runs_dir);
-    }
-    let times = if virtual_time { "" } else { " --times 10" };
-    terminal::result(format_args!(
-        "repeat: jepsen-tikv replay {}{times}",
-        smallest.named_again(&file)
-    ));
+    print_beginning(&plan, &journal, &journal_file, deadline);
+    let (verdict, steps_before) = (journal.wanted().verdict(), journal.len());
+    let mut search = Search { trial: Trial::new(runner, journal), best: plan, file: &file };
+    let stop = search.run(args.times).err();
+    let end = end(stop, (steps_before, search.trial.journal.len()), &file)?;
+    print_result(search, &run, &end)?;
     Ok(verdict)
 }
 
-/// Prints why there are no further steps. An error means that the smallest plan is not reported in
+/// Returns true if `--fail-fast` would stop at a known bug instead of the run's failure.
+fn has_unwanted_violation(run: &Assessment) -> bool {
+    let Some(failure) = run.failure() else { return false };
+    let mut violations = run.findings().iter().filter(|it| it.check == judge::OPERATIONS);
+    violations.any(|it| it.severity.is_failure() && !failure.recurs_in(std::slice::from_ref(it)))
+}
+
+fn print(sentence: &str) {
+    report::wrapped(sentence, Form::of_stdout().width).iter().for_each(terminal::result);
+}
+
+fn print_beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: Deadline) {
+    print(&format!("shrinking {}", plan.describe()));
+    let mut first = None;
+    if let Some(clue) = journal.clue() {
+        let seconds = f64::from(clue.at_ms) / 1e3;
+        let begun = plan.schedule.iter().take(clue.lengths_ms.len()).enumerate().next_back();
+        let when = if clue.quiet_ms == 0 { "during" } else { "after" };
+        let fault = begun.map(|(at, it)| format!(", {when} fault {at} ({})", it.kind.name()));
+        print(&format!(
+            "it first failed {seconds:.1} s into the plan{}",
+            fault.unwrap_or_default()
+        ));
+        first = suspects::Suspects::new(plan, clue).short().into_iter().next();
+    }
+    let cost = deadline.cost(first.as_ref().unwrap_or(plan));
+    if !cost.is_zero() {
+        let room = deadline.left().map_or_else(
+            || "a whole search takes a hundred or more, so consider --for".to_owned(),
+            |left| format!("there is time for about {}", left.as_millis() / cost.as_millis()),
+        );
+        print(&format!("an attempt takes about {} s; {room}", cost.as_secs()));
+    }
+    let steps = counted(journal.len(), "step");
+    terminal::result(format_args!("journal {}, {steps} so far", shown_path(file)));
+}
+
+/// Says why there are no further steps. An error means that the smallest plan is not reported in
 /// full.
-fn print_end(stop_reason: Option<Stop>, steps: u64, file: &Path) -> Result<(), CampaignError> {
-    let steps = counted(steps, "step");
-    let sentence = match stop_reason {
-        Some(Stop::Failure(failure)) => return Err(failure),
-        Some(Stop::Interrupted) => {
-            return Err(CampaignError::Interrupted(format!(
-                "interrupted after {steps}; the smallest plan so far is {}; rerun the same command to resume",
-                shown_path(file)
-            )));
+fn end(
+    stop: Option<Stop>,
+    (before, now): (u64, u64),
+    file: &Path,
+) -> Result<String, CampaignError> {
+    let (steps, resume) = (counted(now, "step"), "rerun the same command to resume");
+    match stop {
+        Some(Stop::Failure(failure)) => Err(failure),
+        Some(Stop::Interrupted) => Err(CampaignError::Interrupted(format!(
+            "interrupted after {steps}; the smallest plan so far is {}; {resume}",
+            shown_path(file)
+        ))),
+        Some(Stop::TimeIsOver) if now == before => {
+            Ok(format!("no step fits into the time limit; raise --for and {resume}"))
         }
-        Some(Stop::TimeIsOver) => {
-            format!("time limit reached after {steps}; rerun the same command to resume")
-        }
-        None => format!("{steps}, nothing more can be removed"),
-    };
-    terminal::result(sentence);
-    Ok(())
+        Some(Stop::TimeIsOver) => Ok(format!("time limit reached after {steps}; {resume}")),
+        None => Ok(format!("{steps}, nothing more can be removed")),
+    }
 }
 
 /// Returns the folder beside a run, or beside a plan.
 pub fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
     let no_input = |error: std::io::Error| CampaignError::Unreadable(run.into(), error);
-    // The link `latest` will point to another run later.
+    // The link `latest` may point to another run later.
     let run = std::fs::canonicalize(run).map_err(no_input)?;
     let name = run.file_stem().filter(|_| run.is_file()).or(run.file_name());
     let name = format!("{}-shrink", name.unwrap_or_default().display());
@@ -141,37 +161,40 @@ pub fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
     Ok(folder)
 }
 
-/// Returns the failure of a plan's run; without a run the plan is executed until it fails.
-fn wanted(
-    args: &Shrinking,
+fn wanted_of(plan: &Plan, run: &Assessment) -> Option<Wanted> {
+    let failure = run.failure()?;
+    let clue = Clue::of(plan, run, &failure);
+    Some((failure, clue))
+}
+
+/// Executes a plan that has no recorded failure until it fails.
+fn first_failure(
     plan: &Plan,
-    attempts: &Attempts,
-    runs_dir: &Path,
+    runner: &mut Runner<'_>,
     times: u32,
-) -> Result<Failure, CampaignError> {
-    if let Some(shown) = replay::failure_of(&args.run) {
-        return Ok(shown);
-    }
-    let virtual_time = plan.config.target.capabilities().virtual_time;
+) -> Result<Wanted, CampaignError> {
     // In virtual time every attempt is the same.
-    let most = if virtual_time { 1 } else { times };
+    let most = if plan.config.target.capabilities().virtual_time { 1 } else { times };
     for number in 0..most {
-        let attempt = attempts.run_apart(plan, runs_dir)?;
-        terminal::note(format_args!("the original plan: {}", attempt.describe()));
-        let shown = Failure::of(attempt.findings());
-        attempt.discard();
-        if let Some(shown) = shown {
-            return Ok(shown);
-        }
-        if attempts.are_interrupted() {
-            let (number, times) = (u64::from(number), Some(u64::from(most)));
-            let said = interrupt::progress_summary(
-                number,
-                times,
+        // The plan may fail long before its end, so any time is worth a try.
+        let attempt = runner.run(plan, 0).map_err(|stop| match stop {
+            Stop::Failure(failure) => failure,
+            Stop::TimeIsOver => CampaignError::NotReproduced(
+                "the plan did not fail within the time limit: pass a failed run, or raise --for"
+                    .into(),
+            ),
+            Stop::Interrupted => CampaignError::Interrupted(interrupt::progress_summary(
+                number.into(),
+                Some(most.into()),
                 "runs of the plan, none of which failed",
                 &[],
-            );
-            return Err(CampaignError::Interrupted(said));
+            )),
+        })?;
+        terminal::note(format_args!("the original plan: {}", attempt.describe()));
+        let wanted = attempt.judged.as_ref().ok().and_then(|it| wanted_of(plan, it));
+        attempt.discard();
+        if let Some(wanted) = wanted {
+            return Ok(wanted);
         }
     }
     Err(CampaignError::NotReproduced(
@@ -179,124 +202,59 @@ fn wanted(
     ))
 }
 
-/// Returns the smallest plan whose rate shows that it did not fail only by luck, and the rate.
-fn smallest_that_fails_often(
-    trial: &mut Trial<'_>,
-    plan: &Plan,
-    file: &Path,
-    times: u32,
-) -> Result<(Plan, Option<Stop>, Option<Rated>), CampaignError> {
-    write_whole(file, &plan.to_json()?)?;
-    match trial.measure_reference(plan) {
-        Ok(()) => {}
-        Err(Stop::Failure(failure)) => return Err(failure),
-        Err(stop) => return Ok((plan.clone(), Some(stop), None)),
-    }
-    loop {
-        let (best, stop_reason) = smallest(trial, plan.clone(), file)?;
-        if let Some(Stop::Interrupted) = stop_reason {
-            return Ok((best, stop_reason, None));
-        }
-        let rated = match trial.rate(&best, times) {
-            Ok(rated) => rated,
-            Err(Stop::Failure(failure)) => return Err(failure),
-            Err(stop) => return Ok((best, Some(stop), None)),
-        };
-        if rated.often_enough || best == *plan {
-            return Ok((best, stop_reason, Some(rated)));
-        }
-        terminal::note(format_args!(
-            "{}: {}: the failure does not reproduce reliably, reverting to the previous plan",
-            best.describe(),
-            rated.description.join(", ")
-        ));
-    }
-}
-
-/// Returns the smallest plan found, which is also on disk, and the reason why no smaller one was
-/// tried.
-fn smallest(
-    trial: &mut Trial<'_>,
-    plan: Plan,
-    file: &Path,
-) -> Result<(Plan, Option<Stop>), CampaignError> {
-    let mut best = plan;
-    write_whole(file, &best.to_json()?)?;
-    loop {
-        let before = best.clone();
-        for part in PlanPart::ALL {
-            match smaller(trial, &mut best, part, file) {
-                Ok(()) => {}
-                Err(Stop::Failure(failure)) => return Err(failure),
-                Err(stop) => return Ok((best, Some(stop))),
-            }
-        }
-        if best == before {
-            return Ok((best, None));
-        }
-    }
-}
-
-/// Makes one part of a plan as small as possible.
-fn smaller(
-    trial: &mut Trial<'_>,
-    best: &mut Plan,
-    part: PlanPart,
-    file: &Path,
-) -> Result<(), Stop> {
-    let mut tree = part.tree(best);
-    let mut goes_on = tree.simplify();
-    while goes_on {
-        let mut candidate = tree.current();
-        candidate.config.seed = best.config.seed;
-        // A number that another one limits stays unchanged.
-        if candidate == *best {
-            goes_on = tree.complicate();
-            continue;
-        }
-        goes_on = if let Some(failed) = trial.failing(&candidate)? {
-            *best = failed;
-            write_whole(file, &best.to_json()?)?;
-            tree.simplify()
+/// Prints a failed run of the smallest plan, the plan, its rate and the next steps.
+fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), CampaignError> {
+    let Search { mut trial, best, file } = search;
+    let is_simulated = best.config.target.capabilities().virtual_time;
+    let evidence = match trial.evidence(&best) {
+        None if is_simulated => simulated_again(&mut trial, &best)?,
+        evidence => evidence,
+    };
+    let flag = if best.execution.fail_fast { " --fail-fast" } else { "" };
+    let replay = format!("replay {}{flag}", best.named_again(file));
+    let mut next = Next::default();
+    if let Some(Attempt { run, judged: Ok(judged), troubles }) = &evidence {
+        let repeat = format!("jepsen-tikv {replay}");
+        if is_simulated {
+            let judged = judge::assess_run(run, &Judging::default());
+            conclude_with(run, judged, troubles, &repeat, Output::default())?;
         } else {
-            tree.complicate()
-        };
+            let (report, repeat) = (Some(shown_path(&run.html())), Some(repeat));
+            let around = RunContext { run: Some(shown(run)), report, repeat, ..Default::default() };
+            report::print_with(judged, &judged.details, &around, Output::default());
+        }
+        terminal::result("");
+        next = next.examine(run, judged);
     }
+    let rate = match trial.counts(&best)? {
+        _ if is_simulated && evidence.is_some() => {
+            "failed again, and always will: the run is deterministic".to_owned()
+        }
+        (failed, all @ 1..) if !is_simulated => format!("failed in {failed} of {}", runs(all)),
+        _ => "was not run within the time limit".to_owned(),
+    };
+    terminal::complain(bug_report::note_smallest(original, &best, std::slice::from_ref(&rate)));
+    print(end);
+    terminal::result(format_args!("smallest plan: {}", shown_path(file)));
+    print(&format!("it has {}", best.describe()));
+    print(&format!("the smallest plan {rate}"));
+    let times = if is_simulated { "" } else { " --times 5" };
+    next.step("Run the smallest plan again:", &format!("{replay}{times}")).print();
     Ok(())
 }
 
-/// Runs the smallest plan once more, in virtual time, with a report like any run.
-fn print_report(plan: &Plan, attempts: &Attempts, runs_dir: &Path) -> Result<(), CampaignError> {
-    let attempt = attempts.run(plan, runs_dir)?;
-    let repeat = plan.repeated_by(&attempt.run.plan())?;
-    conclude_with(
-        &attempt.run,
-        judge::assess_run(&attempt.run, &Judging::default()),
-        &attempt.troubles,
-        &repeat,
-        Output::default(),
-    )?;
-    if attempt.validity() != Validity::Invalid {
-        return Err(CampaignError::NotReproduced(
-            "the smallest plan no longer fails: either another version of this program found it, or \
-             the simulation is not deterministic, which is a bug".into(),
-        ));
-    }
-    Ok(())
-}
-
-/// Prints how often the smallest plan fails on real processes, and the report of its last failure.
-fn print_rate(rated: &Rated) {
-    let judged = rated.last_failed.as_ref().map(|attempt| (attempt, &attempt.judged));
-    if let Some((_, Ok(judgement))) = judged {
-        judgement.crashes.iter().for_each(|crash| terminal::result(crash.reason()));
-        counterexamples::lines(judgement).into_iter().for_each(terminal::result);
-    }
-    if let Some((rate, others)) = rated.description.split_first() {
-        terminal::result(format_args!("the smallest plan {rate}"));
-        others.iter().for_each(terminal::result);
-    }
-    if let Some((attempt, _)) = judged {
-        terminal::result(format_args!("run:    {}", shown(&attempt.run)));
+/// Simulates a plan that failed in an earlier process, if there is time.
+fn simulated_again(trial: &mut Trial<'_>, plan: &Plan) -> Result<Option<Attempt>, CampaignError> {
+    match trial.attempt(plan, 1) {
+        Ok(attempt) if attempt.validity() == checker::Validity::Invalid => Ok(Some(attempt)),
+        Ok(attempt) => {
+            attempt.discard();
+            Err(CampaignError::NotReproduced(
+                "the smallest plan does not fail in this simulation: it failed on real processes or \
+                 with another version of this program".into(),
+            ))
+        }
+        Err(Stop::Failure(failure)) => Err(failure),
+        Err(Stop::TimeIsOver | Stop::Interrupted) => Ok(None),
     }
 }

@@ -4,19 +4,25 @@
 //! In: a plan. Out: the plan that failed as wanted, or none. In virtual time a plan always gives
 //! the same run. So the tries differ by the plan's seed, and the kept plan has the seed that
 //! failed. On real processes every try is the same plan, and one failure may be luck. A plan is
-//! kept only if it fails at least half as often as the plan that is shrunk (`reference`). The
-//! `rate` of the last kept plan is measured at the end, and recorded in place of its step.
+//! kept only if it fails at least half as often as the `reference`, the first plan with few faults.
+//! The rate of the last kept plan is measured at the end, and recorded in place of its step.
 
-use super::journal::{ShrinkJournal, ShrinkStep, TrialPurpose};
+use super::{
+    clue::Clue,
+    deadline::Deadline,
+    journal::{ShrinkJournal, ShrinkStep, TrialPurpose},
+};
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts},
-    replay::{Rate, runs},
+    replay::runs,
 };
 use checker::Validity;
 use plan::Plan;
+use run_directory::RunDirectory;
 use std::{
-    path::PathBuf,
+    collections::BTreeMap,
+    path::Path,
     time::{Duration, Instant},
 };
 
@@ -26,26 +32,70 @@ const NOT_CARRIED_OUT_MAX: u32 = 20;
 /// Tries plans.
 #[derive(Debug)]
 pub struct Trial<'a> {
-    /// The executor of plans.
-    pub attempts: &'a Attempts,
     /// The journal of tried plans.
     pub journal: ShrinkJournal,
-    /// The folder for run directories.
-    pub runs_dir: PathBuf,
-    /// The end of the search.
-    pub until: Option<Instant>,
+    runner: Runner<'a>,
+    /// The failures and attempts of the plan that smaller ones are compared with.
+    reference: Option<(u32, u32)>,
+    /// The failures and attempts of each plan by its hash, those of unfinished steps included.
+    counts: BTreeMap<String, (u32, u32)>,
+    /// The last failed attempt of the current step, and of the last plan that was kept.
+    failed: Option<Evidence>,
+    kept: Option<Evidence>,
     not_carried_out: u32,
 }
 
-/// The rate of a kept plan.
+/// A failed attempt and its plan. Its directory is removed unless the attempt is taken.
 #[derive(Debug)]
-pub struct Rated {
-    /// True if it fails at least half as often as the plan that is shrunk.
-    pub often_enough: bool,
-    /// The rate as lines of text.
-    pub description: Vec<String>,
-    /// The last failed attempt, if the rate was measured just now.
-    pub last_failed: Option<Attempt>,
+struct Evidence(Plan, Option<Attempt>);
+
+impl Drop for Evidence {
+    fn drop(&mut self) {
+        self.1.take().into_iter().for_each(Attempt::discard);
+    }
+}
+
+/// Runs plans until the deadline.
+#[derive(Debug)]
+pub struct Runner<'a> {
+    attempts: Attempts,
+    runs_dir: &'a Path,
+    deadline: Deadline,
+}
+
+impl<'a> Runner<'a> {
+    pub fn new(runs_dir: &'a Path, deadline: Deadline) -> Result<Self, CampaignError> {
+        Ok(Self { attempts: Attempts::within(deadline.left())?, runs_dir, deadline })
+    }
+
+    fn stop(&self) -> Option<Stop> {
+        let stop = if self.deadline.has_passed() { Stop::TimeIsOver } else { Stop::Interrupted };
+        self.attempts.are_interrupted().then_some(stop)
+    }
+
+    /// Runs a plan, if there is time for `needed` whole attempts.
+    pub fn run(&mut self, plan: &Plan, needed: u32) -> Result<Attempt, Stop> {
+        let is_late = !self.deadline.allows(needed, plan);
+        if let Some(stop) = self.stop().or(is_late.then_some(Stop::TimeIsOver)) {
+            return Err(stop);
+        }
+        let began = Instant::now();
+        let run = RunDirectory::create_apart(self.runs_dir, &plan.config.name)?;
+        let attempt = self.attempts.make_in(run.clone(), plan, None);
+        // An attempt that ended early says nothing about the plan.
+        if let Some(stop) = self.stop()
+            && !attempt.as_ref().is_ok_and(|it| it.validity() == Validity::Invalid)
+        {
+            let _ = std::fs::remove_dir_all(run.path());
+            return Err(stop);
+        }
+        let attempt = attempt?;
+        if let Ok(judged) = &attempt.judged {
+            let worked_ms = judged.ended_early.map_or(plan.config.time_ms, |it| it.after_ms);
+            self.deadline.measured(began.elapsed(), Duration::from_millis(worked_ms));
+        }
+        Ok(attempt)
+    }
 }
 
 /// The reason why no further plan is tried.
@@ -66,15 +116,24 @@ impl<E: Into<CampaignError>> From<E> for Stop {
 }
 
 impl<'a> Trial<'a> {
-    /// A search for at most so much time.
-    pub fn new(
-        attempts: &'a Attempts,
-        journal: ShrinkJournal,
-        runs_dir: PathBuf,
-        time_max: Option<Duration>,
-    ) -> Self {
-        let until = time_max.map(|time_max| Instant::now() + time_max);
-        Self { attempts, journal, runs_dir, until, not_carried_out: 0 }
+    pub fn new(runner: Runner<'a>, journal: ShrinkJournal) -> Self {
+        let mut counts = BTreeMap::<String, (u32, u32)>::new();
+        for step in journal.steps() {
+            let sum = counts.entry(step.plan_hash.clone()).or_default();
+            *sum = (sum.0.saturating_add(step.failed), sum.1.saturating_add(step.attempts));
+        }
+        let reference = journal.reference();
+        Self { journal, runner, reference, counts, failed: None, kept: None, not_carried_out: 0 }
+    }
+
+    /// Tries a plan once, with the seed of this round. Returns it and its clue if it failed.
+    pub fn probe(&mut self, plan: &Plan, round: u32) -> Result<Option<(Plan, Option<Clue>)>, Stop> {
+        if plan.check().is_err() {
+            return Ok(None);
+        }
+        let plan = seeded(plan, plan.config.seed.wrapping_add(round.into()));
+        let step = self.step(&plan, TrialPurpose::Probe, |step| step.attempts == 0)?;
+        Ok((step.failed > 0).then_some((plan, step.clue)))
     }
 
     /// Returns the plan as it failed, with the failure of the original run; `None` if it
@@ -83,129 +142,118 @@ impl<'a> Trial<'a> {
         if candidate.check().is_err() {
             return Ok(None);
         }
-        let plan_hash = self.journal.hash(candidate)?;
-        if let Some(step) = self.journal.answer(&plan_hash) {
-            return Ok(self.kept(candidate, step));
-        }
-        let step = self.tried(candidate, plan_hash)?;
-        let kept = self.kept(candidate, &step);
-        let came_of_it = match (&kept, step.failed) {
-            (None, 0) => format!("did not fail in {}", runs(step.attempts)),
-            (None, failed) => format!("failed in {failed} of {}, too rarely", runs(step.attempts)),
-            (Some(_), failed) => format!("failed in {failed} of {}, kept", runs(step.attempts)),
+        let (most, reference) = (self.journal.attempts_per_step(), self.reference);
+        let step = match self.journal.answer(&self.journal.hash(candidate)?) {
+            Some(step) => step.clone(),
+            // Ends when the remaining attempts cannot change the answer.
+            None => self.step(candidate, TrialPurpose::Step, |step| {
+                !is_often(step.failed, most, reference) && can_be_often(step, most, reference)
+            })?,
         };
-        terminal::note(format_args!("step {}: {}: {came_of_it}", step.number, step.description));
-        self.journal.note(step)?;
-        Ok(kept)
+        Ok(step.seed.filter(|_| self.is_often(&step)).map(|seed| seeded(candidate, seed)))
     }
 
-    /// Returns the plan with the seed that failed, if it failed often enough.
-    fn kept(&self, candidate: &Plan, step: &ShrinkStep) -> Option<Plan> {
-        let seed = step.seed?;
-        self.is_often(step.failed, step.attempts).then(|| seeded(candidate, seed))
+    /// Returns true if the failures are at least half as many as the reference would show. In
+    /// virtual time each attempt is another plan, so one failure is enough.
+    fn is_often(&self, step: &ShrinkStep) -> bool {
+        is_often(step.failed, step.attempts, self.reference)
     }
 
-    /// Returns true if the failures are at least half as many as the plan that is shrunk would
-    /// show. In virtual time each attempt is another plan, so one failure is enough.
-    fn is_often(&self, failed: u32, attempts: u32) -> bool {
-        is_often(failed, attempts, self.journal.reference())
+    pub fn has_reference(&self) -> bool {
+        self.reference.is_some()
     }
 
-    /// Measures how often the plan that is shrunk fails, as the reference for smaller ones. Its
-    /// original run does not count, because it was chosen for its failure.
+    /// Measures how often a plan fails, as the reference for smaller ones. Its earlier run does
+    /// not count, because it was chosen for its failure.
     pub fn measure_reference(&mut self, plan: &Plan) -> Result<(), Stop> {
-        if self.journal.reference().is_some() {
-            return Ok(());
+        if !self.has_reference() {
+            let most = self.journal.attempts_per_step();
+            let step = self.step(plan, TrialPurpose::Reference, |step| step.attempts < most)?;
+            self.reference = Some((step.failed, step.attempts));
         }
-        // This measurement is not a part of the search, so the search's time limit does not end it.
-        let until = self.until.take();
-        let mut step = self.begun(plan, self.journal.hash(plan)?, TrialPurpose::Step);
-        for _ in 0..self.journal.attempts_per_step() {
-            let attempt = self.attempt(plan)?;
-            self.count(&mut step, plan, &attempt);
-            attempt.discard();
-        }
-        terminal::note(format_args!(
-            "the original plan failed in {} of {}",
-            step.failed,
-            runs(step.attempts)
-        ));
-        self.journal.note(step)?;
-        self.until = until;
         Ok(())
     }
 
-    /// Runs a kept plan `times` times, or until its rate is certainly too low. The last failed
-    /// attempt is kept.
-    pub fn rate(&mut self, plan: &Plan, times: u32) -> Result<Rated, Stop> {
-        let plan_hash = self.journal.hash(plan)?;
-        if let Some(step) = self.journal.tried(&plan_hash, TrialPurpose::Rate) {
-            let often_enough = self.is_often(step.failed, step.attempts);
-            let description = vec![format!("failed in {} of {}", step.failed, runs(step.attempts))];
-            return Ok(Rated { often_enough, description, last_failed: None });
-        }
-        // The search's time may be over, but its result still gets a rate.
-        self.until = None;
-        let mut step = self.begun(plan, plan_hash, TrialPurpose::Rate);
-        let (mut rate, mut last_failed) = (Rate::default(), None::<Attempt>);
-        while step.attempts < times && self.is_often(step.failed + times - step.attempts, times) {
-            let attempt = self.attempt(plan)?;
-            rate.add(&attempt, false)?;
-            self.count(&mut step, plan, &attempt);
-            if self.is_wanted(&attempt) {
-                last_failed.replace(attempt).into_iter().for_each(Attempt::discard);
-            } else {
-                attempt.discard();
-            }
-        }
-        let often_enough = self.is_often(step.failed, step.attempts);
-        self.journal.note(step)?;
-        Ok(Rated { often_enough, description: rate.lines(None), last_failed })
+    /// Runs a kept plan `times` times, or until its rate is certainly too low.
+    pub fn fails_often(&mut self, plan: &Plan, times: u32) -> Result<bool, Stop> {
+        let reference = self.reference;
+        let step = self.step(plan, TrialPurpose::Rate, |it| can_be_often(it, times, reference))?;
+        Ok(self.is_often(&step))
     }
 
-    fn begun(&self, plan: &Plan, plan_hash: String, purpose: TrialPurpose) -> ShrinkStep {
-        let number = self.journal.len() + 1;
-        let description = plan.describe();
-        ShrinkStep { number, purpose, plan_hash, attempts: 0, failed: 0, seed: None, description }
+    /// Returns the failures and attempts of a plan on real processes.
+    pub fn counts(&self, plan: &Plan) -> Result<(u32, u32), CampaignError> {
+        Ok(self.counts.get(&self.journal.hash(plan)?).copied().unwrap_or_default())
     }
 
-    fn count(&self, step: &mut ShrinkStep, plan: &Plan, attempt: &Attempt) {
-        step.attempts += 1;
-        if self.is_wanted(attempt) {
-            step.failed += 1;
-            step.seed = Some(plan.config.seed);
-        }
+    /// Takes the last failed attempt of a plan, if this process made one.
+    pub fn evidence(&mut self, plan: &Plan) -> Option<Attempt> {
+        self.failed.iter_mut().chain(&mut self.kept).find(|it| it.0 == *plan)?.1.take()
     }
 
-    fn tried(&mut self, candidate: &Plan, plan_hash: String) -> Result<ShrinkStep, Stop> {
-        let mut step = self.begun(candidate, plan_hash, TrialPurpose::Step);
-        let most = self.journal.attempts_per_step();
-        // Ends when the remaining attempts cannot change the answer.
-        while step.attempts < most
-            && !self.is_often(step.failed, most)
-            && self.is_often(step.failed + most - step.attempts, most)
-        {
-            let plan = nth(candidate, step.attempts);
-            let attempt = self.attempt(&plan)?;
-            self.count(&mut step, &plan, &attempt);
-            attempt.discard();
+    /// Returns a step from the journal, or makes attempts while `goes_on` and records them.
+    fn step(
+        &mut self,
+        candidate: &Plan,
+        purpose: TrialPurpose,
+        goes_on: impl Fn(&ShrinkStep) -> bool,
+    ) -> Result<ShrinkStep, Stop> {
+        let plan_hash = self.journal.hash(candidate)?;
+        if let Some(step) = self.journal.tried(&plan_hash, purpose) {
+            return Ok(step.clone());
         }
+        let mut step = ShrinkStep {
+            number: self.journal.len() + 1,
+            purpose,
+            plan_hash,
+            attempts: 0,
+            failed: 0,
+            seed: None,
+            description: candidate.describe(),
+            clue: None,
+        };
+        while goes_on(&step) {
+            self.add_attempt(&nth(candidate, step.attempts), &mut step)?;
+        }
+        let rate = format!("failed in {} of {}", step.failed, runs(step.attempts));
+        let result = match purpose {
+            _ if step.failed == 0 => format!("did not fail in {}", runs(step.attempts)),
+            _ if !self.is_often(&step) => format!("{rate}, too rarely"),
+            TrialPurpose::Rate | TrialPurpose::Reference => format!("repeated, {rate}"),
+            TrialPurpose::Step | TrialPurpose::Probe => format!("{rate}, kept"),
+        };
+        if self.is_often(&step) {
+            self.kept = self.failed.take();
+        }
+        terminal::note(format_args!("step {}: {}: {result}", step.number, step.description));
+        self.journal.note(step.clone())?;
         Ok(step)
     }
 
-    fn attempt(&mut self, plan: &Plan) -> Result<Attempt, Stop> {
-        if self.attempts.are_interrupted() {
-            return Err(Stop::Interrupted);
-        }
-        if self.until.is_some_and(|until| Instant::now() >= until) {
-            return Err(Stop::TimeIsOver);
-        }
-        let attempt = self.attempts.run_apart(plan, &self.runs_dir)?;
-        // An attempt that ended early says nothing about the plan.
-        if self.attempts.are_interrupted() && attempt.validity() != Validity::Invalid {
+    fn add_attempt(&mut self, plan: &Plan, step: &mut ShrinkStep) -> Result<(), Stop> {
+        // Once the faults are few, the last attempt is better spent on confirming the result.
+        let leaves_one = step.purpose == TrialPurpose::Step && self.has_reference();
+        let attempt = self.attempt(plan, 1 + u32::from(leaves_one))?;
+        let wanted = self.journal.wanted();
+        let (has_failed, sum) =
+            (attempt.shows(wanted), self.counts.entry(step.plan_hash.clone()).or_default());
+        *sum = (sum.0.saturating_add(has_failed.into()), sum.1.saturating_add(1));
+        step.attempts += 1;
+        if !has_failed {
             attempt.discard();
-            return Err(Stop::Interrupted);
+            return Ok(());
         }
+        (step.failed, step.seed) = (step.failed + 1, Some(plan.config.seed));
+        if let (TrialPurpose::Probe, Ok(judged)) = (step.purpose, &attempt.judged) {
+            step.clue = Clue::of(plan, judged, wanted);
+        }
+        self.failed = Some(Evidence(plan.clone(), Some(attempt)));
+        Ok(())
+    }
+
+    /// Runs a plan, if there is time for `needed` whole attempts.
+    pub fn attempt(&mut self, plan: &Plan, needed: u32) -> Result<Attempt, Stop> {
+        let attempt = self.runner.run(plan, needed)?;
         match &attempt.judged {
             Ok(_) => self.not_carried_out = 0,
             Err(_) => self.not_carried_out += 1,
@@ -220,10 +268,11 @@ impl<'a> Trial<'a> {
         }
         Ok(attempt)
     }
+}
 
-    fn is_wanted(&self, attempt: &Attempt) -> bool {
-        attempt.shows(self.journal.wanted())
-    }
+/// Returns true if attempts remain, and enough of them to fail often.
+fn can_be_often(step: &ShrinkStep, most: u32, reference: Option<(u32, u32)>) -> bool {
+    step.attempts < most && is_often(step.failed + most - step.attempts, most, reference)
 }
 
 fn is_often(failed: u32, attempts: u32, of_whole: Option<(u32, u32)>) -> bool {

@@ -74,10 +74,12 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             (faults(&page.judgement.faults))
             (errors(page.errors))
             (super::checks::html(page.details))
-            h2 { "Files of this run" }
-            ul { @for file in page.files { li { a href=(file) { (file) } } } }
-            p.dim {
-                "To check this history again, run " code { "jepsen-tikv check" } " on this directory."
+            @if !page.files.is_empty() {
+                h2 { "Files of this run" }
+                ul { @for file in page.files { li { a href=(file) { (file) } } } }
+                p.dim {
+                    "To check this history again, run " code { "jepsen-tikv check" } " on this directory."
+                }
             }
         }
     }

@@ -167,6 +167,11 @@ impl Facts {
     /// Reads a history.
     pub fn read(path: &Path, selection: Selection) -> Result<Self, ReadError> {
         let source = histories::source::stream_found(path, histories::ReadOptions::default())?;
+        Ok(Self::of(source, selection))
+    }
+
+    /// Reads a history that is open already.
+    pub fn of(source: histories::Source, selection: Selection) -> Self {
         let mut facts = Self { header: source.header.clone(), ..Self::default() };
         facts.keys.extend(selection.keys.into_iter().map(|key| (key, KeyLast::default())));
         let whole = selection.whole.into_iter();
@@ -180,7 +185,7 @@ impl Facts {
         }
         facts.never_completed = facts.open.len() as u64;
         facts.processes.sort_by_key(|change| change.at_ns);
-        Ok(facts)
+        facts
     }
 
     fn observe(&mut self, event: EventRef<'_>, wanted: &BTreeSet<u64>) {

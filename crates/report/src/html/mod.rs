@@ -26,7 +26,10 @@ mod whole_key;
 
 use crate::ReportError;
 use facts::{Facts, Selection};
-use judge::{Assessment, Details, JudgeError, Judgement, chances::Chances};
+use histories::{ReadError, ReadOptions, Source};
+use judge::{
+    Assessment, Details, JudgeError, Judgement, chances::Chances, ended_early::EndedEarly,
+};
 use pages::{Page, visible_data};
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
@@ -37,6 +40,7 @@ const KEYS_LOOKED_UP_MAX: usize = 200;
 
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{judged, write};
+pub use violations::example;
 
 /// A run's verdict, or the reason why it has none.
 type Judged<'a> = Result<(&'a Judgement, &'a Details), &'a JudgeError>;
@@ -57,6 +61,17 @@ pub(crate) fn write_page(run: &RunDirectory, judged: Judged<'_>) -> Result<PathB
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
     html(run, assessed(run).as_ref().map(|it| (&it.judgement, &it.details)))
+}
+
+/// Returns the page of a history that has no run directory.
+pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<String, ReportError> {
+    // No plan, samples or other files are found below this path.
+    let run = RunDirectory::at(path.to_owned());
+    page(&run, (path, Ok(source)), (&judged.judgement, &judged.details), None)
+}
+
+pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
+    histories::source::stream_found(&run.history(), ReadOptions::default())
 }
 
 /// Returns the panels of a run, as `panels.js` understands them.
@@ -87,31 +102,36 @@ pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
 fn html(run: &RunDirectory, judged: Judged<'_>) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
     let nothing = Assessment::from(Judgement::of_nothing(refused.as_deref().unwrap_or_default()));
-    page(run, judged.unwrap_or((&nothing.judgement, &nothing.details)), refused.as_deref())
+    let judged = judged.unwrap_or((&nothing.judgement, &nothing.details));
+    page(run, (&run.history(), open(run)), judged, refused.as_deref())
 }
 
 fn page(
     run: &RunDirectory,
+    (history, source): (&Path, Result<Source, ReadError>),
     (judgement, details): (&Judgement, &Details),
     refused: Option<&str>,
 ) -> Result<String, ReportError> {
     let causes = violations::causes(judgement);
-    let facts = match Facts::read(&run.history(), selection(judgement, &causes)) {
+    let facts = match source.map(|it| Facts::of(it, selection(judgement, &causes))) {
         Err(error) if refused.is_none() && judgement.parts.is_none() => {
-            return Err(judge::unreadable(&run.history(), &error).into());
+            return Err(judge::unreadable(history, &error).into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
         facts => facts.unwrap_or_default(),
     };
     let Shown { mut data, left_out } = Shown::of(run, judgement, &facts);
     data["keys"] = violations::whole_keys(&causes, &facts).into();
-    let errors = errors::by_kind(&run.history());
+    let errors = errors::by_kind(history);
     let title = title(run);
     let repeat = Plan::read(&run.plan()).ok().and_then(|plan| {
         let has_episodes = plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty());
         if has_episodes { plan.repeated_by(Path::new("plan.json")) } else { plan.command_line() }
             .ok()
     });
+    let failed_fast = judgement.ended_early.is_some_and(EndedEarly::is_at_violation);
+    let repeat = repeat.map(|it| if failed_fast { it + " --fail-fast" } else { it });
+    let files = if history == run.path() { Vec::new() } else { files(run.path()) };
     let body = body::body(&body::PageContent {
         title: &title,
         judgement,
@@ -122,7 +142,7 @@ fn page(
         left_out: &left_out,
         errors: &errors,
         repeat: repeat.as_deref(),
-        files: &files(run.path()),
+        files: &files,
     });
     let data = visible_data(data).to_string();
     let script = include_str!("report.js");
@@ -186,7 +206,7 @@ fn title(run: &RunDirectory) -> String {
     format!("{} {}", name(path.parent()), name(Some(&path)))
 }
 
-/// Returns the names of the plain files beside the page.
+/// Returns the names of the plain files beside the page, and of the logs.
 fn files(directory: &Path) -> Vec<String> {
     let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
     let plain = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
@@ -196,5 +216,7 @@ fn files(directory: &Path) -> Vec<String> {
         name != "report.html" && Path::new(name).extension().is_none_or(|it| it != "part")
     });
     names.sort();
+    let all = run_directory::run_files::of(directory).into_iter().map(|it| it.name);
+    names.extend(all.filter(|name| name.starts_with("logs/")));
     names
 }

@@ -21,7 +21,7 @@ use pages::parts::{self, TableColumn::Prose};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// The maximal number of causes shown, each with one picture, and of wrong scans.
+/// The maximal number of wrong scans shown.
 const SHOWN_MAX: usize = 5;
 /// The legend of the pictures, shown once.
 const HOW_TO_READ: &str = "One lane per client; blue bars are reads, orange bars are writes; ✗ marks the conflicting \
@@ -103,7 +103,16 @@ pub fn causes(judgement: &Judgement) -> Vec<ViolationCause<'_>> {
                 .collect(),
         })
     });
-    named.chain(rest).take(SHOWN_MAX).collect()
+    named.chain(rest).collect()
+}
+
+/// Returns the counterexample that the summary and the page show first.
+pub fn example(judgement: &Judgement) -> Option<&Counterexample> {
+    let of_transactions = || {
+        let first = *judgement.checked.transactions.as_ref()?.ranked().first()?;
+        Some(&first.counterexample)
+    };
+    causes(judgement).first().map(|it| it.found).or_else(of_transactions)
 }
 
 /// Returns the panels of the whole keys, a set for each cause, in the order of the page.

@@ -9,9 +9,14 @@
 //! then have one name. The lines of an imported history also
 //! give the places of the operations in its file.
 
-use crate::{JudgeError, Judgement, Places, transaction_evidence::Involved};
+pub(crate) mod each_kind;
+mod faults;
+
+pub use faults::with_faults;
+
+use crate::{Assessment, JudgeError, Judgement, Places, transaction_evidence::Involved};
 use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict};
-use histories::{Header, import::FilePosition, jsonl};
+use histories::{Header, Source, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
 use serde_json::json;
 use std::{
@@ -109,16 +114,47 @@ pub fn all(judgement: &Judgement) -> Vec<(String, &Counterexample)> {
 /// Writes all counterexamples into a directory, which is created if there are any. Returns their
 /// number.
 pub fn write(judgement: &Judgement, directory: &Path) -> Result<usize, JudgeError> {
-    let mut names = BTreeSet::new();
-    for (of, found) in all(judgement) {
-        if names.is_empty() {
-            std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
-        }
-        let name = distinct(&file_name(&of), &mut names);
-        let path = directory.join(format!("counterexample-{name}.jsonl"));
-        write_one(&of, found, &judgement.places, &path).map_err(|error| cannot(&path, error))?;
+    write_all(judgement, all(judgement).into_iter().map(|it| it.1), directory)
+}
+
+/// Like [`write()`], and each file has [its faults](with_faults) from the history that `open` opens.
+pub fn write_with_faults(
+    assessment: &Assessment,
+    directory: &Path,
+    open: impl FnOnce() -> Option<Source>,
+) -> Result<usize, JudgeError> {
+    let found: Vec<&Counterexample> = all(assessment).into_iter().map(|it| it.1).collect();
+    write_all(assessment, with_faults(assessment, &found, open).iter(), directory)
+}
+
+/// Returns the name of the file that one of a judgement's counterexamples is written to.
+pub fn file_of(judgement: &Judgement, found: &Counterexample) -> Option<String> {
+    let index = all(judgement).iter().position(|it| std::ptr::eq(it.1, found))?;
+    Some(files(judgement).swap_remove(index).1)
+}
+
+/// Returns the key or anomaly of each counterexample, and the name of its file.
+fn files(judgement: &Judgement) -> Vec<(String, String)> {
+    let mut taken = BTreeSet::new();
+    let with_file = |(of, _): (String, _)| {
+        let name = distinct(&file_name(&of), &mut taken);
+        (of, format!("counterexample-{name}.jsonl"))
+    };
+    all(judgement).into_iter().map(with_file).collect()
+}
+
+fn write_all<'a>(
+    judgement: &Judgement,
+    contents: impl Iterator<Item = &'a Counterexample>,
+    directory: &Path,
+) -> Result<usize, JudgeError> {
+    let files = files(judgement);
+    for ((of, name), found) in files.iter().zip(contents) {
+        std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
+        let path = directory.join(name);
+        write_one(of, found, &judgement.places, &path).map_err(|error| cannot(&path, error))?;
     }
-    Ok(names.len())
+    Ok(files.len())
 }
 
 /// The name, or that with the first number from 2 on that makes it another than those taken.

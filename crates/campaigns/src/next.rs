@@ -1,0 +1,112 @@
+//! The `next` row that ends every failure: the commands that lead towards its cause.
+
+use judge::{Assessment, counterexamples};
+use plan::Plan;
+use report::Form;
+use run_directory::{RunDirectory, shown_path};
+use std::path::Path;
+use terminal::shell::shell_word;
+
+/// The faults are listed for this many seconds before a failure that has no counterexample.
+const BEFORE_S: u64 = 30;
+
+/// Commands, each with its purpose.
+#[derive(Debug, Default)]
+#[must_use]
+pub struct Next(Vec<(&'static str, String)>);
+
+impl Next {
+    /// Returns the steps after a run whose verdict is written. There are none unless it failed.
+    pub fn after(run: &RunDirectory) -> Self {
+        Assessment::read(run).map_or_else(Self::default, |it| Self::after_check(run, &it))
+    }
+
+    /// Returns the steps after a run was checked. There are none unless it failed.
+    pub fn after_check(run: &RunDirectory, assessment: &Assessment) -> Self {
+        match assessment.failure() {
+            Some(_) => Self::default().examine(run, assessment).shrink(run.path()),
+            None => Self::default(),
+        }
+    }
+
+    /// Adds a command. The arguments are already quoted.
+    pub fn step(mut self, purpose: &'static str, arguments: &str) -> Self {
+        self.0.push((purpose, format!("jepsen-tikv {arguments}")));
+        self
+    }
+
+    /// Adds the command that shows the evidence of a run's failure, if it failed.
+    pub fn examine(self, run: &RunDirectory, assessment: &Assessment) -> Self {
+        let Some(first) = assessment.findings().iter().find(|it| it.severity.is_failure()) else {
+            return self;
+        };
+        let example =
+            report::html::example(assessment).filter(|_| first.check == judge::OPERATIONS);
+        let file = example.and_then(|it| counterexamples::file_of(assessment, it));
+        if let Some(file) = file.map(|it| run.path().join(it)).filter(|it| it.is_file()) {
+            return self.list(&file);
+        }
+        let run = path_word(run.path());
+        match first.at_ns.filter(|_| !assessment.faults.is_empty()) {
+            Some(at_ns) => {
+                let to = at_ns.div_ceil(1_000_000_000);
+                let during = format!("--during {}..{to}", to.saturating_sub(BEFORE_S));
+                let arguments = format!("report {run} --client nemesis {during}");
+                self.step("List the faults before the failure:", &arguments)
+            }
+            None => self.step("Read the evidence in the report:", &format!("report {run} --open")),
+        }
+    }
+
+    /// Adds the command that lists a counterexample.
+    pub fn list(self, counterexample: &Path) -> Self {
+        let arguments = format!("report {} --list", path_word(counterexample));
+        self.step("List the conflicting operations and the faults around them:", &arguments)
+    }
+
+    /// Adds the command that prints the summary of one of several runs or histories.
+    pub fn check(self, failed: &Path) -> Self {
+        self.step("Examine the first failure:", &format!("check {}", path_word(failed)))
+    }
+
+    /// Adds the command that shrinks a run, if it has a plan that can be shrunk.
+    pub fn shrink(self, run: &Path) -> Self {
+        let files = RunDirectory::at(run.to_owned());
+        let Ok(plan) = Plan::read(&files.plan()) else { return self };
+        let words = plan.named_again(run);
+        if plan.interleave.is_some() && files.episode(1).exists() {
+            // The search has shrunk its findings already.
+            let episode = plan.named_again(&files.episode(1));
+            self.step("Run the first finding again:", &format!("replay {episode}"))
+        } else if plan.scenario.is_some() || plan.interleave.is_some() {
+            self.step("See how often it fails:", &format!("replay {words} --times 3"))
+        } else {
+            let arguments = format!("shrink {words} --for 5m");
+            self.step("Find a small plan that fails in the same way:", &arguments)
+        }
+    }
+
+    /// Prints the commands to stderr.
+    pub fn note(self) {
+        for (_, command) in self.0 {
+            terminal::note(format_args!("next: {command}"));
+        }
+    }
+
+    /// Prints the row.
+    pub fn print(self) {
+        for (index, (purpose, command)) in self.0.iter().enumerate() {
+            let label = if index == 0 { "next" } else { "" };
+            for line in report::bug_lines((label, purpose), None, command, Form::of_stdout()) {
+                terminal::prepared(&line);
+            }
+        }
+    }
+}
+
+/// Returns a path as one word of a command, which is not taken for a flag.
+pub fn path_word(path: &Path) -> String {
+    let shown = shown_path(path);
+    let prefix = if shown.is_empty() || shown.starts_with('-') { "./" } else { "" };
+    shell_word(&format!("{prefix}{shown}"))
+}

@@ -1,0 +1,123 @@
+//! The order in which smaller plans are tried.
+//!
+//! First come the `suspects` of the recorded failure. Then each part of the plan has a value tree
+//! (`trees`), which is simplified while its plan still fails and complicated when it does not. Part
+//! follows part until a whole round changes nothing. On real processes the smallest plan's rate is
+//! measured at the end. If the plan hardly fails, that result replaces its step, and the steps are
+//! repeated from the journal without it.
+
+use super::{
+    clue::Clue,
+    suspects::{FEW, Suspects},
+    trees::PlanPart,
+    trial::{Stop, Trial},
+};
+use plan::Plan;
+use run_directory::write_whole;
+use std::path::Path;
+
+/// A search for the smallest plan.
+#[derive(Debug)]
+pub struct Search<'a> {
+    pub trial: Trial<'a>,
+    /// The smallest plan so far.
+    pub best: Plan,
+    /// The file that has it.
+    pub file: &'a Path,
+}
+
+impl Search<'_> {
+    /// Searches until nothing more can be removed. `times` is the number of runs for the rate.
+    pub fn run(&mut self, times: u32) -> Result<(), Stop> {
+        self.keep(self.best.clone())?;
+        let mut clue = self.trial.journal.clue().cloned();
+        while let Some(known) = clue {
+            let faults = self.best.schedule.len();
+            clue = self.follow(&known)?;
+            clue = clue.filter(|_| (FEW + 1..faults).contains(&self.best.schedule.len()));
+        }
+        if self.is_simulated() {
+            return self.simplify_all();
+        }
+        if self.best.schedule.len() > FEW && !self.trial.has_reference() {
+            self.simplify(PlanPart::Faults)?;
+        }
+        let reference = self.best.clone();
+        self.trial.measure_reference(&reference)?;
+        loop {
+            let searched = self.simplify_all();
+            if !matches!(searched, Ok(()) | Err(Stop::TimeIsOver)) {
+                return searched;
+            }
+            if self.trial.fails_often(&self.best, times)? || self.best == reference {
+                return searched;
+            }
+            terminal::note(format_args!(
+                "{}: the failure does not reproduce reliably, reverting to the previous plan",
+                self.best.describe()
+            ));
+            self.keep(reference.clone())?;
+        }
+    }
+
+    fn is_simulated(&self) -> bool {
+        self.best.config.target.capabilities().virtual_time
+    }
+
+    fn keep(&mut self, plan: Plan) -> Result<(), Stop> {
+        self.best = plan;
+        Ok(write_whole(self.file, &self.best.to_json()?)?)
+    }
+
+    /// Tries the plans that a clue suggests until one fails, and returns the clue of that failure.
+    fn follow(&mut self, clue: &Clue) -> Result<Option<Clue>, Stop> {
+        let suspects = Suspects::new(&self.best, clue);
+        let (cut, short, long) = (suspects.cut(), suspects.short(), suspects.long());
+        // What follows a failure did not cause it. But a simulation must repeat exactly, which
+        // takes an attempt to show.
+        if !self.is_simulated() && cut.check().is_ok() {
+            self.keep(cut.clone())?;
+        }
+        // Every short plan gets one attempt before any gets a second.
+        let rounds = 0..self.trial.journal.attempts_per_step();
+        let short = rounds.flat_map(|round| short.iter().map(move |plan| (plan, round)));
+        let long = long.iter().chain((cut != self.best).then_some(&cut));
+        for (plan, round) in short.chain(long.map(|plan| (plan, 0))) {
+            if let Some((failed, clue)) = self.trial.probe(plan, round)? {
+                self.keep(failed)?;
+                return Ok(clue);
+            }
+        }
+        Ok(None)
+    }
+
+    fn simplify_all(&mut self) -> Result<(), Stop> {
+        loop {
+            let before = self.best.clone();
+            PlanPart::ALL.into_iter().try_for_each(|part| self.simplify(part))?;
+            if self.best == before {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Makes one part of the plan as small as possible.
+    fn simplify(&mut self, part: PlanPart) -> Result<(), Stop> {
+        let mut tree = part.tree(&self.best);
+        let mut goes_on = tree.simplify();
+        while goes_on {
+            let mut candidate = tree.current();
+            candidate.config.seed = self.best.config.seed;
+            // A number that another one limits stays unchanged.
+            goes_on = if candidate != self.best
+                && let Some(failed) = self.trial.failing(&candidate)?
+            {
+                self.keep(failed)?;
+                tree.simplify()
+            } else {
+                tree.complicate()
+            };
+        }
+        Ok(())
+    }
+}

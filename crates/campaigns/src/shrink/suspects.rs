@@ -1,0 +1,207 @@
+//! Short plans with only the faults that a recorded failure points at.
+//!
+//! Halving a long schedule takes many long attempts. These plans are tried before that, and each
+//! takes seconds. They keep the faults' draws and all other fields of the plan. Pure.
+
+use super::clue::Clue;
+use nemesis::{Action, PlannedFault};
+use plan::Plan;
+
+/// A plan with at most this many faults is small.
+pub const FEW: usize = 3;
+/// The time before the first fault, in which clients learn their routes.
+const LEAD_IN_MS: u64 = 2_000;
+/// The time between faults that do not overlap.
+const GAP_MS: u64 = 1_500;
+/// The time for the failure to show, beyond what it took in the recorded run.
+const TAIL_MS: u64 = 3_000;
+/// The longest quiet time before a failure that is repeated.
+const QUIET_MS_MAX: u64 = 10_000;
+
+/// A plan and the clue of its run.
+#[derive(Debug)]
+pub struct Suspects<'a> {
+    plan: &'a Plan,
+    clue: &'a Clue,
+    /// The faults that had begun before the failure.
+    begun: &'a [PlannedFault],
+}
+
+impl<'a> Suspects<'a> {
+    pub fn new(plan: &'a Plan, clue: &'a Clue) -> Self {
+        let begun = &plan.schedule[..clue.lengths_ms.len().min(plan.schedule.len())];
+        Self { plan, clue, begun }
+    }
+
+    /// Returns the plan up to shortly after its failure.
+    pub fn cut(&self) -> Plan {
+        let last_ms = self.begun.last().map_or(0, |it| it.begin_ms);
+        let time_ms = last_ms.max(self.clue.at_ms.into()) + TAIL_MS;
+        self.derived(self.begun.to_vec(), time_ms)
+    }
+
+    /// Returns short plans, the most promising first. All but the last have few faults.
+    pub fn short(&self) -> Vec<Plan> {
+        let Some(last) = self.begun.len().checked_sub(1) else {
+            return self.smaller([self.cut()]);
+        };
+        let active = self.overlapping(last);
+        let written = self.clue.after_write.filter(|it| *it < last);
+        let changes_members =
+            |it: &PlannedFault| matches!(it.what, Action::MaxReplicas { .. } | Action::MoveReplica);
+        let change = self.begun[..active[0]].iter().rposition(changes_members);
+        let choices = [
+            Some(self.with_replicas(active.clone())),
+            written.map(|it| self.with_replicas(self.overlapping(it))),
+            // Each repetition is another chance, often with another victim, for one cluster start.
+            Some(active.repeat(FEW / active.len())),
+            change.map(|it| self.with_replicas([&[it], &active[..]].concat())),
+            change.map(|it| vec![it, last, last]),
+            written.map(|it| vec![it, last]),
+            Some(self.with_replicas(self.latest(2))),
+            Some(self.latest(FEW)),
+        ];
+        let few =
+            choices.into_iter().flatten().map(|it| it[it.len().saturating_sub(FEW)..].to_vec());
+        let all = few.chain([self.with_replicas(self.latest(2 * FEW))]);
+        self.smaller(all.map(|it| self.moved_to_start(&it)))
+    }
+
+    /// Returns plans with ever more of the faults before the failure.
+    pub fn long(&self) -> Vec<Plan> {
+        let counts = std::iter::successors(Some(4 * FEW), |it| Some(it * 2));
+        let counts = counts.take_while(|it| *it < self.begun.len());
+        self.smaller(counts.map(|it| self.moved_to_start(&self.with_replicas(self.latest(it)))))
+    }
+
+    /// Keeps the distinct plans that have fewer faults, or as many in less time.
+    fn smaller(&self, plans: impl IntoIterator<Item = Plan>) -> Vec<Plan> {
+        let size = |it: &Plan| (it.schedule.len(), it.config.time_ms);
+        let mut kept = Vec::new();
+        for plan in plans {
+            if size(&plan) < size(self.plan) && plan.check().is_ok() && !kept.contains(&plan) {
+                kept.push(plan);
+            }
+        }
+        kept
+    }
+
+    fn latest(&self, count: usize) -> Vec<usize> {
+        (self.begun.len().saturating_sub(count)..self.begun.len()).collect()
+    }
+
+    /// Returns a fault, after the few that it overlaps.
+    fn overlapping(&self, fault: usize) -> Vec<usize> {
+        let first = self.begun[..=fault].iter().rposition(|it| !it.overlaps).unwrap_or(0);
+        (first.max((fault + 1).saturating_sub(FEW))..=fault).collect()
+    }
+
+    /// Puts the change of replicas that was in force at the first fault before it.
+    fn with_replicas(&self, mut faults: Vec<usize>) -> Vec<usize> {
+        let before = &self.begun[..faults[0]];
+        let change = before.iter().rposition(|it| matches!(it.what, Action::MaxReplicas { .. }));
+        let usual = Action::MaxReplicas { to: self.plan.config.cluster.replicas };
+        faults.splice(0..0, change.filter(|it| before[*it].what != usual));
+        faults
+    }
+
+    /// Returns a plan of only these faults. Neighbours keep their overlaps and short gaps.
+    fn moved_to_start(&self, faults: &[usize]) -> Plan {
+        let (mut schedule, mut end_ms) = (Vec::<PlannedFault>::new(), 0);
+        for (place, &index) in faults.iter().enumerate() {
+            let mut fault = self.begun[index];
+            let follows = place > 0 && faults[place - 1] + 1 == index;
+            fault.overlaps &= follows;
+            fault.begin_ms = match schedule.last() {
+                None => LEAD_IN_MS.min(fault.begin_ms),
+                Some(before) if follows => {
+                    let distance_ms = fault.begin_ms - self.begun[index - 1].begin_ms;
+                    (before.begin_ms + distance_ms).min(end_ms + GAP_MS)
+                }
+                Some(_) => end_ms + GAP_MS,
+            };
+            // The nemesis waits for the faults before, and for clients to be served again.
+            let earliest_ms = if fault.overlaps { 0 } else { end_ms + GAP_MS };
+            let length_ms = fault.what.expected_ms().max(self.clue.lengths_ms[index].into());
+            end_ms = end_ms.max(fault.begin_ms.max(earliest_ms) + length_ms);
+            schedule.push(fault);
+        }
+        self.derived(schedule, end_ms + QUIET_MS_MAX.min(self.clue.quiet_ms.into()) + TAIL_MS)
+    }
+
+    fn derived(&self, schedule: Vec<PlannedFault>, time_ms: u64) -> Plan {
+        let mut plan = self.plan.clone();
+        plan.config.time_ms = time_ms.next_multiple_of(500).min(plan.config.time_ms);
+        if schedule != plan.schedule {
+            plan.schedule = schedule;
+            plan.name_its_faults();
+        }
+        plan
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::config::Config;
+
+    fn long_plan() -> Plan {
+        let mut config = Config { seed: 3, time_ms: 300_000, ..Config::default() };
+        config.nemesis.faults = ["replicas", "pause-one", "pause-leader"].map(Into::into).into();
+        Plan::draw(config).expect("a plan")
+    }
+
+    fn during(plan: &Plan, fault: usize) -> Clue {
+        let at_ms = plan.schedule[fault].begin_ms as u32 + 100;
+        Clue { at_ms, lengths_ms: vec![2_000; fault + 1], ..Clue::default() }
+    }
+
+    /// Returns the places that the faults of a derived plan have in the original.
+    fn places(derived: &Plan, plan: &Plan) -> Vec<usize> {
+        let place = |it: &PlannedFault| plan.schedule.iter().position(|own| own.draw == it.draw);
+        derived.schedule.iter().filter_map(place).collect()
+    }
+
+    #[test]
+    fn the_first_plans_have_the_faults_at_the_read_and_at_the_write_with_their_replicas() {
+        let plan = long_plan();
+        let clue = Clue { after_write: Some(12), ..during(&plan, 30) };
+        let short = Suspects::new(&plan, &clue).short();
+        assert_eq!(places(&short[0], &plan), [0, 30]);
+        assert_eq!(places(&short[1], &plan), [0, 12]);
+        assert!(short[0].config.time_ms <= 15_000, "{}", short[0].describe());
+        assert!(short.iter().rev().skip(1).all(|it| it.schedule.len() <= FEW));
+    }
+
+    #[test]
+    fn overlapping_faults_keep_their_distance() {
+        let mut plan = long_plan();
+        plan.schedule[30].overlaps = true;
+        plan.schedule[30].begin_ms = plan.schedule[29].begin_ms + 300;
+        let first = &Suspects::new(&plan, &during(&plan, 30)).short()[0];
+        assert_eq!(places(first, &plan), [0, 29, 30]);
+        assert!(first.schedule[2].overlaps);
+        assert_eq!(first.schedule[2].begin_ms - first.schedule[1].begin_ms, 300);
+    }
+
+    #[test]
+    fn a_failure_before_the_first_fault_needs_none() {
+        let (plan, clue) = (long_plan(), Clue { at_ms: 400, ..Clue::default() });
+        let short = Suspects::new(&plan, &clue).short();
+        assert_eq!((short.len(), short[0].schedule.len(), short[0].config.time_ms), (1, 0, 3_500));
+    }
+
+    #[test]
+    fn a_clue_of_another_plan_gives_valid_plans() {
+        let (plan, most) = (long_plan(), u32::MAX);
+        let clue = Clue {
+            at_ms: most,
+            lengths_ms: vec![most; 999],
+            quiet_ms: most,
+            after_write: Some(998),
+        };
+        let suspects = Suspects::new(&plan, &clue);
+        assert_eq!(suspects.cut(), plan);
+        assert!(suspects.short().iter().chain(&suspects.long()).all(|it| it.check().is_ok()));
+    }
+}

@@ -1,0 +1,241 @@
+//! `report --list`: the events of a history as text, selected by key, client and time.
+//!
+//! Each event is one line, in the history's order, so a history of any size is listed while it is
+//! read. Faults are listed with every key and client.
+
+use super::check;
+use crate::{
+    cli::ReportArgs,
+    failure::{Exit, Failure},
+};
+use histories::{
+    Answer, EventRef, FaultEvent, Key, Operation, Outcome, Process, ReadError, StepKind, What,
+    WhatRef,
+    fault::field::{self, StoreRole},
+    import::number_in_file,
+    jsonl::Text,
+    transaction::{Seen, Step},
+};
+
+/// The number of items shown of a batch, a scan or a list.
+const ITEMS_MAX: usize = 8;
+/// The number of characters shown of a value.
+const VALUE_CHARS_MAX: usize = 40;
+
+/// Lists the selected events.
+pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
+    let source = check::open(&args.run, args.reading)?;
+    let has_times = !source.lacks_times();
+    let words = Words { key: args.key.as_deref().map(key_bytes) };
+    let print = |[time, process, kind, what]: [&str; 4]| {
+        terminal::result(format_args!("{time:>11}  {process:<10}  {kind:<6}  {what}"));
+    };
+    print([if has_times { "time (s)" } else { "event" }, "process", "type", "operation"]);
+    let mut listed = 0_u64;
+    let visited = source.visit(|event| {
+        if is_selected(args, event)
+            && let Some((kind, what)) = words.event(event)
+        {
+            let seconds = || format!("{:.6}", event.time_ns as f64 / 1e9);
+            let time = if has_times { seconds() } else { event.index.to_string() };
+            let process = match event.process {
+                Process::Client(client) => format!("client {}", number_in_file(client)),
+                Process::Nemesis => "nemesis".to_owned(),
+            };
+            listed += u64::from(event.process != Process::Nemesis || args.key.is_none());
+            print([&time, &process, kind, &what]);
+        }
+        Ok::<(), ReadError>(())
+    });
+    visited.map_err(|error| judge::unreadable(&args.run, &error))?;
+    if listed == 0 {
+        terminal::note("no operation matches");
+    }
+    Ok(Exit::Valid)
+}
+
+fn is_selected(args: &ReportArgs, event: EventRef<'_>) -> bool {
+    let is_of_client = match event.process {
+        Process::Client(client) if !args.client.is_empty() => {
+            args.client.iter().any(|it| it.number == Some(number_in_file(client)))
+        }
+        _ => true,
+    };
+    is_of_client && args.during.as_ref().is_none_or(|it| it.contains(&(event.time_ns / 1_000_000)))
+}
+
+/// Returns the bytes of a key as it is printed: text, or `hex:` and digits.
+fn key_bytes(key: &str) -> Key {
+    let decoded = key.strip_prefix("hex:").and_then(|digits| {
+        let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
+        (0..digits.len()).step_by(2).map(byte).collect::<Option<Key>>()
+    });
+    decoded.filter(|it| str::from_utf8(it).is_err()).unwrap_or_else(|| key.into())
+}
+
+/// Describes events. Batches and scans are reduced to the key, if there is one.
+struct Words {
+    key: Option<Key>,
+}
+
+impl Words {
+    /// Returns an event's type and description, unless it is of no interest.
+    fn event(&self, event: EventRef<'_>) -> Option<(&'static str, String)> {
+        match event.what {
+            WhatRef::FaultInvoke(step) => return Some(("invoke", fault(step, false)?)),
+            WhatRef::FaultComplete(step) => return Some(("info", fault(step, true)?)),
+            _ => {}
+        }
+        Some(match event.to_event().what {
+            What::Invoke(it) => ("invoke", self.request(&it)?),
+            What::Complete(it, Outcome::Fail) => ("fail", self.request(&it)?),
+            What::Complete(it, Outcome::Info) => ("info", self.request(&it)?),
+            What::Complete(it, Outcome::Ok(answer)) => {
+                let request = self.request(&it)?;
+                let response = self.response(&answer).map(|it| format!(" → {it}"));
+                ("ok", request + &response.unwrap_or_default())
+            }
+            What::FaultInvoke(_) | What::FaultComplete(_) => return None,
+        })
+    }
+
+    fn key(&self, key: &Key) -> Option<String> {
+        self.key.as_ref().is_none_or(|it| it == key).then(|| Text(key.clone()).to_string())
+    }
+
+    fn pair(&self, key: &Key, bytes: Option<&[u8]>) -> Option<String> {
+        Some(format!("{} = {}", self.key(key)?, value(bytes)))
+    }
+
+    fn range(&self, start: &Key, end: Option<&Key>) -> Option<String> {
+        let end = end.cloned().unwrap_or_default();
+        let covers =
+            self.key.as_ref().is_none_or(|it| start <= it && (end.is_empty() || *it < end));
+        covers.then(|| format!("{}..{}", Text(start.clone()), Text(end)))
+    }
+
+    fn step(&self, step: &Step) -> Option<String> {
+        let arguments = match (step, step.value()) {
+            (Step::Scan(scan), _) => self.range(&scan.start, Some(&scan.end)),
+            (_, Some(bytes)) => self.pair(step.key(), Some(bytes)),
+            (_, None) => self.key(step.key()),
+        };
+        Some(format!("{} {}", step.name(), arguments?))
+    }
+
+    fn request(&self, operation: &Operation) -> Option<String> {
+        let arguments = match operation {
+            Operation::Get { key } | Operation::Delete { key } => self.key(key)?,
+            Operation::Put { key, value, .. } => self.pair(key, Some(value))?,
+            Operation::Cas { key, expected, new } => {
+                let key = self.key(key)?;
+                format!("{key} from {} to {}", value(expected.as_deref()), value(Some(new)))
+            }
+            Operation::BatchGet { keys } | Operation::BatchDelete { keys } => {
+                items(keys.iter().filter_map(|it| self.key(it)))?
+            }
+            Operation::BatchPut { pairs } => self.pairs(pairs)?,
+            Operation::Scan { start, end, limit, .. } => {
+                format!("{} limit {limit}", self.range(start, end.as_ref())?)
+            }
+            Operation::DeleteRange { start, end } => self.range(start, end.as_ref())?,
+            // A transaction makes sense only as a whole.
+            Operation::Transaction(it) => {
+                it.steps.iter().find_map(|step| self.step(step))?;
+                let steps = it.steps.iter().filter_map(|step| Self { key: None }.step(step));
+                steps.collect::<Vec<_>>().join(", ")
+            }
+        };
+        Some(format!("{} {arguments}", operation.name()))
+    }
+
+    fn pairs(&self, pairs: &[(Key, Vec<u8>)]) -> Option<String> {
+        items(pairs.iter().filter_map(|(key, bytes)| self.pair(key, Some(bytes))))
+    }
+
+    fn response(&self, answer: &Answer) -> Option<String> {
+        let found = match answer {
+            Answer::Done | Answer::Cas { swapped: true, .. } => return None,
+            Answer::Got(it) => Some(value(it.as_deref())),
+            Answer::Cas { previous, .. } => {
+                Some(format!("not swapped, found {}", value(previous.as_deref())))
+            }
+            Answer::CasFailed => Some("not swapped".to_owned()),
+            Answer::GotBatch(pairs) => {
+                items(pairs.iter().filter_map(|(key, it)| self.pair(key, it.as_deref())))
+            }
+            Answer::Scanned(pairs) => self.pairs(pairs),
+            Answer::ScannedKeys(keys) => items(keys.iter().filter_map(|it| self.key(it))),
+            Answer::Committed(it) if it.seen.is_empty() => return None,
+            Answer::Committed(it) => Some(it.seen.iter().map(seen).collect::<Vec<_>>().join(", ")),
+        };
+        Some(
+            found.unwrap_or_else(|| {
+                if self.key.is_some() { "not this key" } else { "nothing" }.into()
+            }),
+        )
+    }
+}
+
+fn seen(seen: &Seen) -> String {
+    let list = match seen {
+        Seen::Value(it) => return value(it.as_deref()),
+        Seen::List(all) => all.iter().map(|it| value(Some(it))).collect::<Vec<_>>().join(" "),
+        Seen::Pairs(pairs) => Words { key: None }.pairs(pairs).unwrap_or_default(),
+    };
+    format!("[{list}]")
+}
+
+fn items(mut all: impl Iterator<Item = String>) -> Option<String> {
+    let shown: Vec<String> = all.by_ref().take(ITEMS_MAX).collect();
+    match all.count() {
+        0 => (!shown.is_empty()).then(|| shown.join(", ")),
+        more => Some(format!("{} and {more} more", shown.join(", "))),
+    }
+}
+
+/// Returns a value without the dots that workloads pad it with.
+fn value(bytes: Option<&[u8]>) -> String {
+    let Some(bytes) = bytes else { return "nothing".to_owned() };
+    let text = Text(bytes.to_vec()).to_string();
+    let text = Some(text.trim_end_matches('.')).filter(|it| !it.is_empty()).unwrap_or(&text);
+    let more = if text.chars().count() > VALUE_CHARS_MAX { "…" } else { "" };
+    format!("{text:.VALUE_CHARS_MAX$}{more}")
+}
+
+/// Describes the beginning of a fault's step by its victims, and its end by its effects, if any.
+fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
+    let (name, fields) = (step.step.name(), step.value());
+    let observes = step.step.kind() == StepKind::Observes;
+    let Some(number) = step.get(field::FAULT) else {
+        // This is an observation of the tester, or an operation of another tool's nemesis.
+        let text = format!("{name} {}", fields.as_str().unwrap_or_default());
+        return (!observes || !fields.is_object()).then(|| text.trim_end().to_owned());
+    };
+    if is_end {
+        return Some(format!("fault {number}: {}", items(effects(step).into_iter())?));
+    }
+    let stores = step.stores();
+    let stores = stores.iter().filter_map(|it| {
+        let role = if it.role == Some(StoreRole::Leader) { " (leader)" } else { "" };
+        Some(format!("store-{}{role}", it.id?))
+    });
+    let ends = ["from", "to"].map(|end| Some(format!("{end} {}", fields.get(end)?.as_u64()?)));
+    let words = [Some(name.to_owned()), items(stores)].into_iter().chain(ends).flatten();
+    let kind = step.get(field::NAME).map(|it| format!(" ({it})")).unwrap_or_default();
+    (step.step != histories::FaultStep::LeaderMoved)
+        .then(|| format!("fault {number}{kind}: {}", words.collect::<Vec<_>>().join(" ")))
+}
+
+fn effects(step: &FaultEvent) -> Vec<String> {
+    let mut effects = Vec::from_iter(step.get(field::CHANGED));
+    for it in step.get(field::REGIONS).into_iter().flatten() {
+        let region = it.region.unwrap_or_default();
+        let leader = it.leader_after.filter(|_| it.leader_after != it.leader_before);
+        effects.extend(leader.map(|store| format!("store-{store} leads region {region}")));
+        let voters = it.voters_after.filter(|_| it.voters_after != it.voters_before);
+        effects.extend(voters.map(|voters| format!("region {region} has {voters} voters")));
+    }
+    effects.extend(step.get(field::ERROR).map(|it| format!("{} failed: {it}", step.step.name())));
+    effects
+}
