@@ -150,6 +150,11 @@ impl Injection {
             return Ok(());
         }
         let known = self.shared.target.stores().await?;
+        if let (Down::Paused, Some(hooks)) = (how, &self.shared.options.hooks)
+            && self.led_at_first(stores)
+        {
+            hooks.before_leader_pauses().await;
+        }
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };
@@ -212,10 +217,18 @@ impl Injection {
         }
     }
 
+    /// Returns true if one of these stores led a region when the fault began.
+    fn led_at_first(&self, stores: &[StoreId]) -> bool {
+        self.before.iter().filter_map(|it| it.leader).any(|leader| stores.contains(&leader))
+    }
+
     /// Heals stores that this fault took.
     pub(crate) async fn heal(&mut self, how: Down, stores: &[StoreId]) -> Result<(), Ended> {
         if stores.is_empty() {
             return Ok(());
+        }
+        if let (Down::Paused, Some(hooks)) = (how, &self.shared.options.hooks) {
+            hooks.before_resume(self.record.fault, self.led_at_first(stores)).await;
         }
         let (_, step) = how.steps();
         let begun = FaultEvent::new(step.clone())

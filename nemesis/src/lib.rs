@@ -27,6 +27,7 @@ mod journal;
 mod kind;
 mod limits;
 mod machine;
+mod options;
 mod paused;
 mod process;
 mod record;
@@ -52,12 +53,13 @@ pub use injection::StepRequest;
 pub use journal::{HealReport, JournalError, heal, left_paused};
 pub use limits::Limits;
 pub use machine::{Machine, Whereabouts};
+pub use options::{Options, PauseHooks};
 pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
 pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
 pub use remote::RemoteHost;
-pub use run::{NemesisReport, Observer, run, run_within};
-pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule};
+pub use run::{NemesisReport, Observer, run, run_with, run_within};
+pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule, standard_schedule};
 pub use shared_state::SharedState;
 pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,

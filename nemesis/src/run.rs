@@ -12,6 +12,7 @@ use crate::{
     aimed::Aims,
     injection::inject,
     limits::Limits,
+    options::Options,
     record::FaultRecord,
     shared_state::{CutShort, POLL, SharedState},
     target::{ResumeOnDrop, Target},
@@ -111,12 +112,24 @@ pub fn run_within(
     observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
 ) -> BoxFuture<'_, NemesisReport> {
+    run_with(schedule, Options { aims, limits, ..Options::default() }, target, observer, stop)
+}
+
+/// Like [`run()`], with options.
+pub fn run_with(
+    schedule: &[PlannedFault],
+    options: Options,
+    target: Arc<dyn Target>,
+    observer: Arc<dyn Observer>,
+    stop: watch::Receiver<bool>,
+) -> BoxFuture<'_, NemesisReport> {
     async move {
         // Declared first, thus dropped last: after the tasks that could still hurt a store.
         let guard = ResumeOnDrop::new(Arc::clone(&target));
         let changes_replicas =
             schedule.iter().any(|fault| matches!(fault.what, Action::MaxReplicas { .. }));
-        let shared = Arc::new(SharedState::new(target, observer, stop).within(limits));
+        let aims = options.aims.clone();
+        let shared = Arc::new(SharedState::new(target, observer, stop).with(options));
         if changes_replicas {
             shared.note_initial_replicas().await;
         }
@@ -151,7 +164,8 @@ impl Faults {
 
     /// Begins fault after fault. Returns the reason that the remaining faults were not begun.
     async fn carry_out(&mut self, schedule: &[PlannedFault], mut aims: Aims) -> String {
-        let mut origin = Instant::now();
+        let start = Instant::now();
+        let mut origin = start;
         for (fault, planned) in schedule.iter().enumerate() {
             let begin = Duration::from_millis(planned.begin_ms);
             let mut breath = BREATH;
@@ -169,6 +183,9 @@ impl Faults {
                 let late = Instant::now().saturating_duration_since(origin + begin);
                 if !late.is_zero() {
                     origin += late + breath;
+                } else if self.shared.options.catches_up {
+                    let rest = (origin + begin).saturating_duration_since(Instant::now());
+                    origin -= (rest / 2).min(origin - start);
                 }
             }
             tokio::select! {

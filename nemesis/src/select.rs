@@ -11,7 +11,10 @@ use crate::{
     target::{Region, StoreId},
 };
 use rand::{RngExt, seq::SliceRandom};
-use std::collections::BTreeSet;
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 /// Draws a region and stores of the wanted roles. Stores that are down are not drawn, nor is a
 /// region whose leader is unknown or down.
@@ -48,10 +51,11 @@ pub(crate) fn choose(
     })
 }
 
-/// Draws a region and the voter to which its leader shall move.
+/// Draws a region and the voter to which its leader shall move: one with the fewest `turns`.
 pub(crate) fn choose_new_leader(
     regions: &[Region],
     down: &BTreeSet<StoreId>,
+    turns: &BTreeMap<StoreId, u32>,
     random: &mut impl RngExt,
 ) -> Option<(Region, StoreId)> {
     let mut order: Vec<&Region> = regions.iter().collect();
@@ -61,6 +65,7 @@ pub(crate) fn choose_new_leader(
         let mut others: Vec<StoreId> = region.voters.clone();
         others.retain(|store| *store != leader && !down.contains(store));
         others.shuffle(random);
+        others.sort_by_key(|store| turns.get(store));
         Some((region.clone(), *others.first()?))
     })
 }
@@ -99,10 +104,12 @@ pub(crate) fn choose_next_leader(
 }
 
 /// Draws a region, a follower's store that shall lose its replica, and a store that shall get it.
+/// The first has had the most `turns`, and the second the fewest.
 pub(crate) fn choose_move(
     regions: &[Region],
     stores: &[StoreId],
     down: &BTreeSet<StoreId>,
+    turns: &BTreeMap<StoreId, u32>,
     random: &mut impl RngExt,
 ) -> Option<(Region, StoreId, StoreId)> {
     let mut order: Vec<&Region> = regions.iter().collect();
@@ -117,6 +124,8 @@ pub(crate) fn choose_move(
         let mut to: Vec<StoreId> = stores.to_vec();
         to.retain(|store| !holds(store) && !down.contains(store));
         to.shuffle(random);
+        from.sort_by_key(|store| Reverse(turns.get(store)));
+        to.sort_by_key(|store| turns.get(store));
         Some((region.clone(), *from.first()?, *to.first()?))
     })
 }
@@ -228,10 +237,14 @@ mod tests {
         let down = BTreeSet::from([14]);
         for seed in 0..50 {
             let mut random = ChaCha8Rng::seed_from_u64(seed);
-            let (_, from, to) = choose_move(&regions, &[10, 11, 12, 13, 14], &down, &mut random)
-                .expect("13 has none");
+            let (_, from, to) =
+                choose_move(&regions, &[10, 11, 12, 13, 14], &down, &BTreeMap::new(), &mut random)
+                    .expect("13 has none");
             assert!((from == 11 || from == 12) && to == 13, "{from} to {to}");
-            assert!(choose_move(&regions, &[10, 11, 12, 14], &down, &mut random).is_none());
+            assert!(
+                choose_move(&regions, &[10, 11, 12, 14], &down, &BTreeMap::new(), &mut random)
+                    .is_none()
+            );
         }
     }
 

@@ -7,7 +7,7 @@
 
 use crate::{
     disturbance::{Disturbance, NetworkPlace},
-    limits::Limits,
+    options::Options,
     process::ProcessState,
     record::FaultRecord,
     run::Observer,
@@ -71,7 +71,7 @@ pub struct SharedState {
     pub(crate) observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
     records: Arc<Mutex<Records>>,
-    limits: Option<Limits>,
+    pub(crate) options: Arc<Options>,
     /// When the fault that has this handle must be healed. Each fault has its own.
     deadline: Mutex<Option<Instant>>,
 }
@@ -121,24 +121,28 @@ impl SharedState {
         observer: Arc<dyn Observer>,
         stop: watch::Receiver<bool>,
     ) -> Self {
-        let (records, limits, deadline) = Default::default();
-        Self { target, observer, stop, records, limits, deadline }
+        let (records, options, deadline) = Default::default();
+        Self { target, observer, stop, records, options, deadline }
     }
 
-    pub(crate) fn within(self, limits: Option<Limits>) -> Self {
-        Self { limits, ..self }
+    pub(crate) fn with(self, options: Options) -> Self {
+        Self { options: Arc::new(options), ..self }
     }
 
     /// A handle on the same state, with a deadline of its own.
     pub(crate) fn for_one_fault(&self) -> Arc<Self> {
         let fresh = Self::new(self.target.clone(), self.observer.clone(), self.stop.clone());
-        Arc::new(Self { records: Arc::clone(&self.records), limits: self.limits, ..fresh })
+        Arc::new(Self {
+            records: Arc::clone(&self.records),
+            options: Arc::clone(&self.options),
+            ..fresh
+        })
     }
 
     /// Notes whether this handle's fault impairs a server. Its deadline runs for as long as it does.
     pub(crate) fn set_impairing(&self, impairs: bool) {
         let mut deadline = self.deadline.lock().unwrap_or_else(PoisonError::into_inner);
-        let length = self.limits.map(|it| Duration::from_millis(it.fault_ms));
+        let length = self.options.limits.map(|it| Duration::from_millis(it.fault_ms));
         *deadline = deadline.or_else(|| Instant::now().checked_add(length?)).filter(|_| impairs);
     }
 
@@ -199,7 +203,7 @@ impl SharedState {
     ) -> Option<(T, Vec<StoreId>)> {
         let mut records = self.records();
         let (choice, stores) = choose(&records.out_of_reach())?;
-        if let Some(limits) = self.limits {
+        if let Some(limits) = self.options.limits {
             let all = records.down.values().chain(stores.iter().map(|_| &down));
             let killed = all.clone().filter(|it| **it != Down::Paused).count();
             if all.count() > limits.stores_down as usize || killed > limits.stores_killed as usize {
@@ -269,6 +273,11 @@ impl SharedState {
     /// The leaders that choreographies have hurt so far.
     pub(crate) fn leaders_hurt(&self) -> LeadersHurt {
         self.records().leaders_hurt.clone()
+    }
+
+    /// Each store's turns as leader. It is empty unless leaders rotate.
+    pub(crate) fn turns(&self) -> BTreeMap<StoreId, u32> {
+        if self.options.rotates_leaders { self.leaders_hurt().times } else { BTreeMap::new() }
     }
 
     /// Notes the disturbance that a fault is about to begin.

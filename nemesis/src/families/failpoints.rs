@@ -213,8 +213,14 @@ impl Injection {
         let stores: Vec<StoreId> =
             self.shared.target.stores().await?.iter().map(|store| store.id).collect();
         let spare = |shared: &SharedState, _: &[Region], random: &mut _| {
-            Some(choose_move(std::slice::from_ref(region), &stores, &BTreeSet::new(), random))
-                .filter(|_| others_down(shared, store).is_empty())
+            Some(choose_move(
+                std::slice::from_ref(region),
+                &stores,
+                &BTreeSet::new(),
+                &[].into(),
+                random,
+            ))
+            .filter(|_| others_down(shared, store).is_empty())
         };
         if let Some((_, _, spare)) = self.find(spare).await? {
             self.move_peer(region, store, spare).await?;

@@ -79,7 +79,7 @@ pub(super) const SPLIT: FaultSpec = FaultSpec {
 impl Injection {
     pub(super) async fn transfer_leader(&mut self) -> Result<(), Ended> {
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            choose_new_leader(regions, &shared.down(), random)
+            choose_new_leader(regions, &shared.down(), &shared.turns(), random)
         };
         let (region, to) = self.find(pick).await?;
         let step = || FaultEvent::new(FaultStep::TransferLeader);
@@ -92,6 +92,10 @@ impl Injection {
         };
         self.compare().await;
         self.complete(step().with(field::REGIONS, self.record.regions.clone()));
+        // A store that does not take over has had its turn too, or it would block the others.
+        if self.shared.options.rotates_leaders {
+            self.shared.note_led(to);
+        }
         moved
     }
 
@@ -99,7 +103,7 @@ impl Injection {
         let stores: Vec<StoreId> =
             self.shared.target.stores().await?.iter().map(|store| store.id).collect();
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            choose_move(regions, &stores, &shared.down(), random)
+            choose_move(regions, &stores, &shared.down(), &shared.turns(), random)
         };
         let (region, from, to) = self.find(pick).await?;
         self.move_peer(&region, from, to).await

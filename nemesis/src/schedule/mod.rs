@@ -11,6 +11,10 @@
 //!   one before it is in force;
 //! - `replicas` in a combination is raised first, waited for, and lowered last.
 
+mod standard;
+
+pub use standard::standard_schedule;
+
 use crate::{
     action::{Action, PlannedFault},
     draw::Draw,

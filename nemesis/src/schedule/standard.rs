@@ -1,0 +1,233 @@
+//! The schedule of the standard test: single and double pauses, with replica changes.
+//!
+//! It opens with the experiment of TiKV's guide. Rounds follow, each a pause during or just after
+//! a change of the region. Pauses and changes come from two shuffled decks, so every form occurs
+//! before any is repeated. Forms that the cluster is too small for are left out.
+
+use super::{FAULTS_MAX, STEP_MS_MIN, ScheduleConfig};
+use crate::{
+    action::{Action, PlannedFault, Whom},
+    capability::Possible,
+    draw::Draw,
+    families::FaultKind,
+};
+use rand::{RngExt, SeedableRng, seq::SliceRandom};
+use rand_chacha::ChaCha8Rng;
+
+/// A pause that begins this soon after a change meets it in progress.
+const DURING_MS_MAX: u64 = 200;
+
+/// The stores that a round pauses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Pause {
+    /// The store whose turn it is to lead, until it is deposed.
+    NextLeader,
+    /// The present leader, until it is deposed.
+    Leader,
+    /// The leader, for about an election timeout, so that it resumes as its successor begins.
+    LeaderUntilElection,
+    /// The leader, for less than a lease.
+    LeaderBriefly,
+    One,
+    Two,
+    TwoFollowers,
+    /// One voter, and another before the first resumes.
+    Staggered,
+    /// The leader, which then resumes as the others stop.
+    HandOver,
+}
+
+const PAUSES: [Pause; 15] = [
+    Pause::NextLeader,
+    Pause::NextLeader,
+    Pause::NextLeader,
+    Pause::NextLeader,
+    Pause::Leader,
+    Pause::LeaderUntilElection,
+    Pause::LeaderUntilElection,
+    Pause::LeaderUntilElection,
+    Pause::LeaderBriefly,
+    Pause::One,
+    Pause::Two,
+    Pause::TwoFollowers,
+    Pause::Staggered,
+    Pause::HandOver,
+    Pause::HandOver,
+];
+
+const CHANGES: [Option<FaultKind>; 5] = [
+    Some(FaultKind::MoveReplica),
+    Some(FaultKind::MoveReplica),
+    Some(FaultKind::MoveReplica),
+    Some(FaultKind::Replicas),
+    None,
+];
+
+/// Draws the schedule; `config.faults` is not used. With `has_experiment`, its first pause leaves a
+/// majority, if the cluster has one to spare.
+pub fn standard_schedule(
+    config: &ScheduleConfig,
+    possible: &Possible,
+    has_experiment: bool,
+) -> Vec<PlannedFault> {
+    let mut random = ChaCha8Rng::seed_from_u64(config.seed);
+    random.set_stream(1);
+    let margin_ms = config.interval_ms.min(config.duration_ms / 5);
+    let mut rounds = Rounds {
+        config,
+        possible,
+        random,
+        voters: config.replicas,
+        at_ms: margin_ms / 2,
+        planned: Vec::new(),
+    };
+    // Faults wait for the cluster, so a long schedule is often a little late.
+    let end_ms = config.duration_ms - margin_ms.max(config.duration_ms / 40);
+    if has_experiment {
+        rounds.experiment();
+    }
+    // Even a short run deposes a leader.
+    let (mut pauses, mut changes) = (vec![Pause::NextLeader], Vec::new());
+    while rounds.planned.len() <= FAULTS_MAX {
+        let fitting = rounds.planned.len();
+        let pause = deal(&mut pauses, &PAUSES, &mut rounds.random);
+        let change = match pause {
+            Pause::NextLeader => Some(FaultKind::TransferLeader),
+            _ => deal(&mut changes, &CHANGES, &mut rounds.random),
+        };
+        rounds.round(change, pause);
+        if rounds.at_ms > end_ms {
+            rounds.planned.truncate(fitting);
+            break;
+        }
+        rounds.rest(pause);
+    }
+    if rounds.planned.is_empty() {
+        rounds.at_ms = margin_ms / 2;
+        rounds.pause(Whom::One, config.pause_ms_min.min(config.duration_ms / 4).max(1), false);
+    }
+    rounds.planned
+}
+
+fn deal<T: Copy>(deck: &mut Vec<T>, cards: &[T], random: &mut ChaCha8Rng) -> T {
+    if deck.is_empty() {
+        deck.extend(cards);
+        deck.shuffle(random);
+    }
+    deck.swap_remove(0)
+}
+
+struct Rounds<'a> {
+    config: &'a ScheduleConfig,
+    possible: &'a Possible,
+    random: ChaCha8Rng,
+    /// The voters of a region after the faults so far.
+    voters: u32,
+    /// The start of the next fault.
+    at_ms: u64,
+    planned: Vec<PlannedFault>,
+}
+
+impl Rounds<'_> {
+    /// Raises the replicas and pauses two followers. A smaller cluster loses one voter.
+    fn experiment(&mut self) {
+        let length_ms = self.config.pause_ms_max.min(self.config.duration_ms / 10).max(1);
+        if self.change(FaultKind::Replicas) {
+            // The new replicas catch up meanwhile.
+            self.at_ms += self.config.interval_ms.min(self.config.duration_ms / 10);
+            self.pause(Whom::TwoFollowers, length_ms, false);
+        } else {
+            self.pause(Whom::One, length_ms, false);
+        }
+        self.at_ms += self.config.interval_ms / 2;
+    }
+
+    fn round(&mut self, change: Option<FaultKind>, pause: Pause) {
+        let (begin_ms, voters) = (self.at_ms, self.voters);
+        let has_changed = change.is_some_and(|kind| self.change(kind));
+        // These choose their leader, and that request to PD would replace the change.
+        let may_overlap = has_changed && !matches!(pause, Pause::NextLeader | Pause::HandOver);
+        let overlaps = may_overlap && self.random.random_bool(0.5);
+        if overlaps {
+            self.at_ms = begin_ms + self.between(0, DURING_MS_MAX);
+        }
+        let ScheduleConfig { pause_ms_min: short_ms, pause_ms_max: long_ms, .. } = *self.config;
+        let any_ms = self.between(short_ms, long_ms);
+        match pause {
+            Pause::NextLeader | Pause::Leader => self.pause(Whom::Leader, long_ms, overlaps),
+            Pause::LeaderUntilElection => {
+                // The longest pause is about twice the longest election timeout.
+                let length_ms = self.between(long_ms * 3 / 10, long_ms * 9 / 20).max(short_ms);
+                self.pause(Whom::Leader, length_ms, overlaps);
+            }
+            Pause::LeaderBriefly => {
+                self.pause(Whom::Leader, short_ms + (any_ms - short_ms) / 10, overlaps);
+            }
+            Pause::Two if voters > 1 => self.pause(Whom::Two, any_ms, overlaps),
+            Pause::TwoFollowers if voters > 2 => self.pause(Whom::TwoFollowers, any_ms, overlaps),
+            Pause::Staggered if voters > 2 => {
+                self.pause(Whom::One, any_ms, overlaps);
+                self.at_ms -= self.between(0, any_ms / 2);
+                self.pause(Whom::One, any_ms, true);
+            }
+            Pause::HandOver if voters > 2 => {
+                // The old leader stays alone for longer than an election timeout.
+                let what = self.action(FaultKind::PauseOverlap, any_ms.midpoint(long_ms));
+                self.add(FaultKind::PauseOverlap, what, false);
+            }
+            _ => self.pause(Whom::One, any_ms, overlaps),
+        }
+    }
+
+    /// Leaves the cluster alone, for longer after a round in which it could not serve.
+    fn rest(&mut self, pause: Pause) {
+        let intervals_halved = match pause {
+            Pause::HandOver => 4,
+            Pause::Two | Pause::TwoFollowers | Pause::Staggered if self.voters < 5 => 4,
+            Pause::NextLeader | Pause::Leader | Pause::LeaderUntilElection => 3,
+            _ => 1,
+        };
+        let mean_ms = self.config.interval_ms * intervals_halved / 2;
+        self.at_ms += self.between(mean_ms * 3 / 4, mean_ms * 5 / 4).max(STEP_MS_MIN);
+    }
+
+    /// Adds a change of the region, and returns false if the cluster does not allow it.
+    fn change(&mut self, kind: FaultKind) -> bool {
+        let voters = if kind == FaultKind::Replicas { self.config.replicas } else { self.voters };
+        if kind.spec().fits(self.possible, voters).is_err() {
+            return false;
+        }
+        let what = self.action(kind, 0);
+        if let Action::MaxReplicas { to } = what {
+            self.voters = to;
+        }
+        self.add(kind, what, false);
+        true
+    }
+
+    fn pause(&mut self, whom: Whom, length_ms: u64, overlaps: bool) {
+        let kind = match whom {
+            Whom::Leader => FaultKind::PauseLeader,
+            Whom::TwoFollowers => FaultKind::PauseTwo,
+            Whom::Two => FaultKind::PauseTwoAny,
+            Whom::One | Whom::All => FaultKind::PauseOne,
+        };
+        self.add(kind, Action::Pause { whom, length_ms }, overlaps);
+    }
+
+    fn action(&mut self, kind: FaultKind, length_ms: u64) -> Action {
+        let (config, random) = (self.config, &mut self.random);
+        let replicas_raised = self.voters != config.replicas;
+        (kind.spec().draw)(&mut Draw { config, random, length_ms, turn: 0, replicas_raised })
+    }
+
+    fn add(&mut self, kind: FaultKind, what: Action, overlaps: bool) {
+        let (begin_ms, draw) = (self.at_ms, self.random.random());
+        self.planned.push(PlannedFault { begin_ms, kind, what, overlaps, required: false, draw });
+        self.at_ms += what.expected_ms();
+    }
+
+    fn between(&mut self, low: u64, high: u64) -> u64 {
+        self.random.random_range(low..=high.max(low))
+    }
+}
