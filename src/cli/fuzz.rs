@@ -59,7 +59,7 @@ pub struct FuzzArgs {
     pub profile: Option<PathBuf>,
     /// Faults to use, separated by commas [default: the fuzz profile's, or all]
     #[arg(long, value_name = "FAULTS", value_delimiter = ',')]
-    #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
+    #[arg(value_parser = super::suggested::fault_parser(), hide_possible_values = true)]
     pub nemesis: Vec<String>,
     /// Clients to use, separated by commas [default: the fuzz profile's, or tikv-client,direct]
     #[arg(long, value_enum, value_delimiter = ',', conflicts_with = "simulate")]
@@ -134,6 +134,12 @@ impl FuzzArgs {
     /// Returns the space that plans are drawn from.
     fn space(&self) -> Result<Space, Failure> {
         let mut profile = match &self.profile {
+            Some(path) if !path.exists() && matches!(path.to_str(), Some("fast" | "tikv")) => {
+                let why = "--profile of fuzz names a file (docs/fuzzing.md), and there is none of \
+                           this name; the Raft timing is --profile of test and simulate";
+                let exit = Exit::of_unread(&std::io::ErrorKind::NotFound.into());
+                return Err(Failure::new(exit, why));
+            }
             Some(path) => FuzzProfile::read(path)?,
             None => FuzzProfile::default(),
         };

@@ -13,6 +13,7 @@ mod doctor;
 #[cfg(test)]
 mod documented;
 mod ending;
+mod equivalents;
 mod examples;
 mod export;
 mod fuzz;
@@ -97,7 +98,7 @@ use terminal::escaped;
 
 /// The parsed command line.
 #[derive(Debug, Parser)]
-#[command(name = "jepsen-tikv", version)]
+#[command(name = "jepsen-tikv", version, mut_subcommands(equivalents::with_aliases))]
 #[command(about = "Jepsen-style tester for TiKV: injects faults and checks that it stays correct")]
 pub struct Cli {
     /// The amount of messages beside the results
@@ -174,6 +175,7 @@ pub enum Command {
     /// Browse and compare runs in a browser
     Serve(ServeArgs),
     /// Check recorded histories offline
+    #[command(alias = "analyze")]
     Check(CheckArgs),
     /// Verify the proof of a verdict, independently of the checker
     Verify(VerifyArgs),
@@ -303,6 +305,9 @@ pub fn parse_from<T: Into<OsString> + Clone>(
 /// Returns the failure of wrong usage. An error quotes arguments, so where one contains characters
 /// that a terminal obeys or that begin a line, the error is the one of the escaped arguments.
 fn usage_failure(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Failure {
+    if let Some(hint) = equivalents::hint(&error) {
+        return Failure::usage(hint);
+    }
     let is_harmless = |text: &str| escaped(text) == text;
     let given: Vec<_> = arguments.iter().map(|it| it.to_string_lossy()).collect();
     let environment_is_harmless = defaults::of_environment().all(|it| is_harmless(&it));

@@ -31,6 +31,11 @@ impl TypedValueParser for Suggested {
     }
 }
 
+/// Returns the parser of faults' names, which resolves their aliases.
+pub fn fault_parser() -> impl TypedValueParser<Value = String> {
+    Suggested(nemesis::Faults::known_names).map(|name| super::equivalents::fault_name(&name))
+}
+
 /// Returns the names of the embedded cluster's defects.
 pub fn defect_names() -> Vec<&'static str> {
     Defect::every().map(Defect::name).collect()

@@ -199,7 +199,8 @@ impl YcsbSettings {
         let refuse = |sentence: String| Err(Failure::usage(sentence));
         if self.record_count == 0 {
             return refuse(
-                "recordcount is 0: set the number of records, for example -p recordcount=10000"
+                "recordcount is 0: set the number of records, for example -p recordcount=10000. \
+                 This command only generates load, as go-ycsb does; `jepsen-tikv test` runs a test"
                     .into(),
             );
         }

@@ -21,8 +21,10 @@ pub enum WorkloadName {
     /// changes.
     Bank,
     /// Transactions: appends to lists, and reads of them.
+    #[value(alias = "list-append")]
     Append,
     /// Transactions: reads and writes of several keys.
+    #[value(alias = "rw-register")]
     TxnRegister,
     /// Transactions: reads of a number, and writes of the next one.
     Counter,
