@@ -18,6 +18,7 @@ const CONTROL_MS_MAX: u64 = 1_000;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
+#[expect(clippy::large_enum_variant, reason = "released variants cannot be boxed")]
 pub enum Observation {
     /// The checks begin.
     Setup(Setup),

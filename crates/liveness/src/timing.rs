@@ -59,6 +59,9 @@ pub struct Timing {
     /// How long a restarted server's name can resolve to its old address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dns_cache_ms: Option<u64>,
+    /// The address of the store with the longest lease, if that outlasts an election timeout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub long_lease_at: Option<String>,
 }
 
 /// A promise about progress.
@@ -174,7 +177,15 @@ impl Timing {
         latest.sort_unstable();
         let (median, election_max_ms) = (latest[(latest.len() - 1) / 2], latest[latest.len() - 1]);
         let hangs = each(&|it| timer(it, "/raftstore/disk-hang-timeout", 0));
+        let shown =
+            all.iter().filter(|it| it.pointer("/raftstore/raft-base-tick-interval").is_some());
+        let outlasts = |it: &&Value| shown.clone().any(|other| lease(it) > earliest(other));
+        let address = |it: &Value| {
+            let names = ["advertise-addr", "addr"].map(|name| it["server"][name].as_str());
+            names.into_iter().flatten().find(|it| !it.is_empty()).unwrap_or("?").to_owned()
+        };
         Self {
+            long_lease_at: shown.clone().max_by_key(|it| lease(it)).filter(outlasts).map(address),
             election_min_ms: each(&earliest).into_iter().min().unwrap_or(0),
             election_max_ms,
             election_median_ms: (median < election_max_ms).then_some(median),
@@ -194,6 +205,17 @@ impl Timing {
                 .iter()
                 .any(|it| it.pointer("/raftstore/raft-base-tick-interval").is_none()),
         }
+    }
+
+    /// Warns if a store can still hold its lease after others have elected a new leader.
+    pub fn lease_warning(&self) -> Option<String> {
+        Some(format!(
+            "warning: the store at {} can serve stale reads, because its lease of {} outlasts \
+             another store's election timeout of {}: lower its raftstore.raft-store-max-leader-lease",
+            self.long_lease_at.as_ref()?.escape_debug(),
+            seconds(self.lease_ms),
+            seconds(self.election_min_ms)
+        ))
     }
 
     /// The timers that decide a failover, in words.
@@ -299,4 +321,26 @@ fn duration_ms(mut text: &str) -> Option<u64> {
         text = rest;
     }
     Some((total as u64).min(TIMER_MS_MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_lease_that_was_seen_to_outlast_an_election_timeout_is_warned_of() {
+        let store = |addr: &str, ticks: u64, lease: &str| {
+            serde_json::json!({ "server": { "addr": addr }, "raftstore": {
+                "raft-base-tick-interval": "100ms",
+                "raft-election-timeout-ticks": ticks,
+                "raft-store-max-leader-lease": lease,
+            }})
+        };
+        let beside =
+            |other| Timing::read(&[store("a:1", 10, "900ms"), other], &Value::Null).lease_warning();
+        let warning = beside(store("b:2", 100, "9s")).expect("a warning");
+        assert!(["b:2", "lease of 9 s", "timeout of 1 s"].iter().all(|it| warning.contains(it)));
+        assert_eq!(beside(store("b:2", 100, "900ms")), None);
+        assert_eq!(beside(Value::Null), None);
+    }
 }
