@@ -55,6 +55,7 @@ mod real_tikv;
 mod releases;
 mod server_settings;
 mod simulation;
+mod standard_test;
 mod targets;
 mod tiup;
 mod transaction_findings;

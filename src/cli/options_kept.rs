@@ -64,6 +64,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--fail-fast", "", InExecution),
     ("--failover-max 10s", "", InFile),
     ("--failpoint 'on_handle_apply=5%sleep(100)'", REAL, InFile),
+    ("--fault-length 1s..9s", "", InFile),
     (
         "--gc",
         "--target binaries --tikv-server /bin/false --pd-server /bin/false --workload bank",

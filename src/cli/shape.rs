@@ -17,9 +17,9 @@ pub struct ShapeArgs {
     /// With --target attach the topology is discovered from the cluster.
     #[arg(long, value_name = "N", default_value_t = 6)]
     pub stores: u32,
-    /// Number of replicas of a region
-    #[arg(long, value_name = "N", default_value_t = 3)]
-    pub replicas: u32,
+    /// Number of replicas of a region [default: 3; the standard test also has 5]
+    #[arg(long, value_name = "N")]
+    pub replicas: Option<u32>,
     /// Number of regions that the workload's keys are split into
     #[arg(long, value_name = "N", default_value_t = 1, hide_short_help = true)]
     pub regions: u32,
@@ -75,7 +75,7 @@ impl ShapeArgs {
     pub fn shape(&self) -> Result<ClusterShape, PlanError> {
         Ok(ClusterShape {
             stores: self.stores,
-            replicas: self.replicas,
+            replicas: self.replicas.unwrap_or(ClusterShape::default().replicas),
             // Its flag is that of the target, which may be PD's addresses.
             pds: 1,
             regions: self.regions,

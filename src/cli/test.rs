@@ -1,7 +1,7 @@
 //! The flags of `test`, and their conversion to a checked [`Plan`].
 
 use super::{
-    EndingArgs, parse_ms, shape::ShapeArgs, suggested::Suggested, target::TargetArgs,
+    EndingArgs, parse_ms, shape::ShapeArgs, suggested::fault_parser, target::TargetArgs,
     transactions::TransactionArgs, watching::WatchingArgs,
 };
 use crate::failure::{Exit, Failure};
@@ -15,6 +15,10 @@ use plan::config::{
 use plan::{Execution, Interleave, Plan, raft::RaftFaults};
 use run::HISTORY_SEGMENT_MIB;
 use std::path::PathBuf;
+
+/// The standard test's operations per simulated second. A simulation's cost grows with its
+/// operations, and what it finds with its faults.
+const SIMULATED_RATE: u64 = 200;
 
 /// The value of a flag that is `on` or `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -38,11 +42,14 @@ pub struct TestArgs {
     pub shape: ShapeArgs,
     /// Faults, as listed by `jepsen-tikv nemeses`
     ///
+    /// `pause-two` on its own is the standard test: single and double pauses with replica changes
+    /// (docs/standard-test.md).
+    ///
     /// Separate several with commas. `none` injects no faults; `mix` injects all that the target
     /// supports, overlapping. `ACTION@VICTIM[=SIZE]` aims a fault, as in `kill@leader` or
     /// `slow-disk@pd-leader=50ms`.
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
-    #[arg(value_parser = Suggested(Faults::known_names), hide_possible_values = true)]
+    #[arg(value_parser = fault_parser(), hide_possible_values = true)]
     #[arg(value_name = "FAULTS", default_value_if("interleave", "true", "none"))]
     #[arg(default_value_if("raft_faults", "true", "none"))]
     pub nemesis: Vec<String>,
@@ -63,22 +70,30 @@ pub struct TestArgs {
     #[arg(long, value_name = "TIME", value_parser = parse_ms, help_heading = "Faults")]
     #[arg(hide_short_help = true)]
     pub nemesis_interval: Option<u64>,
-    /// Shortest pause in milliseconds [default: below the profile's lease]
+    /// Length of each fault: a time such as 30s, or a range such as 500ms..10s
+    #[arg(long, value_name = "TIME", value_parser = parse_range_ms, help_heading = "Faults")]
+    #[arg(hide_short_help = true, conflicts_with_all = ["pause_ms_min", "pause_ms_max"])]
+    pub fault_length: Option<(u64, u64)>,
+    /// Shortest fault, in milliseconds or with a unit [default: below the profile's lease]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
+    #[arg(value_parser = |text: &str| text.parse::<u64>().or_else(|_| parse_with_unit_ms(text)))]
     pub pause_ms_min: Option<u64>,
-    /// Longest pause in milliseconds [default: above the servers' election timeout]
+    /// Longest fault, in milliseconds or with a unit [default: above the servers' election timeout]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
+    #[arg(value_parser = |text: &str| text.parse::<u64>().or_else(|_| parse_with_unit_ms(text)))]
     pub pause_ms_max: Option<u64>,
     /// Largest drift of clock-skew in percent [default: within what leases tolerate]
     ///
     /// With more, a correct cluster can serve stale reads, and the summary says so.
     #[arg(long, value_name = "PERCENT", help_heading = "Faults", hide_short_help = true)]
     pub clock_drift: Option<u32>,
-    /// The workload
-    #[arg(long, value_enum, default_value = "ycsb-a", help_heading = "Workload")]
+    /// The workload [default: ycsb-a]
+    ///
+    /// Without this flag, the standard test adds CAS, deletes, scans and batches on a few more keys.
+    #[arg(long, value_enum, help_heading = "Workload")]
     #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
     #[arg(default_value_if("raft_faults", "true", "register"))]
-    pub workload: WorkloadName,
+    pub workload: Option<WorkloadName>,
     /// Run short episodes of a few transactions, with every request scheduled from the seed
     ///
     /// They replace the workload and the faults, and failures are shrunk to a few requests. The
@@ -152,7 +167,7 @@ pub struct TestArgs {
     /// Number of clients that are mostly idle and keep stale region caches [default: a quarter]
     #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub idle_clients: Option<u32>,
-    /// Operations per second across all clients [default: unlimited]
+    /// Operations per second across all clients [default: unlimited; 200 in a simulated standard test]
     #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub rate: Option<u64>,
     /// Timeout of one operation (seconds, or with a unit: 500ms)
@@ -160,6 +175,8 @@ pub struct TestArgs {
     #[arg(value_name = "TIME", hide_short_help = true)]
     pub op_timeout: u64,
     /// Duration of the workload and faults (seconds, or 90s, 5m)
+    ///
+    /// --time-limit is another name for it.
     #[arg(long, default_value = "60", value_parser = parse_ms, help_heading = "Time")]
     pub time: u64,
     /// Random seed [default: random, and printed]
@@ -197,13 +214,47 @@ pub struct TestArgs {
     pub counterexamples_max: u32,
 }
 
+fn parse_range_ms(text: &str) -> Result<(u64, u64), String> {
+    let (least, most) = text.split_once("..").unwrap_or((text, text));
+    let (least, most) = (parse_ms(least)?, parse_ms(most)?);
+    let is_usable = least <= most && most > 0;
+    is_usable.then_some((least, most)).ok_or("expected a time above 0, or SHORTER..LONGER".into())
+}
+
+fn parse_with_unit_ms(text: &str) -> Result<u64, String> {
+    if text.ends_with(['s', 'm', 'h']) {
+        parse_ms(text)
+    } else {
+        Err("expected whole milliseconds, or a number with ms, s, m or h".into())
+    }
+}
+
 impl TestArgs {
+    fn workload(&self) -> WorkloadName {
+        self.workload.unwrap_or(WorkloadName::YcsbA)
+    }
+
+    fn fault_ms_min(&self) -> Option<u64> {
+        self.fault_length.map(|(least, _)| least).or(self.pause_ms_min)
+    }
+
+    fn fault_ms_max(&self) -> Option<u64> {
+        self.fault_length.map(|(_, most)| most).or(self.pause_ms_max)
+    }
+
+    /// Returns true if `pause-two` stands for the standard test, and not for its released meaning.
+    fn is_standard_test(&self, config: &Config) -> bool {
+        config.allows_standard_test()
+            && self.shape.replicas.is_none()
+            && !self.liveness.config().has_service_bounds()
+    }
+
     /// Returns the options that a plan's file does not store.
     pub fn execution(&self) -> Execution {
         let mut execution = self.watching.execution(self.ending);
         execution.fail_fast = self.fail_fast;
         execution.free_interval = self.nemesis_interval.is_none();
-        execution.free_pause_max = self.pause_ms_max.is_none();
+        execution.free_pause_max = self.fault_ms_max().is_none();
         execution.history_segment_mib = Some(self.history_segment);
         execution.counterexamples_max = Some(self.counterexamples_max);
         execution
@@ -213,7 +264,7 @@ impl TestArgs {
     fn client(&self) -> Result<ClientName, Failure> {
         let client = self.client.unwrap_or(match self.replica_read {
             _ if self.client_command.is_some() => ClientName::Command,
-            _ if self.workload.is_transactional() => ClientName::Direct,
+            _ if self.workload().is_transactional() => ClientName::Direct,
             _ if self.transport == Transport::Batch || self.raft_faults => ClientName::Direct,
             // A client that is slow to fail over would be taken for a slow cluster.
             _ if self.liveness.config().has_service_bounds() => ClientName::Direct,
@@ -232,8 +283,15 @@ impl TestArgs {
     }
 
     /// Returns the checked plan of a configuration from [`Self::config`].
-    pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
-        let mut plan = Plan::draw(config)?;
+    pub fn plan(&self, mut config: Config) -> Result<Plan, Failure> {
+        let mut plan = if self.is_standard_test(&config) {
+            if config.target.capabilities().virtual_time {
+                config.workload.rate.get_or_insert(SIMULATED_RATE);
+            }
+            Plan::draw_standard(config, self.workload.is_none())?
+        } else {
+            Plan::draw(config)?
+        };
         if let Some(percent) = self.clock_drift {
             plan = plan.with_clock_drift(percent)?;
         }
@@ -249,9 +307,13 @@ impl TestArgs {
         plan.boundary_values = self.boundary_values;
         plan.execution = self.execution();
         plan.zones = self.zones.map_or(0, u32::from);
-        if plan.liveness.has_service_bounds() {
-            plan = plan
-                .into_experiment(self.nemesis_interval, self.pause_ms_max.or(self.pause_ms_min))?;
+        if plan.is_standard_test() {
+            plan = plan.redrawn(plan.config.clone())?;
+        } else if plan.liveness.has_service_bounds() {
+            plan = plan.into_experiment(
+                self.nemesis_interval,
+                self.fault_ms_max().or(self.fault_ms_min()),
+            )?;
         }
         plan.check_change_feed()?;
         plan.check_options()?;
@@ -268,7 +330,7 @@ impl TestArgs {
         let target = self.target.target()?;
         let transactions = self.transactions.config(&target);
         let mut shape = ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? };
-        let mut name = default_name(self.workload, &faults);
+        let mut name = default_name(self.workload(), &faults);
         if self.interleave {
             (name, shape.replicas) = ("interleave".into(), shape.stores);
         }
@@ -283,25 +345,25 @@ impl TestArgs {
         if self.raft_faults {
             name = "raft-faults".into();
         }
-        let config = Config {
+        let mut config = Config {
             name: self.name.clone().unwrap_or(name),
             seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
             target,
             cluster: shape,
             workload: WorkloadConfig {
-                name: self.workload,
+                name: self.workload(),
                 operations: OperationWeights::given(&self.operations),
                 keys: self
                     .keys
                     .or(ranges.map(|it| it * 16))
-                    .unwrap_or(self.workload.default_keys()),
+                    .unwrap_or(self.workload().default_keys()),
                 distribution: self.distribution,
                 value_bytes: self.value_bytes,
                 client: self.client()?,
                 client_command: self.client_command.clone(),
                 lie: self.lie,
                 client_retries: false,
-                atomic: self.atomic.unwrap_or(self.workload.atomic()),
+                atomic: self.atomic.unwrap_or(self.workload().atomic()),
                 replica_read: self.replica_read,
                 transport: self.transport,
                 transactions,
@@ -317,13 +379,16 @@ impl TestArgs {
             nemesis: NemesisConfig {
                 faults,
                 interval_ms: self.nemesis_interval.unwrap_or(times.interval_ms),
-                pause_ms_min: self.pause_ms_min.unwrap_or(times.pause_ms_min),
+                pause_ms_min: self.fault_ms_min().unwrap_or(times.pause_ms_min),
                 pause_ms_max: self
                     .pause_ms_max
-                    .unwrap_or_else(|| times.pause_ms_max.max(self.pause_ms_min.unwrap_or(0))),
+                    .unwrap_or_else(|| times.pause_ms_max.max(self.fault_ms_min().unwrap_or(0))),
             },
             time_ms: self.time,
         };
+        if self.is_standard_test(&config) {
+            config.cluster.replicas = config.cluster.replicas.min(config.cluster.stores);
+        }
         config.check()?;
         Ok(config)
     }
@@ -404,6 +469,33 @@ mod tests {
     }
 
     #[test]
+    fn pause_two_is_the_standard_test_unless_a_user_may_rely_on_its_released_meaning() {
+        let plan = |line: &str| {
+            let parsed = Cli::try_parse_from(line.split_whitespace()).expect(line);
+            let Command::Test(args) = parsed.command else { panic!("not a test command") };
+            args.plan(args.config().expect(line)).expect(line)
+        };
+        for (flags, is_standard, is_contended) in [
+            ("", true, true),
+            ("--nemesis pause-two --time 300", true, true),
+            ("--stores 1 --time 1", true, true),
+            ("--workload ycsb-a", true, false),
+            ("--workload bank", true, false),
+            ("--client-command worker", true, false),
+            ("--replicas 3", false, false),
+            ("--nemesis pause-two,kill-one", false, false),
+            ("--p99-max 1s", false, false),
+            ("--target attach --pd 127.0.0.1:1", false, false),
+        ] {
+            let first = plan(&format!("jepsen-tikv test {flags}"));
+            let repeated = plan(&first.command_line().expect("a command"));
+            assert_eq!(repeated.to_json().ok(), first.to_json().ok(), "{flags}");
+            let meaning = (first.is_standard_test(), first.has_contended_keys());
+            assert_eq!(meaning, (is_standard, is_contended), "{flags}");
+        }
+    }
+
+    #[test]
     fn client_retries_select_the_stock_client() {
         let client = |flags: &[&str]| config(flags).map(|it| it.workload.client).ok();
         assert_eq!(client(&["--client-retries", "on"]), Some(ClientName::TikvClientStock));
@@ -426,7 +518,7 @@ mod tests {
         for (flags, named) in [
             (vec!["--time", "0"], "--time"),
             (vec!["--stores", "0"], "--stores"),
-            (vec!["--stores", "2"], "--replicas"),
+            (vec!["--stores", "2", "--nemesis", "kill-one"], "--replicas"),
             (vec!["--replicas", "0"], "--replicas"),
             (vec!["--keys", "0"], "--keys"),
             (vec!["--concurrency", "0"], "--concurrency"),

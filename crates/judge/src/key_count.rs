@@ -37,6 +37,12 @@ impl CountFinder {
 
     /// Takes one event of the history, in order.
     pub fn observe(&mut self, event: EventRef<'_>) {
+        // A count in the middle of a run ends so, and must not stand in for the one after healing.
+        if matches!(event.what, WhatRef::Invoke(OperationRef::Delete { key })
+            if key == self.range.one_more.as_bytes())
+        {
+            *self = Self::new(self.range.clone());
+        }
         let WhatRef::Complete(operation, OutcomeRef::Ok(answer)) = event.what else { return };
         match (operation, answer) {
             (OperationRef::Put { key, .. }, AnswerRef::Done)

@@ -84,6 +84,7 @@ pub mod promises {
         checks::{
             end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events},
             guarantees::{RECOVERY_FIELD, TIMESTAMPS_FIELD},
+            paused_count::NAME as PAUSED_COUNT,
         },
         vacuity::MODES_FIELD,
     };

@@ -167,6 +167,16 @@ impl Plan {
             (defaults.nemesis.interval_ms, defaults.nemesis.pause_ms_max) = (u64::MAX, u64::MAX);
             defaults.nemesis.pause_ms_min = self.config.nemesis.pause_ms_min;
         }
+        if let Some(standard) = self.standard() {
+            // `--replicas` turns the standard test off, and `--workload` its contended keys.
+            defaults.cluster.replicas = self.config.cluster.replicas;
+            let is_default = self.config.workload.name == defaults.workload.name;
+            words.extend(
+                (is_default && !standard.contended_keys).then(|| "--workload ycsb-a".into()),
+            );
+        } else if self.config.allows_standard_test() {
+            defaults.cluster.replicas = 0;
+        }
         words.extend(self.option_flags());
         words.insert(0, self.config.command_line(&defaults));
         words.join(" ")

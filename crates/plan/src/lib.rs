@@ -28,6 +28,7 @@ pub mod raft;
 pub mod read_paths;
 mod reading;
 pub mod scenario;
+mod standard;
 pub mod times;
 
 pub use config::stress;
@@ -79,6 +80,9 @@ pub struct Plan {
     /// of `config.nemesis.faults` in turn.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     aims: Vec<aims::ListedAim>,
+    /// The additions of the standard test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    standard_test: Option<standard::StandardTest>,
     /// The number of zones of a cluster that the tester starts.
     #[serde(default, skip_serializing_if = "liveness::is_default")]
     pub zones: u32,
@@ -151,11 +155,7 @@ impl Plan {
     fn draw_with(mut config: Config, clock_drift_percent: Option<u32>) -> Result<Self, PlanError> {
         stress::resolve(&mut config)?;
         let schedule = schedule(&schedule_config(&config, clock_drift_percent)?);
-        if schedule.len() > FAULTS_MAX {
-            return Err(PlanError::Config(format!(
-                "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
-            )));
-        }
+        limit_faults(&schedule)?;
         let mut plan = Self {
             format: FORMAT.into(),
             version: VERSION,
@@ -164,6 +164,7 @@ impl Plan {
             config,
             schedule,
             aims: Vec::new(),
+            standard_test: None,
             zones: 0,
             scenario: None,
             branch: None,
@@ -210,12 +211,18 @@ impl Plan {
 
     /// Draws the schedule again for another configuration, and keeps the rest of the plan.
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
+        let is_standard = self.is_standard_test() && config.allows_standard_test();
+        let names = config.nemesis.faults.clone();
+        let config = if is_standard { standard::without_faults(config) } else { config };
         let Self { tool_version, config, schedule, aims, .. } =
             Self::draw_with(config, self.clock_drift_percent)?;
         let (scenario, branch) = (None, None);
         let mut plan =
             Self { tool_version, config, schedule, aims, scenario, branch, ..self.clone() };
-        if plan.liveness.has_service_bounds() {
+        if is_standard {
+            plan.config.nemesis.faults = names;
+            plan.deal_standard_faults()?;
+        } else if plan.liveness.has_service_bounds() {
             plan.hold_faults()?;
         }
         Ok(plan)
@@ -251,6 +258,9 @@ impl Plan {
     /// the file.
     pub fn repeated_by(&self, file: &Path) -> Result<String, PlanError> {
         let is_edited = || -> Result<bool, PlanError> {
+            if self.is_standard_test() && !self.config.allows_standard_test() {
+                return Ok(true);
+            }
             let drawn = self.redrawn(self.config.clone())?;
             Ok(drawn.schedule != self.schedule
                 || drawn.aims() != self.aims()
@@ -279,7 +289,7 @@ impl Plan {
         survey: impl FnOnce(&Config) -> Result<Config, E>,
     ) -> Result<Self, E> {
         self.config = survey(&self.config)?;
-        faults(&self.config)?;
+        self.configured_faults()?;
         self.narrow_aims();
         Ok(self)
     }
@@ -357,7 +367,10 @@ impl Plan {
 
     /// Warnings for the user before the start, in sentences.
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        let (mut faults, planned) = (faults(&self.config)?, self.planned());
+        let (mut faults, planned) = (self.configured_faults()?, self.planned());
+        if self.is_standard_test() {
+            faults.kinds.clear();
+        }
         // A kind says nothing about the victims of an aimed fault.
         faults
             .kinds
@@ -488,6 +501,15 @@ impl Plan {
         text.push(b'\n');
         Ok(text)
     }
+}
+
+fn limit_faults(schedule: &[PlannedFault]) -> Result<(), PlanError> {
+    if schedule.len() > FAULTS_MAX {
+        return Err(PlanError::Config(format!(
+            "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
+        )));
+    }
+    Ok(())
 }
 
 fn schedule_config(

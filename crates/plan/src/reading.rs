@@ -4,7 +4,7 @@
 //! in turn. The text is a plan of this version. Every field is known and has a value of its type.
 //! The values make sense together, like those of flags.
 
-use super::{FORMAT, Plan, VERSION, faults, fits, possible};
+use super::{FORMAT, Plan, VERSION, fits, possible};
 use crate::{
     PlanError,
     config::{ClientName, bounds::WEEK_MS},
@@ -151,7 +151,7 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
         None => failure.to_string(),
     };
     plan.config.check().map_err(in_field)?;
-    faults(&plan.config).map_err(|failure| format!("config.nemesis.faults: {failure}"))?;
+    plan.configured_faults().map_err(|failure| format!("config.nemesis.faults: {failure}"))?;
     if let Some(scenario) = &plan.scenario {
         fits(&plan.config, scenario).map_err(|failure| format!("scenario: {failure}"))?;
     }

@@ -215,10 +215,7 @@ fn rows(
     }
     rows.extend(crate::observers::totals(details));
     rows.extend(measurements(judgement, details, room.columns, extent));
-    if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
-        let text = format!("{}, then {} after one more put", count(before), count(after));
-        rows.push(EndingRow::prose("keys", text));
-    }
+    rows.extend(crate::pauses::key_counts(judgement, details));
     rows.extend(transactions::promise(judgement));
     rows.extend(internals::rows(judgement, extent));
     let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
@@ -227,6 +224,7 @@ fn rows(
         let text = format!("{} occurred, which is allowed; --details shows it", listed(&allowed));
         rows.push(EndingRow::prose("note", text));
     }
+    rows.extend(crate::pauses::limits(judgement));
     rows.extend(labelled("note", details.assumed.clone()));
     if let Some(reads) = judgement.unchecked_reads {
         let reads = counted(reads, "read");

@@ -23,6 +23,7 @@ mod internals;
 mod known;
 mod larger_budget;
 mod observers;
+mod pauses;
 mod progress;
 mod service;
 mod tested;

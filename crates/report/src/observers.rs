@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
-const SHOWN_ELSEWHERE: [&str; 16] = [
+const SHOWN_ELSEWHERE: [&str; 17] = [
     "operations",
     "scenario",
     "recovery",
@@ -25,6 +25,7 @@ const SHOWN_ELSEWHERE: [&str; 16] = [
     "traffic",
     "faults",
     "key-count",
+    "paused-count",
     "transactions",
     "modes",
     "replicas",

@@ -41,6 +41,26 @@ pub async fn count(
     counts
 }
 
+/// Counts as [`count`] does, and deletes the extra key, so that the run can count again later.
+pub async fn count_and_undo(
+    range: &CountedRange,
+    library: &dyn RawKv,
+    client: &mut Client,
+    (op_timeout, patience): (Duration, Duration),
+) {
+    if count(range, library, client, op_timeout, patience).await.before.is_none() {
+        return;
+    }
+    let until = Instant::now() + patience;
+    while Instant::now() < until {
+        let delete = Operation::Delete { key: range.one_more.clone().into_bytes() };
+        if let (_, Outcome::Ok(_)) = client.execute(library, "DELETE", delete, op_timeout).await {
+            break;
+        }
+        tokio::time::sleep(TRY_AGAIN_AFTER).await;
+    }
+}
+
 /// Counts again after the extra put.
 pub async fn count_again(
     range: &CountedRange,

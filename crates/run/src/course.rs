@@ -50,7 +50,7 @@ use judge::{
     ended_early::{EndedEarly, Why},
     not_whole::NotWhole,
 };
-use nemesis::{NemesisReport, Observer, Target};
+use nemesis::{NemesisReport, Observer};
 use plan::{
     config::{AtomicMode, ClientName, Config, Transport},
     scenario::ScenarioConfig,
@@ -113,6 +113,9 @@ impl Course<'_> {
         self.stage.prepare().await?;
         self.stage.cluster.set_split_keys(self.stage.workload.keys_of_regions());
         self.stage.cluster.read_builds().await;
+        if let Some(warning) = self.stage.cluster.timing().await.lease_warning() {
+            self.progress.line(&warning);
+        }
         let (looking, listener) = self.looks_for_violations()?;
         let options =
             RecorderOptions { segment_bytes_max: self.options.history_segment_bytes, listener };
@@ -399,7 +402,7 @@ impl Course<'_> {
         let hurt = async {
             let hurt = match &self.stage.plan.scenario {
                 None => {
-                    let hurt = self.carry_out_schedule(observer, monitor, &stop_signal);
+                    let hurt = self.carry_out_schedule(observer, (workers, monitor), &stop_signal);
                     let moves = run_observer.leaders.watch(&*self.stage.cluster, &*run_observer);
                     tokio::select! {
                         hurt = hurt => hurt,
@@ -479,7 +482,7 @@ impl Course<'_> {
     async fn carry_out_schedule(
         &self,
         observer: Arc<dyn Observer>,
-        monitor: Option<&Monitor<'_, UnderTest>>,
+        (workers, monitor): (&Workers, Option<&Monitor<'_, UnderTest>>),
         stop_signal: &watch::Receiver<bool>,
     ) -> Worked {
         let plan = self.stage.plan;
@@ -488,10 +491,8 @@ impl Course<'_> {
         {
             self.progress.line(&format!("lose-store: {failure}"));
         }
-        let target: Arc<dyn Target> = self.stage.cluster.clone();
         let (limits, stop) = (self.stage.cluster.limits(plan), stop_signal.clone());
-        let report =
-            nemesis::run_within(&plan.schedule, plan.aims(), limits, target, observer, stop).await;
+        let report = self.stage.inject(workers, limits, observer, stop).await;
         Worked { unhealed: self.unhealed(&report), counted: false }
     }
 

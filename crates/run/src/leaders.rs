@@ -58,7 +58,10 @@ impl LeadersWatched {
         // A fault that moved leadership first names the leader at that time.
         let leader = led.map_or_else(|| begun.get(field::LEADER), |store| store.id);
         if let ((Some(fault), Some(name), Some(region)), Some(leader)) = (named, leader) {
-            self.lock().push(Watched { fault, name, region, leader, over: None });
+            let mut watched = self.lock();
+            // A fault that starts over pauses the same leader again.
+            watched.retain(|it| (it.fault, it.region, it.leader) != (fault, region, leader));
+            watched.push(Watched { fault, name, region, leader, over: None });
         }
     }
 

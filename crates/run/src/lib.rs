@@ -20,6 +20,7 @@ mod fail_fast;
 #[cfg(test)]
 mod fixtures;
 mod gc;
+mod injection;
 mod inspection;
 mod interleaving;
 pub mod interrupt;

@@ -261,22 +261,7 @@ impl Recording {
     }
 
     fn note_fresh_key(&self, write: &Operation) {
-        // One key of a batch is enough, since its keys are alike.
-        let key = match write {
-            Operation::Put { key, .. } | Operation::Cas { key, .. } | Operation::Delete { key } => {
-                key
-            }
-            Operation::BatchPut { pairs } if !pairs.is_empty() => &pairs[0].0,
-            Operation::BatchDelete { keys } if !keys.is_empty() => &keys[0],
-            Operation::DeleteRange { start, .. } => start,
-            Operation::Transaction(request) => {
-                match request.steps.iter().find(|step| !step.is_read()) {
-                    Some(write) => write.key(),
-                    None => return,
-                }
-            }
-            _ => return,
-        };
+        let Some(key) = written_key(write) else { return };
         let mut keys = self.fresh_keys.lock().unwrap_or_else(PoisonError::into_inner);
         if keys.len() == FRESH_KEYS_MAX {
             keys.pop_front();
@@ -442,6 +427,22 @@ impl Client {
             self.id = shared.fresh_id();
         }
         (operation, outcome)
+    }
+}
+
+/// A key that an operation writes. One key of a batch is enough, since its keys are alike.
+pub(crate) fn written_key(operation: &Operation) -> Option<&Key> {
+    match operation {
+        Operation::Put { key, .. } | Operation::Cas { key, .. } | Operation::Delete { key } => {
+            Some(key)
+        }
+        Operation::BatchPut { pairs } => pairs.first().map(|(key, _)| key),
+        Operation::BatchDelete { keys } => keys.first(),
+        Operation::DeleteRange { start, .. } => Some(start),
+        Operation::Transaction(request) => {
+            Some(request.steps.iter().find(|it| !it.is_read())?.key())
+        }
+        _ => None,
     }
 }
 

@@ -246,6 +246,11 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
             load_batch: self.load_batch(),
+            are_busy: watch::Sender::new(true),
+            contended: self.plan.has_contended_keys().then(|| {
+                let config = Workload::contended(&self.plan.config);
+                (Workload::of(&config), self.cluster.library(&config, self.op_timeout()))
+            }),
         }
     }
 
@@ -347,6 +352,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
         }
         header.fields.extend((modes > 0).then(|| (promises::MODES_FIELD.to_owned(), modes.into())));
+        if self.plan.counted_pause().is_some() {
+            let range = serde_json::json!(self.counted_range());
+            header.fields.insert(promises::PAUSED_COUNT.into(), range);
+        }
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
             header.fields.insert("versions".into(), serde_json::json!(builds));

@@ -55,6 +55,9 @@ pub struct Generator {
 /// The size of the sample of keys: they are hashed, so a sample shows the distribution of all.
 const KEYS_SEEN: u64 = 10_000;
 
+/// About one for each contending client, so that their operations often meet.
+const CONTENDED_KEYS: u64 = 4;
+
 /// The next thing that a client asks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Request {
@@ -94,6 +97,18 @@ impl Workload {
             workload.part = Some(Self::prefix_range(&prefix));
         }
         workload
+    }
+
+    /// The configuration of the standard test's contending clients. Their keys sort just before the
+    /// counted range, in its region. Only they write these keys, so only they need atomic mode.
+    pub fn contended(config: &Config) -> Config {
+        let mut config = config.clone();
+        let workload = &mut config.workload;
+        (workload.name, workload.atomic) =
+            (WorkloadName::Register, WorkloadName::Register.atomic());
+        workload.keys = CONTENDED_KEYS;
+        workload.prefix.push_str("usertable:");
+        config
     }
 
     /// The configured workload on a cluster that speaks this API; the same seed gives the same

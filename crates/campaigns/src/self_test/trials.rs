@@ -45,8 +45,8 @@ const fn plan(flags: &'static str, takes_s: u64) -> TrialPlan {
     TrialPlan { flags, takes_s }
 }
 
-const OVERLAP: TrialPlan =
-    plan("--nemesis pause-overlap --pause-ms-min 2000 --keys 500 --time 20", 30);
+const STANDARD: TrialPlan =
+    plan("--nemesis pause-two --stores 3 --keys 500 --rate 400 --time 20", 25);
 /// With tikv-client a refused write leaves the old route, and a read that is refused too finds the
 /// new one. Where any peer answers reads, none is refused, so the route stays wrong, and even the
 /// load can fail. The direct client asks PD.
@@ -184,7 +184,7 @@ pub const CANARY: DefectTrial =
 /// Returns the trial of a defect.
 pub fn of(defect: Defect) -> DefectTrial {
     let (plan, quick) = match defect {
-        Defect::StaleRead => (OVERLAP, true),
+        Defect::StaleRead => (STANDARD, true),
         Defect::LongLease => (OVERLAP_LEASE, false),
         Defect::FollowerRead => (OVERLAP_DIRECT, false),
         Defect::AckBeforeCommit | Defect::LostOnLeaderChange => (KILL_FOLLOWERS, false),

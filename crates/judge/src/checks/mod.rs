@@ -8,6 +8,7 @@ pub(crate) mod exits;
 mod figures;
 pub(crate) mod guarantees;
 pub(crate) mod operations;
+pub(crate) mod paused_count;
 #[cfg(test)]
 pub(crate) mod samples;
 #[cfg(test)]
@@ -32,6 +33,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(vacuity::TRAFFIC),
         Box::new(vacuity::FAULTS),
         Box::new(vacuity::KEY_COUNT),
+        Box::new(paused_count::PausedCount::of(header)),
         Box::new(guarantees::TRANSACTIONS),
         Box::new(vacuity::MODES),
         Box::new(internals::CHECK),

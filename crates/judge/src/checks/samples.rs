@@ -235,6 +235,12 @@ fn made() -> Vec<Sample> {
                 none(),
             )
         },
+        sample(
+            "paused-count",
+            json!({ "paused-count": range["key-count"] }),
+            &[&pause(9, 13)[..2], &count],
+            none(),
+        ),
         sample("key-count", range, &[&count], none()),
         Sample {
             others: transaction(1, "w", "1"),
@@ -277,4 +283,22 @@ fn made() -> Vec<Sample> {
             none(),
         ),
     ]
+}
+
+#[test]
+fn a_count_must_lie_within_the_pause_and_does_not_replace_the_last_one() {
+    let range = json!({ "start": "k", "end": "l", "one-more": "kz" });
+    let count = |at_s, after| [scan(at_s, json!([])), put(at_s + 1, "kz"), scan(at_s + 2, after)];
+    let [first, last] = [10, 20].map(|at_s| count(at_s, json!([["kz", "v"]])).concat());
+    let undo = pair(13, &0.into(), "delete", &"kz".into(), [Value::Null, Value::Null]);
+    for (events, failing) in [
+        ([&pause(9, 14), &first, &last], None),
+        ([&pause(9, 11), &first, &last], Some("paused-count")),
+        ([&pause(9, 14), &first, &Vec::new()], Some("key-count")),
+        ([&pause(9, 14), &count(10, json!([])).concat(), &last], Some("operations")),
+    ] {
+        let header = json!({ "key-count": range, "paused-count": range });
+        let assessed = Run::new(header, &events.map(Vec::as_slice)).with(&undo).assess();
+        assert_eq!(assessed.findings().first().map(|it| &*it.check), failing);
+    }
 }

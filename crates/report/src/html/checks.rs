@@ -41,6 +41,7 @@ fn requirement(it: &Coverage) -> String {
         "traffic" => "Enough reads and writes succeed for a verdict.",
         "faults" => "Faults take effect while clients send requests.",
         "key-count" => "All keys are scanned after healing, before and after one more put.",
+        "paused-count" => "All keys are scanned during a pause, before and after one more put.",
         "transactions" => "The workload's invariant holds, and every written key is read again.",
         "modes" => "Each requested mode takes effect.",
         "replicas" => "All replicas of a region hold the same data.",

@@ -120,9 +120,7 @@ impl SimulatedCourse<'_> {
         let observer: Arc<dyn Observer> =
             Arc::new(SimulationObserver(Arc::clone(&workers.recording)));
         let observer = monitor.map_or(observer.clone(), |monitor| monitor.notified_by(observer));
-        let target = Arc::clone(&self.stage.cluster);
-        let nemesis =
-            nemesis::run(&self.stage.plan.schedule, target, observer, stop_signal.clone());
+        let nemesis = self.stage.inject(workers, None, observer, stop_signal.clone());
         let began = Instant::now();
         let until_over = async {
             tokio::select! {

@@ -7,6 +7,10 @@
 //! such clients still send to an old leader after others have moved on, and wait until it answers
 //! again.
 
+mod old_routes;
+
+pub(crate) use old_routes::OldRoutes;
+
 use crate::{
     recording::{Client, Recording},
     service_meter::Stopwatch,
@@ -104,6 +108,10 @@ pub struct Workers {
     pub has_lulls: bool,
     /// The number of keys that one operation of the load writes; 1 for transactions.
     pub load_batch: usize,
+    /// The workload and library of every third busy client, if the plan has contended keys.
+    pub contended: Option<(Workload, Arc<dyn RawKv>)>,
+    /// The busy clients wait while this is false.
+    pub are_busy: watch::Sender<bool>,
 }
 
 impl Workers {
@@ -183,7 +191,7 @@ impl Workers {
         for worker in 0..self.busy_clients {
             let (workers, stop) = (self.clone(), stop.clone());
             tasks.spawn(async move {
-                workers.be_busy_while(worker, &stop, watch::channel(true).1).await;
+                workers.be_busy_while(worker, &stop, workers.are_busy.subscribe()).await;
                 BTreeSet::new()
             });
         }
@@ -195,6 +203,10 @@ impl Workers {
         while let Some(ended) = tasks.join_next().await {
             idle.extend(ended.into_iter().flatten());
         }
+        self.record_as_idle(idle);
+    }
+
+    fn record_as_idle(&self, idle: BTreeSet<ClientId>) {
         if !idle.is_empty() {
             let seen = FaultEvent::new(FaultStep::IdleClients);
             self.recording.nemesis(What::FaultInvoke(seen.clone()));
@@ -211,10 +223,14 @@ impl Workers {
         mut is_busy: watch::Receiver<bool>,
     ) {
         let mut client = self.recording.client();
-        // The load already drew from the first streams.
-        let mut generator = self.workload.generator(1_000 + worker);
         let lone = self.libraries.lone.as_ref().filter(|_| worker == 0);
-        let library = lone.unwrap_or(&self.libraries.busy).as_ref();
+        let contended = self.contended.as_ref().filter(|_| worker % 3 == 1);
+        let (workload, library) = match contended {
+            Some((workload, library)) => (workload, library.as_ref()),
+            None => (&self.workload, lone.unwrap_or(&self.libraries.busy).as_ref()),
+        };
+        // The load already drew from the first streams.
+        let mut generator = workload.generator(1_000 + worker);
         let mut pace = self.rate.map(|rate| Pace::new(rate, self.busy_clients, worker));
         let mut stopwatch = Stopwatch::new(&self.recording, pace.as_ref().map(|it| it.every));
         let mut period_ends = Instant::now() + LULL_PERIOD;
@@ -233,7 +249,13 @@ impl Workers {
                 period_ends += LULL_PERIOD;
                 continue;
             }
-            let late = if let Some(pace) = &mut pace { pace.wait().await } else { Duration::ZERO };
+            let late = match &mut pace {
+                Some(pace) if contended.is_some() => {
+                    pace.wait_in_step(self.recording.now_ns()).await
+                }
+                Some(pace) => pace.wait().await,
+                None => Duration::ZERO,
+            };
             stopwatch.send(late);
             let next = generator.next(client.id());
             let (operation, outcome) =
@@ -354,6 +376,13 @@ impl Pace {
     fn new(rate: u64, workers: u32, worker: u32) -> Self {
         let every = Duration::from_secs_f64(f64::from(workers) / rate as f64);
         Self { next: Instant::now() + every.mul_f64(f64::from(worker) / f64::from(workers)), every }
+    }
+
+    /// Waits for a turn that all its callers share, so that their requests meet even at a low rate.
+    async fn wait_in_step(&mut self, now_ns: u64) -> Duration {
+        let every_ns = (self.every.as_nanos() as u64).max(1);
+        self.next = Instant::now() + Duration::from_nanos(every_ns - now_ns % every_ns);
+        self.wait().await
     }
 
     /// Waits for the next turn, and returns how long ago that was.

@@ -66,14 +66,16 @@ impl Accepted {
 pub fn of(defect: Defect) -> Accepted {
     let (evidence, reason, shown): (_, _, fn(&Judgement) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (
-            "a stale read after `pause-overlap` resumed only the old leader; the newer write was acknowledged while that leader was paused",
-            "only a leader that was deposed while paused lacks exactly these writes, and only then does it run alone",
-            |judgement| served_alone(judgement, |_| true),
+            "a stale read after a paused leader was resumed; the newer write was acknowledged while that leader was paused",
+            "only a leader that was deposed while paused lacks exactly these writes",
+            |judgement| served_when_deposed(judgement, |_| true),
         ),
         Defect::FollowerRead => (
             "a stale get after `pause-overlap` resumed only one store; the newer write was acknowledged while that store was paused",
             "the resumed store runs alone and serves its local copy; a client cannot tell whether it considered itself the leader",
-            |judgement| served_alone(judgement, |older| older.observer.call == CallKind::Get),
+            |judgement| {
+                served_when_deposed(judgement, |older| older.observer.call == CallKind::Get)
+            },
         ),
         Defect::AckBeforeCommit => (
             "a read that misses a put that was acknowledged during `kill-followers` and never observed",
@@ -300,11 +302,11 @@ fn faults<'a>(judgement: &'a Judgement, name: &'a str) -> impl Iterator<Item = &
     judgement.faults.iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
 }
 
-fn served_alone(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
+fn served_when_deposed(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
     let alone = |older: &Older<'_>| {
-        faults(judgement, OVERLAP).any(|fault| {
+        faults(judgement, OVERLAP).chain(faults(judgement, "pause-leader")).any(|fault| {
             let fault = &fault.seen;
-            let resumed = fault.ran_alone_ns.is_some_and(|alone_ns| {
+            let resumed = fault.ran_alone_ns.or(fault.last_resume_ns).is_some_and(|alone_ns| {
                 older.observer.finish_ns.is_some_and(|finish_ns| finish_ns >= alone_ns)
             });
             resumed

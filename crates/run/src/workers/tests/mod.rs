@@ -155,6 +155,8 @@ fn bench(
     )
     .expect("a history");
     let workers = Workers {
+        contended: None,
+        are_busy: watch::Sender::new(true),
         load_batch: 1,
         has_lulls: false,
         workload: Workload::new(&config, ApiVersion::V1, 7),

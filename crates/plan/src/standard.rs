@@ -1,0 +1,122 @@
+//! The standard test, which `pause-two` on its own stands for on a cluster that the tester starts.
+//!
+//! Only flags have that meaning. [`Plan::draw`] and stored plans keep the released one, unless the
+//! plan has the field `standard-test`.
+
+use crate::{
+    Plan, PlanError,
+    config::{ClientName, Config, WorkloadName},
+    possible, schedule_config,
+};
+use nemesis::{Action, FaultKind, Faults};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The shortest runs that have time for the experiment of TiKV's guide.
+const EXPERIMENT_MS: u64 = 10_000;
+const EXPERIMENT_ON_TIKV_MS: u64 = 30_000;
+/// PD limits the rate of new replicas, so with more regions a change would outlast its round.
+const RESIZED_REGIONS_MAX: u64 = 16;
+
+/// What the standard test does besides its schedule. Leaders also rotate, and idle clients send
+/// requests to each paused leader.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub(crate) struct StandardTest {
+    /// True if some clients send every kind of raw operation to a few extra keys.
+    pub(crate) contended_keys: bool,
+    /// The `draw` of the pause during which the keys are counted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    count_during: Option<u32>,
+}
+
+impl Config {
+    /// Returns true if the faults and the target are those of the standard test.
+    pub fn allows_standard_test(&self) -> bool {
+        let faults = &self.nemesis.faults;
+        !self.target.capabilities().shared
+            && matches!(&faults[..], [name] if name.trim() == FaultKind::PauseTwo.name())
+    }
+}
+
+impl Plan {
+    /// Draws the standard test. Call [`Self::redrawn`] after setting the plan's other options.
+    pub fn draw_standard(config: Config, contended_keys: bool) -> Result<Self, PlanError> {
+        let mut plan = Self::draw(without_faults(config.clone()))?;
+        plan.standard_test = Some(StandardTest { contended_keys, count_during: None });
+        plan.redrawn(config)
+    }
+
+    /// Returns true for the standard test, and for plans that were derived from it.
+    pub fn is_standard_test(&self) -> bool {
+        self.standard().is_some()
+    }
+
+    /// Returns true if some clients work on a few keys outside the counted range.
+    pub fn has_contended_keys(&self) -> bool {
+        let workload = &self.config.workload;
+        // Other clients may lack these operations, and a feed covers only the counted range.
+        self.standard().is_some_and(|it| it.contended_keys)
+            && workload.name == WorkloadName::YcsbA
+            && matches!(workload.client, ClientName::TikvClient | ClientName::Direct)
+            && !self.change_feed
+    }
+
+    /// The index of the pause during which the keys are counted. It must leave a majority, also
+    /// after the schedule was edited.
+    pub fn counted_pause(&self) -> Option<usize> {
+        let draw = self.standard()?.count_during?;
+        let index = self.schedule.iter().position(|it| it.draw == draw)?;
+        let resized = self.schedule[..index].iter().rev().find_map(|it| match it.what {
+            Action::MaxReplicas { to } => Some(to),
+            _ => None,
+        });
+        let (voters, fault) =
+            (resized.unwrap_or(self.config.cluster.replicas), self.schedule[index]);
+        let can_count = matches!(fault.what, Action::Pause { .. })
+            && 2 * fault.kind.spec().voters_lost.of(voters) < voters
+            && self.config.workload.name == WorkloadName::YcsbA;
+        can_count.then_some(index)
+    }
+
+    /// Nobody has consented to any of it on an attached cluster.
+    pub(crate) fn standard(&self) -> Option<StandardTest> {
+        self.standard_test.filter(|_| !self.config.target.capabilities().shared)
+    }
+
+    /// The configured faults. The standard test fits every cluster, whatever its name needs.
+    pub(crate) fn configured_faults(&self) -> Result<Faults, PlanError> {
+        if self.is_standard_test() {
+            Ok(Faults::parse(&self.config.nemesis.faults)?)
+        } else {
+            crate::faults(&self.config)
+        }
+    }
+
+    /// Replaces the schedule by that of the standard test.
+    pub(crate) fn deal_standard_faults(&mut self) -> Result<(), PlanError> {
+        let Config { cluster, workload, target, time_ms, .. } = &self.config;
+        let regions = u64::from(cluster.regions)
+            + u64::from(self.liveness.idle_regions)
+            + cluster.region_max_keys.map_or(0, |most| workload.keys / most.max(1));
+        let mut possible = possible(&self.config);
+        possible.max_replicas &= regions <= RESIZED_REGIONS_MAX;
+        let is_tikv = target.capabilities().real_tikv;
+        let has_experiment =
+            *time_ms >= if is_tikv { EXPERIMENT_ON_TIKV_MS } else { EXPERIMENT_MS };
+        let config = schedule_config(&without_faults(self.config.clone()), None)?;
+        self.schedule = nemesis::standard_schedule(&config, &possible, has_experiment);
+        let first = self.schedule.iter().find(|it| matches!(it.what, Action::Pause { .. }));
+        self.standard_test.get_or_insert_default().count_during =
+            first.filter(|_| has_experiment).map(|it| it.draw);
+        crate::limit_faults(&self.schedule)
+    }
+}
+
+pub(crate) fn without_faults(mut config: Config) -> Config {
+    config.nemesis.faults.clear();
+    config
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,61 @@
+use super::*;
+use nemesis::{PlannedFault, Whom};
+
+fn drawn(seed: u64, stores: u32, time_ms: u64) -> Plan {
+    let mut config = Config { seed, time_ms, ..Config::default() };
+    (config.cluster.stores, config.cluster.replicas) = (stores, stores.min(3));
+    Plan::draw_standard(config, true).expect("a plan")
+}
+
+#[test]
+fn five_minutes_begin_with_the_experiment_and_have_every_form() {
+    for seed in 0..50 {
+        let plan = drawn(seed, 6, 300_000);
+        let all = &plan.schedule;
+        assert_eq!(all[0].what, Action::MaxReplicas { to: 5 });
+        assert_eq!((all[1].kind, plan.counted_pause()), (FaultKind::PauseTwo, Some(1)));
+        assert_eq!(plan.planned().len(), 8, "{:?}", plan.planned());
+        assert!(plan.planned()["transfer-leader"] >= 6);
+        let on_leader = all.iter().filter_map(|it| match it.what {
+            Action::Pause { whom: Whom::Leader, length_ms } => Some(length_ms),
+            _ => None,
+        });
+        assert!(on_leader.clone().min() < Some(1_000) && on_leader.max() > Some(3_000));
+        let is_change =
+            |it: &PlannedFault| matches!(it.kind, FaultKind::MoveReplica | FaultKind::Replicas);
+        for (follows_change, overlaps) in [(true, true), (true, false), (false, true)] {
+            let mut pairs = all.windows(2).map(|it| (is_change(&it[0]), it[1].overlaps));
+            assert!(pairs.any(|it| it == (follows_change, overlaps)), "seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn every_size_and_time_gives_a_plan_that_pauses_and_can_be_read_again() {
+    for stores in 1..=7 {
+        for time_ms in [1, 1_000, 5_000, 9_999, 10_000, 20_000, 200_000] {
+            let plan = drawn(time_ms, stores, time_ms);
+            assert!(plan.schedule.iter().any(|it| matches!(it.what, Action::Pause { .. })));
+            assert_eq!(plan.counted_pause().is_some(), stores > 2 && time_ms >= 10_000);
+            assert_eq!(Plan::parse(&plan.to_json().expect("JSON")).as_ref(), Ok(&plan));
+            assert_eq!(plan.warnings().expect("known faults"), [""; 0]);
+        }
+    }
+}
+
+#[test]
+fn a_stored_plan_keeps_the_released_meaning_when_it_is_drawn_again() {
+    let stored = Plan::draw(Config::default()).expect("a plan").to_json().expect("JSON");
+    let plan = Plan::parse(&stored).expect("a plan");
+    let again = plan.redrawn(Config { seed: 9, ..Config::default() }).expect("a plan");
+    assert!(again.schedule.iter().all(|it| it.kind == FaultKind::PauseTwo));
+    assert!(!again.has_contended_keys() && again.counted_pause().is_none());
+    assert!(again.command_line().expect("a command").ends_with("--replicas 3"));
+}
+
+#[test]
+fn keys_are_not_counted_during_a_pause_that_an_edit_left_without_a_majority() {
+    let mut plan = drawn(1, 6, 60_000);
+    plan.schedule.remove(0);
+    assert_eq!(plan.counted_pause(), None);
+}

@@ -1,0 +1,51 @@
+//! What a run with `pause-two` showed while stores were paused, and what it could not show.
+
+use crate::{
+    figures::{count, counted, listed},
+    frame::EndingRow,
+};
+use checker::Validity;
+use judge::{Details, Judgement, promises::PAUSED_COUNT};
+use plan::FaultKind;
+
+/// Returns the counts of the keys after healing, and during a pause if the run has those.
+pub(crate) fn key_counts(judgement: &Judgement, details: &Details) -> Option<EndingRow> {
+    let words =
+        |(before, after)| format!("{}, then {} after one more put", count(before), count(after));
+    let healed = judgement.key_counts.before.zip(judgement.key_counts.after);
+    let check = details.checks.iter().find(|it| it.check == PAUSED_COUNT);
+    // The parts of a long run add up their figures.
+    let figure = |name| check.filter(|_| judgement.parts.is_none())?.covered.get(name).copied();
+    let (Some(paused), Some(stores)) =
+        (figure("keys-before").zip(figure("keys-after")), figure("paused-stores"))
+    else {
+        return Some(EndingRow::prose("keys", words(healed?)));
+    };
+    let later = match healed {
+        Some(counts) if counts == paused => "; the same after healing".into(),
+        Some((before, after)) => format!("; {} and {} after healing", count(before), count(after)),
+        None => String::new(),
+    };
+    let text = format!("{}, with {} paused{later}", words(paused), counted(stores, "store"));
+    Some(EndingRow::prose("keys", text))
+}
+
+/// Names the parts of the standard test that a passing run with `pause-two` lacks.
+pub(crate) fn limits(judgement: &Judgement) -> Option<EndingRow> {
+    use FaultKind::{MoveReplica, PauseTwo, Replicas};
+    let faults = || judgement.confirmed_faults().map(|it| &it.seen);
+    let pairs = || faults().filter(|it| it.kind() == Some(PauseTwo));
+    pairs().next().filter(|_| judgement.validity == Validity::Valid)?;
+    let parts = [
+        ("service with two stores paused", pairs().any(|it| it.leaves_majority() != Some(false))),
+        ("a paused leader", faults().any(|it| it.hit_leader)),
+        ("replica changes", faults().any(|it| matches!(it.kind(), Some(Replicas | MoveReplica)))),
+    ];
+    let lacking: Vec<String> = parts.iter().filter(|it| !it.1).map(|it| it.0.into()).collect();
+    let text = format!(
+        "this run could not show {}; `jepsen-tikv test --time 300` does on a cluster that it starts, \
+         and `--nemesis replicas,pause-two,pause-leader` on any with two spare stores",
+        listed(&lacking)
+    );
+    (!lacking.is_empty()).then(|| EndingRow::prose("note", text))
+}

@@ -1,0 +1,82 @@
+//! Executes a plan's schedule, real or simulated, with the clients that act in step with its pauses.
+
+use crate::{
+    counting,
+    recording::Recording,
+    stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
+    workers::{OldRoutes, Workers},
+};
+use client::DirectClient;
+use futures::{FutureExt, future::BoxFuture};
+use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Target};
+use plan::{config::ClientName, key_range::CountedRange};
+use std::{sync::Arc, time::Duration};
+use tokio::sync::watch;
+
+/// The requests that each idle client sends to a paused leader.
+const REQUESTS_EACH: u32 = 6;
+
+impl<C: ClusterUnderTest + Target + 'static> Stage<'_, C> {
+    /// Injects the faults, and returns when all are healed.
+    pub(crate) async fn inject(
+        &self,
+        workers: &Workers,
+        limits: Option<Limits>,
+        observer: Arc<dyn Observer>,
+        stop: watch::Receiver<bool>,
+    ) -> NemesisReport {
+        let plan = self.plan;
+        // A client program needs a process for each concurrent request.
+        let is_program = plan.config.workload.client == ClientName::Command;
+        let clients = plan.is_standard_test().then(|| {
+            Arc::new(PauseClients {
+                old_routes: OldRoutes::new(workers, if is_program { 1 } else { REQUESTS_EACH }),
+                counted_pause: plan.counted_pause(),
+                range: self.counted_range(),
+                counter: self.direct_library(),
+                page_timeout: self.count_op_timeout(),
+                recording: Arc::clone(&workers.recording),
+            })
+        });
+        let mut options = nemesis::Options::default();
+        (options.aims, options.limits) = (plan.aims(), limits);
+        options.rotates_leaders = plan.is_standard_test();
+        options.catches_up = plan.is_standard_test();
+        options.hooks = clients.clone().map(|it| it as _);
+        let target = self.cluster.clone();
+        let report = nemesis::run_with(&plan.schedule, options, target, observer, stop).await;
+        if let Some(clients) = clients {
+            clients.old_routes.finish().await;
+        }
+        report
+    }
+}
+
+struct PauseClients {
+    old_routes: OldRoutes,
+    counted_pause: Option<usize>,
+    range: CountedRange,
+    counter: DirectClient,
+    page_timeout: Duration,
+    recording: Arc<Recording>,
+}
+
+impl PauseHooks for PauseClients {
+    fn before_leader_pauses(&self) -> BoxFuture<'_, ()> {
+        self.old_routes.learn_leader().boxed()
+    }
+
+    fn before_resume(&self, fault: usize, had_leader: bool) -> BoxFuture<'_, ()> {
+        async move {
+            if self.counted_pause == Some(fault) {
+                let (range, mut client) = (&self.range, self.recording.client());
+                let timeouts = (self.page_timeout, COUNT_WITHIN);
+                counting::count_and_undo(range, &self.counter, &mut client, timeouts).await;
+            }
+            if had_leader {
+                self.old_routes.send().await;
+            }
+        }
+        .boxed()
+    }
+}
