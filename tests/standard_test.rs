@@ -73,5 +73,17 @@ fn a_small_cluster_or_a_short_time_gets_the_part_that_fits() {
         let line = format!("simulate --stores {stores} --time {time_s} --keys 20 --seed 1");
         let (code, output) = place.run(&line);
         assert_eq!(code, Some(0), "{line}: {output}");
+        assert!(output.contains("could not show service with two stores"), "{line}: {output}");
     }
+}
+
+#[test]
+fn its_simulation_repeats_exactly() {
+    let place = Place::new();
+    let [first, second] = [(); 2].map(|()| {
+        let (code, output) = place.run("simulate --keys 20 --rate 100 --time 25 --seed 2");
+        assert_eq!(code, Some(0), "{output}");
+        std::fs::read(place.latest().join("history.jsonl")).expect("a history")
+    });
+    assert!(first == second, "the histories differ");
 }

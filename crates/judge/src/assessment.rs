@@ -55,6 +55,9 @@ pub struct Details {
     /// Those of the checked keys that the user did not ask for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auxiliary_keys: Option<AuxiliaryKeys>,
+    /// The faults that the user asked for, as the history's header names them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requested_faults: Vec<String>,
     /// The share of the workload's time in which clients were served.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub served_percent: Option<u64>,

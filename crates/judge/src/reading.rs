@@ -245,6 +245,8 @@ impl Readers {
         let (facts, mut details) =
             (Facts { header, traffic, judgement: &judgement }, Details::default());
         details.load = traffic.load();
+        let requested = header.fields.get("nemesis").cloned().map(serde_json::from_value);
+        details.requested_faults = requested.and_then(Result::ok).unwrap_or_default();
         details.auxiliary_keys =
             counted_range(header).map(|it| AuxiliaryKeys::of(&judgement.checked, &it));
         check::conclude(std::mem::take(&mut self.checks), &facts, &mut details);

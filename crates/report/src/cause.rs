@@ -169,8 +169,8 @@ pub fn headline(judgement: &Judgement, details: &Details) -> String {
         }
     }
     if unexplained > 0 {
-        let more = if explained > 0 { " more" } else { "" };
-        parts.push(format!("{}{more}{total} not linearizable", count(unexplained)));
+        let more = if explained > 0 { " more" } else { &total };
+        parts.push(format!("{}{more} not linearizable", count(unexplained)));
     }
     let missing: BTreeSet<&Text> =
         judgement.checked.key_counts.iter().flat_map(|scan| &scan.missing).collect();

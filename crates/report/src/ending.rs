@@ -224,7 +224,7 @@ fn rows(
         let text = format!("{} occurred, which is allowed; --details shows it", listed(&allowed));
         rows.push(EndingRow::prose("note", text));
     }
-    rows.extend(crate::pauses::limits(judgement));
+    rows.extend(crate::pauses::limits(judgement, details));
     rows.extend(labelled("note", details.assumed.clone()));
     if let Some(reads) = judgement.unchecked_reads {
         let reads = counted(reads, "read");

@@ -200,7 +200,7 @@ fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_ten_lines() {
 
 #[test]
 fn auxiliary_keys_are_in_a_headline_only_if_one_has_a_violation() {
-    for (not_valid, keys) in [(0, "of 2,000 keys"), (1, "of 2,000 keys and 1 auxiliary key")] {
+    for (not_valid, keys) in [(0, "of 2,000 keys"), (1, "of 2,000 main and 1 auxiliary key")] {
         let details =
             serde_json::json!({ "auxiliary-keys": { "total": 1, "not-valid": not_valid } });
         let details: judge::Details = serde_json::from_value(details).expect("details");

@@ -31,11 +31,14 @@ pub(crate) fn key_counts(judgement: &Judgement, details: &Details) -> Option<End
 }
 
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.
-pub(crate) fn limits(judgement: &Judgement) -> Option<EndingRow> {
+pub(crate) fn limits(judgement: &Judgement, details: &Details) -> Option<EndingRow> {
     use FaultKind::{MoveReplica, PauseTwo, Replicas};
     let faults = || judgement.confirmed_faults().map(|it| &it.seen);
     let pairs = || faults().filter(|it| it.kind() == Some(PauseTwo));
-    pairs().next().filter(|_| judgement.validity == Validity::Valid)?;
+    let is_requested = details.requested_faults.iter().any(|it| it.trim() == PauseTwo.name());
+    if !is_requested || judgement.validity != Validity::Valid {
+        return None;
+    }
     let parts = [
         ("service with two stores paused", pairs().any(|it| it.leaves_majority() != Some(false))),
         ("a paused leader", faults().any(|it| it.hit_leader)),

@@ -23,7 +23,7 @@ pub(crate) fn keys(judgement: &Judgement, details: &Details) -> String {
     let others = counted(auxiliary.total, "auxiliary key");
     match details.user_keys(judgement) {
         0 if auxiliary.total > 0 => others,
-        own if auxiliary.not_valid > 0 => format!("{} and {others}", counted(own, "key")),
+        own if auxiliary.not_valid > 0 => format!("{} main and {others}", count(own)),
         own => counted(own, "key"),
     }
 }

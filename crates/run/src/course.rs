@@ -422,9 +422,9 @@ impl Course<'_> {
             let ended = tokio::select! {
                 ended = watcher.watch(time, interrupt) => ended,
                 said = fail_fast::broken(looking.as_ref()) => {
-                    let seconds = began.elapsed().as_secs_f64();
+                    let seconds = workers.recording.now_ns() as f64 / 1e9;
                     self.progress.line(&format!(
-                        "after {seconds:.1} s a violation was found ({said}): ending the run early"
+                        "{seconds:.1} s  found a violation ({said}): ending the run early"
                     ));
                     watcher.lines(began);
                     Ok(Ending::Early(Why::BrokenPromise))
@@ -542,7 +542,7 @@ impl Course<'_> {
         }
         for (error, times) in missed {
             let faults = if times == 1 { "planned fault" } else { "planned faults" };
-            self.progress.line(&format!("{times} {faults} could not be injected: {error}"));
+            self.progress.line(&format!("skipped {times} {faults}: {error}"));
         }
         report.unhealed.clone()
     }

@@ -246,7 +246,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             rate: self.plan.config.workload.rate,
             has_lulls: self.plan.config.target.needs_idle_regions(),
             load_batch: self.load_batch(),
-            are_busy: watch::Sender::new(true),
+            quiet_until_ns: Arc::default(),
             contended: self.plan.has_contended_keys().then(|| {
                 let config = Workload::contended(&self.plan.config);
                 (Workload::of(&config), self.cluster.library(&config, self.op_timeout()))

@@ -23,7 +23,7 @@ use std::{
     collections::BTreeSet,
     sync::{
         Arc,
-        atomic::{AtomicUsize, Ordering},
+        atomic::{AtomicU64, AtomicUsize, Ordering},
     },
     time::Duration,
 };
@@ -110,8 +110,8 @@ pub struct Workers {
     pub load_batch: usize,
     /// The workload and library of every third busy client, if the plan has contended keys.
     pub contended: Option<(Workload, Arc<dyn RawKv>)>,
-    /// The busy clients wait while this is false.
-    pub are_busy: watch::Sender<bool>,
+    /// The busy clients wait until this time of the run. A channel would wake them in random order.
+    pub quiet_until_ns: Arc<AtomicU64>,
 }
 
 impl Workers {
@@ -191,7 +191,7 @@ impl Workers {
         for worker in 0..self.busy_clients {
             let (workers, stop) = (self.clone(), stop.clone());
             tasks.spawn(async move {
-                workers.be_busy_while(worker, &stop, workers.are_busy.subscribe()).await;
+                workers.be_busy_while(worker, &stop, watch::channel(true).1).await;
                 BTreeSet::new()
             });
         }
@@ -242,6 +242,10 @@ impl Workers {
                     _ = stop.wait_for(|stop| *stop) => break,
                     _ = is_busy.wait_for(|is_busy| *is_busy) => {}
                 }
+            }
+            let quiet_until_ns = self.quiet_until_ns.load(Ordering::Relaxed);
+            if let quiet_ns @ 1.. = quiet_until_ns.saturating_sub(self.recording.now_ns()) {
+                tokio::time::sleep(Duration::from_nanos(quiet_ns)).await;
             }
             if self.has_lulls && Instant::now() + LULL >= period_ends {
                 let mut stop = stop.clone();

@@ -65,13 +65,8 @@ impl OldRoutes {
     pub async fn send(&self) {
         let mut tasks = self.tasks.lock().await;
         // On a small machine, the other clients would take the CPU time that these requests need.
-        let are_busy = self.workers.are_busy.clone();
-        are_busy.send_replace(false);
-        tasks.spawn(async move {
-            tokio::time::sleep(ARRIVAL + WAKING).await;
-            are_busy.send_replace(true);
-            Vec::new()
-        });
+        let until_ns = self.workers.recording.now_ns() + (ARRIVAL + WAKING).as_nanos() as u64;
+        self.workers.quiet_until_ns.store(until_ns, Ordering::Relaxed);
         let idle = &self.workers.libraries.idle;
         let count = idle.len() * self.requests_each as usize;
         for (number, library) in idle.iter().cycle().take(count).enumerate() {

@@ -156,7 +156,7 @@ fn bench(
     .expect("a history");
     let workers = Workers {
         contended: None,
-        are_busy: watch::Sender::new(true),
+        quiet_until_ns: Arc::default(),
         load_batch: 1,
         has_lulls: false,
         workload: Workload::new(&config, ApiVersion::V1, 7),
