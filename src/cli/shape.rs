@@ -17,7 +17,9 @@ pub struct ShapeArgs {
     /// With --target attach the topology is discovered from the cluster.
     #[arg(long, value_name = "N", default_value_t = 6)]
     pub stores: u32,
-    /// Number of replicas of a region [default: 3; the standard test also has 5]
+    /// Number of replicas of a region [default: 3]
+    ///
+    /// With this flag, pause-two only pauses two followers, and is not the standard test.
     #[arg(long, value_name = "N")]
     pub replicas: Option<u32>,
     /// Number of regions that the workload's keys are split into

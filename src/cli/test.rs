@@ -381,7 +381,7 @@ impl TestArgs {
                 interval_ms: self.nemesis_interval.unwrap_or(times.interval_ms),
                 pause_ms_min: self.fault_ms_min().unwrap_or(times.pause_ms_min),
                 pause_ms_max: self
-                    .pause_ms_max
+                    .fault_ms_max()
                     .unwrap_or_else(|| times.pause_ms_max.max(self.fault_ms_min().unwrap_or(0))),
             },
             time_ms: self.time,
@@ -492,6 +492,14 @@ mod tests {
             assert_eq!(repeated.to_json().ok(), first.to_json().ok(), "{flags}");
             let meaning = (first.is_standard_test(), first.has_contended_keys());
             assert_eq!(meaning, (is_standard, is_contended), "{flags}");
+        }
+    }
+
+    #[test]
+    fn a_fault_length_sets_both_bounds() {
+        for (length, bounds) in [("2", (2_000, 2_000)), ("500ms..1m", (500, 60_000))] {
+            let nemesis = config(&["--fault-length", length]).expect("usable").nemesis;
+            assert_eq!((nemesis.pause_ms_min, nemesis.pause_ms_max), bounds);
         }
     }
 

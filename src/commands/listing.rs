@@ -31,6 +31,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         terminal::result(format_args!("{time:>11}  {process:<10}  {kind:<6}  {what}"));
     };
     print([if has_times { "time (s)" } else { "event" }, "process", "type", "operation"]);
+    let wants_operations = args.key.is_some() || args.client.iter().any(|it| it.number.is_some());
     let mut listed = 0_u64;
     let visited = source.visit(|event| {
         if is_selected(args, event)
@@ -42,7 +43,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
                 Process::Client(client) => format!("client {}", number_in_file(client)),
                 Process::Nemesis => "nemesis".to_owned(),
             };
-            listed += u64::from(event.process != Process::Nemesis || args.key.is_none());
+            listed += u64::from(event.process != Process::Nemesis || !wants_operations);
             print([&time, &process, kind, &what]);
         }
         Ok::<(), ReadError>(())
@@ -207,9 +208,13 @@ fn value(bytes: Option<&[u8]>) -> String {
 fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let (name, fields) = (step.step.name(), step.value());
     let observes = step.step.kind() == StepKind::Observes;
+    let unit = if matches!(name, "transfer-leader" | "move-replica") { "store-" } else { "" };
+    let ends =
+        ["from", "to"].map(|end| Some(format!("{end} {unit}{}", fields.get(end)?.as_u64()?)));
     let Some(number) = step.get(field::FAULT) else {
         // This is an observation of the tester, or an operation of another tool's nemesis.
-        let text = format!("{name} {}", fields.as_str().unwrap_or_default());
+        let ends = ends.into_iter().flatten().collect::<Vec<_>>().join(" ");
+        let text = format!("{name} {}", fields.as_str().unwrap_or(&ends));
         return (!observes || !fields.is_object()).then(|| text.trim_end().to_owned());
     };
     if is_end {
@@ -220,7 +225,6 @@ fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
         let role = if it.role == Some(StoreRole::Leader) { " (leader)" } else { "" };
         Some(format!("store-{}{role}", it.id?))
     });
-    let ends = ["from", "to"].map(|end| Some(format!("{end} {}", fields.get(end)?.as_u64()?)));
     let words = [Some(name.to_owned()), items(stores)].into_iter().chain(ends).flatten();
     let kind = step.get(field::NAME).map(|it| format!(" ({it})")).unwrap_or_default();
     (step.step != histories::FaultStep::LeaderMoved)

@@ -46,7 +46,7 @@ pub fn shortened(command: &str, pd: &str) -> String {
     let given = |word: &str| command.split(' ').any(|it| it == word);
     let subcommand = command.split(' ').nth(1).unwrap_or_default();
     let time = match (ending(command).0, subcommand) {
-        (Way::Run, "simulate") => "30",
+        (Way::Run, "simulate") if !given("--fail-fast") => "30",
         (Way::Run, _) if !given("--fail-fast") => "5",
         _ => "600",
     };
@@ -103,9 +103,10 @@ pub fn shortened(command: &str, pd: &str) -> String {
         "fuzz" if given("--seed") => add("--profile small.toml"),
         "fuzz" => add("--profile small.toml --seed 1"),
         "scenario" => add("--window 1 --gap-max 5m --keys 100"),
+        "shrink" if given("--for") => add("--attempts-per-step 1 --times 1"),
         "shrink" => add("--for 2s --attempts-per-step 1 --times 1"),
         "when" => add("--branches 2 --moments 2"),
-        "monitor" => add("--concurrency 1 --part 5 --parts 1"),
+        "monitor" => add("--concurrency 1 --part 15 --parts 1"),
         "cluster" if given("up") => add(&format!("--port-offset {}", port_offset())),
         "target-check" if given("attach") => add("--allow-faults"),
         "target-check" => add("--stores 3"),

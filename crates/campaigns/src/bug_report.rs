@@ -5,7 +5,6 @@
 use crate::{
     CampaignError,
     markdown_text::{Place, literal},
-    shrink::SMALLEST_PLAN,
 };
 use cluster::profile::Profile;
 use episodes::Episode;
@@ -28,6 +27,8 @@ use std::{
 };
 
 const FILE: &str = "bug-report.md";
+/// The name of the file with the result of shrinking.
+pub const SMALLEST_PLAN: &str = "smallest-plan.json";
 const STEPS: &str = "Steps to reproduce";
 /// The number of lines quoted from each log, and the number of characters from each line.
 const LOG_LINES_MAX: usize = 3;

@@ -141,7 +141,10 @@ impl Plan {
         let has_fuse = target.is_started_here() && cluster.disk_faults != DiskMode::System;
         let is_mixed = aim.text().contains('@') && nemesis.faults.iter().any(|it| it == "mix");
         let obstacles = [
-            (target.capabilities().virtual_time, "a simulation has only the named faults"),
+            (
+                target.capabilities().virtual_time,
+                "a simulation has only the named faults of `jepsen-tikv nemeses`: use test",
+            ),
             (is_mixed, "mix chooses its own victims: list the faults instead"),
             (
                 aim.cuts_clients() && !clients_use_proxy,

@@ -14,6 +14,7 @@ mod suspects;
 mod trees;
 mod trial;
 
+pub use crate::bug_report::SMALLEST_PLAN;
 use crate::{
     CampaignError,
     attempts::Attempt,
@@ -37,9 +38,6 @@ use std::{
 };
 use targets::{heal, survey::surveyed};
 use trial::{Runner, Stop, Trial};
-
-/// The name of the file with the result.
-pub const SMALLEST_PLAN: &str = "smallest-plan.json";
 
 /// A plan to shrink.
 #[derive(Debug)]
