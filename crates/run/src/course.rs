@@ -491,6 +491,9 @@ impl Course<'_> {
         {
             self.progress.line(&format!("lose-store: {failure}"));
         }
+        if plan.is_standard_test() && plan.config.target.capabilities().has_dedicated_tikv() {
+            self.stage.cluster.let_slow_stores_lead().await;
+        }
         let (limits, stop) = (self.stage.cluster.limits(plan), stop_signal.clone());
         let report = self.stage.inject(workers, limits, observer, stop).await;
         Worked { unhealed: self.unhealed(&report), counted: false }

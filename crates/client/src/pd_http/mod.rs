@@ -323,6 +323,14 @@ impl PdHttp {
         self.post("operators", &operator).await
     }
 
+    /// Removes a scheduler, if PD runs it.
+    pub async fn remove_scheduler(&self, name: &str) -> Result<(), PdHttpError> {
+        match self.ask(&format!("schedulers/{name}"), &Ask::Delete).await {
+            Err(PdHttpError::Refused { status: 404, .. }) => Ok(()),
+            answer => answer.map(|_| ()),
+        }
+    }
+
     /// Cancels the running operator of a region. A region without one stays as it is.
     pub async fn cancel_operator(&self, region: u64) -> Result<(), PdHttpError> {
         match self.ask(&format!("operators/{region}"), &Ask::Delete).await {

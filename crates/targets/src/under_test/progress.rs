@@ -28,6 +28,16 @@ impl UnderTest {
         timing
     }
 
+    /// Stops PD from keeping leaders off a slow store, which it does for half an hour. Stores that
+    /// share a busy machine are often taken for slow. An attached cluster stays as it is.
+    pub async fn let_slow_stores_lead(&self) {
+        if self.attachment.is_none()
+            && let Err(error) = self.pd.remove_scheduler("evict-slow-store-scheduler").await
+        {
+            tracing::debug!(%error, "PD may still evict leaders from slow stores");
+        }
+    }
+
     /// The GC safe point of each store that shows it.
     pub async fn safe_points(&self) -> BTreeMap<StoreId, f64> {
         self.gauge(SAFE_POINT).await
