@@ -97,6 +97,8 @@ proptest! {
     #[test]
     fn counterexample_is_minimal_and_invalid_as_a_history_of_its_own(events in events()) {
         let history = collected(events);
+        // Reads that did not succeed leave no key.
+        prop_assume!(!history.keys.is_empty());
         let key = single_key(&history);
         if !is_invalid(&key.calls) {
             return Ok(());
