@@ -36,7 +36,7 @@ impl Plan {
     pub fn with_clock_drift(mut self, percent: u32) -> Result<Self, PlanError> {
         self.clock_drift_percent = Some(percent);
         self.check_clock_drift()?;
-        if !crate::faults(&self.config)?.kinds.contains(&FaultKind::ClockSkew) {
+        if !crate::faults::faults(&self.config)?.kinds.contains(&FaultKind::ClockSkew) {
             return Err(PlanError::Config("--clock-drift needs clock-skew in --nemesis".into()));
         }
         self.redrawn(self.config.clone())

@@ -62,7 +62,7 @@ impl Plan {
 
     /// Repeats the named faults for as long as one and its rest fit.
     pub(crate) fn hold_faults(&mut self) -> Result<(), PlanError> {
-        let drawn = crate::schedule_config(&self.config, self.clock_drift_percent)?;
+        let drawn = crate::faults::schedule_config(&self.config, self.clock_drift_percent)?;
         let (rest_ms, length_ms) = (drawn.interval_ms, drawn.pause_ms_max);
         let count = drawn.duration_ms.saturating_sub(rest_ms) / (length_ms + rest_ms).max(1);
         (self.schedule, self.aims) = Default::default();

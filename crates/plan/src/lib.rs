@@ -17,6 +17,7 @@ pub mod config;
 mod error;
 mod execution;
 mod experiment;
+mod faults;
 #[cfg(test)]
 mod fixtures;
 mod interleave;
@@ -34,28 +35,26 @@ pub mod times;
 pub use config::stress;
 pub use error::PlanError;
 pub use execution::{Execution, Unstored};
+pub use faults::{
+    can_suffer, fits_clients, fits_clients_or_is_named, fits_cluster, names_disk_faults,
+    names_fault_requiring,
+};
 pub use interleave::Interleave;
 pub use liveness::LivenessConfig;
 pub use nemesis::{Confirmation, FaultKind};
 
 use crate::{
     config::{
-        ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
-        OperationWeights, TargetConfig, TransactionMode, WorkloadConfig, shell_word, topology::fit,
+        ClusterShape, Config, OperationName, OperationWeights, TargetConfig, WorkloadConfig,
+        shell_word,
     },
-    scenario::{ScenarioConfig, ScenarioName},
+    scenario::ScenarioConfig,
 };
-use nemesis::{
-    AimedFault, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, Faults,
-    PlannedFault, Possible, Requests, ScheduleConfig, schedule,
-};
+use nemesis::{Faults, PlannedFault};
 use run_directory::RunDirectory;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::Path,
-};
+use std::{collections::BTreeSet, path::Path};
 
 /// The format's name.
 const FORMAT: &str = "jepsen-tikv plan";
@@ -154,15 +153,14 @@ impl Plan {
 
     fn draw_with(mut config: Config, clock_drift_percent: Option<u32>) -> Result<Self, PlanError> {
         stress::resolve(&mut config)?;
-        let schedule = schedule(&schedule_config(&config, clock_drift_percent)?);
-        limit_faults(&schedule)?;
+
         let mut plan = Self {
             format: FORMAT.into(),
             version: VERSION,
             schema: None,
             tool_version: env!("CARGO_PKG_VERSION").into(),
             config,
-            schedule,
+            schedule: Vec::new(),
             aims: Vec::new(),
             standard_test: None,
             zones: 0,
@@ -178,7 +176,7 @@ impl Plan {
             liveness: LivenessConfig::default(),
             execution: Execution::default(),
         };
-        plan.deal_aims();
+        plan.deal_faults()?;
         Ok(plan)
     }
 
@@ -209,25 +207,6 @@ impl Plan {
         self.txn_options_flag().into_iter().chain(switches).chain(self.liveness_flags()).collect()
     }
 
-    /// Draws the schedule again for another configuration, and keeps the rest of the plan.
-    pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
-        let is_standard = self.is_standard_test() && config.allows_standard_test();
-        let names = config.nemesis.faults.clone();
-        let config = if is_standard { standard::without_faults(config) } else { config };
-        let Self { tool_version, config, schedule, aims, .. } =
-            Self::draw_with(config, self.clock_drift_percent)?;
-        let (scenario, branch) = (None, None);
-        let mut plan =
-            Self { tool_version, config, schedule, aims, scenario, branch, ..self.clone() };
-        if is_standard {
-            plan.config.nemesis.faults = names;
-            plan.deal_standard_faults()?;
-        } else if plan.liveness.has_service_bounds() {
-            plan.hold_faults()?;
-        }
-        Ok(plan)
-    }
-
     /// The plan of a scenario, which has a script instead of a schedule. Refuses a scenario that
     /// the target does not support.
     pub fn of_scenario(config: Config, scenario: ScenarioConfig) -> Result<Self, PlanError> {
@@ -237,7 +216,7 @@ impl Plan {
                     .into(),
             ));
         }
-        fits(&config, &scenario)?;
+        faults::fits(&config, &scenario)?;
         Ok(Self { scenario: Some(scenario), ..Self::draw(config)? })
     }
 
@@ -299,21 +278,6 @@ impl Plan {
         reading::makes_sense(self)
     }
 
-    /// Sets the configured faults to the kinds in the schedule, from which some were removed.
-    pub fn name_its_faults(&mut self) {
-        let aims = self.aims();
-        let name = |(index, fault): (usize, &PlannedFault)| {
-            (fault.kind, aims.get(&index).map_or(fault.kind.name(), AimedFault::text))
-        };
-        let names: BTreeSet<_> = self.schedule.iter().enumerate().map(name).collect();
-        let names = names
-            .into_iter()
-            .map(|it| it.1)
-            .chain(self.loses_store().then_some(Faults::LOSE_STORE));
-        self.config.nemesis.faults = names.map(Into::into).collect();
-        self.narrow_aims();
-    }
-
     /// The plan's size in words, for people who compare plans.
     pub fn describe(&self) -> String {
         let Config { cluster, workload, time_ms, .. } = &self.config;
@@ -365,29 +329,6 @@ impl Plan {
             || self.confines_change_feed()
     }
 
-    /// Warnings for the user before the start, in sentences.
-    pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        let (mut faults, planned) = (self.configured_faults()?, self.planned());
-        if self.is_standard_test() {
-            faults.kinds.clear();
-        }
-        // A kind says nothing about the victims of an aimed fault.
-        faults
-            .kinds
-            .retain(|kind| aims::names_of(*kind, &self.config).iter().any(|it| !it.contains('@')));
-        let mut warnings = faults.warnings(&possible(&self.config));
-        let names = self.config.nemesis.faults.iter().map(|it| it.trim());
-        let left_out = names.filter(|it| it.contains('@') && !planned.contains_key(it));
-        warnings.extend(
-            left_out.map(|it| format!("--time leaves no room for {it}, so it is not tested")),
-        );
-        if self.config.target.capabilities().build_lacks_failpoints() {
-            warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
-        }
-        warnings.extend(self.clock_drift_warning());
-        Ok(warnings)
-    }
-
     /// The configuration with which the cluster is started: with the plan's faults, `auto` becomes
     /// a proxy or none, and a file system of the tester's or none.
     pub fn started(&self) -> Config {
@@ -395,29 +336,7 @@ impl Plan {
         if !config.target.is_started_here() {
             return config;
         }
-        // A schedule may be edited, or drawn again once the target's pace is known.
-        let kinds = faults(&config).map_or_else(|_| Vec::new(), |faults| faults.kinds);
-        let kinds: Vec<FaultKind> =
-            self.schedule.iter().map(|fault| fault.kind).chain(kinds).collect();
-        let has = |hurts: fn(FaultKind) -> bool| kinds.iter().any(|kind| hurts(*kind));
-        if config.cluster.network == NetworkMode::Auto {
-            let is_hurt = has(FaultKind::hurts_network) || self.raft_faults.is_some();
-            config.cluster.network = if is_hurt { NetworkMode::Proxy } else { NetworkMode::Direct };
-        }
-        if config.cluster.disk_faults == DiskMode::Auto {
-            let is_hurt = has(FaultKind::hurts_disks);
-            config.cluster.disk_faults = if is_hurt { DiskMode::Fuse } else { DiskMode::Off };
-        }
-        let of_system = config.cluster.disk_faults == DiskMode::System;
-        config.cluster.groups = GroupsNeeded {
-            freezer: has(|kind| kind.requires(Capability::Freezer)),
-            memory: has(|kind| kind.requires(Capability::Memory)),
-            disk: of_system && has(|kind| kind.requires(Capability::SlowDisks)),
-        };
-        config.cluster.small_disks = of_system && has(|kind| kind.requires(Capability::FullDisks));
-        let clocks = config.target.offers().faults.clocks;
-        config.cluster.wall_clocks =
-            clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
+        self.equip(&mut config, self.raft_faults.is_some());
         if let TargetConfig::Binaries(binaries) = &mut config.target {
             binaries.consistency_check = self.interleave.is_none()
                 && self.liveness.idle_regions == 0
@@ -431,7 +350,7 @@ impl Plan {
                 .chain(self.change_feed.then_some(change_feed::SETTING))
                 .collect();
             binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
-            if has(|kind| kind == FaultKind::ClockSkew) {
+            if self.skews_clocks() {
                 binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
             }
             if config.workload.transactions.gc && binaries.stress.is_none() {
@@ -451,24 +370,6 @@ impl Plan {
         }
         // Each run splits its own keys.
         (target, ClusterShape { regions: 1, ..cluster })
-    }
-
-    /// Returns true if a fault cuts one client off.
-    pub fn cuts_a_client(&self) -> bool {
-        self.schedule.iter().any(|fault| fault.kind.requires(Capability::ClientProxy))
-    }
-
-    /// Planned faults by the name of their kind.
-    pub fn planned(&self) -> BTreeMap<&'static str, u64> {
-        let mut planned =
-            BTreeMap::from_iter(self.loses_store().then_some((Faults::LOSE_STORE, 1)));
-        let aims = self.aims();
-        for (index, fault) in self.schedule.iter().enumerate() {
-            *planned
-                .entry(aims.get(&index).map_or(fault.kind.name(), AimedFault::name))
-                .or_default() += 1;
-        }
-        planned
     }
 
     /// Reads a plan again, and checks it as flags are checked.
@@ -501,213 +402,6 @@ impl Plan {
         text.push(b'\n');
         Ok(text)
     }
-}
-
-fn limit_faults(schedule: &[PlannedFault]) -> Result<(), PlanError> {
-    if schedule.len() > FAULTS_MAX {
-        return Err(PlanError::Config(format!(
-            "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
-        )));
-    }
-    Ok(())
-}
-
-fn schedule_config(
-    config: &Config,
-    clock_drift_percent: Option<u32>,
-) -> Result<ScheduleConfig, PlanError> {
-    let mut faults = faults(config)?;
-    // Aimed faults of one kind each get a turn.
-    for kind in faults.kinds.clone() {
-        let names = aims::names_of(kind, config);
-        if names.iter().any(|it| it.contains('@')) {
-            faults.kinds.extend(vec![kind; names.len() - 1]);
-        }
-    }
-    Ok(ScheduleConfig {
-        faults,
-        replicas: config.cluster.replicas,
-        interval_ms: config.nemesis.interval_ms,
-        pause_ms_min: config.nemesis.pause_ms_min,
-        pause_ms_max: config.nemesis.pause_ms_max,
-        drift_ppm_max: clock_drift::drawn_ppm_max(config, clock_drift_percent),
-        all_clocks: possible(config).clocks == BendableClocks::All,
-        requests: requests(&config.workload),
-        duration_ms: config.time_ms,
-        seed: config.seed,
-    })
-}
-
-fn requests(workload: &WorkloadConfig) -> Requests {
-    let (transactions, how) = (workload.name.is_transactional(), &workload.transactions);
-    let has_cas = |weights: &OperationWeights| {
-        weights.weights().iter().any(|(name, weight)| *name == OperationName::Cas && *weight > 0)
-    };
-    Requests {
-        compare_and_swap: workload.name.uses_cas()
-            && workload.operations.as_ref().is_none_or(has_cas),
-        transactions,
-        async_commit: transactions && (how.async_commit || how.one_pc),
-        pessimistic_locks: transactions && how.mode != TransactionMode::Optimistic,
-    }
-}
-
-fn possible(config: &Config) -> Possible {
-    possible_in(&config.target, &config.cluster, &config.nemesis.faults)
-}
-
-fn possible_in<S: AsRef<str>>(
-    target: &TargetConfig,
-    shape: &ClusterShape,
-    names: &[S],
-) -> Possible {
-    let Capabilities { pause, kill, schedule, max_replicas, pd, network, clocks, .. } =
-        target.offers().faults;
-    let Capabilities { disks, processor, groups, simulated, .. } = target.offers().faults;
-    let ClusterShape { stores, replicas, pds, .. } = *shape;
-    // Few users may make control groups, so `mix` alone does not ask for them.
-    let asks_for = |capability| simulated || names_fault_requiring(names, capability);
-    let freezer = groups && asks_for(Capability::Freezer);
-    let memory = groups && asks_for(Capability::Memory);
-    // Clock faults change the lease and the log times of real stores, so `mix` alone omits them.
-    let clocks = match clocks {
-        BendableClocks::WallClocksOfStores if !asks_for(Capability::Clocks) => BendableClocks::None,
-        clocks => clocks,
-    };
-    let network = network && shape.network != NetworkMode::Direct;
-    let delays = shape.network != NetworkMode::Namespaces;
-    // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_requested = || simulated || target.has_topology() || names_disk_faults(names);
-    let disks = match shape.disk_faults {
-        _ if !disks => DisksToHurt::Untouched,
-        DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
-        DiskMode::Off if !simulated => DisksToHurt::Untouched,
-        // Data that are in memory lie on no device that could be slow.
-        DiskMode::System if asks_for(Capability::FullDisks) => DisksToHurt::Full,
-        DiskMode::System => DisksToHurt::Slow,
-        DiskMode::Auto | DiskMode::Fuse | DiskMode::Off => DisksToHurt::All,
-    };
-    Possible {
-        pause,
-        kill,
-        schedule,
-        max_replicas,
-        pd,
-        network,
-        delays,
-        clocks,
-        disks,
-        processor,
-        freezer,
-        memory,
-        binaries: target.capabilities().controls_tikv(),
-        failpoints: target.capabilities().failpoints,
-        second_binary: target.capabilities().upgrades,
-        stores,
-        replicas,
-        pds,
-    }
-}
-
-/// Returns true if one of these names is of a fault of disks.
-pub fn names_disk_faults<S: AsRef<str>>(names: &[S]) -> bool {
-    names.iter().filter_map(|name| FaultKind::named(name.as_ref())).any(FaultKind::hurts_disks)
-}
-
-/// Returns true if one of these names is of a fault that requires the capability.
-pub fn names_fault_requiring<S: AsRef<str>>(names: &[S], capability: Capability) -> bool {
-    let mut kinds = names.iter().filter_map(|name| FaultKind::named(name.as_ref()));
-    kinds.any(|kind| kind.requires(capability))
-}
-
-fn faults(config: &Config) -> Result<Faults, PlanError> {
-    let mut faults = fit(&config.nemesis.faults, &config.target, &possible(config))?;
-    let is_unfit = |kind: FaultKind| {
-        !fits_clients_or_is_named(
-            kind.name(),
-            &config.nemesis.faults,
-            &config.workload,
-            &config.target,
-        )
-    };
-    if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
-        let instead = if kind.hurts_clocks() {
-            "a skewed clock would expire values early: remove put-ttl from --operations"
-        } else {
-            "it stops clients between the phases of a commit: use --workload bank --client direct"
-        };
-        return Err(PlanError::Config(format!(
-            "--nemesis {} is incompatible with these clients, since {instead}",
-            kind.name()
-        )));
-    }
-    faults.kinds.retain(|kind| !is_unfit(*kind));
-    Ok(faults)
-}
-
-/// Like [`fits_clients`], but `partition-client` goes with any workload if the user `named` it.
-pub fn fits_clients_or_is_named(
-    fault: &str,
-    named: &[String],
-    workload: &WorkloadConfig,
-    target: &TargetConfig,
-) -> bool {
-    fits_clients(fault, workload, target)
-        || names_fault_requiring(&[fault], Capability::ClientProxy)
-            && named.iter().any(|name| name == fault)
-}
-
-/// Returns true if a fault may be drawn for the workload and its clients. Only the direct client
-/// can abandon a commit, and a wrong clock expires values early. `partition-client` is not drawn
-/// for transactions, because that would change the plans that saved seeds stand for.
-pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfig) -> bool {
-    let is_transactional = workload.name.is_transactional();
-    let is_direct = workload.client == ClientName::Direct || target.capabilities().virtual_time;
-    let requires = |capability| names_fault_requiring(&[fault], capability);
-    !(requires(Capability::ClientProxy) && is_transactional
-        || requires(Capability::DirectTransactions) && !(is_transactional && is_direct)
-        || requires(Capability::Clocks) && workload.has_ttl())
-}
-
-/// Checks that a large enough cluster of this kind supports a fault.
-pub fn can_suffer(target: &TargetConfig, name: &str) -> Result<(), PlanError> {
-    let shape = ClusterShape { stores: 100, replicas: 3, pds: 3, ..ClusterShape::default() };
-    fits_cluster(target, &shape, &[name])
-}
-
-/// Checks that this cluster supports these faults in one run.
-pub fn fits_cluster<S: AsRef<str>>(
-    target: &TargetConfig,
-    shape: &ClusterShape,
-    names: &[S],
-) -> Result<(), PlanError> {
-    // Only a plan has zones of its own.
-    let is_named = |domain: &&str| names.iter().any(|it| it.as_ref().trim() == *domain);
-    if let Some(name) =
-        Faults::DOMAINS.into_iter().find(is_named).filter(|_| !target.has_topology())
-    {
-        let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
-        return Err(nemesis::FaultsError::Unsupported { name, what }.into());
-    }
-    fit(names, target, &possible_in(target, shape, names)).map(|_| ())
-}
-
-/// Refuses a scenario that needs more than the target has.
-fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), PlanError> {
-    if config.workload.name.is_transactional() {
-        return Err(PlanError::Scenario(format!(
-            "scenario {} needs a raw workload to count keys: use --workload ycsb-a",
-            scenario.name.name()
-        )));
-    }
-    let like: &[&str] = match scenario.name {
-        ScenarioName::OneStore => &["pause-leader"],
-        ScenarioName::TwoStores => &["replicas", "pause-two"],
-    };
-    let faults = Faults::parse(like).and_then(|faults| faults.fit(&possible(config)));
-    faults
-        .map(|_| ())
-        .map_err(|error| PlanError::Scenario(format!("scenario {}: {error}", scenario.name.name())))
 }
 
 fn counted(number: u64, what: &str) -> String {

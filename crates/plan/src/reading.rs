@@ -4,7 +4,10 @@
 //! in turn. The text is a plan of this version. Every field is known and has a value of its type.
 //! The values make sense together, like those of flags.
 
-use super::{FORMAT, Plan, VERSION, fits, possible};
+use super::{
+    FORMAT, Plan, VERSION,
+    faults::{fits, possible},
+};
 use crate::{
     PlanError,
     config::{ClientName, bounds::WEEK_MS},
@@ -188,7 +191,8 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
             );
         }
         // `mix` leaves out faults that do not fit; a schedule must not contain them.
-        let fit = crate::fit(&[fault.kind.name()], &plan.config.target, &possible(&plan.config));
+        let fit =
+            crate::faults::fit(&[fault.kind.name()], &plan.config.target, &possible(&plan.config));
         if let Err(error) = fit
             && !is_made_possible_by_replicas(plan)
         {

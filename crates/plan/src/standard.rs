@@ -6,7 +6,7 @@
 use crate::{
     Plan, PlanError,
     config::{ClientName, Config, WorkloadName},
-    possible, schedule_config,
+    faults::{possible, schedule_config},
 };
 use nemesis::{Action, FaultKind, Faults};
 use schemars::JsonSchema;
@@ -89,7 +89,7 @@ impl Plan {
         if self.is_standard_test() {
             Ok(Faults::parse(&self.config.nemesis.faults)?)
         } else {
-            crate::faults(&self.config)
+            crate::faults::faults(&self.config)
         }
     }
 
@@ -109,7 +109,7 @@ impl Plan {
         let first = self.schedule.iter().find(|it| matches!(it.what, Action::Pause { .. }));
         self.standard_test.get_or_insert_default().count_during =
             first.filter(|_| has_experiment).map(|it| it.draw);
-        crate::limit_faults(&self.schedule)
+        crate::faults::limit_faults(&self.schedule)
     }
 }
 

@@ -6,7 +6,7 @@
 
 use super::{AttachConfig, TargetConfig};
 use crate::PlanError;
-use nemesis::{Capability, FaultKind, Faults, FaultsError, Possible};
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -151,58 +151,11 @@ impl TargetConfig {
     }
 }
 
-/// Returns what hosts cannot do if a fault is never injected on them.
-fn withheld(kind: FaultKind) -> Option<&'static str> {
-    match kind {
-        FaultKind::SlowDisk
-        | FaultKind::SlowPdDisk
-        | FaultKind::HungDisk
-        | FaultKind::HungPdDisk => None,
-        _ if kind.hurts_disks() => Some("inject faults that can destroy data"),
-        _ if kind.requires(Capability::Delays) => Some("delay messages between hosts"),
-        _ => None,
-    }
-}
-
-/// Parses the names of faults, and fits them to a cluster as [`Faults::fit`] does.
-pub(crate) fn fit<S: AsRef<str>>(
-    names: &[S],
-    target: &TargetConfig,
-    possible: &Possible,
-) -> Result<Faults, PlanError> {
-    let mut faults = Faults::parse(names)?;
-    let mut names = names.iter().map(|name| name.as_ref().trim());
-    if let Some(name) = names.clone().find(|it| !faults.overlap && Faults::excluded(it).is_some()) {
-        return Err(PlanError::Config(format!(
-            "--nemesis {name} only leaves a fault out of mix: use --nemesis mix,{name}"
-        )));
-    }
-    let deletes_pods = |name: &str| name.split('@').next() == Some(Faults::DELETE_POD);
-    if names.clone().any(deletes_pods) && !target.has_pods() {
-        let what = "delete pods, which needs --kubernetes";
-        return Err(FaultsError::Unsupported { name: Faults::DELETE_POD, what }.into());
-    }
-    if !target.has_topology() {
-        let is_possible = |name| name == Faults::KILL_ZONE && target.is_started_here();
-        let domain =
-            |name| Faults::DOMAINS.into_iter().find(|it| *it == name && !is_possible(name));
-        if let Some(name) = names.find_map(domain) {
-            let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
-            return Err(FaultsError::Unsupported { name, what }.into());
-        }
-    } else if faults.overlap {
-        faults.kinds.retain(|kind| withheld(*kind).is_none());
-    } else if let Some((kind, what)) = faults.kinds.iter().find_map(|it| Some((it, withheld(*it)?)))
-    {
-        return Err(FaultsError::Unsupported { name: kind.name(), what }.into());
-    }
-    Ok(faults.fit(possible)?)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{Plan, can_suffer, config::Config};
+    use nemesis::FaultKind;
     use serde_json::json;
 
     fn target() -> TargetConfig {
