@@ -8,7 +8,7 @@ use rayon::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::counterexample;
-use crate::engine::{self, Decision, Judgement};
+use crate::engine::{self, Decision, KeyResult};
 use crate::findings;
 use crate::history::History;
 use crate::key_count::key_counts;
@@ -194,7 +194,7 @@ impl Verdict {
 const NOT_EXPLAINED: &str = "no order of its operations is consistent with their results";
 
 fn judge_key(key: &KeyHistory, options: &Options) -> KeyVerdict {
-    let Judgement { decision, decided_by, explored, searched } =
+    let KeyResult { decision, decided_by, explored, searched } =
         engine::judge(&key.calls, options.engine, &options.budget);
     let (validity, undecided, reason) = match decision {
         Decision::Linearizable => (Validity::Valid, None, None),

@@ -1,6 +1,6 @@
 //! The engines: each decides whether the calls on one key are linearizable.
 //!
-//! In: calls in the order of invocation and a budget. Out: a [`Judgement`]. An engine knows nothing
+//! In: calls in the order of invocation and a budget. Out: a [`KeyResult`]. An engine knows nothing
 //! of keys, clients or operations.
 
 mod apart;
@@ -17,32 +17,32 @@ use crate::options::{Budget, Engine};
 use crate::verdict::{DecidedBy, Searched, Undecided};
 
 /// Decides one key with the given engine.
-pub(crate) fn judge(calls: &[Call], engine: Engine, budget: &Budget) -> Judgement {
+pub(crate) fn judge(calls: &[Call], engine: Engine, budget: &Budget) -> KeyResult {
     let contradicted = calls.iter().any(|call| call.expects == IMPOSSIBLE);
     match engine {
         Engine::Porcupine => porcupine::judge(calls, budget),
         Engine::Search => search::judge(calls, budget),
         _ if contradicted => {
-            Judgement::new(Decision::NotLinearizable, DecidedBy::NearLinear, calls.len() as u64)
+            KeyResult::new(Decision::NotLinearizable, DecidedBy::NearLinear, calls.len() as u64)
         }
         Engine::Auto => near_linear(calls).unwrap_or_else(|simple| {
             if replaced::seen_by(&simple).is_some() {
                 let looked_at = simple.len() as u64;
-                return Judgement::new(Decision::NotLinearizable, DecidedBy::NearLinear, looked_at);
+                return KeyResult::new(Decision::NotLinearizable, DecidedBy::NearLinear, looked_at);
             }
             let refuted = unique::judge(&relaxed::relaxed(&simple))
                 .filter(|judgement| judgement.decision == Decision::NotLinearizable);
             refuted.unwrap_or_else(|| stretches::judge(&simple, budget))
         }),
         Engine::NearLinear => near_linear(calls).unwrap_or_else(|_| {
-            Judgement::new(Decision::Unknown(Undecided::NearLinear), DecidedBy::NearLinear, 0)
+            KeyResult::new(Decision::Unknown(Undecided::NearLinear), DecidedBy::NearLinear, 0)
         }),
     }
 }
 
 /// Runs the near-linear check on the calls, or else on the simplified calls. The error holds the
 /// simplified calls, which need a search.
-fn near_linear(calls: &[Call]) -> Result<Judgement, Vec<Call>> {
+fn near_linear(calls: &[Call]) -> Result<KeyResult, Vec<Call>> {
     unique::judge(calls).map_or_else(
         || {
             let simple = apart::distinguished(simplify::simplified(calls));
@@ -54,7 +54,7 @@ fn near_linear(calls: &[Call]) -> Result<Judgement, Vec<Call>> {
 
 /// The result of an engine for one key.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Judgement {
+pub(crate) struct KeyResult {
     pub(crate) decision: Decision,
     pub(crate) decided_by: DecidedBy,
     /// Configurations explored.
@@ -63,7 +63,7 @@ pub(crate) struct Judgement {
     pub(crate) searched: Option<Searched>,
 }
 
-impl Judgement {
+impl KeyResult {
     fn new(decision: Decision, decided_by: DecidedBy, explored: u64) -> Self {
         Self { decision, decided_by, explored, searched: None }
     }

@@ -22,7 +22,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use porcupine_rs::{Model, Operation, check_operations};
 
 use crate::call::{ABSENT, Call, NEVER, ValueId};
-use crate::engine::{Decision, Judgement};
+use crate::engine::{Decision, KeyResult};
 use crate::options::Budget;
 use crate::verdict::{DecidedBy, Undecided};
 
@@ -31,7 +31,7 @@ use crate::verdict::{DecidedBy, Undecided};
 const CONFIGURATION_BYTES: u64 = 192;
 
 /// Decides one key.
-pub(crate) fn judge(calls: &[Call], budget: &Budget) -> Judgement {
+pub(crate) fn judge(calls: &[Call], budget: &Budget) -> KeyResult {
     let bytes = CONFIGURATION_BYTES + calls.len() as u64 / 8;
     let allowed = budget.configurations.min(budget.bytes / bytes);
     let search = Arc::new(Search {
@@ -68,7 +68,7 @@ pub(crate) fn judge(calls: &[Call], budget: &Budget) -> Judgement {
     } else {
         Decision::NotLinearizable
     };
-    Judgement::new(decision, DecidedBy::Porcupine, taken.min(allowed))
+    KeyResult::new(decision, DecidedBy::Porcupine, taken.min(allowed))
 }
 
 /// Converts a time to the form of porcupine-rs. `NEVER` is after everything, also after the largest

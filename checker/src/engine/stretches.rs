@@ -10,7 +10,7 @@
 use std::ops::Range;
 
 use super::search::{self, Meter, States, Stop, Turn, UnknownCalls};
-use super::{Decision, Judgement, unique};
+use super::{Decision, KeyResult, unique};
 use crate::call::{ABSENT, ANYTHING, Call, NEVER, NOTHING, ValueId};
 use crate::options::Budget;
 use crate::verdict::{DecidedBy, Searched, Stretch};
@@ -19,12 +19,12 @@ use crate::verdict::{DecidedBy, Searched, Stretch};
 const SEARCHED_AT_ONCE_MAX: usize = 8;
 
 /// Decides one key, stretch by stretch.
-pub(crate) fn judge(calls: &[Call], budget: &Budget) -> Judgement {
+pub(crate) fn judge(calls: &[Call], budget: &Budget) -> KeyResult {
     judge_with(calls, budget, SEARCHED_AT_ONCE_MAX)
 }
 
 /// Decides one key, with a given size up to which a stretch is searched at once.
-pub(crate) fn judge_with(calls: &[Call], budget: &Budget, at_once_max: usize) -> Judgement {
+pub(crate) fn judge_with(calls: &[Call], budget: &Budget, at_once_max: usize) -> KeyResult {
     let unknown = UnknownCalls::of(calls);
     let known: Vec<Call> = calls.iter().copied().filter(|call| !call.is_unknown()).collect();
     let meter = Meter::new(budget);
@@ -32,7 +32,7 @@ pub(crate) fn judge_with(calls: &[Call], budget: &Budget, at_once_max: usize) ->
     let decision = judging.judge(&known);
     let explored = judging.meter.explored() + judging.checked;
     let searched = judging.searched;
-    Judgement { searched, ..Judgement::new(decision, DecidedBy::Search, explored) }
+    KeyResult { searched, ..KeyResult::new(decision, DecidedBy::Search, explored) }
 }
 
 struct Judging {

@@ -8,17 +8,17 @@ use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
-use crate::engine::{Decision, Judgement};
+use crate::engine::{Decision, KeyResult};
 use crate::near_linear::{self, Clash, Linearizability, Op, OperationSource};
 use crate::verdict::DecidedBy;
 
 /// Decides one key whose written values are unique.
-pub(crate) fn judge(calls: &[Call]) -> Option<Judgement> {
+pub(crate) fn judge(calls: &[Call]) -> Option<KeyResult> {
     let decision = match clash(calls)? {
         None => Decision::Linearizable,
         Some(_) => Decision::NotLinearizable,
     };
-    Some(Judgement::new(decision, DecidedBy::NearLinear, calls.len() as u64))
+    Some(KeyResult::new(decision, DecidedBy::NearLinear, calls.len() as u64))
 }
 
 /// Returns the clash, or `Some(None)` if nothing clashes; `None` where the check does not apply.

@@ -76,7 +76,7 @@ mod slots;
 mod unknown;
 
 use crate::call::{ABSENT, Call, ValueId};
-use crate::engine::{Decision, Judgement};
+use crate::engine::{Decision, KeyResult};
 use crate::options::{Budget, OVERLAP_MAX};
 use crate::verdict::{DecidedBy, Undecided};
 use attempt::WAYS;
@@ -95,7 +95,7 @@ pub(crate) fn at_first() -> States {
 }
 
 /// Decides one key entirely by search.
-pub(crate) fn judge(calls: &[Call], budget: &Budget) -> Judgement {
+pub(crate) fn judge(calls: &[Call], budget: &Budget) -> KeyResult {
     let unknown = UnknownCalls::of(calls);
     let mut meter = Meter::new(budget);
     let mut turn = Turn::first(calls.len());
@@ -116,7 +116,7 @@ pub(crate) fn judge(calls: &[Call], budget: &Budget) -> Judgement {
             Err(Stop::Pause) => turn = turn.next(),
         }
     };
-    Judgement::new(decision, DecidedBy::Search, meter.explored())
+    KeyResult::new(decision, DecidedBy::Search, meter.explored())
 }
 
 /// The work that the sweep may do before one linearization is looked for, and the way and the work
