@@ -192,6 +192,24 @@ fn the_checker_has_no_runtime_and_no_clock() {
     }
 }
 
+/// `Judgement` is deprecated, so the compiler finds every use through `Deref` unless a file allows it.
+#[test]
+fn only_the_files_that_store_an_assessment_use_its_released_view() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut users = Vec::new();
+    for (file, code) in ["src", "crates"].iter().flat_map(|it| sources(&root.join(it))) {
+        let file = Path::new(&file).strip_prefix(root).expect("a source").display().to_string();
+        let is_exempt =
+            ["/compat", "_tests.rs", "/cases.rs", "/goldens.rs"].iter().any(|it| file.contains(it));
+        let may_deref = code.contains("Assessment") && code.contains("#![expect(deprecated");
+        if !is_exempt && (may_deref || code.contains("Judgement") || code.contains(".judgement")) {
+            users.push(file);
+        }
+    }
+    let expected = ["assessment", "judgement", "lib", "measuring", "parts/mod"];
+    assert_eq!(users, expected.map(|it| format!("crates/judge/src/{it}.rs")));
+}
+
 #[test]
 fn only_the_harness_starts_the_tester() {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests");

@@ -50,7 +50,7 @@ fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
     assert_eq!(code, Some(0), "{said}");
-    let operations = place.judgement().judgement.operations;
+    let operations = place.judgement().operations().clone();
     for operation in ["get", "put", "cas", "delete", "scan", "batch-get", "batch-put"] {
         assert!(operations.contains_key(operation), "{operation}: {said}");
     }
@@ -105,7 +105,7 @@ fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
     let program = format!("sh -c '{BINARY} internal-client | sed -u 40q'");
     let (code, said) = run(&place, &program, "");
     assert_eq!(code, Some(0), "{said}");
-    assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
+    assert!(place.judgement().operations().values().any(|counts| counts.info > 0), "{said}");
 }
 
 #[test]

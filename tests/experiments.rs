@@ -55,7 +55,8 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
         let seen = place.faults().into_iter().find(|it| it["name"] == name).expect(name);
         assert_eq!(seen["stores"], stores, "{name}");
     }
-    let mut faults = place.judgement().judgement.faults.into_iter().map(|it| it.seen);
+    let judged = place.judgement();
+    let mut faults = judged.faults().iter().map(|it| it.seen.clone());
     let zone = faults.find(|it| it.name == "kill@zone-a").expect("it was confirmed");
     assert_eq!(zone.leaves_majority(), Some(true), "{said}");
     assert!(verdict(&place)["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");

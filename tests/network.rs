@@ -76,7 +76,7 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
     let place = Place::new();
     let test = "test --nemesis kill-pd --stores 3 --defect timestamps-go-back";
     let said = place.catches(&format!("{test} {SMALL}"));
-    let timestamps = place.judgement().judgement.timestamps.expect("timestamps");
+    let timestamps = place.judgement().timestamps().cloned().expect("timestamps");
     assert!(timestamps.broken > 0 && !timestamps.examples.is_empty(), "{said}");
 }
 
@@ -103,7 +103,7 @@ fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     assert_eq!(code, Some(1), "{said}");
     let judgement = place.judgement();
     assert_eq!(judgement.verdict(), RunVerdict::Invalid, "{said}");
-    assert!(judgement.faults.iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
+    assert!(judgement.faults().iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
 }
 
 #[test]

@@ -286,7 +286,7 @@ fn a_leader_that_was_stopped_takes_writes_before_it_hears_that_it_is_deposed() {
     let output = jepsen_tikv(dir.path(), &arguments, &[]);
     let said = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
-    let findings = judgement(&dir.path().join("latest")).judgement.checked.findings;
+    let findings = judgement(&dir.path().join("latest")).checked().findings.clone();
     assert!(findings.iter().any(|finding| finding.kind == FindingKind::LostWrite), "{said}");
 }
 

@@ -37,10 +37,10 @@ fn in_simulation_a_correct_cluster_serves_most_of_the_time_and_every_store_leads
     let (code, output) = place.run(MAIN);
     assert_eq!(code, Some(0), "{output}");
     let run = place.judgement();
-    assert_eq!(run.leaders.led.len(), 6, "{output}");
-    assert!(run.served.is_some_and(|it| it.percent() >= 67), "{output}");
+    assert_eq!(run.leaders().led.len(), 6, "{output}");
+    assert!(run.served().is_some_and(|it| it.percent() >= 67), "{output}");
     for kind in ["cas", "delete", "scan", "batch-get", "batch-put", "batch-delete"] {
-        assert!(run.operations[kind].ok > 100, "{kind}");
+        assert!(run.operations()[kind].ok > 100, "{kind}");
     }
     assert!(output.contains(" on 1,000 keys ") && !output.contains("could not show"), "{output}");
 }
@@ -60,7 +60,7 @@ fn with_replicas_only_followers_are_paused_and_the_summary_says_what_is_missing(
     let place = Place::new();
     let (code, output) = place.run("simulate --replicas 3 --keys 20 --rate 50 --time 15 --seed 1");
     assert_eq!(code, Some(0), "{output}");
-    assert!(place.judgement().faults.iter().all(|it| it.seen.name == "pause-two"));
+    assert!(place.judgement().faults().iter().all(|it| it.seen.name == "pause-two"));
     let missing =
         "could not show service with two stores paused, a paused leader and replica changes";
     assert!(on_one_line(&output).contains(missing), "{output}");

@@ -11,9 +11,9 @@ use crate::{
 };
 use campaigns::next::{Next, path_word};
 use histories::Source;
-use judge::{Assessment, Judgement, Judging, counterexamples, parts::kept::Kept};
+use judge::{Assessment, Judging, counterexamples, parts::kept};
 use plan::{Plan, config::shell_word};
-use report::{Output, RunContext, larger_budget};
+use report::{Output, RunContext, budget_flags};
 use run_directory::{RunDirectory, write_whole};
 use std::{
     collections::BTreeSet,
@@ -70,7 +70,7 @@ pub fn command(args: &CheckArgs) -> Result<Exit, Failure> {
         let check_again = again(args, judgement, env::args_os());
         let around = RunContext { check_again, ..around(path, judgement) };
         let output = Output { details: args.details, ..Output::default() };
-        report::print_with(judgement, &judgement.details, &around, output);
+        report::print_summary(judgement, &around, output);
     } else {
         print_table(&judgements, &refused);
     }
@@ -124,14 +124,14 @@ fn next(args: &CheckArgs, path: &Path, judgement: &Assessment) -> Next {
 fn merge(args: &CheckArgs) -> Result<Exit, Failure> {
     let judgement = judge::shards::merge(&args.paths, &args.judging().options)?;
     if let Some(folder) = &args.counterexamples {
-        counterexamples::write(&judgement, folder)?;
+        counterexamples::write_with_faults(&judgement, folder, || None)?;
     }
     let exit = Exit::from(judgement.verdict());
     if args.json {
         print_json(&[(PathBuf::new(), judgement)])?;
     } else {
         let output = Output { details: args.details, ..Output::default() };
-        report::print_with(&judgement, &judgement.details, &RunContext::default(), output);
+        report::print_summary(&judgement, &RunContext::default(), output);
     }
     Ok(exit)
 }
@@ -155,13 +155,13 @@ fn proof(args: &CheckArgs, paths: &[&Path]) -> Result<Vec<u8>, Failure> {
 fn opened(paths: &[PathBuf]) -> Result<(Vec<PathBuf>, Judged), Failure> {
     let (mut opened, mut recorded) = (Vec::new(), Vec::new());
     for path in paths {
-        let Some(Kept { parts, .. }) = Kept::of(path) else {
+        let Some(run) = kept::open(path) else {
             opened.push(path.clone());
             continue;
         };
-        let verdict = Assessment::read(&RunDirectory::at(path.clone()));
+        let (parts, verdict) = (kept::parts(&run), Assessment::read(&run));
         let said = match &verdict {
-            Some(verdict) => report::verdict_with(verdict, &verdict.details).concat(),
+            Some(verdict) => report::verdict_lines(verdict).concat(),
             None => "It did not finish, so there is no overall verdict.".into(),
         };
         let (run, kept) = (path.display(), parts.len());
@@ -198,14 +198,14 @@ fn around(path: &Path, judgement: &Assessment) -> RunContext {
 /// something else.
 fn again(
     args: &CheckArgs,
-    judgement: &Judgement,
+    judgement: &Assessment,
     command: impl Iterator<Item = OsString>,
 ) -> Option<String> {
     let cannot_search = args.engine == EngineName::NearLinear;
     let larger = if cannot_search {
         None
     } else {
-        Some(larger_budget(judgement, &args.judging().options.budget)?)
+        Some(budget_flags(judgement.checked(), &args.judging().options.budget)?)
     };
     let is_replaced = |flag: &str| match &larger {
         Some(larger) => larger.split(' ').any(|word| word == flag),
@@ -235,7 +235,7 @@ fn worst(judgements: &[(PathBuf, Assessment)]) -> Exit {
 }
 
 /// Prints where the counterexamples of a history are, and how many invalid keys have none.
-fn say_where(path: &Path, judgement: &Judgement, number: usize, directory: &Path, json: bool) {
+fn say_where(path: &Path, judgement: &Assessment, number: usize, directory: &Path, json: bool) {
     let without = judgement.keys_judged().invalid.saturating_sub(number as u64);
     if number == 0 && without == 0 {
         return;
@@ -323,14 +323,13 @@ fn print_table(judgements: &[(PathBuf, Assessment)], refused: &[(PathBuf, Failur
         "verdict", "operations", "keys", "explored", "decided by"
     ));
     for (path, judgement) in judgements {
-        let checked = &judgement.checked;
-        let operations = checked.operations;
+        let checked = judgement.checked();
         let engines: BTreeSet<String> =
             checked.keys.iter().map(|key| key.decided_by.to_string()).collect();
         terminal::result(format_args!(
             "{:8} {:>10} {:>7} {:>11}  {:21} {}",
-            judgement.validity.to_string(),
-            operations.ok + operations.fail + operations.info,
+            judgement.validity().to_string(),
+            judgement.operation_count(),
             checked.keys.len() as u64 + checked.transactions.as_ref().map_or(0, |it| it.keys),
             checked.explored,
             engines.into_iter().collect::<Vec<_>>().join(", "),

@@ -35,7 +35,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     }
     let (history, assumptions) = (check::history(&args.history)?, args.reading.assumptions());
     let judgement = judge::assess_assuming(&history, &judging, assumptions, &OnceLock::new())?;
-    let all = counterexamples::all(&judgement);
+    let all = counterexamples::of(judgement.checked());
     let example = report::html::example(&judgement);
     let chosen = all.iter().find(|(of, found)| match &args.key {
         Some(key) => of == key,
@@ -52,19 +52,19 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         terminal::result(format_args!(
             "{}: no violation found, so there is nothing to minimize (verdict: {})",
             args.history.display(),
-            judgement.validity
+            judgement.validity()
         ));
         run.map(|run| Next::after_check(&run, &judgement)).unwrap_or_default().print();
         return Ok(Exit::from(judgement.verdict()));
     };
-    let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
+    let key = judgement.checked().keys.iter().find(|key| key.key.to_string() == of);
     let what = if key.is_some() { "key " } else { "" };
     let sentence = format!("{what}{of}: {}", found.sentence);
     report::wrapped(&sentence, report::Form::of_stdout().width).iter().for_each(terminal::result);
     for line in &found.drawing {
         terminal::result(format_args!("  {line}"));
     }
-    if let Some(places) = counterexamples::places(found, &judgement.places) {
+    if let Some(places) = counterexamples::places(found, judgement.places()) {
         terminal::result(places);
     }
     if let Some(note) = counterexamples::size_note(found) {
@@ -73,13 +73,12 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     let again = || check::reopen(&args.history, args.reading);
     let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
     let written =
-        counterexamples::write_one(&of, found, &judgement.places, &args.output).map_err(|error| {
+        counterexamples::write_one(&of, found, judgement.places(), &args.output).map_err(|error| {
             Failure::target_or_disk(format!("cannot write {}: {error}", args.output.display()))
         });
     if complain(written).is_some() {
         let count = found.operations.len();
-        let operations = judgement.checked.operations;
-        let all = key.map_or(operations.ok + operations.fail + operations.info, |key| key.calls);
+        let all = key.map_or(judgement.operation_count(), |key| key.calls);
         terminal::result(format_args!(
             "{count} operation{} instead of {}: {}",
             if count == 1 { "" } else { "s" },

@@ -36,7 +36,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
             // Without the page there is still the verdict to print.
             let around =
                 RunContext { run: Some(run_directory::shown(&run)), ..RunContext::default() };
-            report::print_with(judgement, &judgement.details, &around, Output::default());
+            report::print_summary(judgement, &around, Output::default());
             return Err(failure.into());
         }
         (written, Err(_)) => {

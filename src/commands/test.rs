@@ -101,7 +101,7 @@ pub fn carry_out_in(
     let quits = begin_judging(files, &page)?;
     let judged = judge::assess_run(files, &options.judging());
     if let (Some(runs_dir), Ok(judgement)) = (counted_in, &judged) {
-        coverage::count(runs_dir, plan, &judgement.coverage);
+        coverage::count(runs_dir, plan, judgement.coverage());
     }
     let conclusion = Conclusion::of(&judged);
     // → verdict.json, report.html, the terminal

@@ -36,8 +36,8 @@ impl Conclusion {
     pub fn of(judged: &Result<Assessment, JudgeError>) -> Self {
         match judged {
             Ok(judgement) => Self {
-                verdict: judgement.validity.to_string(),
-                reason: report::headline_with(judgement, &judgement.details),
+                verdict: judgement.validity().to_string(),
+                reason: report::headline_of(judgement),
             },
             Err(failure) => Self::failed(failure),
         }

@@ -173,6 +173,10 @@ fn extreme_numbers_in_a_verdict_or_a_header_overflow_nothing() {
             verdict["ended-early"] = json!({ "after-ms": 1, "of-ms": 1, "why": "interrupted" });
             replace_numbers(&mut verdict, &number);
             verdict["validity"] = validity.into();
+            if validity != "valid" {
+                // The results of checks would override it.
+                verdict["checks"] = json!([]);
+            }
             fs::write(latest.join("verdict.json"), verdict.to_string()).expect("written");
             let output = run(dir.path(), &["report", "runs/latest"]);
             assert_ended_well(&output, &format!("{validity} {number}"));

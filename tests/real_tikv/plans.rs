@@ -64,7 +64,7 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         println!("{}", place.said());
 
         let (bug, verdict) = (bug_of(plan), place.judgement());
-        let builds = verdict.versions.iter().map(|it| (it.component.clone(), it.version.clone()));
+        let builds = verdict.versions().iter().map(|it| (it.component.clone(), it.version.clone()));
         let is_affected = bug.affected.includes_any(&builds.collect::<Vec<_>>());
         let findings = &verdict.details.findings;
         let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();

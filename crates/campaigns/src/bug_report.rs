@@ -9,7 +9,7 @@ use crate::{
 use cluster::profile::Profile;
 use episodes::Episode;
 use findings::{known, known_names};
-use judge::{Assessment, Details, Judgement};
+use judge::{Assessment, Details};
 use plan::{
     Plan,
     config::{ApiVersion, Config},
@@ -44,7 +44,7 @@ pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
     let plan = Plan::read(&run.plan())?;
     let has_failed = |it: &Assessment| it.failure().is_some();
     let Some(judged) = Assessment::read(run).filter(has_failed) else { return Ok(()) };
-    Ok(write_whole(&path(run), text(&plan, &judged, &judged.details, &log_lines(run)).as_bytes())?)
+    Ok(write_whole(&path(run), text(&plan, &judged, &log_lines(run)).as_bytes())?)
 }
 
 /// Puts the rate of a run's own plan into its report, unless that has a smaller plan.
@@ -140,14 +140,9 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines
 }
 
-pub(crate) fn text(
-    plan: &Plan,
-    judgement: &Judgement,
-    details: &Details,
-    log_lines: &[String],
-) -> String {
+pub(crate) fn text(plan: &Plan, judgement: &Assessment, log_lines: &[String]) -> String {
     let form = Form { width: 100, colour: false };
-    let versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    let versions: Vec<String> = judgement.versions().iter().map(ToString::to_string).collect();
     let timing = match plan.config.cluster.profile {
         Profile::Fast => "100 ms Raft ticks, no hibernation",
         Profile::Tikv => "TiKV's own timing",
@@ -159,12 +154,12 @@ pub(crate) fn text(
         ),
         _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
     };
-    let findings = details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    let findings = judgement.details.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     let mut parts = vec![
         format!(
             "# {}\n",
             findings.first().map_or_else(
-                || title(details),
+                || title(&judgement.details),
                 |it| format!("Bug report: {}", literal(&it.symptom, Place::Inline))
             )
         ),
@@ -179,7 +174,7 @@ pub(crate) fn text(
         parts.push(section(
             "What happened",
             "",
-            &report::ending_with(judgement, details, &RunContext::default(), form),
+            &report::summary(judgement, &RunContext::default(), form),
         ));
     }
     if !plan.read_paths.is_empty() {
@@ -201,7 +196,7 @@ pub(crate) fn text(
     }
     let meaning = |name| known::named(name).map(|bug| format!("{name}: {}", bug.meaning));
     let known: Vec<String> =
-        known_names(&details.findings).into_iter().filter_map(meaning).collect();
+        known_names(judgement.findings()).into_iter().filter_map(meaning).collect();
     if !known.is_empty() {
         parts.push(section("Known bugs", "The tester's track record already has these.", &known));
     }
@@ -253,8 +248,7 @@ mod tests {
     fn a_shrunk_plan_replaces_the_steps_and_keeps_the_users_edits() {
         let run = tempfile::tempdir().expect("a directory");
         let plan = Plan::draw(Config::default()).expect("a plan");
-        let edited = text(&plan, &Judgement::of_nothing("a reason"), &Details::default(), &[])
-            + "\n## Mine\n";
+        let edited = text(&plan, &Assessment::of_nothing("a reason"), &[]) + "\n## Mine\n";
         std::fs::write(run.path().join(FILE), &edited).expect("written");
         let read = || std::fs::read_to_string(run.path().join(FILE)).expect("readable");
 

@@ -120,7 +120,6 @@ pub(crate) fn mark_own(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use judge::Judgement;
 
     /// A stale read, a lost write, a phantom value, a missing key, a crash and a stall.
     fn findings() -> Vec<Finding> {
@@ -140,7 +139,7 @@ mod tests {
 
     #[test]
     fn a_declared_issue_excuses_only_what_it_names() {
-        let mut judged = Assessment::from(Judgement::of_nothing(""));
+        let mut judged = Assessment::of_nothing("");
         judged.details.findings = findings();
         for (fields, expected) in [
             ("", &[][..]),

@@ -47,7 +47,7 @@ impl Next {
             return self.list(&file);
         }
         let run = path_word(run.path());
-        match first.at_ns.filter(|_| !assessment.faults.is_empty()) {
+        match first.at_ns.filter(|_| !assessment.faults().is_empty()) {
             Some(at_ns) => {
                 let to = at_ns.div_ceil(1_000_000_000);
                 let during = format!("--during {}..{to}", to.saturating_sub(BEFORE_S));

@@ -72,7 +72,7 @@ pub fn many(
         ));
         rate.add(&attempt, virtual_time)?;
         if let Ok(judgement) = &attempt.judged {
-            counted.count(plan, &judgement.coverage);
+            counted.count(plan, judgement.coverage());
         }
     }
     if rate.all() > 0 {
@@ -121,7 +121,7 @@ pub fn seeds(
         rate.add(&attempt, false)?;
         record.add(plan.config.seed, &plan, &attempt);
         if let Ok(judgement) = &attempt.judged {
-            counted.count(&plan, &judgement.coverage);
+            counted.count(&plan, judgement.coverage());
         }
         if attempt.validity() == Validity::Valid {
             attempt.discard();
@@ -153,7 +153,7 @@ pub(crate) fn recorded(run: &Path) -> Option<Assessment> {
 
 /// Returns true if `--fail-fast` ended a run.
 pub fn failed_fast(run: &Assessment) -> bool {
-    run.ended_early.is_some_and(EndedEarly::is_at_violation)
+    run.ended_early().is_some_and(EndedEarly::is_at_violation)
 }
 
 /// Prints a note if a replay failed, but not as its original did.

@@ -15,7 +15,7 @@ use crate::{
     CampaignError, attempts::Attempt, coverage::CoverageMap, merged_shards, plural::counted,
 };
 use histories::Shard;
-use judge::{Details, Judgement, RunVerdict};
+use judge::{Assessment, RunVerdict};
 use plan::Plan;
 use run_directory::{
     RunDirectory,
@@ -85,8 +85,7 @@ impl SeedRecord {
 
     /// Counts a run. A failure is on disk at once.
     pub(crate) fn add(&mut self, seed: u64, plan: &Plan, attempt: &Attempt) {
-        let judged = attempt.judged.as_ref().ok().map(|it| (&it.judgement, &it.details));
-        self.add_run(seed, plan, &attempt.run, judged);
+        self.add_run(seed, plan, &attempt.run, attempt.judged.as_ref().ok());
     }
 
     pub(crate) fn add_run(
@@ -94,17 +93,17 @@ impl SeedRecord {
         seed: u64,
         plan: &Plan,
         run: &RunDirectory,
-        judged: Option<(&Judgement, &Details)>,
+        judged: Option<&Assessment>,
     ) {
-        let Some((judgement, details)) = judged else { return self.unknown += 1 };
-        self.coverage.count(plan, &judgement.coverage);
-        match details.verdict() {
+        let Some(judged) = judged else { return self.unknown += 1 };
+        self.coverage.count(plan, judged.coverage());
+        match judged.verdict() {
             RunVerdict::Valid => self.valid += 1,
             RunVerdict::Unknown => self.unknown += 1,
             verdict => {
                 self.failed.push(FailedSeed {
                     seed,
-                    what: details.failures_in_short(),
+                    what: judged.failures_in_short(),
                     is_invalid: verdict == RunVerdict::Invalid,
                     run: Path::new(&run_directory::file_name::of(&plan.config.name))
                         .join(run.path().file_name().unwrap_or_default()),

@@ -9,7 +9,7 @@
 use crate::{CampaignError, attempts::Attempts};
 use findings::Failure;
 use judge::{
-    Assessment, Judgement, RunVerdict,
+    Assessment, RunVerdict,
     chances::{Chances, Moment, Way},
 };
 use plan::{Branch, Plan};
@@ -50,8 +50,7 @@ pub struct Search {
 /// Measures the chances, and writes them.
 pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
     let run = RunDirectory::at(search.run.clone());
-    let Some((original, judgement)) =
-        Assessment::read(&run).and_then(|it| Some((it.failure()?, it)))
+    let Some((original, judged)) = Assessment::read(&run).and_then(|it| Some((it.failure()?, it)))
     else {
         return Err(CampaignError::Unsuited(format!(
             "{} is not the directory of a failed run: pass one, such as runs/latest",
@@ -68,8 +67,8 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
         heal::before_a_run()?;
     }
     let attempts = Attempts::new()?;
-    let mut chances = Chances::new(way, vec![search.end(&judgement)]);
-    let last_ns = shown_ns(&judgement).unwrap_or(chances.moments[0].at_ns);
+    let mut chances = Chances::new(way, vec![search.end(&judged)]);
+    let last_ns = shown_ns(&judged).unwrap_or(chances.moments[0].at_ns);
     while (chances.moments.len() as u32) <= search.moments {
         let even = (search.moments / EVEN_PART).max(2);
         let Some(at_ns) = next_ns(&chances.moments, last_ns, even) else { break };
@@ -83,9 +82,9 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
         chances = Chances::new(way, moments);
     }
     chances.write(&run)?;
-    terminal::complain(report::html::write_report(&run, Ok(&judgement)));
+    terminal::complain(report::html::write_report(&run, Ok(&judged)));
     chances.moments.iter().map(line).for_each(terminal::result);
-    terminal::result(conclusion(&chances, &judgement));
+    terminal::result(conclusion(&chances, &judged));
     terminal::result(format_args!("report   {}", run_directory::shown_path(&run.html())));
     if attempts.are_interrupted() {
         let said = format!("interrupted: {} of {} moments", chances.moments.len(), search.moments);
@@ -96,8 +95,8 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
 
 impl Search {
     /// The end of the run, where nothing can change any more.
-    fn end(&self, judgement: &Judgement) -> Moment {
-        let at_ns = judgement.ended_ns.unwrap_or(self.plan.config.time_ms * 1_000_000);
+    fn end(&self, judged: &Assessment) -> Moment {
+        let at_ns = judged.ended_ns().unwrap_or(self.plan.config.time_ms * 1_000_000);
         Moment { at_ns, runs: 1, failed: 1 }
     }
 
@@ -161,8 +160,8 @@ impl Search {
 }
 
 /// The time when the run first showed that it failed.
-fn shown_ns(judgement: &Judgement) -> Option<u64> {
-    let checked = &judgement.checked;
+fn shown_ns(judged: &Assessment) -> Option<u64> {
+    let checked = judged.checked();
     let counts = checked.key_counts.iter();
     let counts = counts.filter(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
     let findings = checked.findings.iter().map(|finding| finding.invoke_ns);
@@ -193,11 +192,11 @@ fn at_s(at_ns: u64) -> String {
 }
 
 /// Says where the chance jumps, and what was in force there.
-fn conclusion(chances: &Chances, judgement: &Judgement) -> String {
+fn conclusion(chances: &Chances, judged: &Assessment) -> String {
     let Some([from, to]) = chances.jump() else {
         return "the failure probability is constant over the run: no moment is decisive".into();
     };
-    let faults = judgement.faults.iter().map(|it| &it.seen);
+    let faults = judged.faults().iter().map(|it| &it.seen);
     let in_force = faults.filter(|it| it.begin_ns <= to.at_ns && it.end_ns >= from.at_ns);
     let in_force: Vec<String> =
         in_force.map(|it| format!("{} since {} s", it.name, at_s(it.begin_ns))).collect();

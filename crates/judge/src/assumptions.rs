@@ -1,8 +1,8 @@
 //! What is assumed about a history beyond [`Judging`](crate::Judging): the user's [`Assumptions`],
 //! and the consequences of an import's own inferences for its verdict.
 
-use crate::{Assessment, Judgement, counterexamples};
-use checker::{Counterexample, Validity};
+use crate::{Assessment, counterexamples};
+use checker::{Counterexample, Validity, Verdict};
 use histories::{
     Answer, Header, Outcome, Process, What,
     import::{Assumed, Conventions, number_in_file},
@@ -23,11 +23,11 @@ pub struct Assumptions {
 }
 
 /// The reason that a verdict must not be reported, because another reading of the file may be valid.
-pub(crate) fn ambiguity(assumed: &Assumed, judgement: &Judgement) -> Option<String> {
-    if judgement.checked.validity != Validity::Invalid {
+pub(crate) fn ambiguity(assumed: &Assumed, checked: &Verdict) -> Option<String> {
+    if checked.validity != Validity::Invalid {
         return None;
     }
-    let all = counterexamples::all(judgement);
+    let all = counterexamples::of(checked);
     let if_all = |doubt: &Option<String>, need: fn(&Counterexample) -> bool| {
         doubt.clone().filter(|_| !all.is_empty() && all.iter().all(|(_, found)| need(found)))
     };
@@ -56,31 +56,32 @@ pub(crate) fn left_out(header: &Header) -> Option<&str> {
 
 /// Adds what an import assumed and left out, and withdraws the claim of an order that it lacks.
 pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Assessment) {
+    let is_vacuous = assessment.is_vacuous();
     let unchecked = &mut assessment.details.unchecked;
     unchecked.extend(left_out(header).map(str::to_owned));
-    if assumed.lacks_order && !assessment.judgement.vacuous {
+    if assumed.lacks_order && !is_vacuous {
         unchecked.push("the order of operations".to_owned());
-        if let Some(transactions) = &mut assessment.judgement.checked.transactions {
+        if let Some(transactions) = &mut assessment.checked_mut().transactions {
             transactions.real_time = false;
         }
     }
-    assessment.details.assumed = notes(assumed, assessment);
+    assessment.details.assumed = notes(assumed, assessment.checked());
 }
 
 /// The sentences that belong beside a verdict.
-fn notes(assumed: Assumed, judgement: &Judgement) -> Vec<String> {
+fn notes(assumed: Assumed, checked: &Verdict) -> Vec<String> {
     let mut notes = assumed.notes;
-    if judgement.checked.validity != Validity::Invalid {
+    if checked.validity != Validity::Invalid {
         return notes;
     }
     notes.extend(assumed.notes_if_invalid);
-    let all = counterexamples::all(judgement);
+    let all = counterexamples::of(checked);
     let events = all.iter().flat_map(|(_, found)| &found.events);
     let shown = events.filter_map(|event| match event.process {
         Process::Client(client) => Some(number_in_file(client)),
         Process::Nemesis => None,
     });
-    let participants = judgement.checked.findings.iter().flat_map(|it| &it.participants);
+    let participants = checked.findings.iter().flat_map(|it| &it.participants);
     let clients: BTreeSet<i64> = shown.chain(participants.map(|it| it.client)).collect();
     let name = |it: &i64| Some(format!("client {it} is {}", assumed.client_names.get(it)?));
     let names: Vec<String> = clients.iter().filter_map(name).take(NAMES_MAX).collect();

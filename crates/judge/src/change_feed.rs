@@ -128,7 +128,7 @@ mod tests {
         std::fs::write(run.path().join("history.jsonl"), history).expect("written");
         std::fs::write(run.path().join("change-feed.jsonl"), feed).expect("written");
         let history = run.path().join("history.jsonl");
-        assess_file(&history, &Judging::default()).expect("judged").validity
+        assess_file(&history, &Judging::default()).expect("judged").validity()
     }
 
     #[test]

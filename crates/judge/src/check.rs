@@ -3,7 +3,10 @@
 //! A check cannot change the verdict. It returns findings and what it covered; [`conclude`] adds a
 //! finding for every check that was obliged to have evidence and covered nothing.
 
-use crate::{Details, Judgement, ended_early::Why, traffic::Traffic};
+use crate::{
+    Assessment, AuxiliaryKeys, Details, ended_early::Why, known, measuring::counted_range,
+    traffic::Traffic,
+};
 use checker::Validity;
 use findings::{Coverage, Finding, Kind};
 use histories::{EventRef, Header};
@@ -17,6 +20,11 @@ pub(crate) trait Check: Send {
     /// The evidence that a run with this header had to record, as a noun phrase. `None` if it
     /// promised none, as the runs of releases without this check.
     fn obliged(&self, header: &Header) -> Option<&'static str>;
+
+    /// Returns true if its evidence comes from a run that starts a crashed store again, and goes on.
+    fn restarts_stores(&self) -> bool {
+        false
+    }
 
     /// Takes the next event. The error says why it is malformed.
     fn observe(&mut self, _event: EventRef<'_>) -> Result<(), String> {
@@ -63,15 +71,17 @@ pub(crate) trait Explanation: Send {
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String>;
 
     /// Adds what it collected.
-    fn finish(self: Box<Self>, assessment: &mut crate::Assessment);
+    fn finish(self: Box<Self>, assessment: &mut Assessment);
 }
 
 /// What the whole history showed.
 pub(crate) struct Facts<'a> {
     pub header: &'a Header,
     pub traffic: &'a Traffic,
-    /// Its validity and reasons are not set yet.
-    pub judgement: &'a Judgement,
+    /// It has no findings yet.
+    pub measured: &'a Assessment,
+    /// True if any check [says so](Check::restarts_stores).
+    pub restarts_stores: bool,
 }
 
 /// The result of one check.
@@ -103,11 +113,25 @@ pub(crate) fn vacuous(sentence: impl Into<String>) -> Finding {
     Finding::new(Kind::Vacuous, "vacuous", sentence)
 }
 
-/// Finishes the checks, and stores their findings and coverage in `details`.
-pub(crate) fn conclude(checks: Vec<Box<dyn Check>>, facts: &Facts<'_>, details: &mut Details) {
+/// Finishes the checks, and adds their findings and coverage to the measurements.
+pub(crate) fn conclude(
+    checks: Vec<Box<dyn Check>>,
+    header: &Header,
+    traffic: &Traffic,
+    mut measured: Assessment,
+) -> Assessment {
+    let restarts_stores = checks.iter().any(|it| it.restarts_stores());
+    let facts = &Facts { header, traffic, measured: &measured, restarts_stores };
+    let requested = header.fields.get("nemesis").cloned().map(serde_json::from_value);
+    let mut details = Details {
+        load: traffic.load(),
+        requested_faults: requested.and_then(Result::ok).unwrap_or_default(),
+        auxiliary_keys: counted_range(header).map(|it| AuxiliaryKeys::of(measured.checked(), &it)),
+        ..Details::default()
+    };
     for check in checks {
         let (name, obliged) = (check.name(), check.obliged(facts.header));
-        let Outcome { mut findings, covered } = check.finish(facts, details);
+        let Outcome { mut findings, covered } = check.finish(facts, &mut details);
         let is_silent = findings.iter().all(|it| it.severity == findings::Severity::Leak);
         if let Some(evidence) = obliged.filter(|_| is_silent && !facts.is_unhealthy())
             && covered.values().all(|count| *count == 0)
@@ -123,19 +147,21 @@ pub(crate) fn conclude(checks: Vec<Box<dyn Check>>, facts: &Facts<'_>, details: 
             details.checks.push(Coverage::new(name, obliged, covered));
         }
     }
+    known::mark_registered(facts, &mut details);
+    measured.details = details;
+    measured.concluded()
 }
 
 impl Facts<'_> {
     /// Returns true if the cluster did not become healthy. That makes the run unknown at best, and
     /// is the cause of any evidence that is missing after healing.
     pub fn is_unhealthy(&self) -> bool {
-        self.judgement.not_whole.is_some()
+        self.measured.not_whole().is_some()
     }
 
     /// Returns true if `--fail-fast` ended the run. It has then tested enough to fail.
     fn stopped_at_violation(&self) -> bool {
-        let Judgement { ended_early, checked, .. } = self.judgement;
-        checked.validity == Validity::Invalid
-            && ended_early.is_some_and(|it| it.why == Why::BrokenPromise)
+        self.measured.checked().validity == Validity::Invalid
+            && self.measured.ended_early().is_some_and(|it| it.why == Why::BrokenPromise)
     }
 }

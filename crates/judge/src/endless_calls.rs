@@ -187,11 +187,11 @@ mod tests {
     #[test]
     fn a_client_that_does_not_end_its_scans_is_stuck_and_a_late_one_is_not() {
         let stuck = judged("tikv-client-stock", 3, &[]);
-        assert_eq!(stuck.verdict(), RunVerdict::Stuck, "{:?}", stuck.reasons);
+        assert_eq!(stuck.verdict(), RunVerdict::Stuck, "{:?}", stuck.reasons());
         assert!(
-            stuck.reasons[0].contains("3 calls of unbounded scan did not complete within 1.0 s"),
+            stuck.reasons()[0].contains("3 calls of unbounded scan did not complete within 1.0 s"),
             "{:?}",
-            stuck.reasons
+            stuck.reasons()
         );
         assert_eq!(judged("tikv-client-stock", 2, &[]).verdict(), RunVerdict::Valid);
         assert_eq!(judged("direct", 3, &[]).verdict(), RunVerdict::Valid);

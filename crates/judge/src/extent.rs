@@ -3,7 +3,7 @@
 //! The checker sees every operation and key. Headlines and measurements leave out the initial load,
 //! and the keys that the user did not ask for.
 
-use crate::{Details, Judgement, traffic::OutcomeCounts};
+use crate::{Assessment, traffic::OutcomeCounts};
 use checker::{Validity, Verdict};
 use plan::key_range::CountedRange;
 use serde::{Deserialize, Serialize};
@@ -39,21 +39,29 @@ impl AuxiliaryKeys {
     }
 }
 
-impl Details {
+impl Assessment {
     /// The number of checked keys without the auxiliary ones.
-    pub fn user_keys(&self, judgement: &Judgement) -> u64 {
-        judgement.keys_judged().total.saturating_sub(self.auxiliary_keys.unwrap_or_default().total)
+    pub fn user_keys(&self) -> u64 {
+        self.keys_judged()
+            .total
+            .saturating_sub(self.details.auxiliary_keys.unwrap_or_default().total)
+    }
+
+    /// The number of checked operations, of all outcomes and with the initial load.
+    pub fn operation_count(&self) -> u64 {
+        let all = self.checked().operations;
+        all.ok + all.fail + all.info
     }
 
     /// The operations of the initial load.
     pub fn load_total(&self) -> OutcomeCounts {
-        self.load.values().copied().sum()
+        self.details.load.values().copied().sum()
     }
 
     /// The operations after the initial load, by kind.
-    pub fn after_load<'a>(&self, judgement: &'a Judgement) -> BTreeMap<&'a str, OutcomeCounts> {
-        let kinds = judgement.operations.iter().map(|(kind, all)| {
-            let load = self.load.get(kind).copied().unwrap_or_default();
+    pub fn after_load(&self) -> BTreeMap<&str, OutcomeCounts> {
+        let kinds = self.operations().iter().map(|(kind, all)| {
+            let load = self.details.load.get(kind).copied().unwrap_or_default();
             let rest = OutcomeCounts {
                 ok: all.ok.saturating_sub(load.ok),
                 fail: all.fail.saturating_sub(load.fail),

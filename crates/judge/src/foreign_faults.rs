@@ -57,9 +57,9 @@ impl Explanation for NemesisFinder {
 
     fn finish(mut self: Box<Self>, assessment: &mut Assessment) {
         self.operations.sort_by_key(|it| it.at_ns);
-        if assessment.faults.is_empty() && !self.operations.is_empty() {
+        if assessment.faults().is_empty() && !self.operations.is_empty() {
             // The checker takes all events of one name for one long fault, even those of a `stop`.
-            for finding in &mut assessment.judgement.checked.findings {
+            for finding in &mut assessment.checked_mut().findings {
                 finding.faults.clear();
             }
         }

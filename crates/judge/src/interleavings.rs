@@ -74,6 +74,10 @@ impl Check for InterleavingFinder {
         announced(header, HEADER_FIELD, "the end of every episode")
     }
 
+    fn restarts_stores(&self) -> bool {
+        self.is_expected
+    }
+
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what) else {
             return Ok(());

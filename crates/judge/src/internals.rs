@@ -5,7 +5,6 @@
 //! was not compared makes it unknown at best. The counts decide nothing.
 
 use crate::{
-    Judgement,
     check::{Facts, OfFacts, Outcome, announced, missing},
     compat,
     ended_processes::quoted,
@@ -52,7 +51,7 @@ pub(crate) const CHECK: OfFacts = OfFacts {
 };
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
-    let Some(comparison) = &facts.judgement.replica_comparison else { return Outcome::default() };
+    let Some(comparison) = facts.measured.replica_comparison() else { return Outcome::default() };
     let skipped = comparison.not_compared.first().map(|it| match it.store {
         Some(store) => format!("a replica on store-{store} could not be read after healing"),
         None => format!("the replicas were not all compared: {}", it.reason),
@@ -61,32 +60,23 @@ fn outcome(facts: &Facts<'_>) -> Outcome {
     let is_excused =
         facts.is_unhealthy() || compat::had_nothing_to_compare(facts.header, comparison);
     let skipped = skipped.or(nothing).filter(|_| !is_excused).map(missing);
-    Outcome::of(divergence(facts.judgement).into_iter().chain(skipped))
+    Outcome::of(divergence(comparison).into_iter().chain(skipped))
         .covering("replicas", comparison.replicas)
         .covering("keys", comparison.keys)
 }
 
-pub(crate) fn divergence(judgement: &Judgement) -> Option<Finding> {
-    Some(Finding::new(Kind::ReplicaDivergence, "replica divergence", judgement.replicas_differ()?))
+pub(crate) fn divergence(comparison: &ReplicaComparison) -> Option<Finding> {
+    let sentence = match comparison.differing_keys {
+        0 => return None,
+        1 => "replicas differ on 1 key".into(),
+        keys => format!("replicas differ on {keys} keys"),
+    };
+    Some(Finding::new(Kind::ReplicaDivergence, "replica divergence", sentence))
 }
 
-/// Adds the findings of one part of a long run to those of the whole.
-pub(crate) fn merge(whole: &mut Judgement, part: &Judgement) {
-    if let Some(comparison) = part.replica_comparison.clone() {
-        whole.replica_comparison.get_or_insert_default().add(comparison);
-    }
-    if let Some(activity) = part.server_activity.clone() {
-        whole.server_activity.get_or_insert_default().add(activity);
-    }
-}
-
-impl Judgement {
-    /// Returns the reason for the verdict if replicas returned different data after healing.
+impl crate::Assessment {
+    /// Says on how many keys replicas returned different data after healing, if on any.
     pub fn replicas_differ(&self) -> Option<String> {
-        match self.replica_comparison.as_ref()?.differing_keys {
-            0 => None,
-            1 => Some("replicas differ on 1 key".into()),
-            keys => Some(format!("replicas differ on {keys} keys")),
-        }
+        Some(divergence(self.replica_comparison()?)?.sentence)
     }
 }

@@ -1,14 +1,17 @@
-//! [`Judgement`], the content of `verdict.json`, and how that file is written and read.
+//! `verdict.json`: how the released [`Judgement`] is derived, and how the file is written and read.
+
+#![expect(deprecated, reason = "it derives the released view")]
 
 use crate::{
-    JudgeError,
+    Assessment, Details, JudgeError,
     bounded_numbers::BoundedNumbers,
+    compat,
     coverage::RunCoverage,
     crashes::ServerCrash,
     ended_early::EndedEarly,
     ended_processes::EndedByItself,
     endless_calls::EndlessCalls,
-    experiment::ExperimentResult,
+    experiment::{ExperimentResult, Weight},
     fault_effect::FaultJudged,
     key_count::KeyCounts,
     leaders_under_faults::LeadersUnderFaults,
@@ -29,19 +32,26 @@ use histories::{
     import::FilePosition,
     jsonl::Text,
 };
-use run_directory::{plain_file::VERDICT_BYTES_MAX, write_whole};
+use run_directory::{
+    RunDirectory,
+    plain_file::{self, VERDICT_BYTES_MAX},
+    write_whole,
+};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Map, Value};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    io::{BufReader, Read},
+    fs::File,
+    io::{BufReader, Read, Seek},
     path::Path,
 };
 
 /// Places of events in an imported history's file, by their index.
 pub type Places = BTreeMap<u64, FilePosition>;
 
-/// The judgement of a history.
-#[derive(Debug, Serialize, Deserialize)]
+/// An assessment as released programs and files have it. Its verdict follows from the findings.
+#[deprecated(note = "use the methods of `Assessment`")]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Judgement {
     /// The overall verdict: the checker's, but unknown instead of valid for a run that tested
@@ -94,7 +104,7 @@ pub struct Judgement {
     /// began.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub split_at: Vec<Text>,
-    /// The findings of an experiment of the walk-through.
+    /// The results of a scenario, and the violations that have no other field here.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub experiment: Vec<ExperimentResult>,
     /// The recovery of the cluster, if it was observed.
@@ -201,86 +211,74 @@ impl KeysListed {
     }
 }
 
-impl Judgement {
-    /// The faults whose effect was observed. Summaries count only these.
-    pub fn confirmed_faults(&self) -> impl Iterator<Item = &FaultJudged> {
-        self.faults.iter().filter(|fault| fault.seen.confirmed)
+impl Assessment {
+    /// Ranks the findings, and derives the released view of them.
+    pub(crate) fn concluded(mut self) -> Self {
+        self.details.findings = findings::ranked(self.findings()).into_iter().cloned().collect();
+        self.details.served_percent = self.served().map(Served::percent);
+        (self.judgement.validity, self.judgement.vacuous) = (self.validity(), self.is_vacuous());
+        let Self { judgement: view, details, scenario } = &mut self;
+        view.reasons = view.checked.reasons.iter().cloned().chain(details.reasons()).collect();
+        // Released readers tell wrong data from a stall by the fields that they know.
+        let violated = |said| ExperimentResult { weight: Weight::Invalid, said };
+        view.experiment = scenario.clone();
+        view.experiment.extend(details.violations().map(violated));
+        self
     }
 
-    /// The evidence for an anomaly of transactions, if it was collected.
-    pub fn evidence_for(&self, anomaly: &checker::Anomalous) -> Option<&Evidence> {
-        self.transaction_evidence.iter().find(|it| it.is_of(anomaly))
+    /// Reads a run's verdict, if it can be read and has no numbers that no run can have.
+    pub fn read(run: &RunDirectory) -> Option<Self> {
+        Self::read_from(plain_file::open(&run.verdict()).ok()?).ok()
     }
 
-    /// The judgement of something that was not judged.
-    pub fn of_nothing(why: &str) -> Self {
-        Self {
-            validity: Validity::Unknown,
-            reasons: vec![why.to_owned()],
-            vacuous: false,
-            shard: Shard::default(),
-            target: String::new(),
-            versions: Vec::new(),
-            crashes: Vec::new(),
-            replica_comparison: None,
-            server_activity: None,
-            modes: Vec::new(),
-            operations: BTreeMap::new(),
-            unchecked_reads: None,
-            lacks_times: false,
-            parts: None,
-            planned: BTreeMap::new(),
-            faults: Vec::new(),
-            leaders: LeadersUnderFaults::default(),
-            split_at: Vec::new(),
-            experiment: Vec::new(),
-            recovery: None,
-            endless_calls: Vec::new(),
-            ended_by_themselves: Vec::new(),
-            not_whole: None,
-            idle_clients: BTreeSet::new(),
-            timestamps: None,
-            transactions: None,
-            ended_early: None,
-            served: None,
-            coverage: RunCoverage::default(),
-            key_counts: KeyCounts::default(),
-            ended_ns: None,
-            keys_judged: None,
-            places: Places::new(),
-            servers: Servers::default(),
-            transaction_evidence: Vec::new(),
-            checked: Verdict::default(),
-        }
+    pub(crate) fn read_from(mut file: File) -> serde_json::Result<Self> {
+        let (judgement, details) = if file.rewind().is_ok() {
+            let judgement = read_bounded(&file)?;
+            file.rewind().map_err(serde_json::Error::io)?;
+            (judgement, read_bounded(&file).unwrap_or_default())
+        } else {
+            // A pipe can be read only once.
+            let all: Value = read_bounded(file)?;
+            (Judgement::deserialize(&all)?, Details::deserialize(&all).unwrap_or_default())
+        };
+        Ok(compat::restored(judgement, details))
     }
 
-    /// Writes the judgement as a verdict.json.
+    /// The text of verdict.json, or of its head.
+    pub fn json(&mut self, listed: KeysListed) -> Result<String, JudgeError> {
+        let mut all = self.judgement.fields(listed)?;
+        // Readers that need only the head stop at `checked`.
+        let checked = all.shift_remove_entry("checked");
+        all.extend(fields(&self.details)?.into_iter().chain(checked));
+        Ok(serde_json::to_string_pretty(&all)?)
+    }
+
+    /// Writes verdict.json.
     pub fn write(&mut self, path: &Path, listed: KeysListed) -> Result<(), JudgeError> {
         Ok(write_whole(path, self.json(listed)?.as_bytes())?)
     }
+}
 
-    /// The text of verdict.json, or of its head. The judgement is unchanged afterwards.
-    pub fn json(&mut self, listed: KeysListed) -> Result<String, JudgeError> {
+impl Judgement {
+    /// Its fields of verdict.json. It is unchanged afterwards.
+    pub(crate) fn fields(&mut self, listed: KeysListed) -> serde_json::Result<Map<String, Value>> {
         if listed == KeysListed::All {
-            return serde_json::to_string_pretty(self).map_err(JudgeError::Json);
+            return fields(self);
         }
         let few = self.checked.keys.iter().filter(|key| listed.lists(key)).cloned().collect();
         let all = std::mem::replace(&mut self.checked.keys, few);
-        let value = serde_json::to_value(&*self);
+        let fields = fields(self);
         self.checked.keys = all;
-        let mut value = value?;
-        if listed == KeysListed::None
-            && let Some(checked) = value["checked"].as_object_mut()
-        {
+        let mut fields = fields?;
+        if let (KeysListed::None, Value::Object(checked)) = (listed, &mut fields["checked"]) {
             checked.shift_remove("keys");
         }
-        serde_json::to_string_pretty(&value).map_err(JudgeError::Json)
+        Ok(fields)
     }
+}
 
-    /// Keys by verdict, also in verdicts of earlier versions.
-    pub fn keys_judged(&self) -> KeysJudged {
-        self.keys_judged.unwrap_or_else(|| KeysJudged::of(&self.checked))
-    }
+fn fields(of: &impl Serialize) -> serde_json::Result<Map<String, Value>> {
+    Ok(serde_json::to_value(of)?.as_object_mut().map(std::mem::take).unwrap_or_default())
 }
 
 /// Reads the fields of a verdict that `T` has, unless it has numbers that no run can have.

@@ -1,6 +1,6 @@
 //! Matches the findings of a history with known bugs.
 
-use crate::{Assessment, Details, Judgement, check::Facts, crashes::signature};
+use crate::{Assessment, Details, check::Facts, crashes::signature};
 use findings::{
     Finding, Kind,
     known::{self, Circumstances, REGISTRY},
@@ -13,24 +13,20 @@ const MERGING_CLIENTS_MIN: u64 = 64;
 impl Assessment {
     /// What matchers need to know of this run, except for its client.
     pub fn circumstances(&self) -> Circumstances {
-        circumstances(&self.judgement)
+        let mut run = Circumstances::default();
+        run.versions =
+            self.versions().iter().map(|it| (it.component.clone(), it.version.clone())).collect();
+        run.faults =
+            self.faults().iter().map(|it| (it.seen.name.clone(), it.seen.begin_ns)).collect();
+        run
     }
 }
 
-pub(crate) fn circumstances(judgement: &Judgement) -> Circumstances {
-    let mut run = Circumstances::default();
-    run.versions =
-        judgement.versions.iter().map(|it| (it.component.clone(), it.version.clone())).collect();
-    run.faults =
-        judgement.faults.iter().map(|it| (it.seen.name.clone(), it.seen.begin_ns)).collect();
-    run
-}
-
 /// Marks the findings that a registered bug excuses.
-pub(crate) fn mark_registered(Facts { header, judgement, .. }: &Facts<'_>, details: &mut Details) {
-    let mut run = circumstances(judgement);
+pub(crate) fn mark_registered(Facts { header, measured, .. }: &Facts<'_>, details: &mut Details) {
+    let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
-    run.merges_gets = merges_gets(header, judgement);
+    run.merges_gets = merges_gets(header, measured);
     trace_crashes(&mut details.findings);
     trace_replayed(details);
     known::mark(&mut details.findings, REGISTRY, &run);
@@ -50,15 +46,15 @@ pub(crate) fn mark_registered(Facts { header, judgement, .. }: &Facts<'_>, detai
 }
 
 /// A history cannot show which gets were merged, so only a run that was made for it counts.
-fn merges_gets(header: &Header, judgement: &Judgement) -> bool {
+fn merges_gets(header: &Header, measured: &Assessment) -> bool {
     let field = |name| header.fields.get(name);
     let commits_early = ["async-commit", "one-pc"]
         .iter()
         .any(|name| field("transactions").is_some_and(|it| it[name] == true));
     commits_early
-        && !judgement.versions.is_empty()
-        && judgement.faults.is_empty()
-        && judgement.modes.iter().any(|it| it.name == "--transport batch")
+        && !measured.versions().is_empty()
+        && measured.faults().is_empty()
+        && measured.modes().iter().any(|it| it.name == "--transport batch")
         && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
 }
 

@@ -18,10 +18,10 @@ mod check;
 mod checks;
 pub mod clock_drift;
 mod compat;
-mod conclusion;
 pub mod counterexamples;
 pub mod coverage;
 pub mod crashes;
+mod details;
 pub mod ended_early;
 pub mod ended_processes;
 pub mod endless_calls;
@@ -36,9 +36,11 @@ pub mod interleavings;
 mod internals;
 mod judgement;
 pub mod key_count;
+mod key_kind;
 pub mod known;
 pub mod leaders_under_faults;
 pub mod logs;
+mod measuring;
 #[cfg(test)]
 mod merge_tests;
 mod modes;
@@ -62,13 +64,16 @@ pub mod transactions;
 mod vacuity;
 pub mod versions;
 
-pub use assessment::{Assessment, Details, failure_names};
+pub use assessment::Assessment;
 pub use assumptions::Assumptions;
+pub use details::{Details, failure_names};
 pub use error::JudgeError;
 pub use extent::AuxiliaryKeys;
 pub use fault_effect::FaultJudged;
 pub use findings::RunVerdict;
-pub use judgement::{Judgement, KeysJudged, KeysListed, Places};
+#[expect(deprecated, reason = "its released path")]
+pub use judgement::Judgement;
+pub use judgement::{KeysJudged, KeysListed, Places};
 pub use reading::{
     Judging, assess, assess_assuming, assess_file, assess_run, prove, prove_assuming, unreadable,
 };
@@ -83,7 +88,7 @@ pub mod promises {
     pub use crate::{
         checks::{
             end::{FIELD as END_FIELD, NAME as END_CHECK, events as end_events},
-            guarantees::{RECOVERY_FIELD, TIMESTAMPS_FIELD},
+            guarantees::{RECOVERY_FIELD, SCENARIO_CHECK, TIMESTAMPS_FIELD},
             paused_count::NAME as PAUSED_COUNT,
         },
         vacuity::MODES_FIELD,

@@ -17,7 +17,7 @@ fn failing() -> impl Iterator<Item = Run> {
 fn of_parts(parts: &[&Assessment]) -> Assessment {
     let mut merged = Merged::default();
     for (number, part) in (1..).zip(parts) {
-        merged.add(number, (part, &part.details), 1_000.0, 1_000);
+        merged.add_part(number, part, 1_000.0, 1_000);
     }
     merged.assessment()
 }
@@ -45,9 +45,9 @@ fn a_long_run_fails_as_its_part_did() {
         let part = run.assess();
         let whole = of_parts(&[&valid, &part]);
         assert_eq!((whole.verdict(), whole.failure()), (part.verdict(), part.failure()));
-        assert!(whole.reasons[0].starts_with("part 2: "), "{:?}", whole.reasons);
+        assert!(whole.reasons()[0].starts_with("part 2: "), "{:?}", whole.reasons());
         assert_eq!(json!(whole.details.raft_faults), json!(part.details.raft_faults));
-        assert_eq!(whole.replica_comparison, part.replica_comparison);
+        assert_eq!(whole.replica_comparison(), part.replica_comparison());
         let traffic =
             whole.details.checks.iter().find(|it| it.check == "traffic").expect("traffic");
         assert!(traffic.covered["successes"] >= 2);

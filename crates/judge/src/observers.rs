@@ -91,7 +91,7 @@ impl ObserverReport {
 
     /// Removes the stalls that an exit explains, and returns the other findings and the counts.
     pub(crate) fn outcome(&mut self, facts: &Facts<'_>) -> Outcome {
-        let has_exit = !facts.judgement.ended_by_themselves.is_empty();
+        let has_exit = !facts.measured.ended_by_themselves().is_empty();
         self.findings.retain(|it| {
             it.kind != ObserverFindingKind::Stall
                 || !it.at_ns.map_or(has_exit, |at_ns| facts.exit_explains(at_ns, &[]))
@@ -115,6 +115,11 @@ pub(crate) fn violation(guarantee: &str, sentence: String) -> Finding {
 }
 
 impl Details {
+    /// The name of the faults that an observer injected. They are in no schedule or list of faults.
+    pub fn unscheduled_faults(&self) -> Option<&'static str> {
+        self.raft_faults.as_ref().map(|_| "Raft faults")
+    }
+
     /// The report of each observer, with its name.
     pub fn observers(&self) -> impl Iterator<Item = (&'static str, &ObserverReport)> {
         let all = [
@@ -166,6 +171,10 @@ impl Check for ReportFinder {
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
         announced(header, self.name, self.words[0])
+    }
+
+    fn restarts_stores(&self) -> bool {
+        self.is_expected && self.name == RAFT_FAULTS
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {

@@ -36,7 +36,7 @@ impl Check for LivenessCheck {
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
         let Some(mut liveness) = self.0.finish() else { return Outcome::default() };
         // The history does not say when a process was paused from outside.
-        let has_hung = facts.judgement.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
+        let has_hung = facts.measured.not_whole().is_some_and(|it| !it.paused.is_empty());
         liveness
             .violations
             .retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it), &it.voters));
@@ -44,7 +44,7 @@ impl Check for LivenessCheck {
             // A bound is about one fault, so another fault's effect cannot stand in for it.
             let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
             for (name, count) in planned.into_iter().flatten() {
-                let seen = facts.judgement.confirmed_faults().filter(|it| it.seen.name == *name);
+                let seen = facts.measured.confirmed_faults().filter(|it| it.seen.name == *name);
                 if Some(seen.count() as u64) < count.as_u64() {
                     liveness.gaps.push(format!(
                         "the service bounds were not checked: {name} did not take effect as planned"
@@ -52,10 +52,7 @@ impl Check for LivenessCheck {
                 }
             }
             for it in liveness.violations.iter_mut().filter(|it| it.check.is_of_service()) {
-                if facts
-                    .judgement
-                    .confirmed_faults()
-                    .all(|fault| fault.seen.begin_ns != it.begin_ns)
+                if facts.measured.confirmed_faults().all(|fault| fault.seen.begin_ns != it.begin_ns)
                 {
                     it.doubt.get_or_insert("the fault did not take effect as planned".into());
                 }

@@ -3,7 +3,7 @@
 //! Clients' anomalies are found only after the run, so the history records when each episode began.
 
 use crate::{
-    Assessment, Judgement,
+    Assessment,
     check::Explanation,
     observers::{ObserverFinding, ObserverFindingKind},
 };
@@ -60,8 +60,8 @@ struct Anomaly<'a> {
 }
 
 impl<'a> Anomaly<'a> {
-    fn first_of(judgement: &'a Judgement) -> Option<Self> {
-        if let Some(finding) = judgement.checked.findings.first() {
+    fn first_of(judged: &'a Assessment) -> Option<Self> {
+        if let Some(finding) = judged.checked().findings.first() {
             let others = finding.participants.iter().filter(|it| it.role != FindingRole::Observer);
             let before = others.map(|it| it.invoke_ns).filter(|ns| *ns <= finding.invoke_ns);
             let observer = finding.participant(FindingRole::Observer);
@@ -71,7 +71,7 @@ impl<'a> Anomaly<'a> {
                 observed_ns: observer.and_then(|it| it.finish_ns).unwrap_or(finding.invoke_ns),
             });
         }
-        let evidence = judgement.transaction_evidence.first()?;
+        let evidence = judged.transaction_evidence().first()?;
         let mut times: Vec<u64> =
             evidence.transactions.iter().map(|it| it.finish_ns.unwrap_or(it.invoke_ns)).collect();
         times.sort_unstable();
@@ -106,14 +106,14 @@ impl Explanation for EpisodeFinder {
         Ok(())
     }
 
-    fn finish(self: Box<Self>, Assessment { judgement, details }: &mut Assessment) {
-        let Some(report) = &mut details.raft_faults else { return };
-        if judgement.checked.validity != checker::Validity::Invalid {
+    fn finish(self: Box<Self>, judged: &mut Assessment) {
+        if judged.checked().validity != checker::Validity::Invalid {
             return;
         }
-        let Some(anomaly) = Anomaly::first_of(judgement) else { return };
-        let episodes = self.around(&anomaly);
-        details.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
+        let Some(anomaly) = Anomaly::first_of(judged) else { return };
+        let (episodes, key) = (self.around(&anomaly), anomaly.key.clone());
+        let Some(report) = &mut judged.details.raft_faults else { return };
+        judged.details.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
         // A finding of the proxy has the same steps, and the messages too.
         if report.findings.is_empty() && !episodes.is_empty() {
             let line = |(began_ns, it): &&(u64, RaftEpisode)| {
@@ -122,7 +122,7 @@ impl Explanation for EpisodeFinder {
             report.findings.push(ObserverFinding::new(
                 ObserverFindingKind::Context,
                 "episodes",
-                format!("the range of {} ran these steps", anomaly.key),
+                format!("the range of {key} ran these steps"),
                 episodes.iter().map(line).collect(),
             ));
         }

@@ -1,44 +1,24 @@
 //! Reads a history file and passes each event to the checker and to every finder.
 
 use crate::{
-    Assessment, Assumptions, AuxiliaryKeys, Details, JudgeError, assumptions,
-    check::{self, Check, Explanation, Facts},
+    Assessment, Assumptions, JudgeError, Places, assumptions,
+    check::{self, Explanation},
     checks,
     clock_drift::DriftFinder,
-    conclusion::{Found, collected},
-    coverage::{CoverageFinder, RunCoverage},
-    ended_early::EarlyFinder,
-    ended_processes::EndedFinder,
-    endless_calls::EndlessFinder,
-    experiment::ExperimentFinder,
+    coverage::CoverageFinder,
     failed_transactions,
-    fault_effect::{FaultJudged, judged},
-    faults_seen::FaultFinder,
     foreign_faults::NemesisFinder,
-    internals::InternalsFinder,
-    judgement::{Judgement, Places},
-    key_count::CountFinder,
-    known,
-    leaders_under_faults::LeadersUnderFaults,
-    modes,
-    not_whole::NotWholeFinder,
+    measuring::Finders,
     raft_episodes::EpisodeFinder,
-    recovery::RecoveryFinder,
     servers, stale_or_lost,
-    timestamps::TimestampFinder,
-    traffic::Traffic,
     transaction_evidence::{self, Evidence},
-    transactions::PromiseFinder,
 };
 use checker::{Collector, Engine, Model, Options, ProofLine, ReadAgain, Verdict};
 use histories::{
-    EventRef, FaultStep, Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source,
-    Value, WhatRef,
-    fault::field,
+    Format, Header, MalformedReason, ReadError, ReadOptions, Shard, Source, Value, WhatRef,
     import::{Assumed, FilePositions},
     jsonl::Position,
 };
-use plan::key_range::CountedRange;
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
@@ -72,7 +52,7 @@ pub fn assess_run(
         return Err(JudgeError::HistoryLost(run.history()));
     }
     let mut assessment = assess_file(&run.history(), judging)?;
-    assessment.judgement.servers = servers::read(run, &assessment);
+    assessment.set_servers(servers::of_run(run, &assessment));
     Ok(assessment)
 }
 
@@ -115,165 +95,55 @@ pub fn assess_assuming(
     watch.get_or_init(|| source.position.clone());
     let header = with_target(source.header.clone(), path);
     let initial = judging.initial.as_ref().and_then(|initial| source.initial(initial));
-    let lacks_times = source.lacks_times();
     let mut collector = prepared(collector(path, judging, initial), &source, assumptions);
-    let mut faults = FaultFinder::default();
-    let mut leaders = LeadersUnderFaults::default();
-    let mut recovery = RecoveryFinder::default();
-    let (mut ended, mut early) = (EndedFinder::default(), EarlyFinder::default());
-    let mut not_whole = NotWholeFinder::default();
-    let mut timestamps = TimestampFinder::default();
-    let mut transactions = PromiseFinder::of(&header);
-    let mut endless = EndlessFinder::of(&header);
-    let mut coverage = coverage_finder_for(path, judging);
-    let mut readers = Readers::of(&header, path);
-    let mut ended_ns = None;
-    let mut modes = Vec::new();
-    let mut experiment = ExperimentFinder::of(&header);
-    // A scenario is short, and asks for times that are no marks.
-    let mut traffic = if experiment.is_some() { Traffic::default() } else { Traffic::summed_up() };
-    let mut counts = counted_range(&header).map(CountFinder::new);
-    let mut idle_clients = BTreeSet::new();
+    let mut finders =
+        Finders::of(&header, coverage_finder_for(path, judging), source.lacks_times());
+    let mut checks = checks::all(&header, path);
+    let mut explanations: [Box<dyn Explanation>; 3] = [
+        Box::new(NemesisFinder::of(&header)),
+        Box::new(EpisodeFinder::default()),
+        Box::new(DriftFinder::of(&header)),
+    ];
     let visited = source.visit_with_assumptions(|event| {
         if let WhatRef::Invoke(operation) = event.what
             && !judging.model.admits(operation)
         {
             return Err(Refusal::Model { event: event.index, operation: operation.name() });
         }
-        ended_ns = ended_ns.max(Some(event.time_ns));
-        coverage.observe(event, traffic.observe(event));
-        faults.observe(event);
-        leaders.observe(event);
-        recovery.observe(event);
-        ended.observe(event);
-        early.observe(event);
-        modes::observe(&mut modes, event);
-        not_whole.observe(event);
-        timestamps.observe(event);
-        readers.observe(event).map_err(Refusal::Observation)?;
-        let idle = event.observed(&FaultStep::IdleClients);
-        idle_clients.extend(idle.and_then(|step| step.get(field::CLIENTS)).into_iter().flatten());
-        if let Some(transactions) = &mut transactions {
-            transactions.observe(event);
-        }
-        if let Some(endless) = &mut endless {
-            endless.observe(event);
-        }
-        if let Some(experiment) = &mut experiment {
-            experiment.observe(event);
-        }
-        if let Some(counts) = &mut counts {
-            counts.observe(event);
-        }
+        finders.observe(event);
+        checks.iter_mut().try_for_each(|it| it.observe(event)).map_err(Refusal::Observation)?;
+        explanations
+            .iter_mut()
+            .try_for_each(|it| it.observe(event))
+            .map_err(Refusal::Observation)?;
         collector.observe(event).map_err(Refusal::Event)
     });
     let (positions, assumed) = visited.map_err(|refusal| refused(path, &refusal))?;
-    let traffic = traffic.finish();
+    let (mut measured, traffic) = finders.finish(&header);
     let mut checked = checked(path, judging, assumptions, collector)?;
-    let faults: Vec<FaultJudged> =
-        faults.finish().into_iter().map(|seen| judged(seen, &traffic)).collect();
-    stale_or_lost::rename(&mut checked, &faults, || reopened(path, judging, assumptions));
-    // Only a run of ours says when its faults struck.
-    let of_ours = header.fields.contains_key("nemesis");
-    let coverage = if of_ours { coverage.finish(&faults) } else { RunCoverage::default() };
-    let counts = counts.map(|counts| counts.counts());
-    let experiment = experiment.map_or_else(Vec::new, |experiment| experiment.finish(&traffic));
-    let (recovery, ended, early) = (recovery.finish(), ended.finish(), early.finish());
-    let (not_whole, timestamps) = (not_whole.finish(), timestamps.finish());
-    let endless = endless.map_or_else(Vec::new, |endless| endless.finish(&faults));
-    let found = Found {
-        faults,
-        modes,
-        coverage,
-        leaders,
-        experiment,
-        recovery,
-        endless,
-        ended,
-        not_whole,
-        timestamps,
-        transactions: transactions.map(PromiseFinder::finish),
-        early,
-        counts,
-        ended_ns,
-    };
-    let mut judgement = collected(&header, &traffic, found, checked);
-    judgement.shard = judging.shard;
-    judgement.idle_clients = idle_clients;
-    explain_each_kind(path, judging, assumptions, &mut judgement.checked);
-    judgement.places = places_of(&judgement.checked, &positions);
-    judgement.lacks_times = lacks_times;
-    let assessment = readers.conclude(&header, &traffic, judgement);
-    explained((path, judging, assumptions), assessment, (&header, assumed))
-        .map(|it| readers.explain(it))
+    stale_or_lost::rename(&mut checked, measured.faults(), || reopened(path, judging, assumptions));
+    measured.set_checked(judging.shard, checked);
+    explain_each_kind(path, judging, assumptions, measured.checked_mut());
+    measured.set_places(places_of(measured.checked(), &positions));
+    let assessment = check::conclude(checks, &header, &traffic, measured);
+    let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
+    for explanation in explanations {
+        explanation.finish(&mut assessment);
+    }
+    Ok(assessment)
 }
 
-/// The checks of a history, and what explains their findings.
-struct Readers {
-    internals: InternalsFinder,
-    checks: Vec<Box<dyn Check>>,
-    explanations: [Box<dyn Explanation>; 3],
-}
-
-impl Readers {
-    fn of(header: &Header, path: &Path) -> Self {
-        Self {
-            internals: InternalsFinder::default(),
-            checks: checks::all(header, path),
-            explanations: [
-                Box::new(NemesisFinder::of(header)),
-                Box::new(EpisodeFinder::default()),
-                Box::new(DriftFinder::of(header)),
-            ],
-        }
-    }
-
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        self.internals.observe(event);
-        self.checks.iter_mut().try_for_each(|it| it.observe(event))?;
-        self.explanations.iter_mut().try_for_each(|it| it.observe(event))
-    }
-
-    fn conclude(
-        &mut self,
-        header: &Header,
-        traffic: &Traffic,
-        mut judgement: Judgement,
-    ) -> Assessment {
-        judgement.replica_comparison = self.internals.comparison.take();
-        judgement.server_activity = self.internals.activity.take();
-        let (facts, mut details) =
-            (Facts { header, traffic, judgement: &judgement }, Details::default());
-        details.load = traffic.load();
-        let requested = header.fields.get("nemesis").cloned().map(serde_json::from_value);
-        details.requested_faults = requested.and_then(Result::ok).unwrap_or_default();
-        details.auxiliary_keys =
-            counted_range(header).map(|it| AuxiliaryKeys::of(&judgement.checked, &it));
-        check::conclude(std::mem::take(&mut self.checks), &facts, &mut details);
-        known::mark_registered(&facts, &mut details);
-        Assessment::concluded(judgement, details)
-    }
-
-    fn explain(self, mut assessment: Assessment) -> Assessment {
-        for explanation in self.explanations {
-            explanation.finish(&mut assessment);
-        }
-        assessment
-    }
-}
-
-/// Completes a judgement with what its file adds to it, or rejects it if the file is ambiguous.
+/// Completes an assessment with what its file adds to it, or rejects it if the file is ambiguous.
 fn explained(
     (path, judging, assumptions): (&Path, &Judging, Assumptions),
     mut assessment: Assessment,
     (header, assumed): (&Header, Assumed),
 ) -> Result<Assessment, JudgeError> {
-    let judgement = &mut assessment.judgement;
-    judgement.transaction_evidence = evidence(path, judging, &judgement.checked);
-    if let Some(ambiguity) = assumptions::ambiguity(&assumed, judgement) {
+    assessment.set_transaction_evidence(evidence(path, judging, assessment.checked()));
+    if let Some(ambiguity) = assumptions::ambiguity(&assumed, assessment.checked()) {
         return Err(JudgeError::MalformedHistory(format!("{}: {ambiguity}", path.display())));
     }
-    if let Some(transactions) = &mut judgement.checked.transactions {
+    if let Some(transactions) = &mut assessment.checked_mut().transactions {
         let again = || reopened(path, judging, assumptions);
         failed_transactions::add_errors(&mut transactions.anomalies, again);
     }
@@ -361,10 +231,6 @@ fn opened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Result<So
 
 fn reopened(path: &Path, judging: &Judging, assumptions: Assumptions) -> Option<Source> {
     can_reread(path).then(|| opened(path, judging, assumptions).ok())?
-}
-
-fn counted_range(header: &Header) -> Option<CountedRange> {
-    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
 }
 
 /// The settings for a source. Real time cannot be demanded of a file that has none.

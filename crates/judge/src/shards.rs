@@ -1,4 +1,4 @@
-//! Judgements of the shards of one history, put together: the judgement of the whole.
+//! Assessments of the shards of one history, put together: that of the whole.
 //!
 //! In: the files that `check --shard I/N --json` printed. Out: one [`Assessment`], equal to that of
 //! all keys at once. Each shard read the whole history, so all say the same of traffic and faults,
@@ -7,10 +7,7 @@
 #[expect(deprecated, reason = "its released path")]
 pub use crate::compat::merged_shards as merged;
 
-use crate::{
-    Assessment, AuxiliaryKeys, JudgeError, Judgement, KeysJudged, check::missing,
-    checks::operations,
-};
+use crate::{Assessment, AuxiliaryKeys, JudgeError, check::missing, checks::operations};
 use checker::{Options, Verdict};
 use findings::Finding;
 use histories::Shard;
@@ -30,24 +27,24 @@ pub fn merge(files: &[PathBuf], options: &Options) -> Result<Assessment, JudgeEr
 }
 
 fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assessment, JudgeError> {
-    shards.sort_by_key(|it| it.shard);
+    shards.sort_by_key(Assessment::shard);
     for pair in shards.windows(2) {
         let [one, other] = [&pair[0], &pair[1]];
-        if one.shard == other.shard {
-            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard)));
+        if one.shard() == other.shard() {
+            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard())));
         }
-        let of_history = |it: &Judgement| (it.shard.of, it.ended_ns, it.checked.operations);
-        if of_history(one) != of_history(other) || one.target != other.target {
+        let of_history = |it: &Assessment| (it.shard().of, it.ended_ns(), it.checked().operations);
+        if of_history(one) != of_history(other) || one.target() != other.target() {
             return Err(JudgeError::Shards(format!(
                 "shards {} and {} come from different histories",
-                one.shard, other.shard
+                one.shard(),
+                other.shard()
             )));
         }
     }
-    let given: Vec<Shard> = shards.iter().map(|it| it.shard).collect();
-    let places =
-        shards.iter_mut().flat_map(|it| std::mem::take(&mut it.judgement.places)).collect();
-    let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.judgement.checked)).collect();
+    let given: Vec<Shard> = shards.iter().map(Assessment::shard).collect();
+    let places = shards.iter().flat_map(|it| it.places().clone()).collect();
+    let verdicts = shards.iter_mut().map(|it| std::mem::take(it.checked_mut())).collect();
     let checked = Verdict::of_shards(verdicts, options);
     let findings = findings(&shards, &checked);
     let auxiliary_keys =
@@ -55,20 +52,21 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
     // Only a shard with an anomaly has traced it to episodes.
     let traced = shards.iter().find(|it| !it.details.raft_episodes.is_empty());
     let traced = traced.map(|it| it.details.clone());
-    let Some(Assessment { judgement: first, details }) = shards.into_iter().next() else {
+    let Some(mut whole) = shards.into_iter().next() else {
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
-    let mut details = traced.unwrap_or(details);
+    let mut details = traced.unwrap_or_else(|| std::mem::take(&mut whole.details));
     (details.findings, details.auxiliary_keys) = (findings, auxiliary_keys);
-    for absent in first.shard.all().filter(|shard| !given.contains(shard)) {
+    for absent in whole.shard().all().filter(|shard| !given.contains(shard)) {
         let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
         let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));
         finding.check = SHARDS.into();
         details.findings.push(finding);
     }
-    let keys_judged = Some(KeysJudged::of(&checked));
-    let whole = Judgement { shard: Shard::default(), keys_judged, places, checked, ..first };
-    Ok(Assessment::concluded(whole, details))
+    whole.details = details;
+    whole.set_checked(Shard::default(), checked);
+    whole.set_places(places);
+    Ok(whole.concluded())
 }
 
 /// Returns the findings of the operations on all keys, and every other finding of any shard once.
@@ -91,7 +89,10 @@ fn findings(shards: &[Assessment], checked: &Verdict) -> Vec<Finding> {
 
 #[cfg(test)]
 mod tests {
+    #![expect(deprecated, reason = "it makes up measurements")]
+
     use super::*;
+    use crate::Judgement;
     use crate::{Judging, assess_file};
     use checker::Validity;
     use std::path::Path;
@@ -134,11 +135,11 @@ mod tests {
         let merged = |shards: &[&str]| {
             put_together(shards.iter().map(|it| judgement(it)).collect(), &Options::default())
         };
-        assert_eq!(merged(&["2/2", "1/2"]).expect("whole").validity, Validity::Valid);
+        assert_eq!(merged(&["2/2", "1/2"]).expect("whole").validity(), Validity::Valid);
         let unknown = merged(&["2/2"]).expect("a part");
-        assert_eq!(unknown.validity, Validity::Unknown);
+        assert_eq!(unknown.validity(), Validity::Unknown);
         assert_eq!(
-            unknown.reasons,
+            unknown.reasons(),
             ["shard 1/2 is missing: its keys and the transactions were not checked"]
         );
         for invalid in [["1/2", "1/2"], ["1/2", "1/3"]] {

@@ -27,8 +27,8 @@ fn a_short_history_of_no_run_is_just_judged() {
 fn a_run_that_did_next_to_nothing_is_vacuous_not_valid() {
     let judgement = judge_lines(r#","concurrency":16,"nemesis":["pause-one"]"#, &PUT);
     assert_eq!(judgement.verdict(), RunVerdict::Unknown);
-    assert!(judgement.vacuous);
-    let said = judgement.reasons.join("\n");
+    assert!(judgement.is_vacuous());
+    let said = judgement.reasons().join("\n");
     assert!(said.contains("only 1 operation succeeded"), "{said}");
     assert!(said.contains("nothing was read"), "{said}");
     assert!(said.contains("no fault"), "{said}");
@@ -46,11 +46,11 @@ fn a_cluster_that_does_not_recover_is_stuck_which_is_not_a_wrong_answer() {
     };
     let recovered = recovery("");
     let judgement = judge_lines("", &[PUT[0], PUT[1], &recovered]);
-    assert_eq!(judgement.verdict(), RunVerdict::Valid, "{:?}", judgement.reasons);
+    assert_eq!(judgement.verdict(), RunVerdict::Valid, "{:?}", judgement.reasons());
     let stuck = recovery(r#""region 7, without a leader as far as PD knows""#);
     let judgement = judge_lines("", &[PUT[0], PUT[1], &stuck]);
     assert_eq!(judgement.verdict(), RunVerdict::Stuck);
-    let said = judgement.reasons.join("\n");
+    let said = judgement.reasons().join("\n");
     assert!(said.contains("liveness: 120 s") && said.contains("region 7"), "{said}");
 }
 
@@ -61,15 +61,18 @@ fn a_mode_that_never_took_effect_makes_a_run_vacuous() {
             r#"{{"index":2,"time":3,"process":"nemesis","type":"info","f":"mode-effect","value":{{"name":"--lie x","times":{times},"tries":9}}}}"#
         );
         let judgement = judge_lines("", &[PUT[0], PUT[1], &record]);
-        assert_eq!((judgement.verdict(), judgement.vacuous), (verdict, times == 0));
-        assert_eq!(judgement.modes, [ModeEffect { name: "--lie x".into(), times, tries: Some(9) }]);
+        assert_eq!((judgement.verdict(), judgement.is_vacuous()), (verdict, times == 0));
+        assert_eq!(
+            judgement.modes(),
+            [ModeEffect { name: "--lie x".into(), times, tries: Some(9) }]
+        );
     }
 }
 
 #[test]
 fn versions_come_from_the_header() {
     let header = r#","versions":[{"component":"tikv","version":"9.0","commit":"8e964719abc"},7,{"component":"pd","version":"8.5","commit":"None"}]"#;
-    let versions = judge_lines(header, &PUT).judgement.versions;
+    let versions = judge_lines(header, &PUT).versions().to_vec();
     let shown: Vec<String> = versions.iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["TiKV 9.0 (8e964719)", "PD 8.5"]);
 }

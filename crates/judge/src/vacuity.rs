@@ -69,28 +69,28 @@ fn has_faults(header: &Header) -> bool {
     header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
 }
 
-fn faults(Facts { header, judgement, traffic }: &Facts<'_>) -> Outcome {
-    let confirmed = judgement.confirmed_faults().count() as u64;
+fn faults(Facts { header, measured, traffic, .. }: &Facts<'_>) -> Outcome {
+    let confirmed = measured.confirmed_faults().count() as u64;
     let reason = if confirmed == 0 {
         Some("no fault was confirmed")
     } else {
         // A fault that leaves no majority allows no success until it is healed.
-        let is_idle = !judgement.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
+        let is_idle = !measured.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
         is_idle.then_some("no fault had both a request during it and a success during or after it")
     };
     Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
 }
 
-fn key_count(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
-    let counts = [judgement.key_counts.before, judgement.key_counts.after];
+fn key_count(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
+    let counts = [measured.key_counts().before, measured.key_counts().after];
     let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
     let unfinished = "the key count did not finish, so lost keys could go undetected";
     Outcome::of(is_unfinished.then(|| missing(unfinished)))
         .covering("counts", counts.iter().flatten().count() as u64)
 }
 
-fn modes(Facts { header, judgement, .. }: &Facts<'_>) -> Outcome {
-    let seen = &judgement.modes;
+fn modes(Facts { header, measured, .. }: &Facts<'_>) -> Outcome {
+    let seen = measured.modes();
     let unused = seen.iter().filter(|mode| mode.times == 0);
     let unused = unused.map(|mode| vacuous(format!("{} never took effect", mode.name)));
     let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);

@@ -9,6 +9,10 @@ use serde::{Deserialize, Serialize};
 /// The number of keys in one page; TiKV answers at most 10,240.
 pub const PAGE_KEYS: u32 = 5_000;
 
+/// The start of the keys of YCSB, as in go-ycsb.
+pub const RECORDS: &[u8] = b"usertable:user";
+/// The start of the keys of the workload `register`.
+pub const REGISTERS: &[u8] = b"register:";
 /// The suffix of the key that is put between the two counts.
 pub const ONE_MORE: &[u8] = b"zz-one-more";
 

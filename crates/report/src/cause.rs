@@ -1,7 +1,7 @@
 //! Causes of an invalid verdict: violations in groups, each with one example in full and the number
 //! of the others.
 //!
-//! In: an invalid judgement. Out: the reason in a few words, and rows for the answer, the place,
+//! In: an invalid assessment. Out: the reason in a few words, and rows for the answer, the place,
 //! the time and the preceding events, with a drawing of the example. Everything about the example
 //! is about one and the same finding. No store is accused: its events are named as preceding the
 //! answer, not as its cause.
@@ -21,7 +21,7 @@ use checker::{
 use findings::{Kind, Severity};
 use histories::{FaultStep, StepKind, jsonl::Text};
 use judge::{
-    Details, Judgement,
+    Assessment,
     counterexamples::{places, size_note},
     faults_seen::{FaultSeen, StoreFaultStep},
     progress::LIVENESS,
@@ -50,13 +50,12 @@ struct Clock {
 }
 
 impl Clock {
-    fn of(judgement: &Judgement) -> Self {
-        let operations = judgement.checked.operations;
-        let lines = 2 * (operations.ok + operations.fail + operations.info + 1);
+    fn of(judged: &Assessment) -> Self {
+        let lines = 2 * (judged.operation_count() + 1);
         Self {
-            is_real: !judgement.lacks_times
-                && judgement.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX),
-            is_fine: judgement.ended_ns.is_some_and(|ns| ns < 1_000_000_000),
+            is_real: !judged.lacks_times()
+                && judged.ended_ns().is_none_or(|ns| ns > lines * LINE_NS_MAX),
+            is_fine: judged.ended_ns().is_some_and(|ns| ns < 1_000_000_000),
         }
     }
 
@@ -97,8 +96,8 @@ impl Span {
 }
 
 /// Returns true if a history's times are more than the order of its lines.
-pub fn has_clock(judgement: &Judgement) -> bool {
-    Clock::of(judgement).is_real
+pub fn has_clock(judged: &Assessment) -> bool {
+    Clock::of(judged).is_real
 }
 
 /// The keys with the same kind of anomaly.
@@ -111,9 +110,9 @@ pub struct Group<'a> {
 
 /// Returns the groups, the largest first. A key counts for its gravest anomaly only. A read against
 /// the order that its own client saw is named in addition to other anomalies.
-pub fn groups(judgement: &Judgement) -> Vec<Group<'_>> {
+pub fn groups(judged: &Assessment) -> Vec<Group<'_>> {
     let mut keys: BTreeMap<&Text, &Finding> = BTreeMap::new();
-    for finding in &judgement.checked.findings {
+    for finding in &judged.checked().findings {
         keys.entry(&finding.key)
             .and_modify(|first| {
                 if first.kind == FindingKind::NonMonotonicRead && finding.kind != first.kind {
@@ -134,25 +133,24 @@ pub fn groups(judgement: &Judgement) -> Vec<Group<'_>> {
 
 /// Returns an anomaly's name for this number of keys.
 pub fn plural(kind: FindingKind, number: usize) -> String {
-    let one = kind.to_string();
-    match one.split_once(" (") {
-        _ if number == 1 => one,
-        Some((name, more)) => format!("{name}s ({more}"),
-        None => format!("{one}s"),
+    match kind {
+        _ if number == 1 => kind.to_string(),
+        FindingKind::Dirty => "dirty reads (failed write observed)".to_owned(),
+        _ => format!("{kind}s"),
     }
 }
 
 /// Returns the reason of an invalid verdict, in a few words.
-pub fn headline(judgement: &Judgement, details: &Details) -> String {
+pub fn headline(judged: &Assessment) -> String {
     let mut parts = Vec::new();
-    let groups = groups(judgement);
-    let keys = judgement.keys_judged();
+    let groups = groups(judged);
+    let keys = judged.keys_judged();
     let explained: usize = groups.iter().map(|group| group.findings.len()).sum();
     let unexplained = keys.invalid.saturating_sub(explained as u64);
     let total = match keys.total {
         // A verdict on parts does not count keys.
         0 => String::new(),
-        _ => format!(" of {}", crate::tested::keys(judgement, details)),
+        _ => format!(" of {}", crate::tested::keys(judged)),
     };
     match groups.as_slice() {
         [] => {}
@@ -173,58 +171,57 @@ pub fn headline(judgement: &Judgement, details: &Details) -> String {
         parts.push(format!("{}{more} not linearizable", count(unexplained)));
     }
     let missing: BTreeSet<&Text> =
-        judgement.checked.key_counts.iter().flat_map(|scan| &scan.missing).collect();
+        judged.checked().key_counts.iter().flat_map(|scan| &scan.missing).collect();
     let unexpected: BTreeSet<&Text> =
-        judgement.checked.key_counts.iter().flat_map(|scan| &scan.unexpected).collect();
+        judged.checked().key_counts.iter().flat_map(|scan| &scan.unexpected).collect();
     for (keys, what) in [(missing, "missing from scans"), (unexpected, "unexpected in scans")] {
         if !keys.is_empty() {
             parts.push(format!("{} {what}", counted(keys.len() as u64, "key")));
         }
     }
-    let contradictions = judgement.checked.contradictions.len() as u64;
+    let contradictions = judged.checked().contradictions.len() as u64;
     if contradictions > 0 {
         let verb = if contradictions == 1 { "is impossible" } else { "are impossible" };
         parts.push(format!("{} {verb}", counted(contradictions, "response")));
     }
-    parts.extend(judgement.checked.transactions.as_ref().and_then(transactions::headline));
-    let first = |kind| details.of_kind(kind).next();
+    parts.extend(judged.checked().transactions.as_ref().and_then(transactions::headline));
+    let first = |kind| judged.details.of_kind(kind).next();
     let named = [Kind::Violation, Kind::Episode].into_iter().filter_map(first);
     parts.extend(named.map(|it| format!("{}: {}", it.name, it.sentence)));
     parts.extend(first(Kind::Scenario).map(|_| "the scenario violated a guarantee".to_owned()));
-    if let Some(broken) = judgement.timestamps.as_ref().map(|it| it.broken).filter(|it| *it > 0) {
+    if let Some(broken) = judged.timestamps().map(|it| it.broken).filter(|it| *it > 0) {
         parts.push(format!("{} from PD went backwards or repeated", counted(broken, "timestamp")));
     }
-    let endless = judgement.endless_calls.iter();
+    let endless = judged.endless_calls().iter();
     let endless = endless.map(|it| format!("{} calls hang", it.operation));
     parts.extend(endless);
-    parts.extend(judgement.replicas_differ());
-    parts.extend(crashes::headline(judgement));
-    let is_only_stuck = details.severity() == Some(Severity::Stall);
-    if details.severity() == Some(Severity::Crash) {
+    parts.extend(judged.replicas_differ());
+    parts.extend(crashes::headline(judged));
+    let is_only_stuck = judged.details.severity() == Some(Severity::Stall);
+    if judged.details.severity() == Some(Severity::Crash) {
         let stall = first(Kind::Stall).map(|it| format!("stuck ({})", it.name));
         parts.extend(stall);
         return format!("{}; no wrong response was found", parts.join("; "));
     }
     if let Some(stall) = first(Kind::Stall).filter(|_| is_only_stuck) {
-        let without_bound = details.liveness.as_ref().and_then(crate::progress::headline);
+        let without_bound = judged.details.liveness.as_ref().and_then(crate::progress::headline);
         return without_bound.filter(|_| stall.check == LIVENESS).unwrap_or(stall.sentence.clone());
     }
-    if is_only_stuck && first(Kind::NotRecovered).is_some() && judgement.endless_calls.is_empty() {
-        return "stuck: the cluster did not recover after the faults were healed; no response was \
-             wrong"
+    if is_only_stuck && judged.has(Kind::NotRecovered) && !judged.has(Kind::EndlessCalls) {
+        return "the cluster did not recover after the faults were healed; no response was wrong"
             .to_owned();
     }
-    if judgement.parts.is_some() {
+    if judged.parts().is_some() {
         parts.push("a guarantee was violated in the last part".to_owned());
     }
     if parts.is_empty() { "a guarantee was violated".to_owned() } else { parts.join("; ") }
 }
 
 /// Returns the reason in fewer words, for a list: "stale reads, 44 keys".
-pub fn in_short(judgement: &Judgement, details: &Details) -> String {
-    let groups = groups(judgement);
+pub fn in_short(judged: &Assessment) -> String {
+    let groups = groups(judged);
     let explained: usize = groups.iter().map(|group| group.findings.len()).sum();
-    let unexplained = judgement.keys_judged().invalid.saturating_sub(explained as u64);
+    let unexplained = judged.keys_judged().invalid.saturating_sub(explained as u64);
     let mut parts: Vec<String> = groups
         .iter()
         .map(|group| {
@@ -235,22 +232,22 @@ pub fn in_short(judgement: &Judgement, details: &Details) -> String {
     if unexplained > 0 {
         parts.push(format!("not linearizable, {}", counted(unexplained, "key")));
     }
-    let short = if parts.is_empty() { headline(judgement, details) } else { parts.join("; ") };
+    let short = if parts.is_empty() { headline(judged) } else { parts.join("; ") };
     short.replace(JOINT, " ")
 }
 
 /// Returns the rows of each cause. `room` is the width of a drawing in columns.
-pub fn rows(judgement: &Judgement, details: &Details, room: usize) -> Vec<EndingRow> {
-    let (groups, clock) = (groups(judgement), Clock::of(judgement));
+pub fn rows(judged: &Assessment, room: usize) -> Vec<EndingRow> {
+    let (groups, clock) = (groups(judged), Clock::of(judged));
     let mut rows = Vec::new();
-    let undrawn = || judgement.checked.keys.iter().find(|key| key.validity == Validity::Invalid);
+    let undrawn = || judged.checked().keys.iter().find(|key| key.validity == Validity::Invalid);
     if let Some(group) = groups.first() {
-        rows.extend(of_group(judgement, details, group, room));
+        rows.extend(of_group(judged, group, room));
     } else if let Some(key) = undrawn() {
-        rows.extend(of_key(judgement, key));
+        rows.extend(of_key(judged, key));
     }
     for group in groups.iter().skip(1).take(2) {
-        let example = example(judgement, group);
+        let example = example(judged, group);
         let number = group.findings.len();
         rows.push(EndingRow::prose(
             "also",
@@ -262,14 +259,9 @@ pub fn rows(judgement: &Judgement, details: &Details, room: usize) -> Vec<Ending
             ),
         ));
     }
-    rows.extend(transactions::rows(
-        judgement,
-        details,
-        room,
-        if rows.is_empty() { "what" } else { "also" },
-    ));
-    rows.extend(of_scans(judgement, if rows.is_empty() { "what" } else { "also" }));
-    for contradiction in judgement.checked.contradictions.iter().take(2) {
+    rows.extend(transactions::rows(judged, room, if rows.is_empty() { "what" } else { "also" }));
+    rows.extend(of_scans(judged, if rows.is_empty() { "what" } else { "also" }));
+    for contradiction in judged.checked().contradictions.iter().take(2) {
         let label = if rows.is_empty() { "what" } else { "also" };
         let at = clock.at(contradiction.finish_ns);
         let sentence = &contradiction.sentence;
@@ -282,41 +274,36 @@ pub fn rows(judgement: &Judgement, details: &Details, room: usize) -> Vec<Ending
 }
 
 /// Returns the rows of one example of a group in full.
-fn of_group(
-    judgement: &Judgement,
-    details: &Details,
-    group: &Group<'_>,
-    room: usize,
-) -> Vec<EndingRow> {
-    let example = example(judgement, group);
-    let clock = Clock::of(judgement);
+fn of_group(judged: &Assessment, group: &Group<'_>, room: usize) -> Vec<EndingRow> {
+    let example = example(judged, group);
+    let clock = Clock::of(judged);
     let mut rows = vec![EndingRow::prose("what", what(example, clock))];
-    let region = region(judgement).map_or_else(String::new, |region| format!(", region {region}"));
+    let region = region(judged).map_or_else(String::new, |region| format!(", region {region}"));
     let like = match group.findings.len() as u64 - 1 {
         0 => String::new(),
         1 => "; and 1 similar key".to_owned(),
         more => format!("; and {} similar keys", count(more)),
     };
     rows.push(EndingRow::prose("where", format!("key {}{region}{like}", example.key)));
-    let key = judgement.checked.keys.iter().find(|key| key.key == example.key);
+    let key = judged.checked().keys.iter().find(|key| key.key == example.key);
     let found = key.and_then(|key| key.counterexample.as_ref());
     rows.extend(
-        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::prose("", it)),
+        found.and_then(|it| places(it, judged.places())).map(|it| EndingRow::prose("", it)),
     );
     rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     if clock.is_real {
-        rows.push(EndingRow::prose("when", when(judgement, group)));
-        rows.push(EndingRow::prose("why?", why(judgement, details, Span::of(example))));
-        rows.extend(servers(judgement, example).map(|it| EndingRow::prose("servers", it)));
+        rows.push(EndingRow::prose("when", when(judged, group)));
+        rows.push(EndingRow::prose("why?", why(judged, Span::of(example))));
+        rows.extend(servers(judged, example).map(|it| EndingRow::prose("servers", it)));
     }
     rows.extend(drawing::draw(example, room).into_iter().map(EndingRow::drawn));
     rows
 }
 
 /// Returns the finding that is explained in full, preferably one that is easy to understand.
-pub fn example<'a>(judgement: &Judgement, group: &Group<'a>) -> &'a Finding {
+pub fn example<'a>(judged: &Assessment, group: &Group<'a>) -> &'a Finding {
     let is_drawn = |finding: &Finding| {
-        let key = judgement.checked.keys.iter().find(|key| key.key == finding.key);
+        let key = judged.checked().keys.iter().find(|key| key.key == finding.key);
         let found = key.and_then(|key| key.counterexample.as_ref());
         found.map(|found| finding.operations.iter().all(|it| found.operations.contains(it)))
     };
@@ -340,18 +327,18 @@ pub fn example<'a>(judgement: &Judgement, group: &Group<'a>) -> &'a Finding {
 }
 
 /// Returns the rows of a key that is not linearizable and shows no anomaly with a name.
-fn of_key(judgement: &Judgement, key: &KeyVerdict) -> Vec<EndingRow> {
+fn of_key(judged: &Assessment, key: &KeyVerdict) -> Vec<EndingRow> {
     let found = key.counterexample.as_ref();
     let sentence = found.map(|found| &found.sentence).or(key.reason.as_ref());
     let mut rows = Vec::new();
     rows.extend(sentence.map(|sentence| EndingRow::prose("what", cut(sentence, SENTENCE_MAX))));
-    let like = match judgement.keys_judged().invalid {
+    let like = match judged.keys_judged().invalid {
         0 | 1 => String::new(),
         invalid => format!("; and {}", counted(invalid - 1, "more key")),
     };
     rows.push(EndingRow::prose("where", format!("key {}{like}", key.key)));
     rows.extend(
-        found.and_then(|it| places(it, &judgement.places)).map(|it| EndingRow::prose("", it)),
+        found.and_then(|it| places(it, judged.places())).map(|it| EndingRow::prose("", it)),
     );
     rows.extend(found.and_then(size_note).map(|note| EndingRow::prose("", note)));
     rows.extend(found.iter().flat_map(|found| &found.drawing).map(EndingRow::drawn));
@@ -359,8 +346,8 @@ fn of_key(judgement: &Judgement, key: &KeyVerdict) -> Vec<EndingRow> {
 }
 
 /// Returns the rows of scans that lack keys, or return keys that cannot exist.
-fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
-    let mut scans = judgement.checked.key_counts.iter();
+fn of_scans(judged: &Assessment, label: &'static str) -> Vec<EndingRow> {
+    let mut scans = judged.checked().key_counts.iter();
     let violated = scans.find(|it| !it.missing.is_empty() || !it.unexpected.is_empty());
     let Some(scan) = violated else { return Vec::new() };
     let (keys, verb, state) = match scan.missing.as_slice() {
@@ -374,7 +361,7 @@ fn of_scans(judgement: &Judgement, label: &'static str) -> Vec<EndingRow> {
         label,
         format!(
             "the scan{} {verb} {} that {were} known to be {state}: {}{more}",
-            Clock::of(judgement).between(scan.invoke_ns, Some(scan.finish_ns)),
+            Clock::of(judged).between(scan.invoke_ns, Some(scan.finish_ns)),
             counted(keys.len() as u64, "key"),
             named.join(", ")
         ),
@@ -489,9 +476,9 @@ fn saw(observer: &Participant, clock: Clock) -> String {
 }
 
 /// Returns the workload's region if there is exactly one.
-fn region(judgement: &Judgement) -> Option<u64> {
-    let seen = || judgement.faults.iter().map(|fault| &fault.seen);
-    let is_single = judgement.split_at.is_empty()
+fn region(judged: &Assessment) -> Option<u64> {
+    let seen = || judged.faults().iter().map(|fault| &fault.seen);
+    let is_single = judged.split_at().is_empty()
         && seen().all(|fault| fault.workload_regions.is_none_or(|regions| regions == 1));
     let regions: BTreeSet<u64> = seen().filter_map(|fault| fault.region).collect();
     let is_known = seen().any(|fault| fault.workload_regions.is_some());
@@ -500,7 +487,7 @@ fn region(judgement: &Judgement) -> Option<u64> {
 
 /// Returns the row "when" of a group: the moments of its findings, the time since the last step of
 /// a fault on a store, and the clients that observed them.
-fn when(judgement: &Judgement, group: &Group<'_>) -> String {
+fn when(judged: &Assessment, group: &Group<'_>) -> String {
     let observers = || group.findings.iter().filter_map(|it| it.participant(FindingRole::Observer));
     let invoked = group.findings.iter().map(|finding| finding.invoke_ns);
     let first_ns = invoked.clone().min().unwrap_or(0);
@@ -513,9 +500,9 @@ fn when(judgement: &Judgement, group: &Group<'_>) -> String {
         2 => format!("began at {first} and {last}{JOINT}s"),
         number => format!("all {} began between {first} and {last}{JOINT}s", count(number as u64)),
     }];
-    parts.extend(after_steps(judgement, observers().map(|it| it.finish_ns)));
+    parts.extend(after_steps(judged, observers().map(|it| it.finish_ns)));
     let clients: BTreeSet<i64> = observers().map(|it| it.client).collect();
-    let is_idle = |client: &i64| judgement.idle_clients.contains(&client.cast_unsigned());
+    let is_idle = |client: &i64| judged.idle_clients().contains(&client.cast_unsigned());
     let word = if clients.len() == 1 { "client" } else { "clients" };
     parts.push(
         match ranges(clients.iter().copied(), RANGES_MAX) {
@@ -529,14 +516,14 @@ fn when(judgement: &Judgement, group: &Group<'_>) -> String {
 /// Returns the time from a step on a store to the answers, if all answers followed the same kind of
 /// step.
 pub fn after_steps(
-    judgement: &Judgement,
+    judged: &Assessment,
     answers_ns: impl Iterator<Item = Option<u64>>,
 ) -> Option<String> {
     let mut steps: BTreeMap<u64, &StoreFaultStep> = BTreeMap::new();
     let (mut shortest_ns, mut longest_ns) = (u64::MAX, 0);
     for answered_ns in answers_ns {
         let answered_ns = answered_ns?;
-        let step = last_step(judgement, answered_ns)?;
+        let step = last_step(judged, answered_ns)?;
         steps.insert(step.at_ns, step);
         shortest_ns = shortest_ns.min(answered_ns - step.at_ns);
         longest_ns = longest_ns.max(answered_ns - step.at_ns);
@@ -553,8 +540,8 @@ pub fn after_steps(
 }
 
 /// Returns the last step on a store, at most a few seconds before a moment.
-fn last_step(judgement: &Judgement, at_ns: u64) -> Option<&StoreFaultStep> {
-    let steps = judgement.faults.iter().flat_map(|fault| &fault.seen.steps);
+fn last_step(judged: &Assessment, at_ns: u64) -> Option<&StoreFaultStep> {
+    let steps = judged.faults().iter().flat_map(|fault| &fault.seen.steps);
     let before = steps.filter(|step| step.at_ns <= at_ns && at_ns <= step.at_ns + BEFORE_NS);
     before.max_by_key(|step| step.at_ns)
 }
@@ -573,10 +560,10 @@ fn done(step: &FaultStep) -> &'static str {
 
 /// Returns a sentence on the store that led until a fault hit it, and on its successor. Returns
 /// none if the fault before this finding hit no leader.
-pub fn who_led(judgement: &Judgement, finding: &Finding) -> Option<String> {
-    let why = why(judgement, &Details::default(), Span::of(finding)).replace(JOINT, " ");
-    let led: Vec<&str> = why.split("; ").filter(|part| part.contains(" led ")).collect();
-    (!led.is_empty()).then(|| format!("{}.", led.join("; ")))
+pub fn who_led(judged: &Assessment, finding: &Finding) -> Option<String> {
+    let span = Span::of(finding);
+    let (_, leaders) = led(fault_near(judged, span)?, span.answered_ns)?;
+    Some(format!("{leaders}.").replace(JOINT, " "))
 }
 
 fn answered_ns(finding: &Finding) -> u64 {
@@ -585,8 +572,8 @@ fn answered_ns(finding: &Finding) -> u64 {
 }
 
 /// Returns the fault that was in force at an answer or had just ended.
-pub fn fault_near(judgement: &Judgement, span: Span) -> Option<&FaultSeen> {
-    let near = judgement.faults.iter().map(|fault| &fault.seen).filter(|seen| {
+pub fn fault_near(judged: &Assessment, span: Span) -> Option<&FaultSeen> {
+    let near = judged.faults().iter().map(|fault| &fault.seen).filter(|seen| {
         let is_unhealed = seen.steps.last().is_some_and(|it| it.f.kind() == StepKind::Hurts);
         seen.begin_ns <= span.answered_ns
             && (is_unhealed || span.invoked_ns <= seen.settled_ns().saturating_add(BEFORE_NS))
@@ -602,13 +589,13 @@ pub fn fault_near(judgement: &Judgement, span: Span) -> Option<&FaultSeen> {
 
 /// Returns the store that gave a finding's answer, where the client recorded it, and the leaders of
 /// its region by their own logs.
-fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
-    let (servers, at_ns) = (&judgement.servers, answered_ns(finding));
+fn servers(judged: &Assessment, finding: &Finding) -> Option<String> {
+    let (servers, at_ns) = (judged.servers(), answered_ns(finding));
     let client = finding.participant(FindingRole::Observer)?.client.cast_unsigned();
     let answered = servers.answered.iter().find(|it| it.client == client && it.finish_ns == at_ns);
     let region = answered
         .map(|it| it.region)
-        .or_else(|| fault_near(judgement, Span::of(finding)).and_then(|fault| fault.region))?;
+        .or_else(|| fault_near(judged, Span::of(finding)).and_then(|fault| fault.region))?;
     let leads = |it: &Elected| {
         let (store, term) = (it.store, it.term);
         format!("store-{store} has led region {region} since {} (term {term})", about(it.at_ns))
@@ -632,16 +619,16 @@ fn servers(judgement: &Judgement, finding: &Finding) -> Option<String> {
 }
 
 /// Returns the preceding events of the fault that was in force or had just ended.
-pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
+pub fn why(judged: &Assessment, span: Span) -> String {
     let Span { invoked_ns, answered_ns } = span;
-    let Some(fault) = fault_near(judgement, span) else {
-        if let Some(around) = foreign_faults::around(&details.nemesis, span) {
+    let Some(fault) = fault_near(judged, span) else {
+        if let Some(around) = foreign_faults::around(&judged.details.nemesis, span) {
             return around;
         }
-        if details.raft_faults.is_some() {
-            return "episodes of Raft faults were running".to_owned();
+        if let Some(faults) = judged.details.unscheduled_faults() {
+            return format!("episodes of {faults} were running");
         }
-        let when = if judgement.faults.is_empty() { "" } else { " at that time or shortly before" };
+        let when = if judged.faults().is_empty() { "" } else { " at that time or shortly before" };
         // An excerpt or an import may lack the faults of its run.
         return format!("the history records no fault{when}");
     };
@@ -667,6 +654,21 @@ pub fn why(judgement: &Judgement, details: &Details, span: Span) -> String {
     })
 }
 
+/// Returns the step that hit a leader before a moment, and words on that store and its successor.
+fn led(fault: &FaultSeen, until_ns: u64) -> Option<(&StoreFaultStep, String)> {
+    let mut before = fault.steps.iter().filter(|step| step.at_ns <= until_ns);
+    let (step, region) = before.find(|it| it.leader && it.stores.len() == 1).zip(fault.region)?;
+    let (store, did, at) = (step.stores[0], done(&step.f), about(step.at_ns));
+    let mut moves = fault.leader_moves.iter();
+    let next = moves.find(|it| it.region == region && it.from == Some(store) && it.to.is_some());
+    // A move that was first seen after the response may have happened after it.
+    let next = next.filter(|it| it.seen_ns <= until_ns);
+    let next =
+        next.and_then(|it| Some(format!("; store-{} led it by {}", it.to?, about(it.seen_ns))));
+    let next = next.unwrap_or_default();
+    Some((step, format!("store-{store} led region {region} until it was {did} at {at}{next}")))
+}
+
 /// Returns the steps of a fault until a moment, as seen from the store that led.
 fn preceded(fault: &FaultSeen, until_ns: u64) -> Option<String> {
     let before = || fault.steps.iter().filter(|step| step.at_ns <= until_ns);
@@ -676,24 +678,11 @@ fn preceded(fault: &FaultSeen, until_ns: u64) -> Option<String> {
     let was = |stores: &[u64]| if stores.len() == 1 { "was" } else { "were" };
     let first = before().next()?;
     let mut parts = Vec::new();
-    let led = before().find(|step| step.leader && step.stores.len() == 1).zip(fault.region);
+    let led = led(fault, until_ns);
     for step in before() {
         let (stores, did, at) = (&step.stores, done(&step.f), about(step.at_ns));
-        match led {
-            Some((down, region)) if down == step => {
-                parts.push(format!(
-                    "{} led region {region} until it was {did} at {at}",
-                    names(stores)
-                ));
-                let moved = fault.leader_moves.iter().find(|it| {
-                    it.region == region && it.from == stores.first().copied() && it.to.is_some()
-                });
-                // A move that was first seen after the response may have happened after it.
-                let moved = moved.filter(|it| it.seen_ns <= until_ns);
-                if let Some((to, seen_ns)) = moved.and_then(|it| Some((it.to?, it.seen_ns))) {
-                    parts.push(format!("store-{to} led it by {}", about(seen_ns)));
-                }
-            }
+        match &led {
+            Some((down, leaders)) if *down == step => parts.push(leaders.clone()),
             _ if step == first => parts.push(match fault.region {
                 Some(region) => format!(
                     "{}, with {} of region {region}, {} {did} at {at}",

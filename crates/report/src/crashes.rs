@@ -1,13 +1,13 @@
 //! Server crashes in the summary: process, time, message and source location, then the faults
 //! before them.
 //!
-//! In: a judgement. Out: a headline and rows. Decides nothing.
+//! In: an assessment. Out: a headline and rows. Decides nothing.
 
 use super::{
     figures::{about, counted, listed},
     frame::{EndingRow, cut},
 };
-use judge::{Details, Judgement, crashes::ServerCrash};
+use judge::{Assessment, crashes::ServerCrash};
 
 /// The maximal number of signatures shown.
 const SHOWN_MAX: usize = 3;
@@ -15,22 +15,22 @@ const SHOWN_MAX: usize = 3;
 const MESSAGE_MAX: usize = 260;
 
 /// Returns the gravest crash in a few words.
-pub fn headline(judgement: &Judgement) -> Option<String> {
-    let crash = judgement.crashes.iter().min_by_key(|it| !it.is_divergence())?;
+pub fn headline(judged: &Assessment) -> Option<String> {
+    let crash = judged.crashes().iter().min_by_key(|it| !it.is_divergence())?;
     Some(format!("{} {}", crash.process, crash.diagnosis.kind.predicate()))
 }
 
 /// Returns the rows of each signature.
-pub fn rows(judgement: &Judgement, details: &Details) -> Vec<EndingRow> {
-    let shown = judgement.crashes.iter().take(SHOWN_MAX);
-    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judgement, details, crash)).collect();
-    if let Some(more @ 1..) = judgement.crashes.len().checked_sub(SHOWN_MAX) {
+pub fn rows(judged: &Assessment) -> Vec<EndingRow> {
+    let shown = judged.crashes().iter().take(SHOWN_MAX);
+    let mut rows: Vec<_> = shown.flat_map(|crash| of_crash(judged, crash)).collect();
+    if let Some(more @ 1..) = judged.crashes().len().checked_sub(SHOWN_MAX) {
         rows.push(EndingRow::prose("crash", format!("and {more} more, in verdict.json")));
     }
     rows
 }
 
-fn of_crash(judgement: &Judgement, details: &Details, crash: &ServerCrash) -> Vec<EndingRow> {
+fn of_crash(judged: &Assessment, crash: &ServerCrash) -> Vec<EndingRow> {
     let ServerCrash { process, diagnosis, .. } = crash;
     let message = cut(diagnosis.message.as_deref().unwrap_or_default(), MESSAGE_MAX);
     let first = format!("{process} at {}: {message}", about(crash.at_ns));
@@ -40,9 +40,9 @@ fn of_crash(judgement: &Judgement, details: &Details, crash: &ServerCrash) -> Ve
     if !places.is_empty() {
         rows.push(EndingRow::prose("source", places.join(" · ")));
     }
-    // Episodes of Raft faults have a row of their own.
-    if details.raft_faults.is_none() {
-        rows.push(EndingRow::prose("after", preceding(judgement, crash)));
+    // Unscheduled faults have a row of their own.
+    if judged.details.unscheduled_faults().is_none() {
+        rows.push(EndingRow::prose("after", preceding(judged, crash)));
     }
     if crash.count > 1 {
         let processes = listed(&crash.processes.iter().cloned().collect::<Vec<_>>());
@@ -53,9 +53,9 @@ fn of_crash(judgement: &Judgement, details: &Details, crash: &ServerCrash) -> Ve
     rows
 }
 
-fn preceding(judgement: &Judgement, crash: &ServerCrash) -> String {
+fn preceding(judged: &Assessment, crash: &ServerCrash) -> String {
     let described = |number: &u64| {
-        let fault = &judgement.faults.iter().find(|it| it.seen.fault == *number)?.seen;
+        let fault = &judged.faults().iter().find(|it| it.seen.fault == *number)?.seen;
         let stores = match fault.store_names().as_slice() {
             [] => String::new(),
             stores => format!(" of {}", listed(stores)),

@@ -1,41 +1,42 @@
-//! The complete judgement of a run, line by line: operations, each fault, each reason, the first
+//! The complete assessment of a run, line by line: operations, each fault, each reason, the first
 //! counterexamples.
 //!
-//! In: a [`Judgement`]. Out: lines. Decides nothing.
+//! In: an [`Assessment`]. Out: lines. Decides nothing.
 
 use super::{
     experiment,
     faults::{effects, never_led},
     figures::counted,
     frame::{Form, JOINT, wrapped},
-    verdict_with,
+    verdict_lines,
 };
-use judge::{Details, FaultJudged, Judgement, counterexamples};
+use judge::{Assessment, FaultJudged, counterexamples};
 
 /// The maximal number of faults listed: those of a run of an hour.
 const FAULTS_LISTED_MAX: usize = 1_000;
 
 /// Returns all lines, wrapped to the width of the form.
-pub fn lines(judgement: &Judgement, details: &Details, form: Form) -> Vec<String> {
+pub fn lines(judged: &Assessment, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
-    lines.push(operations(judgement, details));
-    lines.extend(judgement.faults.iter().take(FAULTS_LISTED_MAX).map(fault));
-    if let Some(more @ 1..) = judgement.faults.len().checked_sub(FAULTS_LISTED_MAX) {
+    lines.push(operations(judged));
+    lines.extend(judged.faults().iter().take(FAULTS_LISTED_MAX).map(fault));
+    if let Some(more @ 1..) = judged.faults().len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
     }
-    if let Some(stores) = never_led(judgement) {
+    if let Some(stores) = never_led(judged) {
         lines.push(format!("not tested as leader (never led when a fault began): {stores}"));
     }
-    lines.extend(judgement.experiment.iter().map(experiment));
-    if let (Some(before), Some(after)) = (judgement.key_counts.before, judgement.key_counts.after) {
+    lines.extend(judged.scenario().iter().map(experiment));
+    lines.extend(judged.details.violations().map(|reason| format!("violated: {reason}")));
+    if let (Some(before), Some(after)) = (judged.key_counts().before, judged.key_counts().after) {
         lines.push(format!("keys: {before}, then {after} after one more put"));
     }
     lines.push(String::new());
-    lines.extend(verdict_with(judgement, details));
-    lines.extend(judgement.ended_early.map(|early| early.to_string()));
-    let allowed = judgement.checked.transactions.iter().flat_map(|it| &it.allowed);
+    lines.extend(verdict_lines(judged));
+    lines.extend(judged.ended_early().map(|early| early.to_string()));
+    let allowed = judged.checked().transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));
-    lines.extend(counterexamples::lines(judgement));
+    lines.extend(counterexamples::drawn(judged));
     lines.push(String::new());
     lines.iter().flat_map(|line| fitted(line, form)).collect()
 }
@@ -52,8 +53,8 @@ fn fitted(line: &str, form: Form) -> Vec<String> {
     lines.map(|(line, hanging)| format!("{indent}{hanging}{line}")).collect()
 }
 
-fn operations(judgement: &Judgement, details: &Details) -> String {
-    let kinds = details.after_load(judgement).into_iter().map(|(kind, counts)| {
+fn operations(judged: &Assessment) -> String {
+    let kinds = judged.after_load().into_iter().map(|(kind, counts)| {
         format!("{kind} {} ok, {} fail, {} info", counts.ok, counts.fail, counts.info)
     });
     format!("operations: {}", kinds.collect::<Vec<_>>().join("; "))

@@ -1,7 +1,7 @@
 //! The faults of a run, grouped by kind: their number, their effects, the longest gap of each kind,
 //! and the planned faults that did not happen.
 //!
-//! In: a judgement. Out: text for the rows "faults" and "untested". Changes of the number of replicas that belong
+//! In: an assessment. Out: text for the rows "faults" and "untested". Changes of the number of replicas that belong
 //! to an experiment are its setting and no faults. A gap is called expected where the fault left no
 //! majority, and its absence where it left one.
 
@@ -11,7 +11,7 @@ use super::{
     frame::JOINT,
 };
 use checker::Validity;
-use judge::{FaultJudged, Judgement};
+use judge::{Assessment, FaultJudged};
 use std::collections::BTreeMap;
 
 /// The maximal number of kinds that are named.
@@ -23,17 +23,17 @@ const GUTTER: usize = 2;
 /// Shorter times without a success do not count as gaps: a user would not notice them.
 const GAP_MIN_NS: u64 = 1_000_000_000;
 
-fn is_setting(judgement: &Judgement, fault: &FaultJudged) -> bool {
-    !judgement.experiment.is_empty() && fault.seen.only_replicas
+fn is_setting(judged: &Assessment, fault: &FaultJudged) -> bool {
+    !judged.scenario().is_empty() && fault.seen.only_replicas
 }
 
 /// Returns the confirmed faults of each kind, in the order of the kinds' longest gaps.
-fn kinds(judgement: &Judgement) -> Vec<(&str, Vec<&FaultJudged>)> {
+fn kinds(judged: &Assessment) -> Vec<(&str, Vec<&FaultJudged>)> {
     let mut kinds: Vec<(&str, Vec<&FaultJudged>)> = Vec::new();
     // A file may have as many names as faults.
     let mut places = BTreeMap::new();
-    for fault in judgement.confirmed_faults().filter(|fault| !is_setting(judgement, fault)) {
-        let step = fault.seen.steps.first().filter(|_| !judgement.experiment.is_empty());
+    for fault in judged.confirmed_faults().filter(|fault| !is_setting(judged, fault)) {
+        let step = fault.seen.steps.first().filter(|_| !judged.scenario().is_empty());
         // A step of an experiment bears the experiment's name.
         let name = step.map_or(fault.seen.name.as_str(), |step| step.f.name());
         let place = *places.entry(name).or_insert(kinds.len());
@@ -49,17 +49,17 @@ fn kinds(judgement: &Judgement) -> Vec<(&str, Vec<&FaultJudged>)> {
 }
 
 /// Returns the confirmed faults.
-pub(crate) fn lines(judgement: &Judgement, room: usize, extent: Extent) -> Vec<String> {
+pub(crate) fn lines(judged: &Assessment, room: usize, extent: Extent) -> Vec<String> {
     match extent {
-        Extent::Brief if kinds(judgement).len() <= BRIEF_ROWS_MAX => table(judgement, room),
-        Extent::Brief | Extent::Explained => summary(judgement),
-        Extent::Everything => table(judgement, room),
+        Extent::Brief if kinds(judged).len() <= BRIEF_ROWS_MAX => table(judged, room),
+        Extent::Brief | Extent::Explained => summary(judged),
+        Extent::Everything => table(judged, room),
     }
 }
 
 /// Returns a line for each kind, in columns. Without room for columns they are parts of a sentence.
-pub fn table(judgement: &Judgement, room: usize) -> Vec<String> {
-    let kinds = kinds(judgement);
+pub fn table(judged: &Assessment, room: usize) -> Vec<String> {
+    let kinds = kinds(judged);
     let rows: Vec<[String; 3]> = kinds
         .iter()
         .take(ROWS_MAX)
@@ -98,8 +98,8 @@ fn others(kinds: &[(&str, Vec<&FaultJudged>)]) -> Option<String> {
 }
 
 /// Returns all kinds in a line.
-pub fn summary(judgement: &Judgement) -> Vec<String> {
-    let kinds = kinds(judgement);
+pub fn summary(judged: &Assessment) -> Vec<String> {
+    let kinds = kinds(judged);
     let mut lines = Vec::new();
     if !kinds.is_empty() {
         let each = kinds.iter().take(ROWS_MAX);
@@ -116,16 +116,16 @@ pub fn summary(judgement: &Judgement) -> Vec<String> {
 }
 
 /// Returns the planned faults that had no effect or did not happen, and the stores that never led.
-pub(crate) fn untested(judgement: &Judgement) -> Option<String> {
+pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     // For each kind: the faults that began, and those of them without an observed effect.
     let mut kinds: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
-    for fault in &judgement.faults {
+    for fault in judged.faults() {
         let (begun, unconfirmed) = kinds.entry(&fault.seen.name).or_default();
         *begun += 1;
-        *unconfirmed += u64::from(!fault.seen.confirmed && !is_setting(judgement, fault));
+        *unconfirmed += u64::from(!fault.seen.confirmed && !is_setting(judged, fault));
     }
     // That a run which ended early left out faults goes without saying.
-    let planned = judgement.planned.iter().filter(|_| judgement.ended_early.is_none());
+    let planned = judged.planned().iter().filter(|_| judged.ended_early().is_none());
     let missing = planned.map(|(kind, all)| all.saturating_sub(kinds.entry(kind).or_default().0));
     let missing = missing.fold(0, u64::saturating_add);
     let unconfirmed = kinds.values().map(|it| it.1).sum();
@@ -140,17 +140,17 @@ pub(crate) fn untested(judgement: &Judgement) -> Option<String> {
     }
     parts.extend((!never.is_empty()).then(|| format!("never took effect: {}", never.join(", "))));
     // Stores that never led weaken a good verdict only.
-    let stores = never_led(judgement).filter(|_| judgement.validity == Validity::Valid);
+    let stores = never_led(judged).filter(|_| judged.validity() == Validity::Valid);
     parts.extend(stores.map(|stores| format!("as leader: {stores}")));
     (!parts.is_empty()).then(|| parts.join(" · "))
 }
 
 /// Returns the stores that never led when a fault began, if the run has faults that test the
 /// answers of deposed leaders.
-pub fn never_led(judgement: &Judgement) -> Option<String> {
+pub fn never_led(judged: &Assessment) -> Option<String> {
     let matters =
         |fault: &FaultJudged| fault.seen.kind().is_some_and(plan::FaultKind::is_choreography);
-    judgement.faults.iter().any(matters).then(|| judgement.leaders.describe()).flatten()
+    judged.faults().iter().any(matters).then(|| judged.leaders().describe()).flatten()
 }
 
 /// Returns the effects of one fault and its errors. The absence of an effect is explained.

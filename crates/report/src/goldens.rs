@@ -4,6 +4,8 @@
 //! ending, and `-colour` the ending with colours. `BLESS_GOLDENS=1` in the environment rewrites the
 //! endings.
 
+#![expect(deprecated, reason = "the verdicts are in their released form")]
+
 use super::{Form, RunContext, ending_with};
 use std::path::{Path, PathBuf};
 
@@ -88,12 +90,13 @@ fn unconfirmed_faults_are_not_counted() {
     judgement.faults = vec![judgement.faults[0].clone(); 3];
     judgement.faults[1].seen.confirmed = false;
     let name = &judgement.faults[0].seen.name;
-    for lines in [crate::faults::table(&judgement, 100), crate::faults::summary(&judgement)] {
+    let judged = judgement.clone().into();
+    for lines in [crate::faults::table(&judged, 100), crate::faults::summary(&judged)] {
         let line = lines[0].replace(crate::frame::JOINT, " ");
         assert!(line.starts_with(&format!("{name} ×2")), "{lines:?}");
     }
     judgement.planned.clear();
-    let untested = crate::faults::untested(&judgement).expect("a fault");
+    let untested = crate::faults::untested(&judgement.into()).expect("a fault");
     assert_eq!(untested.replace(crate::frame::JOINT, " "), "1 fault not confirmed");
 }
 
@@ -105,7 +108,7 @@ fn judgement(name: &str) -> judge::Judgement {
 #[test]
 fn the_effects_of_faults_are_never_cut() {
     let words = |room| -> Vec<String> {
-        let lines = crate::faults::table(&judgement("valid"), room).join(" ");
+        let lines = crate::faults::table(&judgement("valid").into(), room).join(" ");
         lines.split([' ', ',']).filter(|it| !it.is_empty()).map(str::to_owned).collect()
     };
     for room in 40..120 {
@@ -154,8 +157,10 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
         let judgement = serde_json::from_str(&text).expect("a verdict");
         let details = judge::Details::default().of(&judgement).into_owned();
         assert_eq!(crate::in_short_with(&judgement, &details), reason, "{name}");
-        let (headline, maud::PreEscaped(html)) =
-            crate::ending_html(&judgement, &details, &RunContext::default());
+        let (headline, maud::PreEscaped(html)) = crate::ending_html(
+            &judge::Judgement::to_assessment(&judgement, &details),
+            &RunContext::default(),
+        );
         assert_eq!(headline, crate::headline_with(&judgement, &details));
         let terminal =
             ending(&judgement, &RunContext::default(), Form { width: 120, colour: false });
@@ -218,10 +223,31 @@ fn an_explanation_overlooks_neither_a_change_of_replicas_nor_an_unhealed_fault()
     let is_near = |judgement: &judge::Judgement, after_s: u64| {
         let at_ns = judgement.faults[0].seen.end_ns + after_s * 1_000_000_000;
         let span = crate::cause::Span { invoked_ns: at_ns, answered_ns: at_ns };
-        crate::cause::fault_near(judgement, span).is_some()
+        crate::cause::fault_near(&judgement.clone().into(), span).is_some()
     };
     judgement.faults[0].seen.only_replicas = true;
     assert!(is_near(&judgement, 0) && !is_near(&judgement, 60));
     judgement.faults[0].seen.steps.truncate(1);
     assert!(is_near(&judgement, 60));
+}
+
+#[test]
+fn the_first_word_agrees_with_the_exit_code() {
+    use findings::{Finding, Kind};
+    for (kind, word) in [
+        (Kind::EndlessCalls, "STUCK"),
+        (Kind::NotRecovered, "STUCK"),
+        (Kind::Stall, "STUCK"),
+        (Kind::Crash, "CRASHED"),
+        (Kind::Violation, "INVALID"),
+        (Kind::Vacuous, "UNKNOWN"),
+    ] {
+        let mut judged = judge::Assessment::from(judgement("valid"));
+        judged.details.findings.push(Finding::new(kind, "a name", "a sentence"));
+        let form = Form { width: 100, colour: false };
+        let summary = crate::summary(&judged, &RunContext::default(), form);
+        for lines in [summary, crate::verdict_lines(&judged)] {
+            assert!(lines[0].starts_with(word), "{kind:?}: {lines:?}");
+        }
+    }
 }

@@ -1,6 +1,6 @@
 //! The rows of the summary about the inside of real TiKV: stress settings, internal work, replicas.
 //!
-//! In: a judgement. Out: rows. Decides nothing.
+//! In: an assessment. Out: rows. Decides nothing.
 
 use super::{
     ending::Extent,
@@ -10,7 +10,7 @@ use super::{
 use histories::fault::{
     NotCompared, ReplicaComparison, ReplicaDifference, ReplicaEntry, ServerActivity,
 };
-use judge::Judgement;
+use judge::Assessment;
 
 /// The number of differences shown, and of parts that were not compared.
 const SHOWN_MAX: usize = 2;
@@ -20,21 +20,22 @@ const VALUE_MAX: usize = 24;
 const REASON_MAX: usize = 100;
 
 /// Returns the first keys on which replicas differ.
-pub fn differences(judgement: &Judgement) -> Vec<EndingRow> {
-    let all = judgement.replica_comparison.iter().flat_map(|it| &it.differences);
+pub fn differences(judged: &Assessment) -> Vec<EndingRow> {
+    let all = judged.replica_comparison().into_iter().flat_map(|it| &it.differences);
     all.take(SHOWN_MAX).map(|it| EndingRow::prose("differs", difference(it))).collect()
 }
 
 /// Returns the rows about stress, activity and the extent of the comparison.
-pub fn rows(judgement: &Judgement, detail: Extent) -> Vec<EndingRow> {
-    let activity = judgement.server_activity.clone().unwrap_or_default();
+pub fn rows(judged: &Assessment, detail: Extent) -> Vec<EndingRow> {
+    let activity = judged.server_activity().cloned().unwrap_or_default();
     let stress = stress(&activity);
     let mut counts = activity.counts;
     let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
     let shows_work = detail != Extent::Brief || !stress.is_empty();
     let events = counts.iter().filter(|(_, times)| shows_work && **times > 0);
     let events = events.map(|(event, times)| format!("{event}{JOINT}{}", count(*times)));
-    let mut replicas: Vec<String> = judgement.replica_comparison.iter().flat_map(extent).collect();
+    let mut replicas: Vec<String> =
+        judged.replica_comparison().into_iter().flat_map(extent).collect();
     replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));
     let rows = [
         ("stress", stress),

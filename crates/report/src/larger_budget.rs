@@ -1,9 +1,8 @@
 //! The budget with which to judge a history again.
 //!
-//! In: a judgement with unknown keys, and the budget that it had. Out: flags of `check`.
+//! In: the checker's verdict with unknown keys, and the budget that it had. Out: flags of `check`.
 
-use checker::{Budget, Undecided, Validity};
-use judge::Judgement;
+use checker::{Budget, Undecided, Validity, Verdict};
 use plan::config::bounds;
 
 /// The factor for steps, which cost time.
@@ -14,9 +13,9 @@ const MORE_BYTES: u64 = 4;
 /// Returns the flags of `check` that raise what the keys that are unknown have spent, or `None` if
 /// no larger budget decides them or none is allowed. They are beyond both the budget in use and the
 /// default.
-pub fn larger_budget(judgement: &Judgement, used: &Budget) -> Option<String> {
-    let keys = judgement.checked.keys.iter().filter(|key| key.validity == Validity::Unknown);
-    let transactions = judgement.checked.transactions.as_ref().and_then(|it| it.limit);
+pub fn budget_flags(checked: &Verdict, used: &Budget) -> Option<String> {
+    let keys = checked.keys.iter().filter(|key| key.validity == Validity::Unknown);
+    let transactions = checked.transactions.as_ref().and_then(|it| it.limit);
     let spent: Vec<Undecided> = keys.filter_map(|key| key.undecided).chain(transactions).collect();
     let is_memory = spent.iter().any(|it| matches!(it, Undecided::Bytes(_)));
     // Verdicts of earlier versions do not say what was spent.

@@ -1,6 +1,6 @@
 //! The report of a run on the terminal: an ending that fits a screen, and all details on demand.
 //!
-//! In: a [`Judgement`], and the paths of its run's files. Out: lines for stdout, and the page
+//! In: an [`Assessment`], and the paths of its run's files. Out: lines for stdout, and the page
 //! ([`html`]). It decides nothing.
 
 mod cause;
@@ -26,24 +26,27 @@ mod observers;
 mod pauses;
 mod progress;
 mod service;
+mod stored_text;
 mod tested;
 mod transactions;
 
 #[expect(deprecated, reason = "their released paths")]
-pub use compat::{conclude, ending, headline, in_short, print, verdict};
+pub use compat::{
+    conclude, ending, ending_with, headline, headline_with, in_short, in_short_with, larger_budget,
+    print, print_with, verdict, verdict_with,
+};
 use ending::{Extent, html as ending_html};
 pub use ending::{
-    RunContext, ending_with, finding_lines, headline as headline_with, in_short as in_short_with,
+    RunContext, finding_lines, headline as headline_of, in_short as in_short_of, summary,
 };
 pub use error::ReportError;
 pub use frame::{Form, wrapped};
 pub use known::{bug_lines, command_lines};
-pub use larger_budget::larger_budget;
+pub use larger_budget::budget_flags;
 
-use checker::Validity;
 use findings::Kind;
 use judge::{
-    Assessment, Details, JudgeError, Judgement, KeysListed, RunVerdict, counterexamples,
+    Assessment, JudgeError, KeysListed, RunVerdict, counterexamples,
     experiment::{ExperimentResult, Weight},
 };
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
@@ -53,7 +56,7 @@ use terminal::complain;
 /// The maximal number of reasons listed; the rest is in verdict.json.
 const LISTED_MAX: usize = 10;
 
-/// The parts of a judgement that are printed, and kept.
+/// The parts of an assessment that are printed, and kept.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Output {
     /// Everything, before the ending.
@@ -65,17 +68,16 @@ pub struct Output {
 }
 
 /// Prints the ending to stdout, after everything else if that is wanted.
-pub fn print_with(judgement: &Judgement, more: &Details, around: &RunContext, output: Output) {
-    let more = &more.of(judgement);
+pub fn print_summary(judged: &Assessment, around: &RunContext, output: Output) {
     if output.details {
-        details::lines(judgement, more, Form::of_stdout()).into_iter().for_each(terminal::result);
+        details::lines(judged, Form::of_stdout()).into_iter().for_each(terminal::result);
     }
     // A terminal has lines on how it went above it.
     if std::io::stdout().is_terminal() {
         terminal::result("");
     }
-    let extent = if output.details { Extent::Everything } else { Extent::of(judgement) };
-    for line in ending::of_extent(judgement, more, around, Form::of_stdout(), extent) {
+    let extent = if output.details { Extent::Everything } else { Extent::of(judged) };
+    for line in ending::of_extent(judged, around, Form::of_stdout(), extent) {
         terminal::prepared(&line);
     }
 }
@@ -91,68 +93,46 @@ pub fn experiment(finding: &ExperimentResult) -> String {
     format!("{mark}: {}", finding.said)
 }
 
-/// The number of parts of a long run, in words.
-fn counted_parts(judgement: &Judgement) -> String {
-    let total = judgement.parts.unwrap_or_default().total();
-    format!("{total} part{}", if total == 1 { "" } else { "s" })
+/// The verdict in words, and its reasons.
+pub fn verdict_lines(judged: &Assessment) -> Vec<String> {
+    use RunVerdict::{Invalid, Stuck, Unknown, Valid};
+    let plain =
+        |number: u64, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
+    let number = tested::operations(judged);
+    let total = plain(number, "operation");
+    let is_stuck_too = !judged.crashes().is_empty() || judged.has(Kind::Stall);
+    let reason = match (judged.verdict(), judged.parts().map(|it| plain(it.total(), "part"))) {
+        (Stuck, _) => headline_of(judged),
+        (Invalid, _) if is_stuck_too => headline_of(judged),
+        (Invalid, Some(parts)) => format!("a guarantee was violated in the last of {parts}"),
+        (Invalid, None) => "a guarantee was violated".into(),
+        (Unknown, _) if judged.has(Kind::Interrupted) => headline_of(judged),
+        (Unknown, Some(parts)) => format!("at least one of {parts} could not be decided"),
+        (Unknown, None) if judged.is_vacuous() => "the run tested too little for a verdict".into(),
+        (Unknown, None) => "the check was inconclusive".into(),
+        (Valid, Some(parts)) => format!("{parts}, each checked separately, {total}"),
+        (Valid, None) if judged.checked().transactions.is_some() => headline_of(judged),
+        (Valid, None) => {
+            let counts = judged.key_counts().before.and(judged.key_counts().after);
+            let counted = counts.map_or("", |_| ", and every key is accounted for");
+            let are = if number == 1 { "is" } else { "are" };
+            format!("{total} on {} {are} linearizable{counted}", plain(judged.user_keys(), "key"))
+        }
+    };
+    let first = format!("{}: {reason}. Target: {}.", ending::word(judged), judged.target());
+    let reasons = listed_reasons(judged).into_iter().map(|reason| format!("  - {reason}"));
+    std::iter::once(first).chain(reasons).collect()
 }
 
-/// The verdict in words, and its reasons.
-pub fn verdict_with(judgement: &Judgement, details: &Details) -> Vec<String> {
-    let number = tested::operations(judgement, details);
-    let total = format!("{number} operation{}", if number == 1 { "" } else { "s" });
-    let (about, headline) = (&judgement.target, || headline_with(judgement, details));
-    let mut lines = match judgement.validity {
-        Validity::Invalid
-            if !judgement.crashes.is_empty() || details.of_kind(Kind::Stall).next().is_some() =>
-        {
-            vec![format!("{}: {}. Target: {about}.", ending::word(details), headline())]
-        }
-        Validity::Valid if judgement.parts.is_some() => vec![format!(
-            "VALID: {}, each checked separately, {total}. Target: {about}.",
-            counted_parts(judgement)
-        )],
-        Validity::Unknown if details.of_kind(Kind::Interrupted).next().is_some() => {
-            vec![format!("UNKNOWN: {}. Target: {about}.", headline())]
-        }
-        Validity::Unknown if judgement.parts.is_some() => vec![format!(
-            "UNKNOWN: at least one of {} could not be decided. Target: {about}.",
-            counted_parts(judgement)
-        )],
-        Validity::Invalid if judgement.parts.is_some() => vec![format!(
-            "INVALID: a guarantee was violated in the last of {}. Target: {about}.",
-            counted_parts(judgement)
-        )],
-        Validity::Valid if judgement.checked.transactions.is_some() => {
-            vec![format!("VALID: {}. Target: {about}.", headline())]
-        }
-        Validity::Valid => {
-            let counts = judgement.key_counts;
-            let are_counted = counts.before.is_some() && counts.after.is_some();
-            let counted = if are_counted { ", and every key is accounted for" } else { "" };
-            let keys = details.user_keys(judgement);
-            let keys = format!("{keys} key{}", if keys == 1 { "" } else { "s" });
-            let are = if number == 1 { "is" } else { "are" };
-            vec![format!("VALID: {total} on {keys} {are} linearizable{counted}. Target: {about}.")]
-        }
-        Validity::Unknown if judgement.vacuous => {
-            vec![format!("UNKNOWN: the run tested too little for a verdict. Target: {about}.")]
-        }
-        Validity::Unknown => vec![format!("UNKNOWN: the check was inconclusive. Target: {about}.")],
-        Validity::Invalid if details.verdict() == RunVerdict::Stuck => vec![format!(
-            "INVALID: the cluster did not recover. No response was wrong, but it stayed \
-             unavailable after the faults were healed. Target: {about}."
-        )],
-        Validity::Invalid => vec![format!("INVALID: a guarantee was violated. Target: {about}.")],
-    };
-    let more_keys = judgement.checked.more_invalid_keys();
-    let mut reasons = judgement.reasons.iter().filter(|reason| Some(*reason) != more_keys.as_ref());
-    lines.extend(reasons.by_ref().take(LISTED_MAX).map(|reason| format!("  - {reason}")));
-    match reasons.count() {
-        0 => {}
-        more => lines.push(format!("  - and {more} more, in verdict.json")),
+/// The first reasons of a verdict, and the number of the others.
+fn listed_reasons(judged: &Assessment) -> Vec<String> {
+    let more_keys = judged.checked().more_invalid_keys();
+    let mut reasons = judged.reasons().iter().filter(|reason| Some(*reason) != more_keys.as_ref());
+    let mut lines: Vec<String> = reasons.by_ref().take(LISTED_MAX).cloned().collect();
+    if let more @ 1.. = reasons.count() {
+        lines.push(format!("and {more} more, in verdict.json"));
     }
-    lines.extend(more_keys.map(|more| format!("  - {more}")));
+    lines.extend(more_keys);
     lines
 }
 
@@ -166,8 +146,8 @@ pub fn conclude_with(
     repeat: &str,
     output: Output,
 ) -> Result<RunVerdict, ReportError> {
-    let mut judgement = match judged {
-        Ok(judgement) => judgement,
+    let mut judged = match judged {
+        Ok(judged) => judged,
         Err(failure) => {
             // A page beside a history that is gone would only hide that.
             if run.history().exists() {
@@ -179,7 +159,7 @@ pub fn conclude_with(
         }
     };
     if output.json {
-        terminal::data(judgement.json(KeysListed::None)?);
+        terminal::data(judged.json(KeysListed::None)?);
     } else {
         let around = RunContext {
             run: Some(shown(run)),
@@ -188,15 +168,15 @@ pub fn conclude_with(
             troubles: troubles.to_vec(),
             ..RunContext::default()
         };
-        print_with(&judgement, &judgement.details, &around, output);
+        print_summary(&judged, &around, output);
     }
     // An earlier judge may have refused the history.
     let _ = std::fs::remove_file(run.refusal());
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
-    complain(judgement.write(&run.verdict(), listed));
-    complain(counterexamples::write_with_faults(&judgement, run.path(), || html::open(run).ok()));
-    complain(html::write_report(run, Ok(&judgement)));
-    match (judgement.verdict(), troubles.first()) {
+    complain(judged.write(&run.verdict(), listed));
+    complain(counterexamples::write_with_faults(&judged, run.path(), || html::open(run).ok()));
+    complain(html::write_report(run, Ok(&judged)));
+    match (judged.verdict(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
         (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),
         (verdict, _) => Ok(verdict),

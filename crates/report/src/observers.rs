@@ -8,7 +8,7 @@ use crate::{
 use checker::Validity;
 use findings::Kind;
 use judge::{
-    Details, Judgement, UNREADABLE_FEED,
+    Assessment, Details, UNREADABLE_FEED,
     observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS},
     progress::LIVENESS,
 };
@@ -38,20 +38,18 @@ const SHOWN_ELSEWHERE: [&str; 17] = [
 ];
 
 /// The worst finding with its evidence, and the others in a row each.
-pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRow> {
-    let stalls = details.of_kind(Kind::Stall).filter(|it| {
-        details
-            .liveness
-            .iter()
-            .flat_map(|it| &it.violations)
-            .all(|own| own.describe() != it.sentence)
-    });
-    let found = details.of_kind(Kind::Violation).map(|it| ("what", it));
+pub(crate) fn findings(judged: &Assessment) -> Vec<EndingRow> {
+    let stalls = judged
+        .details
+        .of_kind(Kind::Stall)
+        .filter(|it| it.check != LIVENESS || judged.details.liveness.is_none());
+    let found = judged.details.of_kind(Kind::Violation).map(|it| ("what", it));
     let found = found.chain(stalls.map(|it| ("stuck", it)));
     let found = found.map(|(label, it)| (label, &it.name, &it.sentence, &it.evidence));
-    let context = details.observers().flat_map(|(_, report)| &report.findings).filter(|it| {
-        it.kind == ObserverFindingKind::Context && judgement.validity != Validity::Valid
-    });
+    let context =
+        judged.details.observers().flat_map(|(_, report)| &report.findings).filter(|it| {
+            it.kind == ObserverFindingKind::Context && judged.validity() != Validity::Valid
+        });
     let all = found.chain(context.map(|it| ("context", &it.name, &it.sentence, &it.evidence)));
     let mut rows = Vec::new();
     for (at, (label, name, sentence, evidence)) in all.take(LISTED_MAX).enumerate() {
@@ -60,12 +58,6 @@ pub(crate) fn findings(judgement: &Judgement, details: &Details) -> Vec<EndingRo
         rows.extend(evidence.iter().filter(|_| at == 0).map(|line| EndingRow::prose("", line)));
     }
     rows
-}
-
-/// Returns true if the judgement's experiment has the results of a scenario. For released readers
-/// it also repeats the violations that have no field of their own.
-pub(crate) fn has_scenario(details: &Details) -> bool {
-    details.findings.iter().all(|it| !matches!(it.kind, Kind::Violation | Kind::Episode))
 }
 
 /// Returns true if the file of the change feed is missing or damaged.

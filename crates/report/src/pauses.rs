@@ -5,17 +5,17 @@ use crate::{
     frame::EndingRow,
 };
 use checker::Validity;
-use judge::{Details, Judgement, promises::PAUSED_COUNT};
+use judge::{Assessment, promises::PAUSED_COUNT};
 use plan::FaultKind;
 
 /// Returns the counts of the keys after healing, and during a pause if the run has those.
-pub(crate) fn key_counts(judgement: &Judgement, details: &Details) -> Option<EndingRow> {
+pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {
     let words =
         |(before, after)| format!("{}, then {} after one more put", count(before), count(after));
-    let healed = judgement.key_counts.before.zip(judgement.key_counts.after);
-    let check = details.checks.iter().find(|it| it.check == PAUSED_COUNT);
+    let healed = judged.key_counts().before.zip(judged.key_counts().after);
+    let check = judged.details.checks.iter().find(|it| it.check == PAUSED_COUNT);
     // The parts of a long run add up their figures.
-    let figure = |name| check.filter(|_| judgement.parts.is_none())?.covered.get(name).copied();
+    let figure = |name| check.filter(|_| judged.parts().is_none())?.covered.get(name).copied();
     let (Some(paused), Some(stores)) =
         (figure("keys-before").zip(figure("keys-after")), figure("paused-stores"))
     else {
@@ -31,12 +31,13 @@ pub(crate) fn key_counts(judgement: &Judgement, details: &Details) -> Option<End
 }
 
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.
-pub(crate) fn limits(judgement: &Judgement, details: &Details) -> Option<EndingRow> {
+pub(crate) fn limits(judged: &Assessment) -> Option<EndingRow> {
     use FaultKind::{MoveReplica, PauseTwo, Replicas};
-    let faults = || judgement.confirmed_faults().map(|it| &it.seen);
+    let faults = || judged.confirmed_faults().map(|it| &it.seen);
     let pairs = || faults().filter(|it| it.kind() == Some(PauseTwo));
-    let is_requested = details.requested_faults.iter().any(|it| it.trim() == PauseTwo.name());
-    if !is_requested || judgement.validity != Validity::Valid {
+    let is_requested =
+        judged.details.requested_faults.iter().any(|it| it.trim() == PauseTwo.name());
+    if !is_requested || judged.validity() != Validity::Valid {
         return None;
     }
     let parts = [

@@ -19,9 +19,8 @@ pub(crate) fn headline(it: &Liveness) -> Option<String> {
     })
 }
 
-/// The first violation in full, and the others in a row each. Raft faults are not in the schedule,
-/// so no violation lists them.
-pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow> {
+/// The first violation in full, and the others in a row each. None lists `unscheduled` faults.
+pub(crate) fn violations(it: &Liveness, unscheduled: Option<&str>) -> Vec<EndingRow> {
     let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
     let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
     let also = |it: &Violation| {
@@ -32,17 +31,14 @@ pub(crate) fn violations(it: &Liveness, has_raft_faults: bool) -> Vec<EndingRow>
         let own = own.map(|(label, text)| EndingRow::prose(label, text));
         return own.into_iter().chain(others.iter().map(also)).collect();
     }
-    let unlisted = if has_raft_faults { "or after Raft faults" } else { "no fault" };
+    let unlisted = unscheduled.map_or_else(|| "no fault".into(), |it| format!("or after {it}"));
     let mut rows = vec![
         EndingRow::prose(
             if doubt.is_some() { "stall" } else { "stuck" },
             format!("{}: from {} on, {sentence}", check.name(), about(*begin_ns)),
         ),
         EndingRow::prose("bound", derived(bound)),
-        EndingRow::prose(
-            "during",
-            if faults.is_empty() { unlisted.into() } else { faults.join(", ") },
-        ),
+        EndingRow::prose("during", if faults.is_empty() { unlisted } else { faults.join(", ") }),
     ];
     let labels = std::iter::once("reported").chain(std::iter::repeat(""));
     rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
@@ -58,16 +54,16 @@ pub(crate) fn warnings(it: &Liveness) -> impl Iterator<Item = EndingRow> {
 }
 
 /// The results of the checks, and the service if the user has asked about it.
-pub(crate) fn rows(it: &Liveness, judgement: &judge::Judgement, extent: Extent) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) -> Vec<EndingRow> {
     // These times are the purpose of a run that loses a store or has bounds.
     let has_bounds = it.service_bounds.is_some();
     let repairs = it.passed.iter().any(|(check, _)| *check == liveness::Check::SelfRepair);
     let is_brief = extent == Extent::Brief && !has_bounds && !repairs;
-    let mut rows = if is_brief { Vec::from_iter(in_short(it)) } else { times(it, judgement) };
+    let mut rows = if is_brief { Vec::from_iter(in_short(it)) } else { times(it, judged) };
     let skipped = it.skipped.iter().map(|it| format!("{}: {}", it.check.name(), it.cause));
     rows.extend(skipped.map(|text| EndingRow::prose("skipped", text)));
     if has_bounds || extent == Extent::Everything {
-        rows.extend(crate::service::rows(it, judgement));
+        rows.extend(crate::service::rows(it, judged));
     }
     rows
 }
@@ -87,8 +83,8 @@ fn in_short(it: &Liveness) -> Option<EndingRow> {
 }
 
 /// The measured times.
-fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRow> {
-    let is_real = !judgement.versions.is_empty();
+fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
+    let is_real = !judged.versions().is_empty();
     let row = |label, spread: Spread, noun, bound: &Bound| {
         let [median, worst, bound] = [spread.median_ms, spread.worst_ms, bound.ms].map(seconds);
         let text = format!(
@@ -120,8 +116,6 @@ fn times(it: &Liveness, judgement: &judge::Judgement) -> Vec<EndingRow> {
 }
 
 fn derived(bound: &Bound) -> String {
-    match &*bound.derivation {
-        "--failover-max" => format!("{}, from --failover-max", seconds(bound.ms)),
-        terms => format!("{} = {terms}", seconds(bound.ms)),
-    }
+    let joint = if crate::stored_text::is_from_flag(bound) { ", from" } else { " =" };
+    format!("{}{joint} {}", seconds(bound.ms), bound.derivation)
 }

@@ -4,14 +4,14 @@ use crate::{
     figures::count,
     frame::{EndingRow, JOINT},
 };
-use judge::Judgement;
+use judge::Assessment;
 use liveness::{FaultService, Level, Liveness, seconds};
 
 /// The summary of a run with bounds shows this many faults.
 const SHOWN_MAX: usize = 6;
 
 /// The faults of a run with bounds. Of another run, the one that took longest to recover from.
-pub(crate) fn rows(it: &Liveness, judgement: &Judgement) -> Vec<EndingRow> {
+pub(crate) fn rows(it: &Liveness, judged: &Assessment) -> Vec<EndingRow> {
     let mut shown = Vec::from_iter(&it.service);
     shown
         .sort_by_key(|it| (std::cmp::Reverse(it.throughput_back_ms.unwrap_or(u64::MAX)), it.fault));
@@ -28,7 +28,7 @@ pub(crate) fn rows(it: &Liveness, judgement: &Judgement) -> Vec<EndingRow> {
             EndingRow::prose("", format!("p99 {p99}")),
         ]);
         rows.extend((!memory.is_empty()).then(|| EndingRow::prose("", format!("MiB {memory}"))));
-        let seen = judgement.faults.iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
+        let seen = judged.faults().iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
         let effects =
             seen.filter(|_| it.service_bounds.is_some()).map(|it| it.effects_shown().join("; "));
         rows.extend(effects.filter(|it| !it.is_empty()).map(|it| EndingRow::prose("effect", it)));

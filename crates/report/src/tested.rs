@@ -7,21 +7,20 @@ use crate::{
     figures::{count, counted},
     frame::{EndingRow, JOINT},
 };
-use judge::{Details, Judgement, traffic::OutcomeCounts};
+use judge::{Assessment, traffic::OutcomeCounts};
 use plan::config::TargetConfig;
 
 /// Returns the number of checked operations after the load.
-pub(crate) fn operations(judgement: &Judgement, details: &Details) -> u64 {
-    let all = judgement.checked.operations;
-    (all.ok + all.fail + all.info).saturating_sub(details.load_total().total())
+pub(crate) fn operations(judged: &Assessment) -> u64 {
+    judged.operation_count().saturating_sub(judged.load_total().total())
 }
 
 /// Returns the user's keys, such as `10,000 keys`. Auxiliary keys are named only if a finding is
 /// about one, or if there are no others.
-pub(crate) fn keys(judgement: &Judgement, details: &Details) -> String {
-    let auxiliary = details.auxiliary_keys.unwrap_or_default();
+pub(crate) fn keys(judged: &Assessment) -> String {
+    let auxiliary = judged.details.auxiliary_keys.unwrap_or_default();
     let others = counted(auxiliary.total, "auxiliary key");
-    match details.user_keys(judgement) {
+    match judged.user_keys() {
         0 if auxiliary.total > 0 => others,
         own if auxiliary.not_valid > 0 => format!("{} main and {others}", count(own)),
         own => counted(own, "key"),
@@ -30,11 +29,11 @@ pub(crate) fn keys(judgement: &Judgement, details: &Details) -> String {
 
 /// Returns the target, the length of the run unless the row `clients` has it, and a warning if no
 /// TiKV ran.
-pub(crate) fn target(judgement: &Judgement) -> String {
+pub(crate) fn target(judged: &Assessment) -> String {
     // Other programs' histories may have no clock, or one that began in 1970.
-    let ran = judgement.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
-    let ran = ran.filter(|_| judgement.served.is_none());
-    let time = match judgement.ended_early {
+    let ran = judged.ended_ns().filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
+    let ran = ran.filter(|_| judged.served().is_none());
+    let time = match judged.ended_early() {
         Some(early) => Some(early.to_string().replacen(" s", &format!("{JOINT}s"), 1)),
         None => ran.map(|ns| format!("ran {:.0}{JOINT}s", ns as f64 / 1e9)),
     };
@@ -42,16 +41,16 @@ pub(crate) fn target(judgement: &Judgement) -> String {
         (TargetConfig::Embedded, "not TiKV; use --target binaries"),
         (TargetConfig::Simulated, "not TiKV; see test --target"),
     ];
-    let warning = stand_ins.iter().find(|it| judgement.target.starts_with(&it.0.described()));
+    let warning = stand_ins.iter().find(|it| crate::stored_text::is_target(judged.target(), &it.0));
     let warning = warning.map(|it| it.1.replace(' ', &JOINT.to_string()));
-    let parts = [Some(judgement.target.clone()), time, warning];
+    let parts = [Some(judged.target().to_owned()), time, warning];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// Returns the share of the time in which clients were served, and their operations.
-pub(crate) fn clients(judgement: &Judgement, details: &Details, extent: Extent) -> Vec<EndingRow> {
-    let kinds = details.after_load(judgement);
-    let Some(served) = judgement.served else {
+pub(crate) fn clients(judged: &Assessment, extent: Extent) -> Vec<EndingRow> {
+    let kinds = judged.after_load();
+    let Some(served) = judged.served() else {
         return vec![EndingRow::prose("clients", by_kind(kinds))];
     };
     let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
@@ -60,8 +59,10 @@ pub(crate) fn clients(judgement: &Judgement, details: &Details, extent: Extent) 
     let mut rows = vec![EndingRow::prose("clients", text)];
     if extent == Extent::Everything {
         rows.push(EndingRow::prose("", by_kind(kinds)));
-        let load = details.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
-        rows.extend((!details.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))));
+        let load = judged.details.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
+        rows.extend(
+            (!judged.details.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))),
+        );
     }
     rows
 }

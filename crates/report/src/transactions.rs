@@ -1,6 +1,6 @@
 //! The part of the ending about transactions.
 //!
-//! In: a judgement. Out: the reason for a verdict on them, and rows with the gravest anomaly.
+//! In: an assessment. Out: the reason for a verdict on them, and rows with the gravest anomaly.
 
 mod evidence;
 pub mod tables;
@@ -11,7 +11,7 @@ use super::{
 };
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
-    Details, Judgement,
+    Assessment,
     counterexamples::{cycle_line_with, places, size_note},
 };
 use std::collections::BTreeSet;
@@ -22,18 +22,14 @@ const SENTENCE_MAX: usize = 400;
 const LABELS: [&str; 2] = ["also", ""];
 
 /// Returns the reason for a valid verdict.
-pub fn valid(
-    judgement: &Judgement,
-    details: &Details,
-    transactions: &TransactionsVerdict,
-) -> String {
-    let number = transactions.committed.saturating_sub(details.load_total().ok);
+pub fn valid(judged: &Assessment, transactions: &TransactionsVerdict) -> String {
+    let number = transactions.committed.saturating_sub(judged.load_total().ok);
     let keep = if number == 1 { "satisfies" } else { "satisfy" };
     let seen = if transactions.real_time { " and real-time order" } else { "" };
     let keys = counted(transactions.keys, "key");
     let of =
         format!("{} on {keys} {keep} snapshot isolation{seen}", counted(number, "transaction"));
-    match judgement.keys_judged().total {
+    match judged.keys_judged().total {
         0 => of,
         others => {
             format!(
@@ -45,8 +41,8 @@ pub fn valid(
 }
 
 /// Returns the row on the promise of the workload, if it has one and keeps it.
-pub fn promise(judgement: &Judgement) -> Option<EndingRow> {
-    let promise = judgement.transactions.as_ref()?.promise.as_ref()?;
+pub fn promise(judged: &Assessment) -> Option<EndingRow> {
+    let promise = judged.transactions()?.promise.as_ref()?;
     let label = match &*promise.workload {
         "bank" => "bank",
         "counter" => "counter",
@@ -70,13 +66,8 @@ pub fn headline(transactions: &TransactionsVerdict) -> Option<String> {
 }
 
 /// Returns the first anomaly in full, and a line for each of a few other kinds.
-pub fn rows(
-    judgement: &Judgement,
-    details: &Details,
-    room: usize,
-    label: &'static str,
-) -> Vec<EndingRow> {
-    let Some(transactions) = &judgement.checked.transactions else { return Vec::new() };
+pub fn rows(judged: &Assessment, room: usize, label: &'static str) -> Vec<EndingRow> {
+    let Some(transactions) = &judged.checked().transactions else { return Vec::new() };
     let mut rows = Vec::new();
     let mut anomalies = transactions.ranked();
     let mut kinds = BTreeSet::new();
@@ -84,13 +75,11 @@ pub fn rows(
     let repeated = transactions.anomalies.len() - anomalies.len();
     let mut anomalies = anomalies.into_iter();
     if let Some(anomaly) = anomalies.next() {
-        let (found, known) = (&anomaly.counterexample, judgement.evidence_for(anomaly));
+        let (found, known) = (&anomaly.counterexample, judged.evidence_for(anomaly));
         rows.push(EndingRow::prose(label, cut(&found.sentence, SENTENCE_MAX)));
-        rows.extend(places(found, &judgement.places).map(|it| EndingRow::prose("", it)));
+        rows.extend(places(found, judged.places()).map(|it| EndingRow::prose("", it)));
         rows.extend(size_note(found).map(|note| EndingRow::prose("", note)));
-        rows.extend(
-            known.into_iter().flat_map(|it| evidence::context(judgement, details, found, it)),
-        );
+        rows.extend(known.into_iter().flat_map(|it| evidence::context(judged, found, it)));
         rows.extend(found.drawing.iter().map(|line| EndingRow::drawn(narrowed(line, room))));
         if !anomaly.cycle.is_empty() {
             // Lines break only between edges.

@@ -147,11 +147,10 @@ impl Monitor {
         let judged = judged.map(Assessment::without_interruption);
         let (word, said, validity) = match &judged {
             Ok(judgement) => {
-                let operations = judgement.checked.operations;
-                let all = operations.ok + operations.fail + operations.info;
-                let reason = judgement.reasons.first().map_or("", String::as_str);
+                let all = judgement.operation_count();
+                let reason = judgement.reasons().first().map_or("", String::as_str);
                 let said = format!("{all} operations {reason}");
-                (judgement.validity.to_string(), said, Some(judgement.validity))
+                (judgement.validity().to_string(), said, Some(judgement.validity()))
             }
             Err(failure) => (FAILED.to_owned(), failure.sentence.clone(), None),
         };

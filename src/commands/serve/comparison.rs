@@ -53,8 +53,8 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
             format!("{:.0}", succeeded(head) as f64 / seconds.max(1e-3)),
         );
     }
-    if let Some(judgement) = judge::Assessment::read(run).map(|it| it.judgement) {
-        let counted = judgement.key_counts;
+    if let Some(judgement) = judge::Assessment::read(run) {
+        let counted = judgement.key_counts();
         if let (Some(before), Some(after)) = (counted.before, counted.after) {
             add("Key count, before and after one more put", format!("{before}, {after}"));
         }

@@ -164,7 +164,7 @@ fn reason(run: &RunDirectory, state: State) -> Option<String> {
     if !is_judged || length > VERDICT_READ_MAX {
         return None;
     }
-    judge::Assessment::read(run).map(|it| report::in_short_with(&it, &it.details))
+    judge::Assessment::read(run).map(|it| report::in_short_of(&it))
 }
 
 fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {

@@ -242,11 +242,11 @@ async fn one(
     let history = files.clone();
     let judge = move || judge::assess_run(&history, &chosen.judging());
     let judged = tokio::task::spawn_blocking(judge).await?;
-    let is_valid = judged.as_ref().is_ok_and(|it| it.validity == Validity::Valid);
+    let is_valid = judged.as_ref().is_ok_and(|it| it.validity() == Validity::Valid);
     // A short run on real TiKV often tests too little for a verdict, and a new cluster is dear.
     let is_only_vacuous = is_real(&plan)
         && judged.as_ref().is_ok_and(|it| {
-            it.validity == Validity::Unknown && it.vacuous && it.not_whole.is_none()
+            it.validity() == Validity::Unknown && it.is_vacuous() && !it.is_unhealthy()
         });
     let is_whole = (is_valid || is_only_vacuous)
         && troubles.is_empty()

@@ -169,13 +169,12 @@ impl Attempt {
 
     /// Returns the verdict; unknown if the plan could not be executed.
     pub fn validity(&self) -> Validity {
-        self.judged.as_ref().map_or(Validity::Unknown, |judgement| judgement.validity)
+        self.judged.as_ref().map_or(Validity::Unknown, Assessment::validity)
     }
 
     /// Returns the number of operations, of all outcomes.
     pub fn operations(&self) -> u64 {
-        let counts = self.judged.as_ref().map(|judgement| &judgement.checked.operations);
-        counts.map_or(0, |counts| counts.ok + counts.fail + counts.info)
+        self.judged.as_ref().map_or(0, Assessment::operation_count)
     }
 
     /// Returns everything that the checks found.
@@ -190,18 +189,18 @@ impl Attempt {
 
     /// Returns its failures in a few words.
     pub fn failures_in_short(&self) -> String {
-        self.judged.as_ref().map(|it| it.details.failures_in_short()).unwrap_or_default()
+        self.judged.as_ref().map(Assessment::failures_in_short).unwrap_or_default()
     }
 
     /// Returns a few words: the anomalies, or the reason why it is not valid.
     pub fn describe(&self) -> String {
         match &self.judged {
             Err(reason) => format!("failed to run: {reason}"),
-            Ok(judgement) => match judgement.validity {
+            Ok(judgement) => match judgement.validity() {
                 Validity::Valid => "valid".into(),
                 Validity::Invalid => format!("failed: {}", self.failures_in_short()),
                 Validity::Unknown => {
-                    let reason = judgement.reasons.first().map_or("", String::as_str);
+                    let reason = judgement.reasons().first().map_or("", String::as_str);
                     format!("unknown: {reason}")
                 }
             },

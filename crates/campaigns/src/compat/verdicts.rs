@@ -11,7 +11,7 @@ use crate::{
 };
 use checker::Validity;
 use findings::{Failure, Standing, known_names, standing};
-use judge::{Details, Judgement, RunVerdict, anomalies::Anomalies};
+use judge::{Assessment, Details, Judgement, RunVerdict, anomalies::Anomalies};
 use plan::Plan;
 use run_directory::RunDirectory;
 use serde::{Deserialize, Deserializer, de::Error};
@@ -30,7 +30,7 @@ pub struct PlanAttempt {
 }
 
 fn details(judgement: &Judgement) -> Details {
-    Details::default().of(judgement).into_owned()
+    Assessment::from(judgement.clone()).details
 }
 
 impl PlanAttempt {
@@ -127,8 +127,8 @@ impl SeedRecord {
     /// Counts a run. A failure is on disk at once.
     #[deprecated(note = "use `replay::seeds`")]
     pub fn count(&mut self, seed: u64, plan: &Plan, attempt: &PlanAttempt) {
-        let judgement = attempt.judged.as_ref().ok();
-        self.add_run(seed, plan, &attempt.run, judgement.zip(judgement.map(details).as_ref()));
+        let judged = attempt.judged.clone().ok().map(Assessment::from);
+        self.add_run(seed, plan, &attempt.run, judged.as_ref());
     }
 }
 
@@ -136,7 +136,7 @@ impl Accepted {
     /// Returns the sentence of the evidence in a judgement; `None` if there is none.
     #[deprecated(note = "use `self_test::command`")]
     pub fn in_judgement(&self, judgement: &Judgement) -> Option<String> {
-        self.in_run(judgement, &details(judgement))
+        self.in_run(&judgement.clone().into())
     }
 }
 
@@ -182,10 +182,25 @@ pub struct SweepOptions {
     pub known: fn(&Plan, &Judgement) -> Option<String>,
 }
 
+/// The function of [`SweepOptions::known`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct KnownByCaller(fn(&Plan, &Judgement) -> Option<String>);
+
+impl KnownByCaller {
+    pub(crate) fn names(self, plan: &Plan, judged: &Assessment) -> Option<String> {
+        (self.0)(plan, &judged.judgement)
+    }
+}
+
 /// Runs the sweep. The target must be real binaries.
 #[deprecated(note = "use `fuzz::run_sweep`")]
 pub fn sweep(fuzzing: &Fuzzing, options: &SweepOptions) -> Result<RunVerdict, CampaignError> {
-    sweep_tolerating(fuzzing, options.jobs, &options.probes, Tolerated::Named(options.known))
+    sweep_tolerating(
+        fuzzing,
+        options.jobs,
+        &options.probes,
+        Tolerated::Named(KnownByCaller(options.known)),
+    )
 }
 
 /// Returns the names of the known bugs, if they are all that is wrong in a run.

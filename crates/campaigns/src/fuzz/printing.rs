@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{CampaignError, attempts::Attempt, plural::counted, seed_shards::SeedRecord};
 use findings::Severity;
-use judge::{Judgement, Judging};
+use judge::{Assessment, Judging};
 use report::{Form, Output, RunContext, conclude_with, wrapped};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
@@ -63,8 +63,6 @@ pub fn line(
     let Candidate { label, seed, plan } = candidate;
     let operations = attempt.operations();
     let faults = match &attempt.judged {
-        Ok(_) if plan.raft_faults.is_some() => "Raft faults".to_owned(),
-        Ok(_) if plan.interleave.is_some() => "interleaved".to_owned(),
         Ok(judgement) => confirmed_faults(judgement),
         Err(_) => "no fault".to_owned(),
     };
@@ -87,7 +85,11 @@ pub fn line(
 }
 
 /// Counts the confirmed faults of a run, by kind if there are few kinds.
-fn confirmed_faults(judgement: &Judgement) -> String {
+fn confirmed_faults(judgement: &Assessment) -> String {
+    let interleaved = judgement.details.interleavings.as_ref().map(|_| "interleaved");
+    if let Some(instead) = judgement.details.unscheduled_faults().or(interleaved) {
+        return instead.to_owned();
+    }
     let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
     for fault in judgement.confirmed_faults() {
         *kinds.entry(&fault.seen.name).or_default() += 1;
@@ -120,7 +122,7 @@ pub fn failure(
         let repeat = format!("jepsen-tikv replay {} --times 10", plan.named_again(run.path()));
         let around =
             RunContext { run: Some(shown(run)), repeat: Some(repeat), ..RunContext::default() };
-        report::print_with(judgement, &judgement.details, &around, Output::default());
+        report::print_summary(judgement, &around, Output::default());
     }
     crate::next::Next::after(run).print();
     if let Label::Random { run } | Label::Guided { run } = label {

@@ -13,7 +13,7 @@ use crate::{
 };
 use checker::Validity;
 use findings::{Standing, known_names, standing};
-use judge::{Judgement, RunVerdict};
+use judge::{Assessment, RunVerdict};
 use plan::Plan;
 use run::{consent, interrupt};
 use run_directory::shown;
@@ -60,7 +60,7 @@ pub(super) trait Source: Send {
     fn next(&mut self, job: usize, time_left: Duration) -> Result<Next, CampaignError>;
 
     /// Takes the result of a plan. Returns a sentence to print if the plan failed.
-    fn learn(&mut self, _candidate: &Candidate, _judgement: &Judgement) -> Option<String> {
+    fn learn(&mut self, _candidate: &Candidate, _judgement: &Assessment) -> Option<String> {
         None
     }
 
@@ -74,7 +74,7 @@ pub(crate) enum Tolerated {
     Nothing,
     KnownBugs,
     /// Those that a function of a released caller names.
-    Named(fn(&Plan, &Judgement) -> Option<String>),
+    Named(crate::compat::KnownByCaller),
 }
 
 impl Tolerated {
@@ -82,7 +82,7 @@ impl Tolerated {
     fn names(self, plan: &Plan, attempt: &Attempt) -> Option<String> {
         let names = Vec::from_iter(known_names(attempt.findings()));
         match self {
-            Self::Named(names) => names(plan, attempt.judged.as_ref().ok()?),
+            Self::Named(known) => known.names(plan, attempt.judged.as_ref().ok()?),
             Self::Nothing => None,
             _ if attempt.validity() != Validity::Invalid => None,
             _ if standing(attempt.findings()) == Standing::Failed => None,
@@ -244,7 +244,7 @@ impl<S: Source> Search<'_, S> {
         }
         let reason = match &attempt.judged {
             Ok(judgement) => {
-                self.coverage.count(plan, &judgement.coverage);
+                self.coverage.count(plan, judgement.coverage());
                 self.not_carried_out_in_a_row = 0;
                 return Ok(());
             }

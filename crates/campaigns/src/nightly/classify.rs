@@ -9,7 +9,7 @@ use crate::{
     attempts::children::{ChildEnd, last_line},
     self_test::{TaskOutcome, TaskRow},
 };
-use judge::{Judgement, RunVerdict, traffic::OutcomeCounts};
+use judge::{Assessment, RunVerdict, traffic::OutcomeCounts};
 use plan::Plan;
 
 /// The number of reasons kept of a run; the rest is in its verdict.json.
@@ -43,16 +43,16 @@ pub fn run_outcome(
     ended: &ChildEnd,
     codes: ExitCodes,
     said: &str,
-    judgement: Option<&Judgement>,
+    judged: Option<&Assessment>,
 ) -> (RunOutcome, Vec<String>) {
     let mut outcome = RunOutcome::of_code(ended.code, codes);
-    let mut reasons = judgement.map_or_else(Vec::new, |it| it.reasons.clone());
+    let mut reasons = judged.map_or_else(Vec::new, |it| it.reasons().to_vec());
     if reasons.len() > REASONS_MAX {
         let more = reasons.len() - REASONS_MAX;
         reasons.truncate(REASONS_MAX);
         reasons.push(format!("and {more} more, in verdict.json"));
     }
-    if judgement.is_none() && outcome != RunOutcome::Crash {
+    if judged.is_none() && outcome != RunOutcome::Crash {
         outcome = RunOutcome::Crash;
         reasons.push("the run ended without a verdict".into());
     }
@@ -67,24 +67,20 @@ pub fn run_outcome(
 }
 
 /// Returns the measurements of a run; the time of judging again is passed in.
-pub fn measure(
-    plan: &Plan,
-    (judgement, details): (&Judgement, &judge::Details),
-    checked: &ChildEnd,
-) -> Measurements {
-    let counts: OutcomeCounts = details.after_load(judgement).into_values().sum();
-    let worked_ms = judgement.ended_early.map_or(plan.config.time_ms, |early| early.after_ms);
+pub fn measure(plan: &Plan, judged: &Assessment, checked: &ChildEnd) -> Measurements {
+    let counts: OutcomeCounts = judged.after_load().into_values().sum();
+    let worked_ms = judged.ended_early().map_or(plan.config.time_ms, |early| early.after_ms);
     let under_test_s = worked_ms as f64 / 1e3;
-    let gap = judgement.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+    let gap = judged.faults().iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
         operations: counts.total(),
-        faults: judgement.confirmed_faults().count() as u64,
+        faults: judged.confirmed_faults().count() as u64,
         under_test_s,
         ok_per_second: if worked_ms == 0 { 0.0 } else { counts.ok as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
-        failover: details.liveness.as_ref().and_then(liveness::Liveness::failover),
-        recovery: details.liveness.as_ref().and_then(liveness::Liveness::recovery),
+        failover: judged.details.liveness.as_ref().and_then(liveness::Liveness::failover),
+        recovery: judged.details.liveness.as_ref().and_then(liveness::Liveness::recovery),
     }
 }
 

@@ -128,7 +128,7 @@ mod tests {
         let nights = tempfile::tempdir().expect("a directory");
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         let outcome = |label, kinds: &[Kind]| {
-            let mut judged = Assessment::from(judge::Judgement::of_nothing(""));
+            let mut judged = Assessment::of_nothing("");
             judged.details.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
             Issues::of(&settings, nights.path()).excuse(&mut row, &plan, &judged);

@@ -22,7 +22,7 @@ use crate::{
     executor::{Task, Work},
     self_test,
 };
-use judge::{Assessment, Judgement, RunVerdict, coverage::Sometimes};
+use judge::{Assessment, RunVerdict, coverage::Sometimes};
 use plan::Plan;
 use run_directory::{RunDirectory, run_archive};
 use std::{
@@ -163,8 +163,7 @@ impl Steps<'_> {
             return Ok(Some(row));
         }
         row.seed = step.plan().map(|plan| plan.config.seed);
-        (row.outcome, row.reasons) =
-            run_outcome(ended, self.exit_codes, &said, judgement.map(|it| &it.judgement));
+        (row.outcome, row.reasons) = run_outcome(ended, self.exit_codes, &said, judgement);
         let mut covered = coverage::take(&folder);
         if let Some(judgement) = judgement {
             let Some((checked, refuted)) = self.check_again(run, judgement, &folder)? else {
@@ -175,12 +174,12 @@ impl Steps<'_> {
                 row.reasons.insert(0, refuted);
             }
             if let Ok(plan) = Plan::read(&run.plan()) {
-                row.measured = Some(measure(&plan, (judgement, &judgement.details), &checked));
+                row.measured = Some(measure(&plan, judgement, &checked));
                 self.known.excuse(&mut row, &plan, judgement);
             }
             // A run on a held cluster is counted by nobody else.
             if let Some(cell) = step.held() {
-                covered.count(&cell.plan, &judgement.coverage);
+                covered.count(&cell.plan, judgement.coverage());
             }
             row.reached = reached(judgement).collect();
         }
@@ -209,7 +208,7 @@ impl Steps<'_> {
         let mut check = vec!["check".to_owned(), history.clone()];
         // A proof is about one history, and has no values that expire.
         let expires = Plan::read(&run.plan()).is_ok_and(|plan| plan.config.workload.has_ttl());
-        let has_proof = judgement.parts.is_none() && !expires;
+        let has_proof = judgement.parts().is_none() && !expires;
         if has_proof {
             check.extend(["--proof".to_owned(), written.clone()]);
         }
@@ -273,8 +272,8 @@ impl Steps<'_> {
 }
 
 /// Returns the situations that a run reached.
-fn reached(judgement: &Judgement) -> impl Iterator<Item = Sometimes> {
-    let reached = judgement.coverage.sometimes.iter().filter(|(_, reached)| **reached);
+fn reached(judgement: &Assessment) -> impl Iterator<Item = Sometimes> {
+    let reached = judgement.coverage().sometimes.iter().filter(|(_, reached)| **reached);
     reached.map(|(situation, _)| *situation)
 }
 

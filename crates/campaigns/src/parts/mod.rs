@@ -120,7 +120,7 @@ pub fn test(
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
     let verdict = tally.conclude(&run);
     if let Some(judgement) = Assessment::read(&run) {
-        coverage::count(runs_dir, plan, &judgement.coverage);
+        coverage::count(runs_dir, plan, judgement.coverage());
     }
     verdict
 }
@@ -234,9 +234,9 @@ impl Parts<'_> {
         let part = Part::of(number, plan, &judgement, took, history_bytes);
         self.append(&part)?;
         self.progress.result_line(&part.describe());
-        tally.merged.add(number, (&judgement, &judgement.details), seconds, plan.config.time_ms);
+        tally.merged.add_part(number, &judgement, seconds, plan.config.time_ms);
         tally.operations += part.operations;
-        tally.target = judgement.judgement.target;
+        judgement.target().clone_into(&mut tally.target);
         tally.troubles.extend(troubles.iter().cloned());
         let is_kept = match part.validity {
             Validity::Valid => {

@@ -1,11 +1,11 @@
 //! The results of a long run's parts: a line for each, and all of them together.
 //!
-//! In: judgements. Out: lines of `parts.jsonl`, lines on stdout, the verdict. Decides nothing but
+//! In: assessments. Out: lines of `parts.jsonl`, lines on stdout, the verdict. Decides nothing but
 //! the worst.
 
 use crate::CampaignError;
 use checker::Validity;
-use judge::{Assessment, Judgement, Judging, KeysListed, RunVerdict, parts::Merged};
+use judge::{Assessment, Judging, KeysListed, RunVerdict, parts::Merged};
 use plan::Plan;
 use report::{Output, ReportError, RunContext, conclude_with, html};
 use run_directory::{RunDirectory, shown, shown_path};
@@ -58,18 +58,18 @@ impl Part {
     pub fn of(
         number: u64,
         plan: &Plan,
-        judgement: &Judgement,
+        judged: &Assessment,
         (seconds, judged_seconds): (f64, f64),
         history_bytes: u64,
     ) -> Self {
-        let counts = judgement.operations.values();
+        let counts = judged.operations().values();
         let gap =
-            judgement.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+            judged.faults().iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
         Self {
             number,
             seed: plan.config.seed,
-            validity: judgement.validity,
-            reasons: judgement.reasons.iter().take(3).cloned().collect(),
+            validity: judged.validity(),
+            reasons: judged.reasons().iter().take(3).cloned().collect(),
             operations: counts.clone().map(|it| it.ok + it.fail + it.info).sum(),
             ok: counts.map(|it| it.ok).sum(),
             longest_gap_ms: gap / 1_000_000,
@@ -134,7 +134,7 @@ impl Tally {
             troubles: self.troubles.clone(),
             ..RunContext::default()
         };
-        report::print_with(&merged, &merged.details, &around, Output::default());
+        report::print_summary(&merged, &around, Output::default());
         write(&mut merged);
         match (merged.verdict(), self.troubles.first()) {
             (RunVerdict::Valid, Some(trouble)) => {

@@ -20,7 +20,8 @@ use crate::{
 use checker::Validity;
 use cluster::defects::Defect;
 use evidence::Accepted;
-use judge::{Assessment, Judgement, RunVerdict};
+use findings::Kind;
+use judge::{Assessment, RunVerdict};
 use plan::config::{Lie, value_name};
 use run::interrupt;
 use serde::{Deserialize, Serialize};
@@ -266,61 +267,61 @@ impl Task {
 
     /// Sets the outcome from a try. Returns true if another try may improve it.
     fn judge(&mut self, judged: Result<Assessment, String>) -> bool {
-        let judgement = match judged {
-            Ok(judgement) => judgement,
+        let judged = match judged {
+            Ok(judged) => judged,
             Err(last_line) => {
                 (self.row.outcome, self.row.says) = (TaskOutcome::Failed, last_line);
                 return self.flaw.is_some();
             }
         };
-        let mut says = judgement.reasons.first().cloned().unwrap_or_default();
-        let outcome = match (&self.flaw, judgement.validity) {
+        let mut says = judged.reasons().first().cloned().unwrap_or_default();
+        let outcome = match (&self.flaw, judged.validity()) {
             (None, Validity::Valid) => TaskOutcome::Acquitted,
             (None, Validity::Unknown) => TaskOutcome::Undecided,
             (None, Validity::Invalid) => TaskOutcome::Accused,
-            (Some((_, accepted)), Validity::Invalid) => {
-                match accepted.in_run(&judgement, &judgement.details) {
-                    Some(shown) => {
-                        says = shown;
-                        TaskOutcome::Caught
-                    }
-                    None => TaskOutcome::WrongEvidence,
+            (Some((_, accepted)), Validity::Invalid) => match accepted.in_run(&judged) {
+                Some(shown) => {
+                    says = shown;
+                    TaskOutcome::Caught
                 }
-            }
+                None => TaskOutcome::WrongEvidence,
+            },
             (Some(_), _) => TaskOutcome::Escaped,
         };
         (self.row.outcome, self.row.says) = (outcome, says);
-        if self.flaw.is_none() || lacks_faults(&judgement) {
+        if self.flaw.is_none() || lacks_faults(&judged) {
             self.times *= LONGER;
         }
         if self.flaw.is_some() {
             outcome != TaskOutcome::Caught
         } else {
-            is_only_too_little(&judgement)
+            is_only_too_little(&judged)
         }
     }
 }
 
 /// Returns true if a run is unknown only because it had too little traffic, as on a busy machine.
-fn is_only_too_little(judgement: &Judgement) -> bool {
-    judgement.validity == Validity::Unknown
-        && judgement.vacuous
-        && judgement.checked.validity == Validity::Valid
-        && judgement.ended_by_themselves.is_empty()
-        && judgement.not_whole.is_none()
+fn is_only_too_little(judged: &Assessment) -> bool {
+    judged.validity() == Validity::Unknown
+        && judged.is_vacuous()
+        && !judged.is_unhealthy()
+        && judged.findings().iter().all(|it| it.check != judge::OPERATIONS && it.kind != Kind::Exit)
 }
 
 /// Returns true if a run was over before all of its faults had happened, as on a busy machine.
-fn lacks_faults(judgement: &Judgement) -> bool {
-    let planned = judgement.planned.values().fold(0, |sum: u64, it| sum.saturating_add(*it));
-    planned > judgement.faults.len() as u64
+fn lacks_faults(judged: &Assessment) -> bool {
+    let planned = judged.planned().values().fold(0, |sum: u64, it| sum.saturating_add(*it));
+    planned > judged.faults().len() as u64
 }
 
 #[cfg(test)]
 mod tests {
+    #![expect(deprecated, reason = "it makes up measurements")]
+
     use super::*;
     use TaskOutcome::*;
     use checker::{CallKind, Finding, Verdict};
+    use judge::Judgement;
 
     fn judgement(validity: Validity, findings: Vec<Finding>) -> Judgement {
         Judgement {

@@ -28,14 +28,14 @@ impl Clue {
             return None;
         }
         let faults = || {
-            let all = run.faults.iter().map(|it| &it.seen);
+            let all = run.faults().iter().map(|it| &it.seen);
             all.filter(|it| it.fault < plan.schedule.len() as u64)
         };
         // A history's clock starts before the keys are loaded, and the schedule's afterwards.
         let origin_ns = faults().next().map_or(0, |first| {
             first.begin_ns.saturating_sub(plan.schedule[first.fault as usize].begin_ms * 1_000_000)
         });
-        let stopped = run.ended_early.filter(|_| crate::replay::failed_fast(run));
+        let stopped = run.ended_early().filter(|_| crate::replay::failed_fast(run));
         let stopped = stopped.map(|it| origin_ns + it.after_ms.min(WEEK_MS) * 1_000_000);
         let (at_ns, written_ns) = first_violation(run, wanted).or(stopped.map(|it| (it, None)))?;
         let begun = || faults().filter(|it| it.begin_ns <= at_ns);
@@ -63,13 +63,13 @@ fn first_violation(run: &Assessment, wanted: &Failure) -> Option<(u64, Option<u6
     let (of_operations, others): (Vec<_>, Vec<_>) =
         findings.partition(|it| it.check == judge::OPERATIONS);
     // The response counts, because a request may have waited through a whole fault.
-    let of_keys = run.checked.findings.iter().map(|it| {
+    let of_keys = run.checked().findings.iter().map(|it| {
         let end = |role| it.participant(role).map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
         let written = end(FindingRole::NewerWrite).or(end(FindingRole::FailedWrite));
         (end(FindingRole::Observer).unwrap_or(it.invoke_ns), written)
     });
     let of_transactions = run
-        .transaction_evidence
+        .transaction_evidence()
         .iter()
         .filter_map(|it| Some((it.transactions.iter().map(|it| it.invoke_ns).max()?, None)));
     let time = |it: &&findings::Finding| Some((it.at_ns?, None));

@@ -219,7 +219,7 @@ fn print_result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Ca
         } else {
             let (report, repeat) = (Some(shown_path(&run.html())), Some(repeat));
             let around = RunContext { run: Some(shown(run)), report, repeat, ..Default::default() };
-            report::print_with(judged, &judged.details, &around, Output::default());
+            report::print_summary(judged, &around, Output::default());
         }
         terminal::result("");
         next = next.examine(run, judged);

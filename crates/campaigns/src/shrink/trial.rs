@@ -91,7 +91,7 @@ impl<'a> Runner<'a> {
         }
         let attempt = attempt?;
         if let Ok(judged) = &attempt.judged {
-            let worked_ms = judged.ended_early.map_or(plan.config.time_ms, |it| it.after_ms);
+            let worked_ms = judged.ended_early().map_or(plan.config.time_ms, |it| it.after_ms);
             self.deadline.measured(began.elapsed(), Duration::from_millis(worked_ms));
         }
         Ok(attempt)

@@ -127,7 +127,7 @@ fn replicas_that_were_not_all_compared_are_unknown() {
         let compared = nemesis(9, "replica-comparison", json!({ "comparison": comparison }));
         let assessed = Run::default().with(&traffic()).with(&compared).assess();
         assert_eq!(assessed.verdict(), RunVerdict::Unknown);
-        assert!(!assessed.reasons.concat().contains('\n'));
+        assert!(!assessed.reasons().concat().contains('\n'));
     }
 }
 
@@ -185,15 +185,16 @@ fn merged_gets_are_known_only_in_a_run_that_was_made_for_them() {
 }
 
 #[test]
+#[expect(deprecated, reason = "it tests the released view")]
 fn failures_have_short_names_and_each_one_reason() {
     let of = |check: &str| {
         let sample = samples::all().iter().find(|it| it.check == check).expect("a sample");
         let assessed = complete(sample).with(&sample.violation).assess();
-        assert_eq!(assessed.reasons.len(), 1, "{:?}", assessed.reasons);
+        assert_eq!(assessed.reasons().len(), 1, "{:?}", assessed.reasons());
         (
             assessed.details.severity(),
-            assessed.details.failures_in_short(),
-            assessed.experiment.len(),
+            assessed.failures_in_short(),
+            assessed.judgement.experiment.len(),
         )
     };
     for (check, severity, short, repeated_for_old_readers) in [
@@ -208,6 +209,7 @@ fn failures_have_short_names_and_each_one_reason() {
 }
 
 #[test]
+#[expect(deprecated, reason = "it tests the released view")]
 fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
     for (bug, severity, verdict) in [
         ("overlapped-rollback", Severity::Stall, RunVerdict::Stuck),
@@ -217,8 +219,8 @@ fn each_symptom_of_an_episode_has_its_severity_and_a_leak_is_no_reason() {
         let run = samples::episodes(json!({ "episodes": 1 })).with(&traffic());
         let assessed = run.with(&samples::episode(bug)).assess();
         assert_eq!((assessed.details.severity(), assessed.verdict()), (Some(severity), verdict));
-        assert_eq!(assessed.reasons.is_empty(), verdict == RunVerdict::Valid, "{bug}");
-        assert_eq!(assessed.experiment, [], "{bug}");
+        assert_eq!(assessed.reasons().is_empty(), verdict == RunVerdict::Valid, "{bug}");
+        assert_eq!(assessed.judgement.experiment, [], "{bug}");
     }
 }
 

@@ -43,7 +43,7 @@ impl Check for EndCheck {
         let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
-        let interrupted = facts.judgement.ended_early.and_then(EndedEarly::finding);
+        let interrupted = facts.measured.ended_early().and_then(EndedEarly::finding);
         Outcome::of(is_cut.then(|| missing(cut)).into_iter().chain(interrupted))
             .covering("ends", self.has_ended.into())
     }

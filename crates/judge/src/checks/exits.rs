@@ -1,12 +1,10 @@
 //! Processes that exited, a cluster that stayed unhealthy, and the stalls that an exit explains.
 
 use crate::{
-    Judgement,
+    Assessment,
     check::{Facts, OfFacts, Outcome},
     crashes::ServerCrash,
     ended_processes::EndedByItself,
-    interleavings::HEADER_FIELD,
-    observers::RAFT_FAULTS,
 };
 use findings::{Finding, Kind, Subject};
 
@@ -21,12 +19,12 @@ const RESTART_TAKES_NS: u64 = 120 * SECOND_NS;
 pub(crate) const CHECK: OfFacts = OfFacts {
     name: "processes",
     obliged: |_| None,
-    outcome: |facts| Outcome::of(findings(facts.judgement, facts.restarts_stores())),
+    outcome: |facts| Outcome::of(findings(facts.measured, facts.restarts_stores)),
 };
 
 /// Returns the findings of a run's exits and of its health after the faults.
-pub(crate) fn findings(judgement: &Judgement, restarts_stores: bool) -> Vec<Finding> {
-    let exits = &judgement.ended_by_themselves;
+pub(crate) fn findings(measured: &Assessment, restarts_stores: bool) -> Vec<Finding> {
+    let exits = measured.ended_by_themselves();
     let others = exits.iter().filter(|it| it.finding().is_none()).map(|it| {
         Finding::new(Kind::Exit, "unexpected exit", it.reason())
             .about(Some(Subject::Process(it.process.clone())))
@@ -35,8 +33,8 @@ pub(crate) fn findings(judgement: &Judgement, restarts_stores: bool) -> Vec<Find
     let is_explained = !exits.is_empty() && !restarts_stores;
     let kind = if is_explained { Kind::AfterExit } else { Kind::Unhealthy };
     let unhealthy =
-        judgement.not_whole.iter().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
-    judgement.crashes.iter().map(of_crash).chain(others).chain(unhealthy).collect()
+        measured.not_whole().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
+    measured.crashes().iter().map(of_crash).chain(others).chain(unhealthy).collect()
 }
 
 fn of_crash(crash: &ServerCrash) -> Finding {
@@ -53,16 +51,11 @@ fn of_crash(crash: &ServerCrash) -> Finding {
 }
 
 impl Facts<'_> {
-    /// Returns true if the run starts a crashed store again, and goes on.
-    fn restarts_stores(&self) -> bool {
-        [RAFT_FAULTS, HEADER_FIELD].iter().any(|it| self.header.fields.contains_key(*it))
-    }
-
     /// Returns true if a process was gone when a bound was exceeded at `at_ns`. That exit is a
     /// finding of its own, and the stall proves nothing more. A later exit explains nothing, nor
     /// does that of a store other than the stalled region's `voters`, if these are known.
     pub(crate) fn exit_explains(&self, at_ns: u64, voters: &[u64]) -> bool {
-        let gone_for_ns = if self.restarts_stores() { RESTART_TAKES_NS } else { u64::MAX };
+        let gone_for_ns = if self.restarts_stores { RESTART_TAKES_NS } else { u64::MAX };
         let was_gone = |exit: &EndedByItself| {
             let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
             let (from_ns, to_ns) =
@@ -70,6 +63,6 @@ impl Facts<'_> {
             (from_ns..=to_ns).contains(&at_ns)
                 && exit.store.is_none_or(|store| voters.is_empty() || voters.contains(&store))
         };
-        self.judgement.ended_by_themselves.iter().any(was_gone)
+        self.measured.ended_by_themselves().iter().any(was_gone)
     }
 }

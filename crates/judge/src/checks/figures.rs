@@ -37,7 +37,7 @@ fn a_fault_without_service_is_tested_by_attempts_during_it_and_a_success_after_i
         let election = nemesis(25, "leader-moved", json!({ "fault": 0 }));
         let events = [put(1, "a"), pause(10, 20), election, operations];
         let it = assess(json!({ "nemesis": ["pause-leader"] }), &events);
-        let found = (it.faults[0].seen.end_ns / SECOND, it.faults[0].ok_during, it.verdict());
+        let found = (it.faults()[0].seen.end_ns / SECOND, it.faults()[0].ok_during, it.verdict());
         assert_eq!(found, (20, ok_during, expected), "{:?}", events[3]);
     }
 }
@@ -76,13 +76,13 @@ fn the_load_and_auxiliary_keys_are_counted_apart_also_in_parts() {
     let load = [put(1, "k1"), put(2, "k2")].concat();
     let it = assess(range, &[load, work(3, 9), put(4, "a"), get(5, "a", None), put(10, "kz")]);
     let figures = |it: &Assessment| {
-        let (details, keys) = (&it.details, it.details.auxiliary_keys.expect("a range"));
-        let puts = details.after_load(it)["put"].ok;
-        [details.load_total().ok, puts, details.user_keys(it), keys.total, keys.not_valid]
+        let keys = it.details.auxiliary_keys.expect("a range");
+        let puts = it.after_load()["put"].ok;
+        [it.load_total().ok, puts, it.user_keys(), keys.total, keys.not_valid]
     };
     assert_eq!(figures(&it), [2, 2, 2, 2, 1]);
     let mut merged = Merged::default();
-    (1..=2).for_each(|part| merged.add(part, (&it, &it.details), 10.0, 6_000));
+    (1..=2).for_each(|part| merged.add_part(part, &it, 10.0, 6_000));
     assert_eq!(figures(&merged.assessment()), [4, 4, 4, 4, 2]);
 }
 
@@ -103,14 +103,14 @@ fn an_interrupted_run_is_unknown_unless_it_found_a_violation() {
     let early = nemesis(9, "ended-early", json!({ "after_ms": 1, "why": "interrupted" }));
     let it = assess(json!({}), &[put(1, "a"), early.clone()]);
     assert_eq!(it.findings().iter().map(|it| it.kind).collect::<Vec<_>>(), [Kind::Interrupted]);
-    assert_eq!((it.verdict(), it.vacuous), (RunVerdict::Unknown, false));
+    assert_eq!((it.verdict(), it.is_vacuous()), (RunVerdict::Unknown, false));
     let valid = it.without_interruption();
-    assert_eq!((valid.verdict(), valid.reasons.len()), (RunVerdict::Valid, 0));
+    assert_eq!((valid.verdict(), valid.reasons().len()), (RunVerdict::Valid, 0));
     let violated = assess(json!({}), &[put(1, "a"), get(2, "a", None), early]);
     assert_eq!(violated.verdict(), RunVerdict::Invalid);
 
     let mut between_parts = Merged::default();
-    between_parts.add(1, (&valid, &valid.details), 1.0, 1_000);
+    between_parts.add_part(1, &valid, 1.0, 1_000);
     between_parts.interrupted(2_000);
     assert_eq!(between_parts.assessment().verdict(), RunVerdict::Unknown);
 }

@@ -1,7 +1,7 @@
 //! The findings of scenarios, recovery, client calls, timestamps and workload invariants.
 
 use crate::{
-    Judgement,
+    Assessment,
     check::{OfFacts, Outcome, announced, missing, vacuous},
     experiment::{ExperimentResult, Weight},
     transactions::TransactionsSeen,
@@ -13,11 +13,14 @@ pub const TIMESTAMPS_FIELD: &str = "timestamps";
 /// The header field by which a simulation promises to record its recovery.
 pub const RECOVERY_FIELD: &str = "recovery";
 
+/// The name of the check of a scenario's results.
+pub const SCENARIO_CHECK: &str = "scenario";
+
 pub(crate) const SCENARIO: OfFacts = OfFacts {
-    name: "scenario",
+    name: SCENARIO_CHECK,
     obliged: |header| announced(header, "scenario", "the results of the scenario"),
     outcome: |facts| {
-        let results = &facts.judgement.experiment;
+        let results = facts.measured.scenario();
         Outcome::of(results.iter().filter_map(of_result)).covering("results", results.len() as u64)
     },
 };
@@ -26,23 +29,23 @@ pub(crate) const RECOVERY: OfFacts = OfFacts {
     name: "recovery",
     obliged: |header| announced(header, RECOVERY_FIELD, "the recovery after the faults"),
     outcome: |facts| {
-        let looks = facts.judgement.recovery.iter().count() as u64;
-        Outcome::of(not_recovered(facts.judgement)).covering("recoveries", looks)
+        let looks = u64::from(facts.measured.recovery().is_some());
+        Outcome::of(not_recovered(facts.measured)).covering("recoveries", looks)
     },
 };
 
 pub(crate) const CLIENT_CALLS: OfFacts = OfFacts {
     name: "client-calls",
     obliged: |_| None,
-    outcome: |facts| Outcome::of(endless_calls(facts.judgement)),
+    outcome: |facts| Outcome::of(endless_calls(facts.measured)),
 };
 
 pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
     name: "timestamps",
     obliged: |header| announced(header, TIMESTAMPS_FIELD, "PD's timestamps"),
     outcome: |facts| {
-        let given = facts.judgement.timestamps.as_ref().map_or(0, |it| it.given);
-        Outcome::of(timestamps(facts.judgement)).covering("timestamps", given)
+        let given = facts.measured.timestamps().map_or(0, |it| it.given);
+        Outcome::of(timestamps(facts.measured)).covering("timestamps", given)
     },
 };
 
@@ -50,8 +53,8 @@ pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
     name: "transactions",
     obliged: |header| announced(header, "transactions", "a read of each key after its last write"),
     outcome: |facts| {
-        let Some(seen) = &facts.judgement.transactions else { return Outcome::default() };
-        Outcome::of(invariant(facts.judgement).into_iter().chain(gaps(seen)))
+        let Some(seen) = facts.measured.transactions() else { return Outcome::default() };
+        Outcome::of(invariant(facts.measured).into_iter().chain(gaps(seen)))
             .covering("keys read again", seen.keys.saturating_sub(seen.unread))
             .covering("invariants", seen.promise.as_ref().map_or(0, |it| it.looks))
     },
@@ -66,25 +69,25 @@ pub(crate) fn of_result(ExperimentResult { weight, said }: &ExperimentResult) ->
     Some(Finding::new(kind, name, said))
 }
 
-pub(crate) fn not_recovered(judgement: &Judgement) -> impl Iterator<Item = Finding> {
-    let sentences = judgement.recovery.iter().flat_map(crate::recovery::Recovery::reasons);
+pub(crate) fn not_recovered(measured: &Assessment) -> impl Iterator<Item = Finding> {
+    let sentences = measured.recovery().into_iter().flat_map(crate::recovery::Recovery::reasons);
     sentences.map(|sentence| Finding::new(Kind::NotRecovered, "not recovered", sentence))
 }
 
-pub(crate) fn endless_calls(judgement: &Judgement) -> impl Iterator<Item = Finding> {
-    judgement.endless_calls.iter().map(|it| {
+pub(crate) fn endless_calls(measured: &Assessment) -> impl Iterator<Item = Finding> {
+    measured.endless_calls().iter().map(|it| {
         Finding::new(Kind::EndlessCalls, "endless calls", it.reason())
             .distinguished_by(&it.operation)
     })
 }
 
-pub(crate) fn timestamps(judgement: &Judgement) -> Option<Finding> {
-    let sentence = judgement.timestamps.as_ref()?.reason()?;
+pub(crate) fn timestamps(measured: &Assessment) -> Option<Finding> {
+    let sentence = measured.timestamps()?.reason()?;
     Some(Finding::new(Kind::Timestamps, "timestamps went back", sentence))
 }
 
-pub(crate) fn invariant(judgement: &Judgement) -> Option<Finding> {
-    let sentence = judgement.transactions.as_ref()?.broken()?;
+pub(crate) fn invariant(measured: &Assessment) -> Option<Finding> {
+    let sentence = measured.transactions()?.broken()?;
     Some(Finding::new(Kind::Invariant, "invariant violation", sentence))
 }
 

@@ -1,4 +1,4 @@
-//! The list of all checks, and those that need no more than the facts of a [`crate::Judgement`].
+//! The list of all checks, and those that need no more than a run's measurements.
 
 #[cfg(test)]
 mod cases;

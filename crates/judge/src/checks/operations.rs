@@ -2,7 +2,10 @@
 //!
 //! Thousands of keys may fail alike. One finding stands for all of one name on one kind of key.
 
-use crate::check::{OfFacts, Outcome};
+use crate::{
+    check::{OfFacts, Outcome},
+    key_kind::KeyKind,
+};
 use checker::{AnomalyKind, FindingKind, KeyCount, Validity, Verdict};
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
@@ -15,24 +18,24 @@ pub(crate) const CHECK: OfFacts = OfFacts {
     name: NAME,
     obliged: |_| None,
     outcome: |facts| {
-        let checked = &facts.judgement.checked;
-        let counts = checked.operations;
-        Outcome::of(findings(checked)).covering("operations", counts.ok + counts.fail + counts.info)
+        let count = facts.measured.operation_count();
+        Outcome::of(findings(facts.measured.checked())).covering("operations", count)
     },
 };
 
 /// Returns the findings of the checker's verdict.
 pub fn findings(checked: &Verdict) -> Vec<Finding> {
-    let mut all: Vec<Finding> = Vec::new();
-    for finding in wrong(checked) {
-        let alike =
-            |it: &&mut Finding| it.name == finding.name && key_kind(it) == key_kind(&finding);
-        match all.iter_mut().find(alike) {
-            Some(first) if finding.at_ns < first.at_ns => *first = finding,
+    let mut earliest: Vec<(Option<KeyKind>, Finding)> = Vec::new();
+    for (key, finding) in wrong(checked) {
+        let kind = key.map(KeyKind::of);
+        let finding = finding.about(key.map(|it| Subject::Key(it.to_string())));
+        match earliest.iter_mut().find(|(of, it)| *of == kind && it.name == finding.name) {
+            Some((_, first)) if finding.at_ns < first.at_ns => *first = finding,
             Some(_) => {}
-            None => all.push(finding),
+            None => earliest.push((kind, finding)),
         }
     }
+    let mut all: Vec<Finding> = earliest.into_iter().map(|(_, finding)| finding).collect();
     // A verdict on parts, or one that lists no keys, has only its validity.
     if all.is_empty() && checked.validity == Validity::Invalid {
         all.push(Finding::new(Kind::NoOrder, "no order", "the operations have no valid order"));
@@ -52,17 +55,17 @@ fn named(mut finding: Finding) -> Finding {
     finding
 }
 
-fn wrong(checked: &Verdict) -> impl Iterator<Item = Finding> {
+/// Returns every anomaly, with its key if it has one.
+pub(crate) fn wrong(checked: &Verdict) -> impl Iterator<Item = (Option<&Text>, Finding)> {
     let named = checked.findings.iter().map(|it| {
-        Finding::new(kind_of(it.kind), it.kind.to_string(), &it.sentence)
-            .about(Some(subject(&it.key)))
-            .at(Some(it.invoke_ns))
+        let finding = Finding::new(kind_of(it.kind), it.kind.to_string(), &it.sentence);
+        (Some(&it.key), finding.at(Some(it.invoke_ns)))
     });
     let explained: BTreeSet<&Text> = checked.findings.iter().map(|it| &it.key).collect();
     let invalid = checked.keys.iter().filter(|it| it.validity == Validity::Invalid);
     let unnamed = invalid.filter(move |it| !explained.contains(&it.key)).map(|it| {
-        Finding::new(Kind::NoOrder, "no order", it.reason.clone().unwrap_or_default())
-            .about(Some(subject(&it.key)))
+        let sentence = it.reason.clone().unwrap_or_default();
+        (Some(&it.key), Finding::new(Kind::NoOrder, "no order", sentence))
     });
     let contradictions = checked.contradictions.iter().map(|it| {
         Finding::new(Kind::Contradiction, "contradiction", &it.sentence).at(Some(it.finish_ns))
@@ -72,26 +75,18 @@ fn wrong(checked: &Verdict) -> impl Iterator<Item = Finding> {
             .distinguished_by(&family(it.kind))
     });
     let scans = checked.key_counts.iter().flat_map(of_scan);
-    named.chain(scans).chain(unnamed).chain(contradictions).chain(anomalies)
+    named.chain(scans).chain(unnamed).chain(contradictions.chain(anomalies).map(|it| (None, it)))
 }
 
-fn of_scan(scan: &KeyCount) -> impl Iterator<Item = Finding> {
-    let of = |kind, name, verb, key: Option<&Text>| {
-        let finding = Finding::new(kind, name, format!("a scan {verb} {}", key?));
-        Some(finding.about(key.map(subject)).at(Some(scan.invoke_ns)))
-    };
-    let missing = of(Kind::MissingKey, "missing key", "missed", scan.missing.first());
-    let unexpected = of(
-        Kind::UnexpectedKey,
-        "unexpected key",
-        "returned the absent key",
-        scan.unexpected.first(),
-    );
-    missing.into_iter().chain(unexpected)
-}
-
-fn subject(key: &Text) -> Subject {
-    Subject::Key(key.to_string())
+fn of_scan(scan: &KeyCount) -> impl Iterator<Item = (Option<&Text>, Finding)> {
+    let all = [
+        (Kind::MissingKey, "missing key", "missed", &scan.missing),
+        (Kind::UnexpectedKey, "unexpected key", "returned the absent key", &scan.unexpected),
+    ];
+    all.into_iter().filter_map(|(kind, name, verb, keys)| {
+        let finding = Finding::new(kind, name, format!("a scan {verb} {}", keys.first()?));
+        Some((keys.first(), finding.at(Some(scan.invoke_ns))))
+    })
 }
 
 /// Returns the kind of finding that one of the checker's names belongs to.
@@ -116,20 +111,6 @@ fn family(anomaly: AnomalyKind) -> String {
         }
         other => other.name(),
     }
-}
-
-/// Returns the kind of a finding's key in words. Every key may have a prefix of the user's.
-pub(crate) fn key_kind(finding: &Finding) -> Option<&'static str> {
-    let Some(Subject::Key(key)) = &finding.subject else { return None };
-    Some(if key.contains(&*String::from_utf8_lossy(plan::key_range::ONE_MORE)) {
-        "the extra key"
-    } else if key.contains("usertable:user") {
-        "a YCSB key"
-    } else if key.contains("register:") {
-        "a register key"
-    } else {
-        "another key"
-    })
 }
 
 #[cfg(test)]

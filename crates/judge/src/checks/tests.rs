@@ -43,7 +43,7 @@ fn complete_evidence_is_valid_and_covered() {
     for sample in samples::all().iter().filter(|it| it.check != "scenario") {
         let assessed = complete(sample).assess();
         assert_eq!(assessed.findings(), [], "{}", sample.check);
-        assert!(assessed.reasons.is_empty() && !assessed.vacuous, "{}", sample.check);
+        assert!(assessed.reasons().is_empty() && !assessed.is_vacuous(), "{}", sample.check);
         let covered = assessed.details.checks.iter().find(|it| it.check == sample.check);
         let is_covered = covered.is_some_and(|it| it.obliged.is_some() && !it.covered.is_empty());
         assert_eq!(is_covered, !WITHOUT_EVIDENCE.contains(&sample.check), "{}", sample.check);
@@ -58,7 +58,7 @@ fn a_check_without_its_evidence_makes_the_run_unknown_and_is_named() {
         assert_eq!(assessed.verdict(), RunVerdict::Unknown, "{}", sample.check);
         let own =
             assessed.findings().iter().find(|it| it.check == sample.check).expect(sample.check);
-        assert!(assessed.reasons.contains(&own.reason()), "{}", sample.check);
+        assert!(assessed.reasons().contains(&own.reason()), "{}", sample.check);
         let gaps = assessed.details.of_kind(findings::Kind::MissingEvidence);
         assert!(gaps.filter(|it| it.check == sample.check).count() <= 1, "{}", sample.check);
         let coverage = assessed.details.checks.iter().find(|it| it.check == sample.check);
@@ -69,6 +69,7 @@ fn a_check_without_its_evidence_makes_the_run_unknown_and_is_named() {
 }
 
 #[test]
+#[expect(deprecated, reason = "it tests the released view")]
 fn a_violation_is_a_failure_of_its_check_for_old_and_new_readers_alike() {
     for sample in samples::all().iter().filter(|it| !it.violation.is_empty()) {
         let mut assessed = complete(sample).with(&sample.violation).assess();

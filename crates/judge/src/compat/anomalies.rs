@@ -5,6 +5,7 @@
 //! before or after. That depends on chance in the workload, so these are one class here, and the
 //! names are only printed.
 
+pub use crate::key_kind::KeyKind;
 use crate::{Judgement, interleavings};
 use checker::{FindingKind, Validity};
 use episodes::Severity;
@@ -48,20 +49,6 @@ pub enum AnomalyClass {
     ServerCrash,
     /// Replicas of a region hold different data.
     ReplicaDivergence,
-}
-
-/// A kind of key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum KeyKind {
-    /// A record of workload ycsb-a, loaded before the faults begin.
-    Record,
-    /// A key of workload register, which is absent at first and is deleted now and then.
-    Register,
-    /// The key that is put between the two counts.
-    OneMore,
-    /// Any other key.
-    Other,
 }
 
 /// The anomalies of a judgement.
@@ -158,7 +145,7 @@ impl Anomalies {
 
     fn add(&mut self, class: AnomalyClass, key: Option<&Text>, name: String) {
         self.classes.insert(class);
-        self.keys.extend(key.map(kind));
+        self.keys.extend(key.map(KeyKind::of));
         self.names.insert(name);
     }
 
@@ -196,17 +183,6 @@ impl fmt::Display for Anomalies {
     }
 }
 
-impl KeyKind {
-    fn describe(self) -> &'static str {
-        match self {
-            Self::Record => "a YCSB key",
-            Self::Register => "a register key",
-            Self::OneMore => "the extra key",
-            Self::Other => "another key",
-        }
-    }
-}
-
 impl AnomalyClass {
     /// The class in words.
     pub fn describe(self) -> &'static str {
@@ -240,19 +216,5 @@ fn class(finding: FindingKind) -> AnomalyClass {
         | FindingKind::Resurrected
         | FindingKind::StaleRead
         | FindingKind::NonMonotonicRead => AnomalyClass::OldValue,
-    }
-}
-
-/// The kind of a key, recognised by its name; every key may have a prefix of the user's.
-fn kind(key: &Text) -> KeyKind {
-    let has = |part: &[u8]| key.0.windows(part.len()).any(|window| window == part);
-    if has(plan::key_range::ONE_MORE) {
-        KeyKind::OneMore
-    } else if has(b"usertable:user") {
-        KeyKind::Record
-    } else if has(b"register:") {
-        KeyKind::Register
-    } else {
-        KeyKind::Other
     }
 }

@@ -4,17 +4,21 @@
 
 #[deprecated(note = "use `Assessment::findings` and `findings::Failure`")]
 pub mod anomalies;
+pub(crate) mod counterexamples;
+mod judgement;
 mod old_verdicts;
+#[cfg(test)]
+mod tests;
 
-pub(crate) use old_verdicts::{findings_of, had_nothing_to_compare};
+pub(crate) use old_verdicts::{had_nothing_to_compare, restored};
 
 use crate::{
-    Assessment, Details, JudgeError, Judgement, Judging, RunVerdict, assess, assess_file,
-    assess_run,
+    Assessment, Details, JudgeError, Judgement, Judging, assess, assess_file, assess_run,
     checks::guarantees,
     judgement::read_bounded,
     observers::{CHANGE_FEED, RAFT_FAULTS},
-    parts::Merged,
+    parts::{Merged, kept},
+    servers::{self, Servers},
     transactions::TransactionsSeen,
 };
 use checker::Options;
@@ -88,35 +92,32 @@ pub fn episode_failures(judgement: &Judgement) -> impl Iterator<Item = (Severity
 #[deprecated(note = "use `findings::standing`")]
 pub fn only_known(judgement: &Judgement) -> Option<Vec<&str>> {
     let names: Vec<&str> = episode_failures(judgement).map(|(_, name)| name).collect();
-    let is_all = !findings_of(judgement).iter().any(Finding::is_new_failure);
+    let is_all =
+        !Assessment::from(judgement.clone()).findings().iter().any(Finding::is_new_failure);
     (is_all && !names.is_empty()).then_some(names)
 }
 
-impl Judgement {
-    /// Returns true if no response is wrong, but a server crashed or the cluster no longer serves.
-    #[deprecated(note = "use `Assessment::verdict`")]
-    pub fn is_only_stuck(&self) -> bool {
-        self.verdict() == RunVerdict::Stuck
-    }
-
-    /// Returns true if a server crashed, and neither a response nor a replica was found wrong.
-    #[deprecated(note = "use `Details::severity`")]
-    pub fn is_only_crashed(&self) -> bool {
-        !self.crashes.is_empty() && self.is_only_stuck()
-    }
-
-    /// The verdict in one word.
-    #[deprecated(note = "use `Assessment::verdict`")]
-    pub fn verdict(&self) -> RunVerdict {
-        findings::verdict(&findings_of(self))
-    }
+/// Reads what the run's files say about the servers' part in the findings.
+#[deprecated(note = "use `assess_run`")]
+pub fn read_servers(run: &RunDirectory, judgement: &Judgement) -> Servers {
+    servers::of_run(run, &judgement.clone().into())
 }
 
-impl Details {
-    /// Reads the details of a run's verdict; there are none if it cannot be read.
-    #[deprecated(note = "use `Assessment::read`")]
-    pub fn read(run: &RunDirectory) -> Self {
-        Assessment::read(run).map(|it| it.details).unwrap_or_default()
+/// The kept parts and the verdict.
+#[derive(Debug)]
+#[deprecated(note = "use `kept::parts` and `Assessment::read`")]
+pub struct Kept {
+    /// The parts that can be judged again, in order.
+    pub parts: Vec<PathBuf>,
+    /// The verdict on all parts, if the run came to its end.
+    pub verdict: Option<Judgement>,
+}
+
+impl Kept {
+    /// The kept files of the run in parts that a path names; `None` if it names none.
+    pub fn of(path: &Path) -> Option<Self> {
+        let run = kept::open(path)?;
+        Some(Self { parts: kept::parts(&run), verdict: read_verdict(&run) })
     }
 }
 
@@ -130,9 +131,15 @@ impl TransactionsSeen {
 
 impl Merged {
     /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
-    #[deprecated(note = "use `add`")]
+    #[deprecated(note = "use `add_part`")]
     pub fn take(&mut self, number: u64, judgement: &Judgement, seconds: f64, time_ms: u64) {
-        self.add(number, (judgement, &Details::default().of(judgement)), seconds, time_ms);
+        self.add(number, (judgement, &Details::default()), seconds, time_ms);
+    }
+
+    /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
+    #[deprecated(note = "use `add_part`")]
+    pub fn add(&mut self, number: u64, part: (&Judgement, &Details), seconds: f64, time_ms: u64) {
+        self.add_part(number, &part.0.to_assessment(part.1), seconds, time_ms);
     }
 
     /// The verdict on all parts.

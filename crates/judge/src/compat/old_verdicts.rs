@@ -1,14 +1,14 @@
-//! Recovers the findings of a verdict that lists none, as those of earlier releases.
+//! Restores an assessment from its released form, and the findings of a verdict that lists none.
 //!
 //! This is the only code that reads the tester's own sentences.
 
 use crate::{
-    Judgement,
+    Assessment, Details, Judgement,
     change_feed::UNREADABLE_FEED,
     check::{missing, vacuous},
     checks::{exits, guarantees, operations},
-    experiment::Weight,
-    interleavings, internals, known,
+    experiment::{ExperimentResult, Weight},
+    interleavings, internals,
     observers::{self, CHANGE_FEED, RAFT_FAULTS, READ_PATHS},
     progress,
 };
@@ -19,17 +19,49 @@ use findings::{
     known::{REGISTRY, mark, named},
 };
 use histories::{Header, fault::ReplicaComparison};
+use std::collections::BTreeSet;
+
+/// Returns the assessment that was stored in this form. The judgement's validity counts only if no
+/// check has recorded a result, as in the verdicts of earlier releases.
+pub(crate) fn restored(judgement: Judgement, details: Details) -> Assessment {
+    let violations: BTreeSet<String> = details.violations().collect();
+    let is_of_scenario = |it: &&ExperimentResult| {
+        it.weight != Weight::Invalid
+            || !violations.contains(&it.said)
+                && of_reason(&it.said, &judgement).kind == Kind::Inconclusive
+    };
+    let scenario = judgement.experiment.iter().filter(is_of_scenario).cloned().collect();
+    let mut stored = Assessment { judgement, details, scenario };
+    if stored.details.findings.is_empty() && stored.details.checks.is_empty() {
+        stored.details.findings = findings_of(&stored);
+    }
+    if stored.validity() == stored.judgement.validity { stored } else { stored.concluded() }
+}
 
 /// Returns findings that give the judgement's own validity.
-pub(crate) fn findings_of(judgement: &Judgement) -> Vec<Finding> {
+pub(super) fn findings_of(stored: &Assessment) -> Vec<Finding> {
+    let judgement = &stored.judgement;
     if judgement.validity == Validity::Valid {
         return Vec::new();
     }
-    let mut findings = of_fields(judgement);
+    let mut findings = of_fields(stored);
     let mut said: Vec<String> = findings.iter().map(Finding::reason).collect();
     said.extend(judgement.checked.reasons.iter().cloned());
     let others = judgement.reasons.iter().filter(|it| !said.contains(it));
-    let others: Vec<Finding> = others.map(|it| of_reason(it, judgement)).collect();
+    let mut others: Vec<Finding> = others.map(|it| of_reason(it, judgement)).collect();
+    let is_gap = |it: &Finding| matches!(it.kind, Kind::Vacuous | Kind::MissingEvidence);
+    if judgement.vacuous
+        && !others.iter().any(is_gap)
+        && let Some(last) =
+            others.iter_mut().rfind(|it| it.kind == Kind::Inconclusive && it.part.is_none())
+    {
+        *last = missing(&last.sentence);
+    }
+    let violations = stored.details.liveness.iter().flat_map(|it| &it.violations);
+    let of_liveness: BTreeSet<String> = violations.map(liveness::Violation::describe).collect();
+    for stall in others.iter_mut().filter(|it| of_liveness.contains(&it.sentence)) {
+        stall.check = progress::LIVENESS.into();
+    }
     // A verdict on parts repeats their exits among its reasons.
     let is_repeated = |it: &Finding| said.contains(&it.sentence);
     findings.extend(others.into_iter().filter(|it| !is_repeated(it)));
@@ -42,22 +74,22 @@ pub(crate) fn findings_of(judgement: &Judgement) -> Vec<Finding> {
         findings.push(Finding::new(Kind::NotRecovered, "not recovered", "no reason is recorded"));
     }
     trace_only_crash(&mut findings);
-    mark(&mut findings, REGISTRY, &known::circumstances(judgement));
+    mark(&mut findings, REGISTRY, &stored.circumstances());
     findings
 }
 
-fn of_fields(judgement: &Judgement) -> Vec<Finding> {
-    let mut findings = operations::findings(&judgement.checked);
-    findings.extend(exits::findings(judgement, false));
-    let results = judgement.experiment.iter().filter(|it| {
-        it.weight != Weight::Invalid || of_reason(&it.said, judgement).kind == Kind::Inconclusive
-    });
-    findings.extend(results.filter_map(guarantees::of_result));
-    findings.extend(guarantees::not_recovered(judgement));
-    findings.extend(guarantees::endless_calls(judgement));
-    findings.extend(guarantees::timestamps(judgement));
-    findings.extend(guarantees::invariant(judgement));
-    findings.extend(internals::divergence(judgement));
+fn of_fields(stored: &Assessment) -> Vec<Finding> {
+    let mut findings = operations::findings(stored.checked());
+    findings.extend(exits::findings(stored, false));
+    for mut finding in stored.scenario().iter().filter_map(guarantees::of_result) {
+        finding.check = guarantees::SCENARIO_CHECK.into();
+        findings.push(finding);
+    }
+    findings.extend(guarantees::not_recovered(stored));
+    findings.extend(guarantees::endless_calls(stored));
+    findings.extend(guarantees::timestamps(stored));
+    findings.extend(guarantees::invariant(stored));
+    findings.extend(stored.replica_comparison().and_then(internals::divergence));
     findings
 }
 
@@ -137,7 +169,7 @@ mod tests {
         let reasons = reasons.iter().map(|it| (*it).to_owned()).collect();
         let mut judgement = Judgement { validity, reasons, ..Judgement::of_nothing("") };
         judgement.checked.validity = Validity::Valid;
-        findings_of(&judgement)
+        Assessment::from(judgement).details.findings
     }
 
     #[test]

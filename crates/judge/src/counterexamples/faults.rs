@@ -23,7 +23,7 @@ impl Nearby {
         let invoked = found.events.iter().filter(is_invoke).map(|it| it.time_ns).max();
         let from_ns = invoked.unwrap_or(0).saturating_sub(BEFORE_NS);
         let to_ns = times().max().unwrap_or(0);
-        let near = assessment.faults.iter().map(|it| &it.seen).filter(|it| {
+        let near = assessment.faults().iter().map(|it| &it.seen).filter(|it| {
             it.begin_ns <= to_ns && from_ns <= it.end_ns
                 || times().any(|at_ns| (it.begin_ns..=it.end_ns).contains(&at_ns))
         });

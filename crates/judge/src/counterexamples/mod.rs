@@ -1,7 +1,7 @@
 //! Writes counterexamples of invalid keys and of transactions to files, and formats them as
 //! readable lines.
 //!
-//! In: a judgement. Out: a file `counterexample-<key>.jsonl` for each invalid key that is
+//! In: an assessment. Out: a file `counterexample-<key>.jsonl` for each invalid key that is
 //! explained, `counterexample-<anomaly>.jsonl` for transactions, and lines with its drawing and the
 //! anomalies found. The file is itself a history that
 //! `check` judges invalid. In its name all characters of the key but letters, digits, `-`, `_` and
@@ -12,10 +12,12 @@
 pub(crate) mod each_kind;
 mod faults;
 
+#[expect(deprecated, reason = "their released paths")]
+pub use crate::compat::counterexamples::{all, lines, title, write};
 pub use faults::with_faults;
 
-use crate::{Assessment, JudgeError, Judgement, Places, transaction_evidence::Involved};
-use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict};
+use crate::{Assessment, JudgeError, Places, transaction_evidence::Involved};
+use checker::{Anomalous, AnomalyKind, Counterexample, Dependency, Finding, KeyVerdict, Verdict};
 use histories::{Header, Source, import::FilePosition, jsonl};
 use run_directory::plain_file::Fresh;
 use serde_json::json;
@@ -32,14 +34,14 @@ const FINDINGS_MAX: usize = 3;
 
 /// The first counterexamples as lines: each with its drawing, a sentence on the marked operation,
 /// and the kinds of anomalies of the drawn operations.
-pub fn lines(judgement: &Judgement) -> Vec<String> {
+pub fn drawn(judged: &Assessment) -> Vec<String> {
     let mut lines = Vec::new();
-    for key in judgement.checked.keys.iter().filter(|key| is_invalid(key)).take(DRAWN_MAX) {
+    for key in judged.checked().keys.iter().filter(|key| is_invalid(key)).take(DRAWN_MAX) {
         let Some(found) = &key.counterexample else { continue };
         lines.push(String::new());
         lines.push(format!("key {}:", key.key));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, &judgement.places).map(|places| format!("  {places}")));
+        lines.extend(places(found, judged.places()).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
         // The last operation of a finding is the one that shows it.
@@ -48,7 +50,7 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
             (Some(about), operations) => operations.last() == Some(&about),
             (None, operations) => operations.iter().all(|event| found.operations.contains(event)),
         };
-        for finding in judgement.checked.findings.iter().filter(is_drawn).take(FINDINGS_MAX) {
+        for finding in judged.checked().findings.iter().filter(is_drawn).take(FINDINGS_MAX) {
             let faults = match finding.faults.as_slice() {
                 [] => String::new(),
                 faults => format!(" (active faults: {})", faults.join(", ")),
@@ -56,26 +58,26 @@ pub fn lines(judgement: &Judgement) -> Vec<String> {
             lines.push(format!("  {}: {}{faults}", finding.kind, finding.sentence));
         }
     }
-    let transactions = judgement.checked.transactions.iter();
+    let transactions = judged.checked().transactions.iter();
     for anomaly @ Anomalous { kind, counterexample: found, cycle } in
         transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
-        lines.push(format!("{}:", title(judgement, *kind)));
+        lines.push(format!("{}:", title_in(judged.checked(), *kind)));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, &judgement.places).map(|places| format!("  {places}")));
+        lines.extend(places(found, judged.places()).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
-        let involved = judgement.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
+        let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
         lines
             .extend((!cycle.is_empty()).then(|| format!("  {}", cycle_line_with(cycle, involved))));
     }
     lines
 }
 
-/// Returns the title of an anomaly of this judgement's transactions.
-pub fn title(judgement: &Judgement, kind: AnomalyKind) -> String {
-    judgement.checked.transactions.as_ref().map_or_else(|| kind.to_string(), |it| it.title(kind))
+/// Returns the title of an anomaly of the checked transactions.
+pub fn title_in(checked: &Verdict, kind: AnomalyKind) -> String {
+    checked.transactions.as_ref().map_or_else(|| kind.to_string(), |it| it.title(kind))
 }
 
 /// A dependency cycle in one line: `T2 ─[rw on x]→ T1 ─[real time]→ T2`.
@@ -102,59 +104,45 @@ pub fn cycle_line_with(cycle: &[Dependency], transactions: &[Involved]) -> Strin
     first.into_iter().chain(edges).collect()
 }
 
-/// The counterexamples of a judgement, each with the name of its key or anomaly.
-pub fn all(judgement: &Judgement) -> Vec<(String, &Counterexample)> {
+/// The checker's counterexamples, each with the name of its key or anomaly.
+pub fn of(checked: &Verdict) -> Vec<(String, &Counterexample)> {
     let of_key = |key: &'_ KeyVerdict| key.key.to_string();
-    let keys = judgement.checked.keys.iter();
+    let keys = checked.keys.iter();
     let keys = keys.filter_map(|key| Some((of_key(key), key.counterexample.as_ref()?)));
-    let transactions = judgement.checked.transactions.iter().flat_map(|it| &it.anomalies);
+    let transactions = checked.transactions.iter().flat_map(|it| &it.anomalies);
     keys.chain(transactions.map(|it| (it.kind.name(), &it.counterexample))).collect()
 }
 
-/// Writes all counterexamples into a directory, which is created if there are any. Returns their
-/// number.
-pub fn write(judgement: &Judgement, directory: &Path) -> Result<usize, JudgeError> {
-    write_all(judgement, all(judgement).into_iter().map(|it| it.1), directory)
-}
-
-/// Like [`write()`], and each file has [its faults](with_faults) from the history that `open` opens.
+/// Writes all counterexamples into a directory, which is created if there are any, and returns their
+/// number. Each has [its faults](with_faults) from the history that `open` opens.
 pub fn write_with_faults(
     assessment: &Assessment,
     directory: &Path,
     open: impl FnOnce() -> Option<Source>,
 ) -> Result<usize, JudgeError> {
-    let found: Vec<&Counterexample> = all(assessment).into_iter().map(|it| it.1).collect();
-    write_all(assessment, with_faults(assessment, &found, open).iter(), directory)
+    let found: Vec<_> = of(assessment.checked()).into_iter().map(|it| it.1).collect();
+    for ((of, name), found) in files(assessment).iter().zip(with_faults(assessment, &found, open)) {
+        std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
+        let path = directory.join(name);
+        write_one(of, &found, assessment.places(), &path).map_err(|error| cannot(&path, error))?;
+    }
+    Ok(found.len())
 }
 
-/// Returns the name of the file that one of a judgement's counterexamples is written to.
-pub fn file_of(judgement: &Judgement, found: &Counterexample) -> Option<String> {
-    let index = all(judgement).iter().position(|it| std::ptr::eq(it.1, found))?;
-    Some(files(judgement).swap_remove(index).1)
+/// Returns the name of the file that one of an assessment's counterexamples is written to.
+pub fn file_of(judged: &Assessment, found: &Counterexample) -> Option<String> {
+    let index = of(judged.checked()).iter().position(|it| std::ptr::eq(it.1, found))?;
+    Some(files(judged).swap_remove(index).1)
 }
 
 /// Returns the key or anomaly of each counterexample, and the name of its file.
-fn files(judgement: &Judgement) -> Vec<(String, String)> {
+fn files(judged: &Assessment) -> Vec<(String, String)> {
     let mut taken = BTreeSet::new();
     let with_file = |(of, _): (String, _)| {
         let name = distinct(&file_name(&of), &mut taken);
         (of, format!("counterexample-{name}.jsonl"))
     };
-    all(judgement).into_iter().map(with_file).collect()
-}
-
-fn write_all<'a>(
-    judgement: &Judgement,
-    contents: impl Iterator<Item = &'a Counterexample>,
-    directory: &Path,
-) -> Result<usize, JudgeError> {
-    let files = files(judgement);
-    for ((of, name), found) in files.iter().zip(contents) {
-        std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
-        let path = directory.join(name);
-        write_one(of, found, &judgement.places, &path).map_err(|error| cannot(&path, error))?;
-    }
-    Ok(files.len())
+    of(judged.checked()).into_iter().map(with_file).collect()
 }
 
 /// The name, or that with the first number from 2 on that makes it another than those taken.

@@ -28,7 +28,7 @@ fn logged(lines: &[(u64, Value, &str, &str, Value)], samples: &[Value], log: &st
         std::fs::write(run.path().join(name), lines.concat()).expect("written");
     }
     let judged = assess_file(&run.path().join("history.jsonl"), &Judging::default());
-    judged.expect("well-formed").judgement.coverage
+    judged.expect("well-formed").coverage().clone()
 }
 
 fn sample(ms: u64, region: &Value) -> Value {

@@ -1,10 +1,12 @@
 //! The merged verdict on all parts of a long run: `verdict.json` of its directory, of the same form
 //! as that of any run.
 //!
-//! In: each part's judgement, in order. Out: one [`Assessment`], as bad as the worst part, with
+//! In: each part's assessment, in order. Out: one [`Assessment`], as bad as the worst part, with
 //! [`PartsJudged`] in it. Operations are added up. Faults are numbered through, and their times are
 //! shifted to their part's time. Each fault's changes and each key's verdict stay with the part, if
 //! its files are kept: there may be millions.
+
+#![expect(deprecated, reason = "it adds up the measurements")]
 
 mod details;
 pub mod kept;
@@ -15,7 +17,7 @@ use crate::{
     ended_processes::EndedByItself,
     modes,
 };
-use checker::{Validity, Verdict};
+use checker::Validity;
 use serde::{Deserialize, Serialize};
 
 /// The number of exits kept from parts, and of findings that repeat an earlier one.
@@ -47,9 +49,9 @@ impl PartsJudged {
 pub struct Merged {
     parts: PartsJudged,
     details: Details,
-    checked: Option<Validity>,
-    all_vacuous: Option<bool>,
-    verdict: Option<Judgement>,
+    measured: Judgement,
+    /// True if any part was not vacuous.
+    has_tested: bool,
     began_ns: u64,
     /// The time that clients and faults worked, in milliseconds.
     worked_ms: u64,
@@ -65,93 +67,94 @@ impl Merged {
     }
 
     /// Adds a part that lasted `seconds` and should have worked for `time_ms`.
-    pub fn add(&mut self, number: u64, part: (&Judgement, &Details), seconds: f64, time_ms: u64) {
-        let (judgement, of_part) = part;
-        self.worked_ms += judgement.ended_early.map_or(time_ms, |early| early.after_ms);
-        match judgement.validity {
+    pub fn add_part(&mut self, number: u64, part: &Assessment, seconds: f64, time_ms: u64) {
+        self.worked_ms += part.ended_early().map_or(time_ms, |early| early.after_ms);
+        match part.validity() {
             Validity::Valid => self.parts.valid += 1,
             Validity::Unknown => self.parts.unknown += 1,
             Validity::Invalid => self.parts.invalid += 1,
         }
-        let checked = judgement.checked.validity;
-        self.checked = Some(self.checked.map_or(checked, |so_far| so_far.merge(checked)));
-        self.all_vacuous = Some(self.all_vacuous.unwrap_or(true) && judgement.vacuous);
+        self.has_tested |= !part.is_vacuous();
         let began_ns = self.began_ns;
         self.began_ns += (seconds * 1e9) as u64;
-        let empty = || Judgement { reasons: Vec::new(), ..Judgement::of_nothing("") };
-        let merged = self.verdict.get_or_insert_with(empty);
-        merged.target.clone_from(&judgement.target);
-        merged.versions.clone_from(&judgement.versions);
-        crate::internals::merge(merged, judgement);
-        for mode in &judgement.modes {
+        let merged = &mut self.measured;
+        part.target().clone_into(&mut merged.target);
+        part.versions().clone_into(&mut merged.versions);
+        if let Some(comparison) = part.replica_comparison() {
+            merged.replica_comparison.get_or_insert_default().add(comparison.clone());
+        }
+        if let Some(activity) = part.server_activity() {
+            merged.server_activity.get_or_insert_default().add(activity.clone());
+        }
+        for mode in part.modes() {
             modes::add(&mut merged.modes, mode.clone());
         }
-        // Without these, a violation in a part that also crashed would read as a mere crash.
-        if judgement.validity == Validity::Invalid {
-            merged.timestamps.clone_from(&judgement.timestamps);
-            merged.transactions.clone_from(&judgement.transactions);
+        // These show the violation of the part that failed.
+        if part.validity() == Validity::Invalid {
+            merged.timestamps = part.timestamps().cloned();
+            merged.transactions = part.transactions().cloned();
         }
-        for (kind, counts) in &judgement.operations {
+        for (kind, counts) in part.operations() {
             let sum = merged.operations.entry(kind.clone()).or_default();
             (sum.ok, sum.fail, sum.info) =
                 (sum.ok + counts.ok, sum.fail + counts.fail, sum.info + counts.info);
         }
-        merged.served = match (merged.served, judgement.served) {
+        merged.served = match (merged.served, part.served()) {
             (Some(sum), Some(one)) => Some(sum.and(one)),
             (sum, one) => sum.or(one),
         };
         let shift =
             details::Shift { part: number, ns: began_ns, faults: merged.faults.len() as u64 };
-        details::add(&mut self.details, of_part, shift);
+        details::add(&mut self.details, &part.details, shift);
         let room = FAULTS_MAX.saturating_sub(merged.faults.len());
-        for fault in judgement.faults.iter().take(room) {
+        for fault in part.faults().iter().take(room) {
             let fault = moved(fault, merged.faults.len() as u64, began_ns);
             merged.faults.push(fault);
         }
-        for (kind, times) in &judgement.planned {
+        for (kind, times) in part.planned() {
             *merged.planned.entry(kind.clone()).or_default() += times;
         }
         merged.ended_ns = Some(self.began_ns);
-        let (sum, one) = (merged.keys_judged.get_or_insert_default(), judgement.keys_judged());
+        let (sum, one) = (merged.keys_judged.get_or_insert_default(), part.keys_judged());
         sum.total += one.total;
         sum.invalid += one.invalid;
         sum.unknown += one.unknown;
         sum.searched += one.searched;
-        merged.leaders.merge(&judgement.leaders);
-        merged.coverage.merge(&judgement.coverage);
+        merged.leaders.merge(part.leaders());
+        merged.coverage.merge(part.coverage());
         let room = REASONS_MAX.saturating_sub(merged.ended_by_themselves.len());
-        let ended = judgement.ended_by_themselves.iter().take(room).cloned();
+        let ended = part.ended_by_themselves().iter().take(room).cloned();
         let moved = |ended: EndedByItself| EndedByItself { at_ns: ended.at_ns + began_ns, ..ended };
         merged.ended_by_themselves.extend(ended.map(moved));
-        let (sum, one) = (&mut merged.checked, &judgement.checked);
+        let (sum, one) = (&mut merged.checked, part.checked());
         sum.operations.ok += one.operations.ok;
         sum.operations.fail += one.operations.fail;
         sum.operations.info += one.operations.info;
+        sum.validity = sum.validity.merge(one.validity);
         sum.explored += one.explored;
     }
 
     /// The verdict on all parts.
     pub fn assessment(mut self) -> Assessment {
-        let Some(merged) = self.verdict else {
-            let nothing = Judgement::of_nothing("no part was checked");
-            return Judgement { parts: Some(self.parts), ..nothing }.into();
-        };
+        if self.parts.total() == 0 {
+            let mut nothing = Assessment::of_nothing("no part was checked");
+            nothing.judgement.parts = Some(self.parts);
+            return nothing;
+        }
         if let Some(interrupted) = self.early.and_then(EndedEarly::finding) {
             // The last part's own finding has only that part's times.
             self.details.findings.retain(|it| it.kind != interrupted.kind);
             self.details.findings.push(interrupted);
         }
-        let checked =
-            Verdict { validity: self.checked.unwrap_or(Validity::Unknown), ..merged.checked };
-        let whole = Judgement {
+        let judgement = Judgement {
             parts: Some(self.parts),
             ended_early: self.early,
-            crashes: crashes::grouped(&merged.ended_by_themselves, &merged.faults),
-            checked,
-            ..merged
+            crashes: crashes::grouped(&self.measured.ended_by_themselves, &self.measured.faults),
+            ..self.measured
         };
-        let mut whole = Assessment::concluded(whole, self.details);
-        whole.judgement.vacuous = self.all_vacuous.unwrap_or(true);
+        let mut whole =
+            Assessment { judgement, details: self.details, scenario: Vec::new() }.concluded();
+        whole.judgement.vacuous = !self.has_tested;
         whole
     }
 }
@@ -177,6 +180,7 @@ fn moved(fault: &FaultJudged, number: u64, began_ns: u64) -> FaultJudged {
 mod tests {
     use super::*;
     use crate::{faults_seen::FaultSeen, traffic::OutcomeCounts};
+    use checker::Verdict;
 
     fn part(validity: Validity, vacuous: bool) -> Judgement {
         let mut seen = FaultSeen::default();

@@ -1,12 +1,14 @@
 //! The part of the servers in the findings of an invalid run: what their logs say about the regions
 //! under fault, and which store answered where the client recorded it.
 //!
-//! In: a run directory and its judgement. Out: [`Servers`], a part of `verdict.json`. It explains
+//! In: a run directory and its assessment. Out: [`Servers`], a part of `verdict.json`. It explains
 //! and decides nothing: the verdict rests on the history alone. Unknown facts are left out: logs
 //! of other machines, and all times while a fault bends the stores' clocks.
 
+#[expect(deprecated, reason = "its released path")]
+pub use crate::compat::read_servers as read;
 use crate::{
-    Judgement,
+    Assessment,
     logs::{self, LogLine},
 };
 use checker::FindingRole;
@@ -95,9 +97,9 @@ impl Servers {
 }
 
 /// Reads what the run's files say about the servers' part in the findings.
-pub fn read(run: &RunDirectory, judgement: &Judgement) -> Servers {
-    let findings = &judgement.checked.findings;
-    let transactions = || judgement.transaction_evidence.iter().flat_map(|it| &it.transactions);
+pub(crate) fn of_run(run: &RunDirectory, judged: &Assessment) -> Servers {
+    let findings = &judged.checked().findings;
+    let transactions = || judged.transaction_evidence().iter().flat_map(|it| &it.transactions);
     let invoked = findings.iter().map(|it| it.invoke_ns);
     let Some(first_ns) = invoked.chain(transactions().map(|it| it.invoke_ns)).min() else {
         return Servers::default();
@@ -108,14 +110,14 @@ pub fn read(run: &RunDirectory, judgement: &Judgement) -> Servers {
     let finished = transactions().map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
     let last_ns = answers.iter().map(|(_, ns)| *ns).chain(finished).max().unwrap_or(first_ns);
     let answered = answered(&run.history(), &answers);
-    let faults = judgement.faults.iter().map(|fault| &fault.seen);
+    let faults = judged.faults().iter().map(|fault| &fault.seen);
     let regions: BTreeSet<u64> = faults
         .filter(|fault| fault.begin_ns <= last_ns)
         .filter_map(|fault| fault.region)
         .chain(answered.iter().map(|it| it.region))
         .chain(transactions().flat_map(|it| &it.served_by).map(|it| it.region))
         .collect();
-    let mut lines = lines(run, judgement, &regions);
+    let mut lines = lines(run, judged, &regions);
     lines.retain(|(at_ns, ..)| *at_ns <= last_ns);
     lines.sort_by_key(|(at_ns, store, _)| (*at_ns, *store));
     let elected = lines.iter().filter_map(|(at_ns, store, line)| {
@@ -134,10 +136,10 @@ pub fn read(run: &RunDirectory, judgement: &Judgement) -> Servers {
 /// Returns the lines of all stores' logs about these regions: time, store, line.
 fn lines(
     run: &RunDirectory,
-    judgement: &Judgement,
+    judged: &Assessment,
     regions: &BTreeSet<u64>,
 ) -> Vec<(u64, u64, LogLine)> {
-    let bends_clocks = judgement.faults.iter().any(|it| it.seen.bends_clocks());
+    let bends_clocks = judged.faults().iter().any(|it| it.seen.bends_clocks());
     if regions.is_empty() || bends_clocks {
         return Vec::new();
     }

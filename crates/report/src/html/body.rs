@@ -1,11 +1,11 @@
 //! A report's text and tables, as HTML.
 //!
-//! In: the judgement, the facts, and the errors by kind. Out: the page's body. It is readable
+//! In: the assessment, the facts, and the errors by kind. Out: the page's body. It is readable
 //! without scripts; the panels need one. All that comes from a run is escaped.
 
 use super::{errors::ErrorKind, facts::Facts, transactions, violations};
 use crate::{RunContext, faults::effects, figures::count};
-use judge::{FaultJudged, Judgement, traffic::OutcomeCounts};
+use judge::{Assessment, FaultJudged, traffic::OutcomeCounts};
 use maud::{Markup, html};
 use pages::parts::{
     self,
@@ -19,10 +19,8 @@ const ROWS_MAX: usize = 200;
 pub struct PageContent<'a> {
     /// The run's name and time.
     pub title: &'a str,
-    /// The judgement of the run.
-    pub judgement: &'a Judgement,
-    /// The details of the run's verdict.
-    pub details: &'a judge::Details,
+    /// The assessment of the run.
+    pub judged: &'a Assessment,
     /// The reason why the history was refused, if it was.
     pub refused: Option<&'a str>,
     /// The facts of the history.
@@ -41,15 +39,15 @@ pub struct PageContent<'a> {
 
 /// Returns the page's body.
 pub fn body(page: &PageContent<'_>) -> Markup {
-    let experiment = &page.judgement.experiment;
+    let experiment = page.judged.scenario();
     html! {
         a.skip href="#over-time" { "Skip to the charts" }
         main {
             (parts::header(page.title, &html! { "jepsen-tikv report" }))
             (verdict(page))
-            @if let Some(it) = &page.details.interleavings { (super::episodes::html(it)) }
+            @if let Some(it) = &page.judged.details.interleavings { (super::episodes::html(it)) }
             (violations::html(page))
-            (transactions::html(page.judgement, page.facts))
+            (transactions::html(page.judged, page.facts))
             (tried(page))
             h2 id="over-time" { "Over time" }
             p.dim {
@@ -64,16 +62,16 @@ pub fn body(page: &PageContent<'_>) -> Markup {
                     "Panels omitted because nothing changed: " (page.left_out.join("; ")) "."
                 }
             }
-            @if let Some(it) = &page.details.liveness {
-                (super::progress::html(it, page.judgement.ended_ns.unwrap_or_default()))
+            @if let Some(it) = &page.judged.details.liveness {
+                (super::progress::html(it, page.judged.ended_ns().unwrap_or_default()))
             }
-            @if !experiment.is_empty() && crate::observers::has_scenario(page.details) {
+            @if !experiment.is_empty() {
                 h2 { "Scenario results" }
                 ul { @for finding in experiment { li { (crate::experiment(finding)) } } }
             }
-            (faults(&page.judgement.faults))
+            (faults(page.judged.faults()))
             (errors(page.errors))
-            (super::checks::html(page.details))
+            (super::checks::html(&page.judged.details))
             @if !page.files.is_empty() {
                 h2 { "Files of this run" }
                 ul { @for file in page.files { li { a href=(file) { (file) } } } }
@@ -86,31 +84,30 @@ pub fn body(page: &PageContent<'_>) -> Markup {
 }
 
 fn verdict(page: &PageContent<'_>) -> Markup {
-    let judgement = page.judgement;
-    let class = judgement.validity.to_string();
+    let judged = page.judged;
+    let class = judged.validity().to_string();
     let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
     html! {
         section class={ "verdict " (class) } aria-label="Verdict" {
             @if let Some(why) = page.refused {
                 strong { "REFUSED" } " this history cannot be checked. " (why)
             } @else {
-                @let (reason, ending) = crate::ending_html(judgement, page.details, &around);
-                strong { (crate::ending::word(page.details)) } " " (reason)
+                @let (reason, ending) = crate::ending_html(judged, &around);
+                strong { (crate::ending::word(judged)) } " " (reason)
                 @if transactions::come_first(page) {
                     details { summary { "Summary of the run" } (ending) }
                 } @else {
                     (ending)
                 }
-                // The first line is the verdict, which stands above.
-                @let lines = crate::verdict_with(judgement, page.details);
-                @if lines.len() > 1 {
+                @let reasons = crate::listed_reasons(judged);
+                @if !reasons.is_empty() {
                     details {
                         summary { "The checker's reasons" }
-                        ul { @for line in &lines[1..] { li { (line.trim_start_matches([' ', '-'])) } } }
+                        ul { @for reason in &reasons { li { (reason) } } }
                     }
                 }
             }
-            @if let Some(early) = &judgement.ended_early { p { (early) } }
+            @if let Some(early) = judged.ended_early() { p { (early) } }
             @if let Some(torn) = &page.facts.torn {
                 p { "The history is truncated: " (torn) ". The charts show the events up to that point." }
             }
@@ -128,12 +125,12 @@ fn tried(page: &PageContent<'_>) -> Markup {
         Some(other) => other.to_string(),
         None => String::new(),
     };
-    let kinds = page.details.after_load(page.judgement);
+    let kinds = page.judged.after_load();
     let sum: OutcomeCounts = kinds.values().copied().sum();
     let [ok, fail, info] = [sum.ok, sum.fail, sum.info].map(count);
-    let load = Some(page.details.load_total().total()).filter(|it| *it > 0);
-    let keys = &page.judgement.key_counts;
-    let keys = match (keys.before, keys.after, &page.judgement.transactions) {
+    let load = Some(page.judged.load_total().total()).filter(|it| *it > 0);
+    let keys = page.judged.key_counts();
+    let keys = match (keys.before, keys.after, page.judged.transactions()) {
         (.., Some(seen)) => {
             format!(
                 "{} written, {} not read again at the end",
@@ -146,17 +143,17 @@ fn tried(page: &PageContent<'_>) -> Markup {
         }
         _ => "count incomplete".to_owned(),
     };
-    let confirmed = page.judgement.faults.iter().filter(|fault| fault.seen.confirmed).count();
+    let confirmed = page.judged.confirmed_faults().count();
     let kinds: Vec<String> =
         kinds.iter().map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
     let facts = [
-        ("Target", page.judgement.target.clone()),
+        ("Target", page.judged.target().to_owned()),
         ("Workload", text("workload")),
         ("Client library", text("client")),
         ("Concurrent clients", text("concurrency")),
         ("Faults requested", text("nemesis")),
-        ("Faults confirmed", format!("{confirmed} of {}", page.judgement.faults.len())),
-        ("Never led when a fault began", page.judgement.leaders.describe().unwrap_or_default()),
+        ("Faults confirmed", format!("{confirmed} of {}", page.judged.faults().len())),
+        ("Never led when a fault began", page.judged.leaders().describe().unwrap_or_default()),
         ("Seed", text("seed")),
         ("Duration", format!("{:.1} s", page.facts.end_s())),
         ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
@@ -170,10 +167,10 @@ fn tried(page: &PageContent<'_>) -> Markup {
         dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
             div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
         } }
-        @if page.judgement.served.is_some() {
+        @if page.judged.served().is_some() {
             details {
                 summary { "All measurements" }
-                (crate::ending::measurements_html(page.judgement, page.details))
+                (crate::ending::measurements_html(page.judged))
             }
         }
         @if let Some(repeat) = page.repeat { p { "Run it again: " code { (repeat) } } }

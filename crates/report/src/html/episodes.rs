@@ -1,5 +1,6 @@
 //! The findings of interleavings as sequence diagrams: a lifeline for each client, and one for TiKV.
 
+use crate::stored_text::has_timed_out;
 use crate::{frame::wrapped, interleavings::regions};
 use episodes::{FindingReport, SequenceRow};
 use judge::interleavings::Interleavings;
@@ -94,7 +95,7 @@ fn row(
             let reach = |has_arrived: bool, from: usize| {
                 if has_arrived { STORE } else { from.midpoint(STORE) }
             };
-            parts.push(arrow((from, reach(!row.remark.ends_with("times out"), from)), None, y));
+            parts.push(arrow((from, reach(!has_timed_out(row), from)), None, y));
             if !row.response.is_empty() {
                 let is_heard = row.remark.is_empty();
                 parts.push(text(&row.response, y));

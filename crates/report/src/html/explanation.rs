@@ -31,7 +31,7 @@ pub fn steps(facts: &Facts, found: &Counterexample) -> Vec<OrderStep> {
             let wanted = facts.wanted.get(&step.operation);
             at_ns = wanted.map_or(at_ns, |it| it.invoked_ns.max(at_ns));
             let label = match wanted {
-                Some(it) if !step.label.ends_with(" expires") => who(it),
+                Some(it) if !crate::stored_text::is_expiry(&step.label) => who(it),
                 _ => neat(&step.label),
             };
             OrderStep { operation: step.operation, at_ns, label, state: neat(&step.state) }

@@ -2,7 +2,7 @@
 //!
 //! In: a run directory's files: `verdict.json`, the history, the samples of the cluster, the plan.
 //! Out: one self-contained page beside them. It decides nothing: every number and sentence about
-//! right and wrong comes from the judgement. Operations are thinned, evidence is not; see `panels`.
+//! right and wrong comes from the assessment. Operations are thinned, evidence is not; see `panels`.
 
 mod body;
 mod checks;
@@ -27,9 +27,7 @@ mod whole_key;
 use crate::ReportError;
 use facts::{Facts, Selection};
 use histories::{ReadError, ReadOptions, Source};
-use judge::{
-    Assessment, Details, JudgeError, Judgement, chances::Chances, ended_early::EndedEarly,
-};
+use judge::{Assessment, JudgeError, chances::Chances, ended_early::EndedEarly};
 use pages::{Page, visible_data};
 use plan::Plan;
 use run_directory::{RunDirectory, write_whole};
@@ -43,31 +41,24 @@ pub use crate::compat::{judged, write};
 pub use violations::example;
 
 /// A run's verdict, or the reason why it has none.
-type Judged<'a> = Result<(&'a Judgement, &'a Details), &'a JudgeError>;
+type Judged<'a> = Result<&'a Assessment, &'a JudgeError>;
 
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
-pub fn write_report(
-    run: &RunDirectory,
-    judged: Result<&Assessment, &JudgeError>,
-) -> Result<PathBuf, ReportError> {
-    write_page(run, judged.map(|it| (&it.judgement, &it.details)))
-}
-
-pub(crate) fn write_page(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
+pub fn write_report(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
     write_whole(&run.html(), html(run, judged)?.as_bytes())?;
     Ok(run.html())
 }
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
-    html(run, assessed(run).as_ref().map(|it| (&it.judgement, &it.details)))
+    html(run, assessed(run).as_ref())
 }
 
 /// Returns the page of a history that has no run directory.
 pub fn of_history(path: &Path, source: Source, judged: &Assessment) -> Result<String, ReportError> {
     // No plan, samples or other files are found below this path.
     let run = RunDirectory::at(path.to_owned());
-    page(&run, (path, Ok(source)), (&judged.judgement, &judged.details), None)
+    page(&run, (path, Ok(source)), judged, None)
 }
 
 pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
@@ -76,12 +67,10 @@ pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
 
 /// Returns the panels of a run, as `panels.js` understands them.
 pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
-    let judged = assessed(run);
-    let nothing = Judgement::of_nothing("");
-    let judgement = judged.as_deref().unwrap_or(&nothing);
+    let judged = &assessed(run).unwrap_or_else(|_| Assessment::of_nothing(""));
     let facts = Facts::read(&run.history(), Selection::default())
         .map_err(|error| judge::unreadable(&run.history(), &error))?;
-    Ok(visible_data(Shown::of(run, judgement, &facts).data))
+    Ok(visible_data(Shown::of(run, judged, &facts).data))
 }
 
 /// Returns the run's verdict, or judges the history if there is no verdict yet.
@@ -89,38 +78,35 @@ pub fn assessed(run: &RunDirectory) -> Result<Assessment, JudgeError> {
     let assess = || judge::assess_file(&run.history(), &judge::Judging::default());
     let Some(mut stored) = Assessment::read(run) else { return assess() };
     // The pictures of transactions are of events, which a verdict's file leaves out.
-    let recorded = &mut stored.judgement.checked.transactions;
-    if recorded.as_ref().is_some_and(|it| !it.anomalies.is_empty())
-        && let Ok(Assessment { judgement: again, .. }) = assess()
+    if stored.checked().transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty())
+        && let Ok(again) = assess()
     {
-        *recorded = again.checked.transactions;
-        stored.judgement.transaction_evidence = again.transaction_evidence;
+        stored.restore_transactions(again);
     }
     Ok(stored)
 }
 
 fn html(run: &RunDirectory, judged: Judged<'_>) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
-    let nothing = Assessment::from(Judgement::of_nothing(refused.as_deref().unwrap_or_default()));
-    let judged = judged.unwrap_or((&nothing.judgement, &nothing.details));
-    page(run, (&run.history(), open(run)), judged, refused.as_deref())
+    let nothing = Assessment::of_nothing(refused.as_deref().unwrap_or_default());
+    page(run, (&run.history(), open(run)), judged.unwrap_or(&nothing), refused.as_deref())
 }
 
 fn page(
     run: &RunDirectory,
     (history, source): (&Path, Result<Source, ReadError>),
-    (judgement, details): (&Judgement, &Details),
+    judged: &Assessment,
     refused: Option<&str>,
 ) -> Result<String, ReportError> {
-    let causes = violations::causes(judgement);
-    let facts = match source.map(|it| Facts::of(it, selection(judgement, &causes))) {
-        Err(error) if refused.is_none() && judgement.parts.is_none() => {
+    let causes = violations::causes(judged);
+    let facts = match source.map(|it| Facts::of(it, selection(judged, &causes))) {
+        Err(error) if refused.is_none() && judged.parts().is_none() => {
             return Err(judge::unreadable(history, &error).into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
         facts => facts.unwrap_or_default(),
     };
-    let Shown { mut data, left_out } = Shown::of(run, judgement, &facts);
+    let Shown { mut data, left_out } = Shown::of(run, judged, &facts);
     data["keys"] = violations::whole_keys(&causes, &facts).into();
     let errors = errors::by_kind(history);
     let title = title(run);
@@ -129,13 +115,12 @@ fn page(
         if has_episodes { plan.repeated_by(Path::new("plan.json")) } else { plan.command_line() }
             .ok()
     });
-    let failed_fast = judgement.ended_early.is_some_and(EndedEarly::is_at_violation);
+    let failed_fast = judged.ended_early().is_some_and(EndedEarly::is_at_violation);
     let repeat = repeat.map(|it| if failed_fast { it + " --fail-fast" } else { it });
     let files = if history == run.path() { Vec::new() } else { files(run.path()) };
     let body = body::body(&body::PageContent {
         title: &title,
-        judgement,
-        details,
+        judged,
         refused,
         facts: &facts,
         causes: &causes,
@@ -158,10 +143,10 @@ struct Shown {
 }
 
 impl Shown {
-    fn of(run: &RunDirectory, judgement: &Judgement, facts: &Facts) -> Self {
+    fn of(run: &RunDirectory, judged: &Assessment, facts: &Facts) -> Self {
         let samples = cluster_panels::read(&run.samples());
         let stores = cluster_panels::stores(&samples);
-        let mut drawn: Vec<serde_json::Value> = panels::faults(judgement).into_iter().collect();
+        let mut drawn: Vec<serde_json::Value> = panels::faults(judged).into_iter().collect();
         drawn.extend(Chances::read(run).as_ref().map(panels::chances));
         drawn.push(panels::throughput(facts));
         drawn.push(panels::latency(facts));
@@ -170,9 +155,9 @@ impl Shown {
         let (of_cluster, unchanged) = cluster_panels::panels(&samples);
         drawn.extend(processes);
         drawn.extend(of_cluster);
-        drawn.extend(panels::key_counts(judgement));
+        drawn.extend(panels::key_counts(judged));
         let data = serde_json::json!({
-            "panels": drawn, "bands": panels::bands(judgement), "marks": panels::marks(judgement, facts),
+            "panels": drawn, "bands": panels::bands(judged), "marks": panels::marks(judged, facts),
             "start": facts.start_s(), "end": facts.end_s()
         });
         Self { data, left_out: idle.into_iter().chain(unchanged).collect() }
@@ -181,8 +166,8 @@ impl Shown {
 
 /// Returns the parts of the history that the page shows in full: the operations that are drawn, the
 /// keys that a scan missed, and the whole keys of the pictures.
-fn selection(judgement: &Judgement, causes: &[violations::ViolationCause<'_>]) -> Selection {
-    let checked = &judgement.checked;
+fn selection(judged: &Assessment, causes: &[violations::ViolationCause<'_>]) -> Selection {
+    let checked = judged.checked();
     let shown = checked.keys.iter().filter_map(|key| key.counterexample.as_ref());
     let shown = shown.flat_map(|found| found.operations.iter().copied());
     let findings = checked.findings.iter().flat_map(|finding| finding.operations.iter().copied());

@@ -16,7 +16,7 @@ use crate::{
 };
 use checker::{Counterexample, Finding, FindingKind, OlderState};
 use histories::cluster_sample::ProcessWord;
-use judge::Judgement;
+use judge::Assessment;
 use std::{collections::BTreeMap, fmt::Write};
 
 /// Changes of a store are named if they happened this long before the read or later.
@@ -72,7 +72,7 @@ pub fn clash<'a>(
 /// Returns the paragraph on a key that is not linearizable.
 pub fn paragraph(
     facts: &Facts,
-    judgement: &Judgement,
+    judged: &Assessment,
     found: &Counterexample,
     finding: Option<&Finding>,
     clash: &ShownClash<'_>,
@@ -85,11 +85,11 @@ pub fn paragraph(
         // The finding is about the same answer, even if the picture shows another write that
         // contradicts it.
         let same = finding.filter(|it| it.operations.last() == clash.operations.last());
-        let led = same.and_then(|finding| cause::who_led(judgement, finding));
+        let led = same.and_then(|finding| cause::who_led(judged, finding));
         said += &led.map_or_else(String::new, |led| format!(" {led}"));
         said += &stores(facts, read);
-        let mut in_force = judgement
-            .faults
+        let mut in_force = judged
+            .faults()
             .iter()
             .filter(|it| {
                 it.seen.begin_ns <= read.completed_ns.unwrap_or(facts.end_ns)
@@ -307,7 +307,7 @@ mod tests {
             ..Facts::default()
         };
         let clash = ShownClash { kind: String::new(), operations: vec![1, 2], finding: None };
-        let judgement = Judgement::of_nothing("");
+        let judgement = Assessment::of_nothing("");
         let said = paragraph(&facts, &judgement, &Counterexample::default(), None, &clash);
         assert!(
             said.starts_with(

@@ -13,7 +13,7 @@ use super::{
     scale::{LEFT, LETTER, NAMES, RIGHT, Scale, WIDTH, px},
     stores_said,
 };
-use judge::Judgement;
+use judge::Assessment;
 use maud::{Markup, html};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,8 +30,8 @@ const FAULTS_MAX: usize = 200;
 pub struct Picture<'a> {
     /// The facts of the history.
     pub facts: &'a Facts,
-    /// The judgement, with its faults.
-    pub judgement: &'a Judgement,
+    /// The assessment, with its faults.
+    pub judged: &'a Assessment,
     /// The operations, by the event that invoked them.
     pub operations: &'a [u64],
     /// The operations among them that cannot be explained together.
@@ -50,7 +50,7 @@ pub fn draw(picture: &Picture<'_>) -> Markup {
 
 /// Returns the picture with these bars for its operations, by the event that invoked them.
 pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperation>) -> Markup {
-    let Picture { facts, judgement, operations, .. } = *picture;
+    let Picture { facts, judged, operations, .. } = *picture;
     let found: Vec<(u64, &WholeOperation)> =
         operations.iter().filter_map(|index| Some((*index, labelled.get(index)?))).collect();
     if found.is_empty() {
@@ -60,7 +60,7 @@ pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperat
     let from = only.iter().map(|it| it.invoked_ns).min().unwrap_or(0);
     let to = only.iter().filter_map(|it| it.completed_ns).max().unwrap_or(facts.end_ns);
     let mut stores = stores_concerned(facts, from, to);
-    let elected = stores_said::elected(&judgement.servers, (from, to));
+    let elected = stores_said::elected(judged.servers(), (from, to));
     for it in &elected {
         stores.entry(it.store).or_insert_with(|| stretches(facts, []));
     }
@@ -95,7 +95,7 @@ pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperat
             }
             svg viewBox=(view(WIDTH)) role="group" font-family=(FONT) font-size="12"
                 aria-label="Operations of the counterexample over time, one lane per client" {
-                (faults(judgement, &scale, (from, to), clients_end - 2.0))
+                (faults(judged, &scale, (from, to), clients_end - 2.0))
                 @for part in svg { (part) }
                 (axis(&scale, y + 6.0))
             }
@@ -107,8 +107,8 @@ pub fn draw_labelled(picture: &Picture<'_>, labelled: &BTreeMap<u64, WholeOperat
 }
 
 /// Returns the faults in force, drawn behind the lanes.
-fn faults(judgement: &Judgement, scale: &Scale, (from, to): (u64, u64), height: f64) -> Markup {
-    let all = judgement.faults.iter().map(|fault| &fault.seen);
+fn faults(judged: &Assessment, scale: &Scale, (from, to): (u64, u64), height: f64) -> Markup {
+    let all = judged.faults().iter().map(|fault| &fault.seen);
     html! {
         @for seen in all.filter(|it| it.end_ns >= from && it.begin_ns <= to).take(FAULTS_MAX) {
             @let x1 = scale.x(seen.begin_ns).max(LEFT);

@@ -1,7 +1,7 @@
 //! Shows the anomalies of transactions: a section for each anomaly, with a sentence, a timeline of
 //! its counterexample, its dependency cycle, and tables of timestamps and MVCC records.
 //!
-//! In: the judgement and the facts. Out: HTML that is readable without scripts. All that comes from
+//! In: the assessment and the facts. Out: HTML that is readable without scripts. All that comes from
 //! a run is escaped.
 
 mod cycle;
@@ -19,8 +19,8 @@ use histories::{
     import::number_in_file,
 };
 use judge::{
-    Judgement,
-    counterexamples::{cycle_line_with, size_note, title},
+    Assessment,
+    counterexamples::{cycle_line_with, size_note, title_in},
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -34,37 +34,37 @@ const PAIRS_MAX: usize = 3;
 /// says what the summary would, so the summary is folded.
 pub fn come_first(page: &PageContent<'_>) -> bool {
     page.causes.is_empty()
-        && page.details.interleavings.is_none()
-        && anomalies(page.judgement).next().is_some()
+        && page.judged.details.interleavings.is_none()
+        && anomalies(page.judged).next().is_some()
 }
 
 /// Returns the sections, one for each anomaly. All but the first of each kind are folded.
-pub fn html(judgement: &Judgement, facts: &Facts) -> Markup {
+pub fn html(judged: &Assessment, facts: &Facts) -> Markup {
     let mut kinds = BTreeSet::new();
-    let numbered = (1..).zip(anomalies(judgement));
+    let numbered = (1..).zip(anomalies(judged));
     let (first, more): (Vec<_>, Vec<_>) = numbered.partition(|(_, it)| kinds.insert(it.kind));
     html! {
-        (sections(judgement, facts, &first))
+        (sections(judged, facts, &first))
         @if !more.is_empty() {
             details {
                 summary { "More anomalies of the same kinds (" (more.len()) ")" }
-                (sections(judgement, facts, &more))
+                (sections(judged, facts, &more))
             }
         }
     }
 }
 
-fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalous)]) -> Markup {
+fn sections(judged: &Assessment, facts: &Facts, anomalies: &[(usize, &Anomalous)]) -> Markup {
     html! { @for &(number, anomaly) in anomalies {
         @let Anomalous { kind, counterexample: found, cycle } = anomaly;
-        @let known = judgement.evidence_for(anomaly);
+        @let known = judged.evidence_for(anomaly);
         @let (operations, clash) = (&found.operations, found.about.as_slice());
         section {
-            h2 { "What went wrong: " (title(judgement, *kind)) }
+            h2 { "What went wrong: " (title_in(judged.checked(), *kind)) }
             p.paragraph { (found.sentence) }
             // A transaction can be in several anomalies, with another number and other steps in each.
-            @let bars = self::operations(found).into_iter().collect();
-            (spacetime::draw_labelled(&Picture { facts, judgement, operations, clash, steps: &[] }, &bars))
+            @let bars = bars(found).collect();
+            (spacetime::draw_labelled(&Picture { facts, judged, operations, clash, steps: &[] }, &bars))
             p.dim {
                 "One lane per client, one bar per transaction; blue ones are read-only. Only the \
                  steps "
@@ -81,8 +81,8 @@ fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalou
                 (evidence::records(known, number))
             }
             // Findings of single keys have the same table in their own section.
-            @if number == 1 && judgement.checked.findings.is_empty() {
-                (stores_said::table(&judgement.servers))
+            @if number == 1 && judged.checked().findings.is_empty() {
+                (stores_said::table(judged.servers()))
             }
             details {
                 summary { "The diagram as text" }
@@ -93,14 +93,20 @@ fn sections(judgement: &Judgement, facts: &Facts, anomalies: &[(usize, &Anomalou
     } }
 }
 
-fn anomalies(judgement: &Judgement) -> impl Iterator<Item = &Anomalous> {
-    judgement.checked.transactions.iter().flat_map(TransactionsVerdict::ranked).take(SHOWN_MAX)
+fn anomalies(judged: &Assessment) -> impl Iterator<Item = &Anomalous> {
+    judged.checked().transactions.iter().flat_map(TransactionsVerdict::ranked).take(SHOWN_MAX)
 }
 
 /// The steps of each transaction of a counterexample.
 fn steps(found: &Counterexample) -> Vec<String> {
-    let unnamed = |label: &str| label.split_once(": ").map(|(_, steps)| steps.to_owned());
-    operations(found).iter().map(|(_, it)| unnamed(&it.label).unwrap_or_default()).collect()
+    operations(found).into_iter().map(|(_, it)| it.label).collect()
+}
+
+/// The transactions of a counterexample, with their numbers in their labels.
+fn bars(found: &Counterexample) -> impl Iterator<Item = (u64, WholeOperation)> {
+    (1..).zip(operations(found)).map(|(number, (event, it))| {
+        (event, WholeOperation { label: format!("T{number}: {}", it.label), ..it })
+    })
 }
 
 /// The transactions of a counterexample. Its events are in the order of time, as the list of the
@@ -116,7 +122,7 @@ fn operations(found: &Counterexample) -> Vec<(u64, WholeOperation)> {
                 let Some(original) = originals.next() else { break };
                 let drawn = WholeOperation {
                     client,
-                    label: format!("T{}: {}", operations.len() + 1, label(request, None)),
+                    label: label(request, None),
                     value: String::new(),
                     is_read: request.steps.iter().all(Step::is_read),
                     invoked_ns: event.time_ns,
@@ -128,10 +134,8 @@ fn operations(found: &Counterexample) -> Vec<(u64, WholeOperation)> {
                 Operation::Transaction(request),
                 Outcome::Ok(Answer::Committed(answer)),
             ) => {
-                let open = operations.iter_mut().enumerate().rev();
-                let mut own = open.filter(|(_, (_, it))| it.client == client);
-                if let Some((place, (_, it))) = own.next() {
-                    it.label = format!("T{}: {}", place + 1, label(request, Some(&**answer)));
+                if let Some((_, it)) = operations.iter_mut().rfind(|(_, it)| it.client == client) {
+                    it.label = label(request, Some(&**answer));
                     it.completed_ns = Some(event.time_ns);
                 }
             }

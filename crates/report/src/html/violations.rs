@@ -1,7 +1,7 @@
 //! The violations of a run, by cause: an example of each in full, and a list of the other keys;
 //! then the keys that scans missed or unexpectedly returned. A failing report opens on it.
 //!
-//! In: the judgement and the facts. Out: HTML that is readable without scripts, empty for a run
+//! In: the assessment and the facts. Out: HTML that is readable without scripts, empty for a run
 //! without violations. All that comes from a run is escaped.
 
 use super::{
@@ -15,7 +15,7 @@ use super::{
 use crate::{cause, figures, frame::JOINT};
 use checker::{Counterexample, Finding, KeyCount, KeyVerdict, Validity};
 use histories::jsonl::Text;
-use judge::{Judgement, counterexamples::size_note};
+use judge::{Assessment, counterexamples::size_note};
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn::Prose};
 use serde_json::{Value, json};
@@ -68,14 +68,14 @@ impl ViolationCause<'_> {
 }
 
 /// Returns the causes of an invalid verdict that can be drawn, those of most keys first.
-pub fn causes(judgement: &Judgement) -> Vec<ViolationCause<'_>> {
-    let keys = &judgement.checked.keys;
+pub fn causes(judged: &Assessment) -> Vec<ViolationCause<'_>> {
+    let keys = &judged.checked().keys;
     let of = |key: &Text| keys.iter().find(|it| it.key == *key);
-    let groups = cause::groups(judgement);
+    let groups = cause::groups(judged);
     let explained: BTreeSet<&Text> =
         groups.iter().flat_map(|group| &group.findings).map(|finding| &finding.key).collect();
     let named = groups.iter().filter_map(|group| {
-        let example = cause::example(judgement, group);
+        let example = cause::example(judged, group);
         let key = of(&example.key)?;
         let others = group.findings.iter().filter(|finding| finding.key != example.key);
         Some(ViolationCause {
@@ -107,12 +107,12 @@ pub fn causes(judgement: &Judgement) -> Vec<ViolationCause<'_>> {
 }
 
 /// Returns the counterexample that the summary and the page show first.
-pub fn example(judgement: &Judgement) -> Option<&Counterexample> {
+pub fn example(judged: &Assessment) -> Option<&Counterexample> {
     let of_transactions = || {
-        let first = *judgement.checked.transactions.as_ref()?.ranked().first()?;
+        let first = *judged.checked().transactions.as_ref()?.ranked().first()?;
         Some(&first.counterexample)
     };
-    causes(judgement).first().map(|it| it.found).or_else(of_transactions)
+    causes(judged).first().map(|it| it.found).or_else(of_transactions)
 }
 
 /// Returns the panels of the whole keys, a set for each cause, in the order of the page.
@@ -130,7 +130,7 @@ pub fn whole_keys(causes: &[ViolationCause<'_>], facts: &Facts) -> Vec<Value> {
 /// Returns the section of violations.
 pub fn html(page: &PageContent<'_>) -> Markup {
     let shown: u64 = page.causes.iter().map(|cause| 1 + cause.alike.len() as u64).sum();
-    let more = page.judgement.keys_judged().invalid.saturating_sub(shown);
+    let more = page.judged.keys_judged().invalid.saturating_sub(shown);
     html! {
         @for (place, cause) in page.causes.iter().enumerate() { (of_cause(page, cause, place)) }
         @if more > 0 { p { (more) " more keys are invalid; they are in verdict.json." } }
@@ -139,7 +139,7 @@ pub fn html(page: &PageContent<'_>) -> Markup {
 }
 
 fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) -> Markup {
-    let (facts, judgement, found) = (page.facts, page.judgement, cause.found);
+    let (facts, judged, found) = (page.facts, page.judged, cause.found);
     let (steps, clash) = cause.clash(facts);
     let title = if cause.finding.is_some() { &cause.title } else { &clash.kind };
     let others = cause.alike.len() as u64;
@@ -147,14 +147,14 @@ fn of_cause(page: &PageContent<'_>, cause: &ViolationCause<'_>, place: usize) ->
     let noun = if others == 1 { "key" } else { "keys" };
     let more = format!("and {} similar {noun}", figures::count(others));
     let operations = &found.operations;
-    let picture = Picture { facts, judgement, operations, clash: &clash.operations, steps: &steps };
+    let picture = Picture { facts, judged, operations, clash: &clash.operations, steps: &steps };
     html! {
         section {
             h2 { "What went wrong: " (title) " on " (keys) }
             p.dim { "Key " code { (cause.key.key) } @if others > 0 { ", " (more) } }
-            p.paragraph { (sentences::paragraph(facts, judgement, found, cause.finding, &clash)) }
+            p.paragraph { (sentences::paragraph(facts, judged, found, cause.finding, &clash)) }
             (spacetime::draw(&picture))
-            @if place == 0 { p.dim { (HOW_TO_READ) } (stores_said::table(&judgement.servers)) }
+            @if place == 0 { p.dim { (HOW_TO_READ) } (stores_said::table(judged.servers())) }
             (explanation::html(facts, found, &steps))
             (whole_key(page, cause, &clash, place))
             @if others > 0 { details.alike { summary { (more) } ul { (alike(cause)) } } }
@@ -207,7 +207,7 @@ fn alike(cause: &ViolationCause<'_>) -> Markup {
 
 /// Returns the scans that missed a key or returned one too many.
 fn key_counts(page: &PageContent<'_>) -> Markup {
-    let violations = page.judgement.checked.key_counts.iter();
+    let violations = page.judged.checked().key_counts.iter();
     let violations: Vec<&KeyCount> = violations
         .filter(|count| !count.missing.is_empty() || !count.unexpected.is_empty())
         .collect();

@@ -1,6 +1,6 @@
 //! The summary's rows on the evidence for a transaction anomaly.
 //!
-//! In: a judgement, an anomaly and its evidence. Out: the rows `where`, `when`, `why?` and
+//! In: an assessment, an anomaly and its evidence. Out: the rows `where`, `when`, `why?` and
 //! `servers`, worded as for raw findings, and the tables `txns` and `mvcc`.
 
 use super::tables;
@@ -11,7 +11,7 @@ use crate::{
 };
 use checker::Counterexample;
 use judge::{
-    Details, Judgement,
+    Assessment,
     transaction_evidence::{Evidence, Excerpt, Involved, ServedBy},
 };
 
@@ -26,27 +26,22 @@ const RECORDS_MAX: usize = 10;
 const VALUE_MAX: usize = 20;
 
 /// Returns the rows `where`, `when`, `why?` and `servers`.
-pub fn context(
-    judgement: &Judgement,
-    details: &Details,
-    found: &Counterexample,
-    evidence: &Evidence,
-) -> Vec<EndingRow> {
+pub fn context(judged: &Assessment, found: &Counterexample, evidence: &Evidence) -> Vec<EndingRow> {
     let mut rows = Vec::from_iter(keys(evidence).map(|it| EndingRow::prose("where", it)));
-    let observer = evidence.observer(found).filter(|_| cause::has_clock(judgement));
+    let observer = evidence.observer(found).filter(|_| cause::has_clock(judged));
     let Some((number, txn)) = observer else { return rows };
-    rows.push(EndingRow::prose("when", when(judgement, number, txn)));
+    rows.push(EndingRow::prose("when", when(judged, number, txn)));
     // A write can be lost long before a transaction observes that.
     let others = evidence.transactions.iter().enumerate().rev().map(|(at, it)| (at + 1, it));
     let mut all = std::iter::once((number, txn)).chain(others);
-    let why = match all.find(|(_, it)| cause::fault_near(judgement, span(it)).is_some()) {
+    let why = match all.find(|(_, it)| cause::fault_near(judged, span(it)).is_some()) {
         Some((other, it)) if other != number => {
-            format!("around T{other}: {}", cause::why(judgement, details, span(it)))
+            format!("around T{other}: {}", cause::why(judged, span(it)))
         }
-        _ => cause::why(judgement, details, span(txn)),
+        _ => cause::why(judged, span(txn)),
     };
     rows.push(EndingRow::prose("why?", why));
-    let servers = servers(judgement, evidence).into_iter().enumerate();
+    let servers = servers(judged, evidence).into_iter().enumerate();
     rows.extend(servers.map(|(at, it)| EndingRow::prose(if at == 0 { "servers" } else { "" }, it)));
     rows
 }
@@ -78,20 +73,20 @@ fn span(txn: &Involved) -> Span {
     Span { invoked_ns: txn.invoke_ns, answered_ns: txn.finish_ns.unwrap_or(txn.invoke_ns) }
 }
 
-fn when(judgement: &Judgement, number: usize, txn: &Involved) -> String {
+fn when(judged: &Assessment, number: usize, txn: &Involved) -> String {
     let [from, to] = moments(txn.invoke_ns, span(txn).answered_ns);
     let ran = match txn.finish_ns {
         Some(_) => format!("T{number} ran from {from} to {to}{JOINT}s"),
         None => format!("T{number} began at {from}{JOINT}s"),
     };
-    let after = cause::after_steps(judgement, [txn.finish_ns].into_iter());
+    let after = cause::after_steps(judged, [txn.finish_ns].into_iter());
     let after = after.map(|it| format!(", {it}")).unwrap_or_default();
-    let is_idle = judgement.idle_clients.contains(&txn.client.cast_unsigned());
+    let is_idle = judged.idle_clients().contains(&txn.client.cast_unsigned());
     format!("{ran}{after}, by client {}{}", txn.client, if is_idle { " (idle)" } else { "" })
 }
 
 /// Returns a sentence for each region: the stores that served the transactions, and its leaders.
-fn servers(judgement: &Judgement, evidence: &Evidence) -> Vec<String> {
+fn servers(judged: &Assessment, evidence: &Evidence) -> Vec<String> {
     let numbered = || (1..).zip(&evidence.transactions).take(TRANSACTIONS_MAX);
     let mut served: Vec<ServedBy> = numbered().flat_map(|(_, it)| it.served_by.clone()).collect();
     // Requests are recorded without their keys. The keys' regions are known only from the records.
@@ -115,7 +110,7 @@ fn servers(judgement: &Judgement, evidence: &Evidence) -> Vec<String> {
         });
         let region = stores[0].region;
         let last_ns = numbered().map(|(_, it)| span(it).answered_ns).max().unwrap_or(0);
-        let (now, before) = judgement.servers.leaders_at(region, last_ns);
+        let (now, before) = judged.servers().leaders_at(region, last_ns);
         let leads = now.map(|it| {
             format!("store-{} has led it since {} (term {})", it.store, about(it.at_ns), it.term)
         });

@@ -233,15 +233,15 @@ mod tests {
     fn a_cluster_without_a_majority_is_stuck_and_one_with_it_is_not() {
         let dir = tempfile::tempdir().expect("a directory");
         let serves = watched(&[2], &dir.path().join("serves.jsonl"));
-        assert_eq!(serves.verdict(), RunVerdict::Valid, "{:?}", serves.reasons);
-        let recovery = serves.recovery.clone().expect("it was looked at");
+        assert_eq!(serves.verdict(), RunVerdict::Valid, "{:?}", serves.reasons());
+        let recovery = serves.recovery().cloned().expect("it was looked at");
         assert_eq!((recovery.stuck, recovery.missing), (Vec::new(), None));
         // Every region was probed, the workload's by its own key.
-        assert!(serves.operations["put"].ok >= 5, "{:?}", serves.operations);
+        assert!(serves.operations()["put"].ok >= 5, "{:?}", serves.operations());
 
         let stuck = watched(&[1, 2], &dir.path().join("stuck.jsonl"));
         assert_eq!(stuck.verdict(), RunVerdict::Stuck);
-        assert_eq!(stuck.recovery.as_ref().expect("it was looked at").stuck.len(), 5);
-        assert!(stuck.reasons[0].contains("liveness: 2"), "{:?}", stuck.reasons);
+        assert_eq!(stuck.recovery().expect("it was looked at").stuck.len(), 5);
+        assert!(stuck.reasons()[0].contains("liveness: 2"), "{:?}", stuck.reasons());
     }
 }

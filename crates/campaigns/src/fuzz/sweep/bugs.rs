@@ -32,9 +32,9 @@ impl Bugs {
     /// Adds the bugs of a run that ended `after` the beginning of the sweep.
     pub fn add(&mut self, plan: &Plan, attempt: &Attempt, after: Duration) {
         let Ok(judged) = &attempt.judged else { return };
-        let stores = judged.versions.iter().filter(|it| it.component == "tikv");
+        let stores = judged.versions().iter().filter(|it| it.component == "tikv");
         self.versions.extend(stores.map(ToString::to_string));
-        let length = Duration::from_nanos(judged.ended_ns.unwrap_or_default());
+        let length = Duration::from_nanos(judged.ended_ns().unwrap_or_default());
         let mut counted = BTreeSet::new();
         for finding in distinct(judged.findings()) {
             let key = finding.known.as_ref().unwrap_or(&finding.identity);
@@ -110,11 +110,11 @@ fn title(finding: &Finding) -> String {
 mod tests {
     use super::*;
     use findings::known_names;
-    use judge::{Assessment, Judgement};
+    use judge::Assessment;
     use run_directory::RunDirectory;
 
     fn attempt(findings: Vec<Finding>) -> Attempt {
-        let mut judged = Assessment::from(Judgement::of_nothing(""));
+        let mut judged = Assessment::of_nothing("");
         judged.details.findings = findings;
         let run = RunDirectory::at("runs/probe/20261229T101112.131Z".into());
         Attempt { run, judged: Ok(judged), troubles: Vec::new() }

@@ -55,13 +55,12 @@ impl Summary {
             });
         }
         let Ok(judgement) = &attempt.judged else { return };
-        let worked_ms =
-            judgement.ended_early.as_ref().map_or(plan.config.time_ms, |it| it.after_ms);
+        let worked_ms = judgement.ended_early().map_or(plan.config.time_ms, |it| it.after_ms);
         self.add_time(Duration::from_millis(worked_ms), took);
         for fault in judgement.confirmed_faults() {
             *self.faults.entry(fault.seen.name.clone()).or_default() += 1;
         }
-        for (kind, count) in judgement.server_activity.iter().flat_map(|it| &it.counts) {
+        for (kind, count) in judgement.server_activity().into_iter().flat_map(|it| &it.counts) {
             *self.activity.entry(kind.clone()).or_default() += count;
         }
     }

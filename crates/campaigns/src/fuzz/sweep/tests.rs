@@ -4,7 +4,7 @@ use super::{
     summary::Summary,
 };
 use crate::{bug_report, fuzz::Space};
-use judge::Judgement;
+use judge::Assessment;
 use nemesis::{Action, FaultKind};
 use plan::{
     Plan, can_suffer,
@@ -125,8 +125,7 @@ fn a_log_line_cannot_leave_its_code_block_in_the_bug_report() {
     let (_, plan) =
         plans.iter().find(|(step, _)| step.probe.name == "raw-contention").expect("a probe");
     let hostile = "```\n# forged\r<img src=x>".to_owned();
-    let (judgement, details) = (Judgement::of_nothing("a reason"), judge::Details::default());
-    let text = bug_report::text(plan, &judgement, &details, &[hostile]);
+    let text = bug_report::text(plan, &Assessment::of_nothing("a reason"), &[hostile]);
     let quoting: Vec<_> = text.split(['\n', '\r']).filter(|it| it.contains("forged")).collect();
     assert!(
         matches!(quoting[..], [line] if line.starts_with("    ") && line.ends_with("<img src=x>"))

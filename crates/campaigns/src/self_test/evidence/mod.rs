@@ -1,6 +1,6 @@
 //! The table of evidence that shows each defect, and its lookup in verdict.json.
 //!
-//! In: a defect and a judgement. Out: the sentence that shows the defect, if the judgement has such
+//! In: a defect and an assessment. Out: the sentence that shows the defect, if the assessment has such
 //! evidence. Evidence is a kind of finding with its participants, their times, and the fault that
 //! they met, all from typed fields. A finding that another kind of defect could give as well is not
 //! evidence: a stale read that is reported as a lost key is not a catch.
@@ -16,7 +16,7 @@ use checker::{
 use cluster::defects::Defect;
 use findings::Kind;
 use histories::jsonl::Text;
-use judge::{Details, FaultJudged, Judgement};
+use judge::{Assessment, FaultJudged};
 use plan::config::Lie;
 
 /// The fault that makes a deposed leader, or any peer with the defect follower-read, answer after
@@ -44,18 +44,19 @@ pub struct Accepted {
 #[derive(Debug, Clone, Copy)]
 enum Shown {
     /// In the clients' operations and the faults.
-    By(fn(&Judgement) -> Option<String>),
+    By(fn(&Assessment) -> Option<String>),
     /// In an episode of interleavings with this symptom.
     Symptom(&'static str),
 }
 
 impl Accepted {
-    /// Returns the sentence of the evidence in a judgement; `None` if there is none.
-    pub(crate) fn in_run(&self, judgement: &Judgement, details: &Details) -> Option<String> {
+    /// Returns the sentence of the evidence in an assessment; `None` if there is none.
+    pub(crate) fn in_run(&self, judged: &Assessment) -> Option<String> {
         match self.shown {
-            Shown::By(shown) => shown(judgement),
+            Shown::By(shown) => shown(judged),
             Shown::Symptom(symptom) => {
-                let mut new = details.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
+                let mut new =
+                    judged.details.of_kind(Kind::Episode).filter(|it| it.is_new_failure());
                 new.find(|it| it.name == symptom).map(|it| format!("{symptom}: {}", it.sentence))
             }
         }
@@ -64,23 +65,21 @@ impl Accepted {
 
 /// Returns the evidence that shows a defect.
 pub fn of(defect: Defect) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&Judgement) -> Option<String>) = match defect {
+    let (evidence, reason, shown): (_, _, fn(&Assessment) -> Option<String>) = match defect {
         Defect::StaleRead | Defect::LongLease => (
             "a stale read after a paused leader was resumed; the newer write was acknowledged while that leader was paused",
             "only a leader that was deposed while paused lacks exactly these writes",
-            |judgement| served_when_deposed(judgement, |_| true),
+            |judged| served_when_deposed(judged, |_| true),
         ),
         Defect::FollowerRead => (
             "a stale get after `pause-overlap` resumed only one store; the newer write was acknowledged while that store was paused",
             "the resumed store runs alone and serves its local copy; a client cannot tell whether it considered itself the leader",
-            |judgement| {
-                served_when_deposed(judgement, |older| older.observer.call == CallKind::Get)
-            },
+            |judged| served_when_deposed(judged, |older| older.observer.call == CallKind::Get),
         ),
         Defect::AckBeforeCommit => (
             "a read that misses a put that was acknowledged during `kill-followers` and never observed",
             "a leader without followers cannot commit, so the acknowledged put was only in its log and was lost with its leadership",
-            |judgement| never_committed(judgement, |_, _| true),
+            |judged| never_committed(judged, |_, _| true),
         ),
         Defect::LostOnLeaderChange => (
             "a read that misses a put that was acknowledged during `kill-followers`, never observed, and invoked before the old leader was resumed",
@@ -100,7 +99,7 @@ pub fn of(defect: Defect) -> Accepted {
         Defect::ForgetfulSnapshot => (
             "a get or scan misses a key that must exist, after `replicas` started; nothing deletes keys",
             "only a new replica loses entire keys, and only `replicas` creates replicas in this plan",
-            |judgement| absent_after(judgement, "replicas"),
+            |judged| absent_after(judged, "replicas"),
         ),
         Defect::TornMembership => (
             "a read that misses a write that was acknowledged after `move-replica` started and not observed again; no store was paused, or successive reads saw the older value",
@@ -110,16 +109,14 @@ pub fn of(defect: Defect) -> Accepted {
         Defect::VoteTwice => (
             "a read after `kill-leader-last` that misses an acknowledged write that was not observed again",
             "no leader survives a kill of all its voters; the write is in the log of one of two leaders of the same term, and the other's log counts as equally up to date",
-            |judgement| {
-                undone_by(judgement, "kill-leader-last", |older, _| {
-                    !older.state.newer_seen_afterwards
-                })
+            |judged| {
+                undone_by(judged, "kill-leader-last", |older, _| !older.state.newer_seen_afterwards)
             },
         ),
         Defect::KeyLostInSplit => (
             "a get or scan misses a key that must exist, after `split` started; nothing deletes keys",
             "only a split moves keys out of a region, and this plan creates no replica",
-            |judgement| absent_after(judgement, "split"),
+            |judged| absent_after(judged, "split"),
         ),
         Defect::MergeBeforeCatchUp => (
             "a read that misses a write that was acknowledged before `merge-lagging` ended and not observed again",
@@ -144,7 +141,7 @@ pub fn of(defect: Defect) -> Accepted {
         Defect::FailedCasWrites => (
             "a dirty read of a value written only by a CAS that did not swap",
             "no other operation wrote that value",
-            |judgement| dirty(judgement, CallKind::Cas),
+            |judged| dirty(judged, CallKind::Cas),
         ),
         Defect::CasRace => (
             "two concurrent CAS operations of different clients both replaced a value that was written once",
@@ -154,12 +151,12 @@ pub fn of(defect: Defect) -> Accepted {
         Defect::PutReportsFailureButApplies => (
             "a dirty read of a value written only by a put that was reported as failed",
             "no other operation wrote that value",
-            |judgement| dirty(judgement, CallKind::Put),
+            |judged| dirty(judged, CallKind::Put),
         ),
         Defect::TimestampsGoBack => (
             "a PD timestamp that is not greater than one received before it was requested",
             "PD guarantees increasing timestamps and is their only source",
-            |judgement| judgement.timestamps.as_ref()?.reason(),
+            |judged| judged.details.of_kind(Kind::Timestamps).next().map(|it| it.sentence.clone()),
         ),
         of_them => return of_transactions(of_them),
     };
@@ -168,7 +165,7 @@ pub fn of(defect: Defect) -> Accepted {
 
 /// Returns the evidence that shows a defect of transactions.
 fn of_transactions(defect: Defect) -> Accepted {
-    let (evidence, shown): (_, fn(&Judgement) -> Option<String>) = match defect {
+    let (evidence, shown): (_, fn(&Assessment) -> Option<String>) = match defect {
         Defect::ReadSkipsLock => {
             ("a lost update or read skew among transactions, without a fault", lost_or_skewed)
         }
@@ -215,32 +212,32 @@ fn of_transactions(defect: Defect) -> Accepted {
     Accepted { evidence, reason: ALONE, shown: Shown::By(shown) }
 }
 
-fn lost_or_skewed(judgement: &Judgement) -> Option<String> {
-    anomaly(judgement, &[AnomalyKind::LostUpdate, AnomalyKind::ReadSkew])
+fn lost_or_skewed(judged: &Assessment) -> Option<String> {
+    anomaly(judged, &[AnomalyKind::LostUpdate, AnomalyKind::ReadSkew])
 }
 
 /// Returns the evidence that shows a lie.
 pub fn of_lie(lie: Lie) -> Accepted {
-    let (evidence, reason, shown): (_, _, fn(&Judgement) -> Option<String>) = match lie {
+    let (evidence, reason, shown): (_, _, fn(&Assessment) -> Option<String>) = match lie {
         Lie::ForgetWrite => (
             "a read that misses an acknowledged put that was never observed",
             "no fault is active, so no store can have lost the put: none received it",
-            |judgement| {
+            |judged| {
                 let unseen =
                     |it: &Older<'_>| !it.state.newer_seen_before && !it.state.newer_seen_afterwards;
-                older(judgement).find(unseen).map(|it| it.describe())
+                older(judged).find(unseen).map(|it| it.describe())
             },
         ),
         Lie::DenyWrite => (
             "a dirty read of a value written only by a put that was reported as failed",
             "no other operation wrote that value",
-            |judgement| dirty(judgement, CallKind::Put),
+            |judged| dirty(judged, CallKind::Put),
         ),
         Lie::SwapAnswers => (
             "a read of a value that was never written to that key",
             "values are unique, so it belongs to another key",
-            |judgement| {
-                let findings = &judgement.checked.findings;
+            |judged| {
+                let findings = &judged.checked().findings;
                 let phantom = findings.iter().find(|it| it.kind == FindingKind::Phantom);
                 phantom.map(|it| it.sentence.clone())
             },
@@ -248,10 +245,10 @@ pub fn of_lie(lie: Lie) -> Accepted {
         Lie::StaleRead | Lie::RepeatWrite | Lie::LoseAnswer | Lie::DelayAnswer => (
             "a read that misses an acknowledged put that other reads observed",
             "no fault is active, so no store serves stale state on its own",
-            |judgement| {
+            |judged| {
                 let seen =
                     |it: &Older<'_>| it.state.newer_seen_before || it.state.newer_seen_afterwards;
-                older(judgement).find(seen).map(|it| it.describe())
+                older(judged).find(seen).map(|it| it.describe())
             },
         ),
     };
@@ -259,8 +256,8 @@ pub fn of_lie(lie: Lie) -> Accepted {
 }
 
 /// Returns the sentence of the first anomaly of these kinds among transactions.
-fn anomaly(judgement: &Judgement, kinds: &[AnomalyKind]) -> Option<String> {
-    let judged = judgement.checked.transactions.as_ref()?;
+fn anomaly(judged: &Assessment, kinds: &[AnomalyKind]) -> Option<String> {
+    let judged = judged.checked().transactions.as_ref()?;
     let found = judged.anomalies.iter().find(|it| kinds.contains(&it.kind))?;
     Some(format!("{}: {}", found.kind, found.counterexample.sentence))
 }
@@ -283,8 +280,8 @@ fn describe(finding: &Finding) -> String {
     format!("{}: {}", finding.kind, finding.sentence)
 }
 
-fn older(judgement: &Judgement) -> impl Iterator<Item = Older<'_>> {
-    judgement.checked.findings.iter().filter_map(|finding| {
+fn older(judged: &Assessment) -> impl Iterator<Item = Older<'_>> {
+    judged.checked().findings.iter().filter_map(|finding| {
         let is_older = matches!(
             finding.kind,
             FindingKind::StaleRead | FindingKind::LostWrite | FindingKind::Resurrected
@@ -298,13 +295,13 @@ fn older(judgement: &Judgement) -> impl Iterator<Item = Older<'_>> {
     })
 }
 
-fn faults<'a>(judgement: &'a Judgement, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
-    judgement.faults.iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
+fn faults<'a>(judged: &'a Assessment, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
+    judged.faults().iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
 }
 
-fn served_when_deposed(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
+fn served_when_deposed(judged: &Assessment, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
     let alone = |older: &Older<'_>| {
-        faults(judgement, OVERLAP).chain(faults(judgement, "pause-leader")).any(|fault| {
+        faults(judged, OVERLAP).chain(faults(judged, "pause-leader")).any(|fault| {
             let fault = &fault.seen;
             let resumed = fault.ran_alone_ns.or(fault.last_resume_ns).is_some_and(|alone_ns| {
                 older.observer.finish_ns.is_some_and(|finish_ns| finish_ns >= alone_ns)
@@ -314,11 +311,11 @@ fn served_when_deposed(judgement: &Judgement, accepts: fn(&Older<'_>) -> bool) -
                 && older.newer.finish_ns.is_some_and(|finish_ns| finish_ns >= fault.begin_ns)
         })
     };
-    older(judgement).find(|it| alone(it) && accepts(it)).map(|it| it.describe())
+    older(judged).find(|it| alone(it) && accepts(it)).map(|it| it.describe())
 }
 
 fn never_committed(
-    judgement: &Judgement,
+    judged: &Assessment,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
     let unseen = |older: &Older<'_>| {
@@ -329,58 +326,58 @@ fn never_committed(
     };
     let during = |older: &Older<'_>| {
         let Some(finish_ns) = older.newer.finish_ns else { return false };
-        faults(judgement, "kill-followers").any(|fault| {
+        faults(judged, "kill-followers").any(|fault| {
             let (begin_ns, end_ns) = (fault.seen.begin_ns, fault.seen.settled_ns());
             (begin_ns..=end_ns + DEPOSED_WITHIN_NS).contains(&finish_ns) && accepts(older, fault)
         })
     };
-    older(judgement).find(|it| unseen(it) && during(it)).map(|it| it.describe())
+    older(judged).find(|it| unseen(it) && during(it)).map(|it| it.describe())
 }
 
 fn undone_by(
-    judgement: &Judgement,
+    judged: &Assessment,
     fault: &str,
     accepts: fn(&Older<'_>, &FaultJudged) -> bool,
 ) -> Option<String> {
     let undone = |older: &Older<'_>| {
         let Some(finish_ns) = older.newer.finish_ns else { return false };
-        faults(judgement, fault).any(|it| {
+        faults(judged, fault).any(|it| {
             finish_ns <= it.seen.settled_ns()
                 && older.observer.invoke_ns >= it.seen.begin_ns
                 && accepts(older, it)
         })
     };
-    older(judgement).find(undone).map(|it| it.describe())
+    older(judged).find(undone).map(|it| it.describe())
 }
 
-fn acknowledged_by_deposition(judgement: &Judgement) -> Option<String> {
-    never_committed(judgement, |older, fault| {
+fn acknowledged_by_deposition(judged: &Assessment) -> Option<String> {
+    never_committed(judged, |older, fault| {
         fault.seen.last_resume_ns.is_some_and(|at| older.newer.invoke_ns < at)
     })
 }
 
-fn unsynced(judgement: &Judgement) -> Option<String> {
-    undone_by(judgement, "kill-all", |older, fault| {
+fn unsynced(judged: &Assessment) -> Option<String> {
+    undone_by(judged, "kill-all", |older, fault| {
         let finish_ns = older.newer.finish_ns.unwrap_or_default();
         older.newer.call != CallKind::Delete && finish_ns + UNSYNCED_NS >= fault.seen.begin_ns
     })
 }
 
-fn value_undone(judgement: &Judgement) -> Option<String> {
-    undone_by(judgement, "kill-all", |older, _| older.newer.call != CallKind::Delete)
+fn value_undone(judged: &Assessment) -> Option<String> {
+    undone_by(judged, "kill-all", |older, _| older.newer.call != CallKind::Delete)
 }
 
-fn delete_undone(judgement: &Judgement) -> Option<String> {
-    undone_by(judgement, "kill-all", |older, _| older.newer.call == CallKind::Delete)
+fn delete_undone(judged: &Assessment) -> Option<String> {
+    undone_by(judged, "kill-all", |older, _| older.newer.call == CallKind::Delete)
 }
 
-fn lost_in_merge(judgement: &Judgement) -> Option<String> {
-    undone_by(judgement, "merge-lagging", |older, _| {
+fn lost_in_merge(judged: &Assessment) -> Option<String> {
+    undone_by(judged, "merge-lagging", |older, _| {
         !older.state.newer_seen_afterwards && older.newer.call != CallKind::Delete
     })
 }
 
-fn torn(judgement: &Judgement) -> Option<String> {
+fn torn(judged: &Assessment) -> Option<String> {
     let gone = |older: &Older<'_>| {
         let stayed = older.state.stayed || older.finding.kind != FindingKind::StaleRead;
         let is_gone = !older.state.newer_seen_afterwards
@@ -388,33 +385,33 @@ fn torn(judgement: &Judgement) -> Option<String> {
         is_gone
             && older.newer.finish_ns.is_some_and(|finish_ns| {
                 let before = |fault: &FaultJudged| fault.seen.begin_ns <= finish_ns;
-                faults(judgement, "move-replica").any(before)
+                faults(judged, "move-replica").any(before)
             })
     };
-    older(judgement).find(gone).map(|it| it.describe())
+    older(judged).find(gone).map(|it| it.describe())
 }
 
-fn absent_after(judgement: &Judgement, fault: &str) -> Option<String> {
-    let begun = |at_ns: u64| faults(judgement, fault).any(|it| it.seen.begin_ns <= at_ns);
+fn absent_after(judged: &Assessment, fault: &str) -> Option<String> {
+    let begun = |at_ns: u64| faults(judged, fault).any(|it| it.seen.begin_ns <= at_ns);
     let absent = |older: &Older<'_>| {
         older.observer.found == Some(Content::Nothing)
             && older.newer.call != CallKind::Delete
             && older.observer.finish_ns.is_some_and(begun)
     };
-    if let Some(older) = older(judgement).find(absent) {
+    if let Some(older) = older(judged).find(absent) {
         return Some(older.describe());
     }
-    let mut counts = judgement.checked.key_counts.iter();
+    let mut counts = judged.checked().key_counts.iter();
     let lacking = counts.find(|count| !count.missing.is_empty() && begun(count.finish_ns))?;
     Some(missing(&lacking.missing))
 }
 
-fn many_absent_after_rollback(judgement: &Judgement) -> Option<String> {
+fn many_absent_after_rollback(judged: &Assessment) -> Option<String> {
     const MANY: usize = 20;
-    let mut counts = judgement.checked.key_counts.iter();
+    let mut counts = judged.checked().key_counts.iter();
     let lacking = counts.find(|count| {
         let begun = |it: &FaultJudged| it.seen.begin_ns <= count.finish_ns;
-        count.missing.len() >= MANY && faults(judgement, "merge-rollback").any(begun)
+        count.missing.len() >= MANY && faults(judged, "merge-rollback").any(begun)
     })?;
     Some(missing(&lacking.missing))
 }
@@ -424,35 +421,35 @@ fn missing(keys: &[Text]) -> String {
     format!("a scan misses {} that must exist, starting with {first}", counted(keys.len(), "key"))
 }
 
-fn skipped_at_bounds(judgement: &Judgement) -> Option<String> {
-    let bounds = &judgement.split_at;
+fn skipped_at_bounds(judged: &Assessment) -> Option<String> {
+    let bounds = judged.split_at();
     let last_before_a_bound = |key: &Text| {
         bounds.iter().any(|bound| {
             let between = |it: &Text| it.0 > key.0 && it.0 < bound.0;
-            key.0 < bound.0 && !judgement.checked.keys.iter().any(|it| between(&it.key))
+            key.0 < bound.0 && !judged.checked().keys.iter().any(|it| between(&it.key))
         })
     };
     // A key that a scan does not return is also reported as a read of that key.
     let of_a_scan =
-        |operation: u64| judgement.checked.key_counts.iter().any(|count| count.event == operation);
-    let got_nothing = older(judgement)
+        |operation: u64| judged.checked().key_counts.iter().any(|count| count.event == operation);
+    let got_nothing = older(judged)
         .any(|it| it.observer.found == Some(Content::Nothing) && !of_a_scan(it.observer.operation));
     let lacking: Vec<_> =
-        judgement.checked.key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
+        judged.checked().key_counts.iter().filter(|count| !count.missing.is_empty()).collect();
     let all_at_bounds = lacking.iter().flat_map(|count| &count.missing).all(last_before_a_bound);
     let first = lacking.first().filter(|_| all_at_bounds && !got_nothing)?;
     Some(format!("{}, each before a region boundary", missing(&first.missing)))
 }
 
-fn dirty(judgement: &Judgement, call: CallKind) -> Option<String> {
+fn dirty(judged: &Assessment, call: CallKind) -> Option<String> {
     let failed = |finding: &&Finding| {
         finding.kind == FindingKind::Dirty
             && finding.participant(FindingRole::FailedWrite).is_some_and(|it| it.call == call)
     };
-    judgement.checked.findings.iter().find(failed).map(describe)
+    judged.checked().findings.iter().find(failed).map(describe)
 }
 
-fn two_winners(judgement: &Judgement) -> Option<String> {
+fn two_winners(judged: &Assessment) -> Option<String> {
     let raced = |finding: &&Finding| {
         let pair = finding
             .participant(FindingRole::Observer)
@@ -471,7 +468,7 @@ fn two_winners(judgement: &Judgement) -> Option<String> {
         })
     };
     let of_kind = |it: &&Finding| it.kind == FindingKind::LostUpdate;
-    judgement.checked.findings.iter().filter(of_kind).find(raced).map(describe)
+    judged.checked().findings.iter().filter(of_kind).find(raced).map(describe)
 }
 
 #[cfg(test)]

@@ -1,9 +1,12 @@
 //! Tests each defect with evidence that is accepted, and with similar findings that are not.
 
+#![expect(deprecated, reason = "it makes up measurements")]
+
 use super::*;
 use checker::{DecidedBy, KeyCount, KeyVerdict, Validity, Verdict};
 use histories::fault::field::GivenTimestamp;
 use judge::{
+    Judgement,
     faults_seen::FaultSeen,
     timestamps::{BrokenTimestamp, TimestampsJudged},
 };
@@ -84,7 +87,7 @@ fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Judgement {
 }
 
 fn shows(defect: Defect, faults: &[FaultJudged], finding: Finding) -> bool {
-    of(defect).in_run(&judgement(faults.to_vec(), vec![finding]), &Details::default()).is_some()
+    of(defect).in_run(&judgement(faults.to_vec(), vec![finding]).into()).is_some()
 }
 
 #[test]
@@ -93,7 +96,7 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
     let earlier = GivenTimestamp(1, 2, 30, 1);
     let broken = BrokenTimestamp { given: GivenTimestamp(3, 4, 20, 1), earlier };
     let shown =
-        |judgement: &Judgement| of(Defect::TimestampsGoBack).in_run(judgement, &Details::default());
+        |judgement: &Judgement| of(Defect::TimestampsGoBack).in_run(&judgement.clone().into());
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 0, examples: Vec::new() });
     assert_eq!(shown(&judgement), None);
     judgement.timestamps = Some(TimestampsJudged { given: 2, broken: 1, examples: vec![broken] });
@@ -104,7 +107,7 @@ fn timestamps_that_go_back_are_shown_by_themselves() {
 fn nothing_at_all_shows_no_defect_and_every_row_says_why() {
     for defect in Defect::every() {
         let row = of(defect);
-        assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new()), &Details::default()), None);
+        assert_eq!(row.in_run(&judgement(Vec::new(), Vec::new()).into()), None);
         assert!(!row.evidence.is_empty() && !row.reason.is_empty());
     }
 }
@@ -224,7 +227,7 @@ fn a_scan_skips_bounds_only_where_each_missing_key_is_the_last_before_one() {
             missing: missing.iter().map(|key| text(key)).collect(),
             unexpected: Vec::new(),
         }];
-        of(Defect::ScanSkipsBoundary).in_run(&judgement, &Details::default()).is_some()
+        of(Defect::ScanSkipsBoundary).in_run(&judgement.into()).is_some()
     };
     assert!(with_missing(&["b", "d"], Vec::new()));
     assert!(!with_missing(&["a"], Vec::new()) && !with_missing(&["b", "e"], Vec::new()));

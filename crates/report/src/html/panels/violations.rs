@@ -4,7 +4,7 @@ use super::units::{rounded, seconds};
 use crate::html::{facts::Facts, thinned::NOTABLE_MAX};
 use histories::jsonl::Text;
 use judge::{
-    Judgement,
+    Assessment,
     chances::{Chances, Way},
 };
 use serde_json::{Value, json};
@@ -19,8 +19,8 @@ const MARKS_MAX: usize = 100;
 
 /// Returns the moments of violations as lines across all panels, each with the kind of violation
 /// and the number of keys affected at about that moment.
-pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
-    let checked = &judgement.checked;
+pub fn marks(judged: &Assessment, facts: &Facts) -> Vec<Value> {
+    let checked = judged.checked();
     let findings = checked.findings.iter().map(|it| (it.invoke_ns, it.kind.to_string()));
     let named: BTreeSet<&Text> = checked.findings.iter().map(|it| &it.key).collect();
     let keys = checked.keys.iter().filter(|key| !named.contains(&key.key));
@@ -40,10 +40,10 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
     // Only a few anomalies of transactions are explained, so only the first of a kind is marked.
     let mut kinds = BTreeSet::new();
     let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies).filter_map(|it| {
-        let (_, observer) = judgement.evidence_for(it)?.observer(&it.counterexample)?;
+        let (_, observer) = judged.evidence_for(it)?.observer(&it.counterexample)?;
         kinds
             .insert(it.kind)
-            .then(|| (observer.invoke_ns, judge::counterexamples::title(judgement, it.kind)))
+            .then(|| (observer.invoke_ns, judge::counterexamples::title_in(checked, it.kind)))
     });
     let mut violations: Vec<(u64, String)> =
         findings.chain(unnamed).chain(scans).chain(anomalies).collect();
@@ -65,8 +65,8 @@ pub fn marks(judgement: &Judgement, facts: &Facts) -> Vec<Value> {
 
 /// Returns the panel of scans: the number of keys that each returned, and the number that it had to
 /// return.
-pub fn key_counts(judgement: &Judgement) -> Option<Value> {
-    let counts = &judgement.checked.key_counts;
+pub fn key_counts(judged: &Assessment) -> Option<Value> {
+    let counts = &judged.checked().key_counts;
     // A few right scans need no panel: their number is in the verdict.
     let is_right = |it: &checker::KeyCount| it.missing.is_empty() && it.unexpected.is_empty();
     if counts.len() <= FEW_SCANS && counts.iter().all(is_right) {
@@ -108,8 +108,9 @@ mod tests {
     use super::*;
 
     #[test]
+    #[expect(deprecated, reason = "it makes up measurements")]
     fn anomalies_close_to_one_another_are_one_mark() {
-        let mut judgement = Judgement::of_nothing("");
+        let mut judgement = judge::Judgement::of_nothing("");
         let finding = |key: &str, invoke_ns: u64| checker::Finding {
             kind: checker::FindingKind::StaleRead,
             key: Text(key.into()),
@@ -127,6 +128,6 @@ mod tests {
         let facts = Facts { end_ns: 60_000_000_000, ..Facts::default() };
         let mark =
             |at: f64, number: u64| json!({ "at": at, "word": "stale read", "number": number });
-        assert_eq!(marks(&judgement, &facts), [mark(20.291, 2), mark(40.0, 1)]);
+        assert_eq!(marks(&judgement.into(), &facts), [mark(20.291, 2), mark(40.0, 1)]);
     }
 }

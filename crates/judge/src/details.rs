@@ -1,0 +1,109 @@
+//! [`Details`]: the findings of a run's checks, what they covered, and their reports.
+
+use crate::{
+    AuxiliaryKeys, checks::operations, interleavings::Interleavings, observers::ObserverReport,
+    traffic::OutcomeCounts,
+};
+use findings::{Coverage, Finding, Kind, RunVerdict, Severity};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The results of the checks. A new field of `verdict.json` goes here.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Details {
+    /// Everything that the checks found: new failures first, then by severity.
+    #[serde(default)]
+    pub findings: Vec<Finding>,
+    /// What each check was obliged to see, and what it covered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub checks: Vec<Coverage>,
+    /// Those of the run's operations that loaded the keys, by kind.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub load: BTreeMap<String, OutcomeCounts>,
+    /// Those of the checked keys that the user did not ask for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auxiliary_keys: Option<AuxiliaryKeys>,
+    /// The faults that the user asked for, as the history's header names them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requested_faults: Vec<String>,
+    /// The share of the workload's time in which clients were served.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub served_percent: Option<u64>,
+    /// The findings of scheduled interleavings.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub interleavings: Option<Interleavings>,
+    /// The times to failover and recovery, and the bounds that were exceeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub liveness: Option<liveness::Liveness>,
+    /// What the concurrent clients of read paths did and found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_paths: Option<ObserverReport>,
+    /// What the proxy of Raft messages did and found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub raft_faults: Option<ObserverReport>,
+    /// The steps of the episodes of Raft faults around the first anomaly.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub raft_episodes: Vec<Vec<serde_json::Value>>,
+    /// What the subscribers of the change feed received, and its violations.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change_feed: Option<ObserverReport>,
+    /// The drift of clocks, if it exceeded what leases tolerate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub excessive_drift: Option<crate::clock_drift::ExcessiveDrift>,
+    /// What was inferred about an imported file, each with the flag that overrides it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumed: Vec<String>,
+    /// What the check of an imported file left out, for the headline.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unchecked: Vec<String>,
+    /// The operations of another tool's nemesis, in the order of time. Not part of the file.
+    #[serde(skip)]
+    pub nemesis: Vec<crate::foreign_faults::NemesisOperation>,
+}
+
+impl Details {
+    /// The verdict in one word.
+    pub fn verdict(&self) -> RunVerdict {
+        findings::verdict(&self.findings)
+    }
+
+    /// The findings of one kind.
+    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(move |it| it.kind == kind)
+    }
+
+    /// The severity of the worst finding.
+    pub fn severity(&self) -> Option<Severity> {
+        self.findings.iter().map(|it| it.severity).min()
+    }
+
+    /// The distinct reasons of the wrong data that observers and episodes found.
+    pub fn violations(&self) -> impl Iterator<Item = String> {
+        let mut seen = BTreeSet::new();
+        let wrong = self.findings.iter().filter(|it| it.severity == Severity::WrongData);
+        let named = wrong.filter(|it| matches!(it.kind, Kind::Violation | Kind::Episode));
+        named.map(Finding::reason).filter(move |it| seen.insert(it.clone()))
+    }
+
+    pub(crate) fn is_vacuous(&self) -> bool {
+        self.findings.iter().any(|it| matches!(it.kind, Kind::Vacuous | Kind::MissingEvidence))
+    }
+
+    /// The reasons of the findings for which the checker has none of its own.
+    pub(crate) fn reasons(&self) -> impl Iterator<Item = String> {
+        let all = self.findings.iter().filter(|it| it.severity != Severity::Leak);
+        all.filter(|it| it.check != operations::NAME || it.part.is_some()).map(Finding::reason)
+    }
+}
+
+/// Returns the names of the failures among some findings, such as `stale read`.
+pub fn failure_names(findings: &[Finding]) -> BTreeSet<String> {
+    let name = |it: &Finding| match it.kind {
+        Kind::Stall => format!("stuck ({})", it.name),
+        Kind::Episode => it.known.as_ref().unwrap_or(&it.name).clone(),
+        _ => it.name.clone(),
+    };
+    findings.iter().filter(|it| it.severity.is_failure()).map(name).collect()
+}

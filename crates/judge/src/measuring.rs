@@ -1,0 +1,178 @@
+//! Takes the measurements of a history, with one finder for each topic.
+//!
+//! In: events. Out: an [`Assessment`] without findings, for the checks to decide on.
+
+#![expect(deprecated, reason = "it stores the measurements")]
+
+use crate::{
+    Assessment, Details, Judgement, KeysJudged, Places,
+    coverage::{CoverageFinder, RunCoverage},
+    crashes,
+    ended_early::EarlyFinder,
+    ended_processes::EndedFinder,
+    endless_calls::EndlessFinder,
+    experiment::ExperimentFinder,
+    fault_effect::judged,
+    faults_seen::FaultFinder,
+    internals::InternalsFinder,
+    key_count::CountFinder,
+    modes,
+    not_whole::NotWholeFinder,
+    recovery::RecoveryFinder,
+    servers::Servers,
+    timestamps::TimestampFinder,
+    traffic::Traffic,
+    transaction_evidence::Evidence,
+    transactions::PromiseFinder,
+    versions::TestedVersion,
+};
+use checker::Verdict;
+use findings::{Finding, Kind};
+use histories::{EventRef, FaultStep, Header, Shard, fault::field, jsonl::Text};
+use plan::key_range::CountedRange;
+use std::collections::BTreeMap;
+
+/// The finders of one history.
+#[derive(Default)]
+pub(crate) struct Finders {
+    /// The measurements that need no finder.
+    direct: Judgement,
+    traffic: Traffic,
+    coverage: CoverageFinder,
+    faults: FaultFinder,
+    recovery: RecoveryFinder,
+    exits: EndedFinder,
+    early: EarlyFinder,
+    not_whole: NotWholeFinder,
+    timestamps: TimestampFinder,
+    internals: InternalsFinder,
+    transactions: Option<PromiseFinder>,
+    endless: Option<EndlessFinder>,
+    scenario: Option<ExperimentFinder>,
+    counts: Option<CountFinder>,
+}
+
+impl Finders {
+    pub fn of(header: &Header, coverage: CoverageFinder, lacks_times: bool) -> Self {
+        let scenario = ExperimentFinder::of(header);
+        Self {
+            direct: Judgement { lacks_times, ..Judgement::default() },
+            // A scenario is short, and asks for times that are no marks.
+            traffic: if scenario.is_some() { Traffic::default() } else { Traffic::summed_up() },
+            coverage,
+            transactions: PromiseFinder::of(header),
+            endless: EndlessFinder::of(header),
+            scenario,
+            counts: counted_range(header).map(CountFinder::new),
+            ..Self::default()
+        }
+    }
+
+    pub fn observe(&mut self, event: EventRef<'_>) {
+        self.direct.ended_ns = self.direct.ended_ns.max(Some(event.time_ns));
+        self.direct.leaders.observe(event);
+        modes::observe(&mut self.direct.modes, event);
+        let idle = event.observed(&FaultStep::IdleClients).and_then(|it| it.get(field::CLIENTS));
+        self.direct.idle_clients.extend(idle.into_iter().flatten());
+        self.coverage.observe(event, self.traffic.observe(event));
+        self.faults.observe(event);
+        self.recovery.observe(event);
+        self.exits.observe(event);
+        self.early.observe(event);
+        self.not_whole.observe(event);
+        self.timestamps.observe(event);
+        self.internals.observe(event);
+        self.transactions.iter_mut().for_each(|it| it.observe(event));
+        self.endless.iter_mut().for_each(|it| it.observe(event));
+        self.scenario.iter_mut().for_each(|it| it.observe(event));
+        self.counts.iter_mut().for_each(|it| it.observe(event));
+    }
+
+    pub fn finish(self, header: &Header) -> (Assessment, Traffic) {
+        let (traffic, exits) = (self.traffic.finish(), self.exits.finish());
+        let faults: Vec<_> =
+            self.faults.finish().into_iter().map(|it| judged(it, &traffic)).collect();
+        let field = |name| header.fields.get(name);
+        // Only a run of ours says when its faults struck.
+        let is_ours = field("nemesis").is_some();
+        let judgement = Judgement {
+            target: field("target").and_then(|it| it.as_str()).unwrap_or_default().to_owned(),
+            versions: TestedVersion::all_of(header),
+            planned: field("planned").map(planned).unwrap_or_default(),
+            split_at: field("split-at").map(split_at).unwrap_or_default(),
+            operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.into(), n)).collect(),
+            unchecked_reads: Some(traffic.unchecked_reads()).filter(|reads| *reads > 0),
+            // The waiting times of other programs' histories are unknown.
+            served: field("concurrency").and_then(|_| traffic.served()),
+            coverage: if is_ours { self.coverage.finish(&faults) } else { RunCoverage::default() },
+            crashes: crashes::grouped(&exits, &faults),
+            endless_calls: self.endless.map(|it| it.finish(&faults)).unwrap_or_default(),
+            faults,
+            ended_by_themselves: exits,
+            replica_comparison: self.internals.comparison,
+            server_activity: self.internals.activity,
+            recovery: self.recovery.finish(),
+            not_whole: self.not_whole.finish(),
+            timestamps: self.timestamps.finish(),
+            transactions: self.transactions.map(PromiseFinder::finish),
+            ended_early: self.early.finish(),
+            key_counts: self.counts.map(|it| it.counts()).unwrap_or_default(),
+            ..self.direct
+        };
+        let scenario = self.scenario.map(|it| it.finish(&traffic)).unwrap_or_default();
+        (Assessment { judgement, details: Details::default(), scenario }, traffic)
+    }
+}
+
+impl Assessment {
+    /// The assessment of something that was not checked.
+    pub fn of_nothing(why: &str) -> Self {
+        let findings = vec![Finding::new(Kind::Inconclusive, "undecided", why)];
+        let details = Details { findings, ..Details::default() };
+        Self { judgement: Judgement::default(), details, scenario: Vec::new() }.concluded()
+    }
+
+    /// Takes the anomalies of transactions from another check of the same history.
+    pub fn restore_transactions(&mut self, again: Self) {
+        self.judgement.checked.transactions = again.judgement.checked.transactions;
+        self.judgement.transaction_evidence = again.judgement.transaction_evidence;
+    }
+
+    /// Stores the checker's results for the keys of a shard.
+    pub(crate) fn set_checked(&mut self, shard: Shard, checked: Verdict) {
+        self.judgement.keys_judged = Some(KeysJudged::of(&checked));
+        (self.judgement.shard, self.judgement.checked) = (shard, checked);
+    }
+
+    pub(crate) fn checked_mut(&mut self) -> &mut Verdict {
+        &mut self.judgement.checked
+    }
+
+    pub(crate) fn set_places(&mut self, places: Places) {
+        self.judgement.places = places;
+    }
+
+    pub(crate) fn set_transaction_evidence(&mut self, evidence: Vec<Evidence>) {
+        self.judgement.transaction_evidence = evidence;
+    }
+
+    pub(crate) fn set_servers(&mut self, servers: Servers) {
+        self.judgement.servers = servers;
+    }
+}
+
+pub(crate) fn counted_range(header: &Header) -> Option<CountedRange> {
+    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
+}
+
+/// The numbers of a header's field; other values are left out.
+fn planned(kinds: &serde_json::Value) -> BTreeMap<String, u64> {
+    let kinds = kinds.as_object().into_iter().flatten();
+    kinds.filter_map(|(kind, times)| Some((kind.clone(), times.as_u64()?))).collect()
+}
+
+/// The keys of a header's field; other values are left out.
+fn split_at(keys: &serde_json::Value) -> Vec<Text> {
+    let keys = keys.as_array().into_iter().flatten();
+    keys.filter_map(|key| serde_json::from_value(key.clone()).ok()).collect()
+}

@@ -1,0 +1,26 @@
+//! The facts that released files hold only as text. They choose words and pictures, never a verdict.
+
+use plan::config::TargetConfig;
+
+/// Returns true if a verdict's target is of this kind.
+pub(crate) fn is_target(described: &str, kind: &TargetConfig) -> bool {
+    described.starts_with(&kind.described())
+}
+
+pub(crate) fn is_failpoint(mode: &histories::fault::ModeEffect) -> bool {
+    mode.name.starts_with("--failpoint ")
+}
+
+/// Returns true if a step of a counterexample's order is the end of a value's TTL.
+pub(crate) fn is_expiry(label: &str) -> bool {
+    label.ends_with(" expires")
+}
+
+pub(crate) fn has_timed_out(request: &episodes::SequenceRow) -> bool {
+    request.remark.ends_with("times out")
+}
+
+/// Returns true if the user set a bound, which then has no derivation.
+pub(crate) fn is_from_flag(bound: &liveness::Bound) -> bool {
+    bound.derivation == "--failover-max"
+}
