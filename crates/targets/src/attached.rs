@@ -7,7 +7,7 @@
 
 use super::{
     attached_logs::AttachedLog,
-    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{ClusterProcesses, EndedProcess, StorePlace},
     listening,
     state::OwnRecord,
     user_commands::{self, KilledStore},

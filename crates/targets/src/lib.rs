@@ -1,4 +1,4 @@
-//! The systems under test. [`under_test`] is a run's view of any target; `cluster_processes` is
+//! The systems under test. [`under_test`] is a run's view of any target; `deployment` is
 //! its interface to the processes. [`local_cluster`] starts its own out of [`processes`].
 
 #![allow(clippy::disallowed_types, reason = "a simulation runs only `observed_cluster`")]
@@ -9,11 +9,11 @@ mod attached_logs;
 mod binaries;
 mod client_programs;
 pub mod clocks;
-mod cluster_processes;
 mod compat;
 mod configuration_check;
 mod configuration_files;
 pub mod consent;
+mod deployment;
 mod disks;
 mod error;
 mod exits;
@@ -55,7 +55,7 @@ mod user_commands;
 pub mod wholeness;
 
 pub use client_programs::client_process_id;
-pub use cluster_processes::ClusterProcesses;
+pub use deployment::ClusterProcesses;
 pub use error::UnderTestError;
 
 use client::Security;

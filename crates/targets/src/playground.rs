@@ -8,8 +8,9 @@
 use super::{
     attached::{self, AttachedCluster},
     attached_logs::AttachedLog,
-    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
-    configuration_files, listening,
+    configuration_files,
+    deployment::{ClusterProcesses, EndedProcess, StorePlace},
+    listening,
 };
 use crate::{
     UnderTestError,

@@ -4,6 +4,7 @@
 //! verbatim, or one sentence that says which flag to change. Units stand in the names. Knows
 //! nothing of the run itself.
 
+mod access;
 pub mod bounds;
 mod capabilities;
 mod defaults;
@@ -14,11 +15,11 @@ mod operations;
 mod settings;
 pub mod stress;
 mod target;
-pub(crate) mod topology;
 mod transactions;
 mod transport;
 mod workloads;
 
+pub use access::TopologySource;
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
@@ -30,7 +31,6 @@ pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, Offers, PlaygroundConfig, SecurityConfig,
     TargetConfig,
 };
-pub use topology::TopologySource;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
 pub use transport::Transport;
 pub use workloads::{WorkloadName, WorkloadSpec};

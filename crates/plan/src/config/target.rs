@@ -95,8 +95,8 @@ pub struct AttachConfig {
     pub pd: Vec<String>,
     /// The ssh destinations for sending signals: `user@host`. They count only if there is no
     /// [`Self::topology`].
-    #[serde(flatten, with = "super::topology::hosts")]
-    #[schemars(with = "super::topology::hosts::Stored", description = "")]
+    #[serde(flatten, with = "super::access::hosts")]
+    #[schemars(with = "super::access::hosts::Stored", description = "")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
     pub ssh_command: Vec<String>,

@@ -23,13 +23,13 @@ use std::{
 use tempfile::TempDir;
 
 const LIBRARY: &str = concat!(
-    include_str!("scripts/timer.sh"),
-    include_str!("scripts/processes.sh"),
-    include_str!("scripts/network.sh"),
-    include_str!("scripts/disk.sh"),
-    include_str!("scripts/logs.sh"),
-    include_str!("scripts/inspect.sh"),
-    include_str!("scripts/pods.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/timer.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/processes.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/network.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/disk.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/logs.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/inspect.sh"),
+    include_str!("../../../../nemesis/src/shell/scripts/pods.sh"),
 );
 /// The time without contact after which a host undoes its faults.
 pub const LEASE: Duration = Duration::from_secs(20);

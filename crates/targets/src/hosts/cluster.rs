@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     UnderTestError,
-    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{ClusterProcesses, EndedProcess, StorePlace},
     host_shell::RecordedHost,
     machines::{Control, Machines},
     state::OwnRecord,

@@ -4,7 +4,7 @@
 //! no caller can deadlock on them.
 
 use super::{inventory::Inspected, server::Process};
-use crate::{cluster_processes::EndedProcess, locks::lock};
+use crate::{deployment::EndedProcess, locks::lock};
 use nemesis::ProcessState;
 use std::sync::{Arc, Mutex};
 

@@ -8,7 +8,7 @@ use super::{
     life_cycle::{Ending, Successor},
 };
 use crate::{
-    cluster_processes::EndedProcess,
+    deployment::EndedProcess,
     exits::{Circumstances, IncarnationLog},
     host_shell::{Reply, SERVES_WITHIN},
     locks::lock,

@@ -4,7 +4,7 @@ use super::{LocalCluster, launcher::Slot};
 use crate::{
     UnderTestError,
     clocks::Clocks,
-    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{ClusterProcesses, EndedProcess, StorePlace},
     groups::Group,
     network::Network,
     small_disks::SmallDisk,

@@ -5,7 +5,7 @@
 
 use super::launcher::{ENDED_ON_ITS_DISK, Slot};
 use crate::{
-    cluster_processes::EndedProcess,
+    deployment::EndedProcess,
     exits::{Circumstances, IncarnationLog},
     failpoints::{FAULT_MARKER, USER_MARKER},
 };

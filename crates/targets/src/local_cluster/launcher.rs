@@ -7,7 +7,7 @@ use super::{addresses::loopback, cluster_file::ProcessEntry, exits::Incarnation}
 use crate::{
     UnderTestError, binaries,
     clocks::{Clocks, Preloaded},
-    cluster_processes::EndedProcess,
+    deployment::EndedProcess,
     groups::{Group, Places},
     held_port::HeldPort,
     internal::{PdArgs, StoreArgs},

@@ -26,7 +26,7 @@ pub use cluster_file::{ClusterFile, ProcessEntry};
 
 use crate::{
     UnderTestError,
-    cluster_processes::EndedProcess,
+    deployment::EndedProcess,
     disks,
     groups::Group,
     processes::{END_WITHIN, FOREIGN_END_WITHIN, ServingProcess},

@@ -7,7 +7,7 @@
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
 use crate::{
     UnderTestError,
-    cluster_processes::ClusterProcesses,
+    deployment::ClusterProcesses,
     disks,
     locks::lock,
     machines::{Control, Machines, Observed},

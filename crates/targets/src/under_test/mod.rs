@@ -17,7 +17,7 @@ mod own_processes;
 mod progress;
 
 use super::{
-    cluster_processes::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{ClusterProcesses, EndedProcess, StorePlace},
     local_cluster::LocalCluster,
     playground::Playground,
     undo::Undo,

@@ -1,7 +1,7 @@
 //! [`Machines`] for processes that the tester signals itself, with a journal of pauses.
 
 use crate::{
-    cluster_processes::{ClusterProcesses, StorePlace},
+    deployment::{ClusterProcesses, StorePlace},
     locks::lock,
     machines::{Control, Machines, Observed},
 };

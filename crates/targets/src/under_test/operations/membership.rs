@@ -5,7 +5,7 @@
 
 use crate::{
     ClusterProcesses,
-    cluster_processes::StorePlace,
+    deployment::StorePlace,
     locks::lock,
     observed_cluster::ObservedCluster,
     under_test::{UnderTest, faults::failed},
