@@ -15,7 +15,8 @@ use clap::Args;
 use plan::{
     Plan,
     config::{
-        AttachConfig, BinariesConfig, SecurityConfig, TargetConfig, WorkloadConfig, shell_word,
+        Access, AttachConfig, BinariesConfig, SecurityConfig, TargetConfig, WorkloadConfig,
+        shell_word,
     },
 };
 use std::path::{Path, PathBuf};
@@ -189,25 +190,27 @@ impl NamedArgs {
     }
 
     fn attached(&self, attach: &mut AttachConfig) -> Result<Missing, Failure> {
-        let mut missing = Vec::new();
+        let (mut missing, planned) = (Vec::new(), attach.access());
         if self.hosts.given().is_some() {
             (attach.kill_command, attach.start_command, attach.security) = (None, None, None);
-        } else if let Some(planned) = attach.topology() {
-            missing.push(format!("--{} {}", planned.flag(), shell_word(&planned.value())));
-        } else {
+        } else if matches!(planned, Access::Local | Access::Ssh { .. }) {
             if self.pd.is_empty() {
                 missing.push(format!("--pd {}", shell_word(&attach.pd.join(","))));
             } else {
                 attach.pd.clone_from(&self.pd);
             }
-            if self.ssh.is_empty() && !attach.ssh.is_empty() {
-                missing.push(format!("--ssh {}", shell_word(&attach.ssh.join(","))));
+            if let Access::Ssh { destinations, .. } = planned
+                && self.ssh.is_empty()
+            {
+                missing.push(format!("--ssh {}", shell_word(&destinations.join(","))));
             } else {
                 attach.set_destinations(&self.ssh)?;
             }
+        } else if let Some((flag, value)) = planned.flags().first() {
+            missing.push(format!("--{flag} {}", shell_word(value)));
         }
         let ssh: Vec<String> = self.ssh_command.split_whitespace().map(str::to_owned).collect();
-        let uses_ssh = attach.topology().is_some() || !attach.ssh.is_empty();
+        let uses_ssh = attach.access() != Access::Local;
         if self.ssh_command == "ssh" && attach.ssh_command != ssh && uses_ssh {
             missing.push(format!("--ssh-command {}", shell_word(&attach.ssh_command.join(" "))));
         } else {

@@ -3,7 +3,7 @@
 use super::kubernetes::KubernetesArgs;
 use crate::failure::{Exit, Failure};
 use clap::Args;
-use plan::config::{AttachConfig, TopologySource};
+use plan::config::{Access, AttachConfig};
 use std::path::PathBuf;
 
 /// The flags that name a topology (docs/hosts.md).
@@ -35,19 +35,16 @@ impl TopologyArgs {
 
     /// Reads the topology into a target, if one was given.
     pub fn apply(&self, attach: &mut AttachConfig) -> Result<(), Failure> {
-        let source = match (&self.tiup_cluster, &self.topology) {
-            (Some(name), _) => TopologySource::TiupCluster(name.clone()),
-            (None, Some(file)) => {
-                TopologySource::File(std::path::absolute(file).map_err(Failure::usage)?)
+        let KubernetesArgs { kubernetes, image } = self.pods.clone();
+        let access = match (&self.tiup_cluster, &self.topology, kubernetes) {
+            (Some(name), ..) => Access::TiupCluster(name.clone()),
+            (_, Some(file), _) => {
+                Access::Topology(std::path::absolute(file).map_err(Failure::usage)?)
             }
-            (None, None) => {
-                let KubernetesArgs { kubernetes: Some(cluster), image } = self.pods.clone() else {
-                    return Ok(());
-                };
-                TopologySource::Kubernetes { cluster, image }
-            }
+            (.., Some(cluster)) => Access::Kubernetes { cluster, image },
+            (None, None, None) => return Ok(()),
         };
-        targets::hosts::apply_topology(attach, &source).map_err(|error| {
+        targets::hosts::apply_access(attach, access).map_err(|error| {
             Failure::new(if error.exceeds_limit() { Exit::Malformed } else { Exit::Usage }, error)
         })
     }

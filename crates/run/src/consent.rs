@@ -31,9 +31,8 @@ fn risks_on_cluster_of(plan: &Plan) -> Result<impl Fn(&Plan) -> Vec<String>, Und
     // An unknown version has every bug.
     let is_harmless = known_crashes::risks(plan, &[]).is_empty();
     let builds = if is_harmless { Vec::new() } else { survey::builds(&plan.config)? };
-    // Only a topology gives access to disks.
     let timing =
-        if plan.config.target.has_topology() { survey::timing(&plan.config)? } else { None };
+        if plan.config.target.offers().faults.disks { survey::timing(&plan.config)? } else { None };
     Ok(move |plan: &Plan| {
         let hang = timing.as_ref().and_then(|timing| pace::fatal_hang(plan, timing));
         known_crashes::risks(plan, &builds).iter().chain(&hang).map(|it| line(it)).collect()

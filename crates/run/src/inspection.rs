@@ -41,7 +41,7 @@ impl<'a> Inspection<'a> {
             let activity = Some(ActivityCounter::begin(stage.cluster.pd()).await);
             return Some(Self { stage, activity });
         }
-        target.has_topology().then_some(Self { stage, activity: None })
+        target.capabilities().is_inspectable().then_some(Self { stage, activity: None })
     }
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
@@ -101,8 +101,7 @@ impl<'a> Inspection<'a> {
 /// Returns true if a run of this plan ends with a comparison of its replicas.
 pub(crate) fn compares_replicas(plan: &Plan) -> bool {
     let (target, shape) = (&plan.config.target, &plan.config.cluster);
-    let is_own = target.capabilities().has_dedicated_tikv();
-    (is_own || target.has_topology())
+    target.capabilities().is_inspectable()
         && plan.interleave.is_none()
         && shape.stores.min(shape.replicas) > 1
 }

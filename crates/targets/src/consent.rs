@@ -178,11 +178,8 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     );
     let transactions = config.workload.name.is_transactional();
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
-    if impact
-        .kinds
-        .iter()
-        .any(|kind| kind.hurts_disks() || attach.topology().is_some() && kind.hurts_network())
-    {
+    let cuts_stores = config.target.offers().faults.network;
+    if impact.kinds.iter().any(|kind| kind.hurts_disks() || cuts_stores && kind.hurts_network()) {
         said.push(
             "lasting effect: PD may keep leaders off a slow store, by default for 30 minutes"
                 .into(),

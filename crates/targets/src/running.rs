@@ -9,7 +9,7 @@ use crate::{
 };
 use client::Security;
 use nemesis::{NetworkPlace, Server};
-use plan::config::{AttachConfig, Config};
+use plan::config::{Access, AttachConfig, Config};
 use std::sync::Arc;
 
 /// A cluster's processes, and its machines unless the tester signals those processes itself.
@@ -25,9 +25,11 @@ impl RunningCluster {
         attach: &AttachConfig,
         security: Option<&Security>,
     ) -> Result<Self, UnderTestError> {
-        Ok(match attach.topology() {
-            Some(_) => Self::Listed(Hosts::find(attach, security).await?),
-            None => Self::ByPorts(Box::new(AttachedCluster::find(attach, security).await?)),
+        Ok(match attach.access() {
+            Access::Local | Access::Ssh { .. } => {
+                Self::ByPorts(Box::new(AttachedCluster::find(attach, security).await?))
+            }
+            _ => Self::Listed(Hosts::find(attach, security).await?),
         })
     }
 

@@ -1,167 +1,99 @@
-//! The topology of an attached cluster, and the faults that its hosts can have.
+//! The kinds of attached cluster, by how their servers are found and reached.
 //!
-//! Files have the field `topology`. [`AttachConfig`] is released and cannot get such a field, so in
-//! memory this module alone keeps a topology in place of the ssh destinations. It is trusted as
-//! little as they are: it takes effect only if the command line names it.
+//! [`AttachConfig::access`] returns the kind, and the target's capabilities follow from it. A kind
+//! that was read from a file takes effect only if the command line names it too.
 
-use super::{AttachConfig, TargetConfig};
-use crate::PlanError;
+pub(super) mod compat;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use super::AttachConfig;
 use std::path::PathBuf;
 
-/// Where a cluster's hosts are listed.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
+/// How the servers of an attached cluster are found and reached.
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum TopologySource {
-    /// The `meta.yaml` of the cluster that `tiup cluster` knows by this name.
+pub enum Access {
+    /// PD names the stores, and those on this machine are found by their ports.
+    Local,
+    /// The same, and also on other hosts. [`AttachConfig::set_destinations`] checks and sets it.
+    #[non_exhaustive]
+    Ssh {
+        /// At least one `user@host`.
+        destinations: Vec<String>,
+    },
+    /// The hosts of the cluster that `tiup cluster` knows by this name.
     TiupCluster(String),
-    /// A file in tiup's format.
-    File(PathBuf),
+    /// The hosts in a file of tiup's format.
+    Topology(PathBuf),
     /// The pods of a cluster of tidb-operator.
     Kubernetes {
         /// `NAMESPACE/CLUSTER`.
         cluster: String,
         /// The tester's image, unless it is the default.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         image: Option<String>,
     },
 }
 
-impl TopologySource {
-    /// The flag that names it, without dashes.
-    pub fn flag(&self) -> &'static str {
-        match self {
-            Self::TiupCluster(_) => "tiup-cluster",
-            Self::File(_) => "topology",
-            Self::Kubernetes { .. } => "kubernetes",
-        }
-    }
-
-    /// The value of that flag.
-    pub fn value(&self) -> String {
-        match self {
-            Self::TiupCluster(name) | Self::Kubernetes { cluster: name, .. } => name.clone(),
-            Self::File(path) => path.display().to_string(),
-        }
-    }
-
-    fn of_destinations(ssh: &[String]) -> Option<Self> {
-        let [entry] = ssh else { return None };
-        match entry.split_once('=')? {
-            ("tiup-cluster", name) => Some(Self::TiupCluster(name.into())),
-            ("topology", path) => Some(Self::File(path.into())),
-            ("kubernetes", value) => {
-                let mut words = value.splitn(2, ' ').map(String::from);
-                Some(Self::Kubernetes { cluster: words.next()?, image: words.next() })
+impl Access {
+    /// The flags that name it, without dashes, and their values.
+    pub fn flags(&self) -> Vec<(&'static str, String)> {
+        match self.clone() {
+            Self::Local => Vec::new(),
+            Self::Ssh { destinations } => destinations.into_iter().map(|it| ("ssh", it)).collect(),
+            Self::TiupCluster(name) => vec![("tiup-cluster", name)],
+            Self::Topology(path) => vec![("topology", path.display().to_string())],
+            Self::Kubernetes { cluster, image } => {
+                [("kubernetes", cluster)].into_iter().chain(image.map(|it| ("image", it))).collect()
             }
-            _ => None,
         }
-    }
-
-    pub(super) fn image(&self) -> Option<String> {
-        if let Self::Kubernetes { image, .. } = self { image.clone() } else { None }
-    }
-
-    fn to_destinations(&self) -> Vec<String> {
-        let image = self.image().map_or_else(String::new, |it| format!(" {it}"));
-        vec![format!("{}={}{image}", self.flag(), self.value())]
     }
 }
 
 impl AttachConfig {
-    /// Returns the topology, if the hosts come from one.
-    pub fn topology(&self) -> Option<TopologySource> {
-        TopologySource::of_destinations(&self.ssh)
-    }
-
     /// Where the cluster is, for people.
     pub fn location(&self) -> String {
-        match self.topology() {
-            Some(TopologySource::Kubernetes { cluster, .. }) => cluster,
+        match self.access() {
+            Access::Kubernetes { cluster, .. } => cluster,
             _ => self.pd.join(","),
         }
-    }
-
-    /// Takes the hosts from a topology.
-    pub fn set_topology(&mut self, source: &TopologySource) {
-        self.ssh = source.to_destinations();
-    }
-
-    /// Takes the hosts from ssh destinations. Rejects one that would be read as a topology.
-    pub fn set_destinations(&mut self, ssh: &[String]) -> Result<(), PlanError> {
-        if let Some(source) = TopologySource::of_destinations(ssh) {
-            return Err(PlanError::Config(format!(
-                "--ssh {:?} is not a valid host: use the form user@host, or --{}",
-                ssh[0],
-                source.flag()
-            )));
-        }
-        self.ssh = ssh.to_vec();
-        Ok(())
-    }
-}
-
-/// The hosts of an attached cluster in a file.
-pub(super) mod hosts {
-    use super::TopologySource;
-    use schemars::JsonSchema;
-    use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
-
-    #[derive(Serialize, Deserialize, JsonSchema)]
-    pub struct Stored {
-        /// The ssh destinations for sending signals: `user@host`.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        ssh: Vec<String>,
-        /// The topology that names the hosts, instead of `ssh`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        topology: Option<TopologySource>,
-    }
-
-    pub fn serialize<S: Serializer>(ssh: &[String], serializer: S) -> Result<S::Ok, S::Error> {
-        let topology = TopologySource::of_destinations(ssh);
-        let ssh = if topology.is_some() { Vec::new() } else { ssh.to_vec() };
-        Stored { ssh, topology }.serialize(serializer)
-    }
-
-    /// Also reads `"ssh": ["topology=FILE"]`, which f8bc7652 wrote.
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
-        match Stored::deserialize(from)? {
-            Stored { ssh, topology: None } => Ok(ssh),
-            Stored { ssh, topology: Some(source) } if ssh.is_empty() => {
-                Ok(source.to_destinations())
-            }
-            Stored { .. } => Err(D::Error::custom("ssh and topology exclude each other")),
-        }
-    }
-}
-
-impl TargetConfig {
-    /// Returns true for an attached cluster whose hosts a topology names.
-    pub fn has_topology(&self) -> bool {
-        matches!(self, Self::Attach(attach) if attach.topology().is_some())
-    }
-
-    /// Returns true if the servers run in pods.
-    pub(crate) fn has_pods(&self) -> bool {
-        let Self::Attach(attach) = self else { return false };
-        matches!(attach.topology(), Some(TopologySource::Kubernetes { .. }))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Plan, can_suffer, config::Config};
+    use crate::{
+        Plan, can_suffer,
+        config::{Config, TargetConfig, TopologySource},
+    };
     use nemesis::FaultKind;
+    use serde::Deserialize;
     use serde_json::json;
 
     fn target() -> TargetConfig {
         let mut attach = AttachConfig::local("10.0.0.1:2379");
         attach.set_topology(&TopologySource::File("/my hosts=1.yaml".into()));
         TargetConfig::Attach(attach)
+    }
+
+    #[test]
+    fn each_kind_survives_a_file_and_decides_the_capabilities() {
+        let pods = |image| Access::Kubernetes { cluster: "a/b".into(), image };
+        for (access, expected) in [
+            (Access::Local, (false, false)),
+            (Access::Ssh { destinations: vec!["a".into(), "me@b".into()] }, (false, false)),
+            (Access::TiupCluster("a".into()), (true, false)),
+            (Access::Topology("/a b=c".into()), (true, false)),
+            (pods(None), (true, true)),
+            (pods(Some("c:1".into())), (true, true)),
+        ] {
+            let mut attach = AttachConfig::local("pd:2379");
+            attach.set_access(access.clone());
+            let read = AttachConfig::deserialize(json!(attach)).expect("valid");
+            assert_eq!(read.access(), access);
+            assert_eq!(read.topology().map(Access::from), expected.0.then_some(access));
+            let it = TargetConfig::Attach(read).capabilities();
+            assert_eq!((it.inventory, it.pods), expected);
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! In: a [`TargetConfig`]. Out: its [`TargetCapabilities`], which other code consults instead of
 //! the kind. The faults that a target supports are in [`Offers`](super::Offers).
 
-use super::TargetConfig;
+use super::{Access, TargetConfig};
 
 /// What a run may rely on, and do, on a target.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -28,6 +28,10 @@ pub struct TargetCapabilities {
     pub upgrades: bool,
     /// Its stores can have defects.
     pub defects: bool,
+    /// An inventory lists its stores and PD members, with the hosts on which faults reach them.
+    pub inventory: bool,
+    /// Its servers run in pods.
+    pub pods: bool,
 }
 
 impl TargetConfig {
@@ -47,7 +51,14 @@ impl TargetConfig {
                 ..none
             },
             Self::Playground(_) => TargetCapabilities { real_tikv: true, ..none },
-            Self::Attach(_) => TargetCapabilities { real_tikv: true, shared: true, ..none },
+            Self::Attach(it) => {
+                let (inventory, pods) = match it.access() {
+                    Access::Local | Access::Ssh { .. } => (false, false),
+                    Access::TiupCluster(_) | Access::Topology(_) => (true, false),
+                    Access::Kubernetes { .. } => (true, true),
+                };
+                TargetCapabilities { real_tikv: true, shared: true, inventory, pods, ..none }
+            }
         }
     }
 }
@@ -62,6 +73,11 @@ impl TargetCapabilities {
     /// metrics describe it.
     pub fn has_dedicated_tikv(self) -> bool {
         self.real_tikv && !self.shared
+    }
+
+    /// Returns true if a run may read the servers' logs and compare their replicas.
+    pub fn is_inspectable(self) -> bool {
+        self.has_dedicated_tikv() || self.inventory
     }
 
     /// Returns true if only the build of TiKV keeps the run from using failpoints.

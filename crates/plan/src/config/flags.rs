@@ -37,7 +37,7 @@ impl Config {
         flag("seed", self.seed.to_string(), String::new());
         flag("stores", shape.stores.to_string(), other.stores.to_string());
         flag("replicas", shape.replicas.to_string(), other.replicas.to_string());
-        if !self.target.has_topology() {
+        if !self.target.capabilities().inventory {
             flag("pd", shape.pds.to_string(), other.pds.to_string());
         }
         flag("regions", shape.regions.to_string(), other.regions.to_string());

@@ -19,7 +19,7 @@ mod transactions;
 mod transport;
 mod workloads;
 
-pub use access::TopologySource;
+pub use access::{Access, compat::TopologySource};
 pub use capabilities::TargetCapabilities;
 pub use defaults::{FaultTimes, default_name};
 pub use defects::{DefectSpec, of_name as defect_named};
@@ -463,9 +463,7 @@ impl Config {
                 self.target.name()
             )));
         }
-        let is_simulated = self.target.capabilities().virtual_time;
-        let controls_pd = self.target.is_started_here() || self.target.has_topology();
-        if self.cluster.pds > 1 && !controls_pd && !is_simulated {
+        if self.cluster.pds > 1 && !self.target.offers().faults.pd {
             return Err(PlanError::Config(format!(
                 "--pd {} needs processes that the run starts; --target {} has none: omit it",
                 self.cluster.pds,

@@ -4,7 +4,9 @@
 //! [`Offers`], against which a plan is checked before anything starts.
 
 use super::stress::Stress;
-use super::{OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX, flags::shell_word};
+use super::{
+    Access, OwnFailpoint, ServerSetting, Servers, failpoints::FAILPOINTS_MAX, flags::shell_word,
+};
 use crate::PlanError;
 use nemesis::BendableClocks;
 use schemars::JsonSchema;
@@ -93,10 +95,9 @@ pub struct PlaygroundConfig {
 pub struct AttachConfig {
     /// PD's members, `host:port`; one of them is enough.
     pub pd: Vec<String>,
-    /// The ssh destinations for sending signals: `user@host`. They count only if there is no
-    /// [`Self::topology`].
-    #[serde(flatten, with = "super::access::hosts")]
-    #[schemars(with = "super::access::hosts::Stored", description = "")]
+    /// The ssh destinations, or another kind of access in encoded form: use [`Self::access`].
+    #[serde(flatten, with = "super::access::compat::hosts")]
+    #[schemars(with = "super::access::compat::hosts::Stored", description = "")]
     pub ssh: Vec<String>,
     /// The ssh program and its options.
     pub ssh_command: Vec<String>,
@@ -273,7 +274,7 @@ impl TargetConfig {
                 ..all
             },
             Self::Attach(attach) => {
-                let (found, has_hosts) = (attach.found.as_ref(), self.has_topology());
+                let (found, has_hosts) = (attach.found.as_ref(), self.capabilities().inventory);
                 nemesis::Capabilities {
                     pause: found.is_none_or(|found| found.pause),
                     kill: has_hosts
@@ -316,7 +317,9 @@ impl TargetConfig {
                     host.starts_with('-')
                         || host.contains(|c: char| c.is_whitespace() || c.is_control())
                 };
-                if let Some(host) = it.ssh.iter().find(strange).filter(|_| !self.has_topology()) {
+                if let Access::Ssh { destinations } = it.access()
+                    && let Some(host) = destinations.iter().find(strange)
+                {
                     return Err(PlanError::Config(format!(
                         "--ssh {host:?} is not a valid host: use the form user@host"
                     )));
@@ -416,8 +419,8 @@ impl TargetConfig {
     pub fn has_access_of(&self, other: &Self) -> bool {
         let access = |target: &Self| match target {
             Self::Attach(it) => [
-                !it.ssh.is_empty(),
-                it.topology().is_some(),
+                it.access() != Access::Local,
+                target.capabilities().inventory,
                 it.security.is_some(),
                 it.kill_command.is_some(),
                 it.start_command.is_some(),
@@ -464,13 +467,9 @@ impl TargetConfig {
                 names
             }
             Self::Attach(it) => {
-                let mut names = Vec::new();
-                if let Some(topology) = it.topology() {
-                    names.push((topology.flag(), topology.value()));
-                    names.extend(topology.image().map(|image| ("image", image)));
-                } else {
-                    names.push(("pd", it.pd.join(",")));
-                    names.extend(it.ssh.iter().map(|host| ("ssh", host.clone())));
+                let mut names = it.access().flags();
+                if !self.capabilities().inventory {
+                    names.insert(0, ("pd", it.pd.join(",")));
                 }
                 if it.ssh_command != ["ssh"] {
                     names.push(("ssh-command", it.ssh_command.join(" ")));
@@ -480,7 +479,7 @@ impl TargetConfig {
                 names.extend(start.iter().map(|command| ("start-command", command.clone())));
                 // In a pod they come from the cluster's secret.
                 if let Some(SecurityConfig { ca, cert, key }) = &it.security
-                    && !self.has_pods()
+                    && !self.capabilities().pods
                 {
                     names.extend([("ca", shown(ca)), ("cert", shown(cert)), ("key", shown(key))]);
                 }

@@ -1,7 +1,7 @@
 //! Tests: hosts, zones and offline stores are found through a mock ssh and a mock PD.
 
-use super::{Hosts, apply_topology, check};
-use plan::config::{AttachConfig, TopologySource};
+use super::{Hosts, apply_access, check};
+use plan::config::{Access, AttachConfig};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::{
@@ -29,7 +29,7 @@ fn target(pd: &str, stores: &[&str]) -> (TempDir, AttachConfig) {
     let attach =
         json!({"pd": [], "keep-keys": false, "ssh": [], "ssh-command": ["sh", "-c", SSH, "ssh"]});
     let mut attach = serde_json::from_value(attach).expect("a target");
-    apply_topology(&mut attach, &TopologySource::File(file)).expect("valid");
+    apply_access(&mut attach, Access::Topology(file)).expect("valid");
     (directory, attach)
 }
 

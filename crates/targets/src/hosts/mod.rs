@@ -36,21 +36,20 @@ pub use describe::{HostCheck, check};
 pub(crate) use describe::{consent, reject_outage};
 pub(crate) use servers::Hosts;
 
-#[expect(deprecated, reason = "its released path")]
-pub use crate::compat::use_topology;
+#[expect(deprecated, reason = "their released path")]
+pub use crate::compat::{apply_topology, use_topology};
 use crate::kubernetes::Cluster;
 use inventory::Inventory;
-use plan::config::{AttachConfig, TopologySource};
+use plan::config::{Access, AttachConfig};
 use topology::Topology;
 pub use topology::TopologyError;
 
-/// Makes a topology the source of a target's hosts, PD endpoints and, unless given, certificates.
-pub fn apply_topology(
-    attach: &mut AttachConfig,
-    source: &TopologySource,
-) -> Result<(), TopologyError> {
-    let inventory = inventory_at(source, attach)?;
-    attach.set_topology(source);
+/// Sets how a target is reached. An inventory also gives its PD endpoints and, unless it has some,
+/// its certificates.
+pub fn apply_access(attach: &mut AttachConfig, access: Access) -> Result<(), TopologyError> {
+    let inventory = inventory_at(&access, &attach.ssh_command)?;
+    attach.set_access(access);
+    let Some(inventory) = inventory else { return Ok(()) };
     attach.pd = inventory.pd_endpoints();
     if attach.security.is_none() {
         attach.security = inventory.security()?;
@@ -59,26 +58,28 @@ pub fn apply_topology(
 }
 
 fn inventory_at(
-    source: &TopologySource,
-    attach: &AttachConfig,
-) -> Result<Box<dyn Inventory>, TopologyError> {
-    if let TopologySource::Kubernetes { .. } = source {
-        let outside = "--kubernetes works on the command line of test, scenario, target-check, \
-                       replay, shrink and heal";
-        let cluster = Cluster::of_this_pod().ok_or_else(|| outside.to_owned())?;
-        return Ok(Box::new(pods::Pods::find(cluster)?));
-    }
-    if attach.ssh_command.is_empty() {
+    access: &Access,
+    ssh: &[String],
+) -> Result<Option<Box<dyn Inventory>>, TopologyError> {
+    let file = match access {
+        Access::TiupCluster(name) => topology::tiup_file(name),
+        Access::Topology(file) => Ok(file.clone()),
+        Access::Kubernetes { .. } => {
+            let outside = "--kubernetes works on the command line of test, scenario, \
+                           target-check, replay, shrink and heal";
+            let cluster = Cluster::of_this_pod().ok_or_else(|| outside.to_owned())?;
+            return Ok(Some(Box::new(pods::Pods::find(cluster)?)));
+        }
+        _ => return Ok(None),
+    };
+    if ssh.is_empty() {
         return Err("--ssh-command is empty".to_owned().into());
     }
-    Ok(Box::new(ssh::SshHosts {
-        topology: Topology::read(source)?,
-        ssh: attach.ssh_command.clone(),
-    }))
+    Ok(Some(Box::new(ssh::SshHosts { topology: Topology::read(&file?)?, ssh: ssh.to_vec() })))
 }
 
 fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, TopologyError> {
-    attach.topology().map(|source| inventory_at(&source, attach)).transpose()
+    inventory_at(&attach.access(), &attach.ssh_command)
 }
 
 /// Parses a topology, for fuzz targets.

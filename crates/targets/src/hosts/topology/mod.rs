@@ -10,7 +10,7 @@ mod yaml;
 use super::zones::Labels;
 use crate::UnderTestError;
 use histories::plain_file;
-use plan::config::{SecurityConfig, TopologySource};
+use plan::config::SecurityConfig;
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
@@ -116,14 +116,10 @@ impl Role {
 }
 
 impl Topology {
-    pub fn read(source: &TopologySource) -> Result<Self, TopologyError> {
-        let path = match source {
-            TopologySource::TiupCluster(name) => tiup_file(name)?,
-            file => PathBuf::from(file.value()),
-        };
+    pub fn read(path: &Path) -> Result<Self, TopologyError> {
         let read = || {
             // A link to the file is followed, and its keys are looked for next to the original.
-            let path = std::fs::canonicalize(&path).map_err(|it| it.to_string())?;
+            let path = std::fs::canonicalize(path).map_err(|it| it.to_string())?;
             if path.metadata().is_ok_and(|it| it.len() > BYTES_MAX) {
                 return Err(TopologyError::limit(plain_file::too_large(BYTES_MAX).to_string()));
             }
@@ -219,7 +215,7 @@ impl Topology {
 }
 
 #[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
-fn tiup_file(name: &str) -> Result<PathBuf, String> {
+pub fn tiup_file(name: &str) -> Result<PathBuf, String> {
     let home = std::env::var_os("TIUP_HOME").filter(|it| !it.is_empty()).map(PathBuf::from);
     let home = home.unwrap_or_else(|| std::env::home_dir().unwrap_or_default().join(".tiup"));
     let clusters = home.join("storage/cluster/clusters");
