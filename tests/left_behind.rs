@@ -112,10 +112,8 @@ impl Attached {
         let heal = || outcome(self.command("heal").current_dir(elsewhere.path()));
         let (code, said) = heal();
         assert_eq!(code, Some(0), "{what}: {said}");
-        assert!(
-            said.contains("resumed process") && said.contains("deleted the keys"),
-            "{what}: {said}"
-        );
+        let resumed = if what.contains("--ssh") { "resumed store-" } else { "resumed process" };
+        assert!(said.contains(resumed) && said.contains("deleted the keys"), "{what}: {said}");
         assert_eq!((self.paused(), self.max_replicas()), (0, 2), "{what}: {said}");
         self.http("POST", "/pd/api/v1/config", r#"{"max-replicas":3}"#);
         assert_eq!(self.keys(), "0", "{what}");
@@ -254,27 +252,63 @@ fn commands_for_kills_are_refused_without_each_other_or_without_a_store() {
 
 /// The ssh command, which resumes nothing before the file `go` exists.
 const SSH: &str = r#"#!/bin/sh
-case "$*" in
-"-G "*) echo "hostname 127.0.0.1"; exit ;;
-*" CONT "*) if [ ! -e FOLDER/go ]; then
+[ "$1" != -G ] || { echo "hostname 127.0.0.1"; exit; }
+script=$(cat)
+case "$script" in
+*" resume store-"*) if [ ! -e FOLDER/go ]; then
     while [ ! -e FOLDER/go ]; do sleep 0.1; done
     exit 255
   fi ;;
 esac
 while [ "$1" != -- ]; do shift; done
 shift 2
-exec "$@"
+cd / && printf '%s\n' "$script" | "$@"
 "#;
+
+/// Writes that command, and returns the flags that use it.
+fn over_ssh(place: &Place) -> String {
+    let folder = place.path().display().to_string();
+    fs::write(place.at("ssh"), SSH.replace("FOLDER", &folder)).expect("written");
+    fs::set_permissions(place.at("ssh"), fs::Permissions::from_mode(0o755)).expect("executable");
+    format!("--ssh 127.0.0.1 --ssh-command {folder}/ssh")
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn a_host_behind_ssh_keeps_a_pause_only_while_the_tester_lives() {
+    let place = Attached::new();
+    let ssh = over_ssh(&place);
+    let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {HURT} {ssh}"));
+    place.await_during(&mut tester, "a pause", || place.paused() > 0);
+    std::thread::sleep(nemesis::shell::LEASE * 5 / 4);
+    assert_eq!(place.paused(), 1, "the lease is renewed");
+    place.kill_when_paused(&mut tester);
+    place.await_that("the host's timer", || place.paused() == 0);
+    assert_healed(&place, "--ssh");
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn stores_behind_ssh_are_paused_between_kills_by_the_users_commands() {
+    let place = Attached::new();
+    fs::write(place.at("go"), "").expect("written");
+    let arguments = format!(
+        "test ATTACH --allow-faults --nemesis kill-all,pause-two --rate 30 --concurrency 4 --keys 20 \
+         --pause-ms-min 1000 --pause-ms-max 2000 --nemesis-interval 1 --seed 1 {LONG_TIME} {}",
+        over_ssh(&place)
+    );
+    let mut tester = place.spawn(&mut killing(&place, &arguments));
+    place.await_output(&mut tester, "killed store-");
+    place.await_during(&mut tester, "a pause of new processes", || place.paused() == 2);
+    place.ends_valid(tester, &[("kill-all", ""), ("pause-two", "")]);
+    assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
+}
 
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_puts_back_what_a_killed_target_check_changed() {
     let place = Attached::new();
-    let folder = place.path().display().to_string();
-    fs::write(place.at("ssh"), SSH.replace("FOLDER", &folder)).expect("written");
-    fs::set_permissions(place.at("ssh"), fs::Permissions::from_mode(0o755)).expect("executable");
-    let arguments =
-        format!("target-check ATTACH --allow-faults --ssh 127.0.0.1 --ssh-command {folder}/ssh");
+    let arguments = format!("target-check ATTACH --allow-faults {}", over_ssh(&place));
     let mut tester = place.start(&arguments);
     place.await_during(&mut tester, "a pause", || place.paused() > 0);
     end_by(Signal::SIGKILL, &mut tester);
@@ -282,7 +316,7 @@ fn heal_puts_back_what_a_killed_target_check_changed() {
     fs::write(place.at("go"), "").expect("written");
     await_no_process(&place);
     assert!(place.paused() > 0, "nobody else resumes it");
-    place.heals("target-check");
+    place.heals(&arguments);
 }
 
 /// Asserts that no process is left, and that `heal` reports something once at most.

@@ -5,9 +5,9 @@
 //! `{"format":"jepsen-tikv journal","version":2,"machine":{"boot_id":…,"machine_id":…,`
 //! `"pid_namespace":…},"tester":{"pid":…,"start_ticks":…,"command":…}}`. Every other line is one of
 //! two. `{"stopping":PROCESS}` is on disk *before* the process is paused; `{"resumed":PROCESS}` is
-//! written after it was resumed. A process has the shape of `tester`, with `host` if it is reached
-//! by ssh. A torn last line was written by a tester that had not yet paused the process, so it is
-//! dropped.
+//! written after it was resumed. A process has the shape of `tester`, with `host` if an earlier
+//! release paused it over ssh. A torn last line was written by a tester that had not yet paused the
+//! process, so it is dropped.
 //!
 //! A process whose last line is `stopping` may be paused. It is resumed only if its machine was not
 //! booted since, the PID's start time and program are unchanged, and the tester no longer lives. A

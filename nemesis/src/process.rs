@@ -15,7 +15,6 @@ use nix::{
 };
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeMap,
     fmt, fs,
     time::{Duration, Instant},
 };
@@ -73,17 +72,14 @@ impl From<ProcessState> for histories::cluster_sample::ProcessWord {
 }
 
 /// The fields of a `/proc/…/stat` that matter here.
-pub(crate) struct Stat {
+struct Stat {
     state: char,
-    pub(crate) start_ticks: u64,
+    start_ticks: u64,
 }
 
 impl Stat {
     fn read(path: &str) -> Option<Self> {
-        Self::parse(&fs::read_to_string(path).ok()?)
-    }
-
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let text = fs::read_to_string(path).ok()?;
         // The second field is the command in parentheses, and may itself hold spaces and
         // parentheses.
         let (_, rest) = text.rsplit_once(')')?;
@@ -114,18 +110,20 @@ impl ProcessIdentity {
     /// run, since nothing is known.
     pub fn state(&self) -> ProcessState {
         if let Some(host) = &self.host {
-            let states = host.states(&[self]);
-            return states.map_or(ProcessState::Running, |states| states[0]);
+            return host.state(self).unwrap_or(ProcessState::Running);
         }
-        let Some(own) = Stat::read(&format!("/proc/{}/stat", self.pid)) else {
+        let own = Stat::read(&format!("/proc/{}/stat", self.pid));
+        if own.is_none_or(|own| own.start_ticks != self.start_ticks || dead(own.state)) {
             return ProcessState::Gone;
-        };
+        }
         let Ok(threads) = fs::read_dir(format!("/proc/{}/task", self.pid)) else {
             return ProcessState::Gone;
         };
         let threads = threads.flatten().map(|thread| thread.path().join("stat"));
-        let threads = threads.map(|path| Stat::read(&path.to_string_lossy()));
-        state_of(&own, self.start_ticks, threads)
+        // A thread that is gone by now does not run.
+        let mut threads = threads.filter_map(|path| Stat::read(&path.to_string_lossy()));
+        let is_paused = threads.all(|it| matches!(it.state, 'T' | 't') || dead(it.state));
+        if is_paused { ProcessState::Paused } else { ProcessState::Running }
     }
 
     /// The reason to believe that another process may have this PID and start time; `None` = there
@@ -171,7 +169,7 @@ impl ProcessIdentity {
     /// Sends a signal if the PID still belongs to this process. Returns true if it did.
     pub fn signal(&self, signal: Signal) -> Result<bool, SignalError> {
         if let Some(host) = &self.host {
-            return host.signal(signal.as_str(), &[self]).map(|sent| sent[0]).map_err(SignalError);
+            return host.signal(signal, self).map_err(SignalError);
         }
         if self.state() == ProcessState::Gone {
             return Ok(false);
@@ -201,8 +199,8 @@ impl ProcessIdentity {
     }
 }
 
-/// Sends a signal to processes in the same instant: to local ones without a delay between, to each
-/// other host in one call.
+/// Sends a signal to processes in the same instant: to local ones without a delay between, to
+/// others concurrently.
 pub(crate) fn signal_all(
     processes: &[ProcessIdentity],
     signal: Signal,
@@ -210,49 +208,11 @@ pub(crate) fn signal_all(
     if processes.iter().all(|process| process.host.is_none()) {
         return processes.iter().map(|process| process.signal(signal)).collect();
     }
-    let mut of_host: BTreeMap<Option<&RemoteHost>, Vec<usize>> = BTreeMap::new();
-    for (index, process) in processes.iter().enumerate() {
-        of_host.entry(process.host.as_deref()).or_default().push(index);
-    }
-    let send = |host: Option<&RemoteHost>, indices: &[usize]| -> Vec<Result<bool, SignalError>> {
-        let chosen: Vec<&ProcessIdentity> =
-            indices.iter().map(|index| &processes[*index]).collect();
-        match host.map(|host| host.signal(signal.as_str(), &chosen)) {
-            None => chosen.iter().map(|process| process.signal(signal)).collect(),
-            Some(Ok(sent)) => sent.into_iter().map(Ok).collect(),
-            Some(Err(reason)) => vec![Err(SignalError(reason)); chosen.len()],
-        }
-    };
-    let mut results = vec![Ok(false); processes.len()];
     std::thread::scope(|scope| {
-        let sends: Vec<_> = of_host
-            .into_iter()
-            .map(|(host, indices)| scope.spawn(move || (send(host, &indices), indices)))
-            .collect();
-        for (sent, indices) in sends.into_iter().filter_map(|send| send.join().ok()) {
-            for (index, sent) in indices.into_iter().zip(sent) {
-                results[index] = sent;
-            }
-        }
-    });
-    results
-}
-
-/// The state of a process by its own stat and those of its threads, if its start time is the
-/// expected one.
-pub(crate) fn state_of(
-    own: &Stat,
-    start_ticks: u64,
-    mut threads: impl Iterator<Item = Option<Stat>>,
-) -> ProcessState {
-    if own.start_ticks != start_ticks || dead(own.state) {
-        return ProcessState::Gone;
-    }
-    // A thread that is gone by now does not run.
-    let is_paused = threads.all(|thread| {
-        thread.is_none_or(|stat| stat.state == 'T' || stat.state == 't' || dead(stat.state))
-    });
-    if is_paused { ProcessState::Paused } else { ProcessState::Running }
+        let sends: Vec<_> =
+            processes.iter().map(|it| scope.spawn(move || it.signal(signal))).collect();
+        sends.into_iter().map(|send| send.join().unwrap_or(Ok(false))).collect()
+    })
 }
 
 fn dead(state: char) -> bool {

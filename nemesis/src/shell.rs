@@ -1,9 +1,11 @@
-//! Runs the programs that reach other machines, such as `ssh` and `kubectl`.
+//! Runs the programs that reach other machines, such as `ssh` and `kubectl`, and builds their
+//! input from `scripts/`, which has all code that runs there.
 //!
 //! Every call has a deadline, never prompts, and fails with the one line that says why.
 
 #![expect(clippy::disallowed_types, reason = "only real runs reach other machines")]
 
+use crate::ProcessState;
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use std::{
     fs::File,
@@ -13,6 +15,17 @@ use std::{
     time::{Duration, Instant},
 };
 
+const LIBRARY: &str = concat!(
+    include_str!("shell/scripts/timer.sh"),
+    include_str!("shell/scripts/processes.sh"),
+    include_str!("shell/scripts/network.sh"),
+    include_str!("shell/scripts/disk.sh"),
+    include_str!("shell/scripts/logs.sh"),
+    include_str!("shell/scripts/inspect.sh"),
+    include_str!("shell/scripts/pods.sh"),
+);
+/// The time without contact after which a host undoes its faults.
+pub const LEASE: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(3);
 const SSH_OPTIONS: [&str; 5] = [
     "-T",
@@ -26,6 +39,36 @@ const SSH_OPTIONS: [&str; 5] = [
 pub fn ssh(program: &[String], destination: &str) -> Vec<String> {
     let own = SSH_OPTIONS.into_iter().chain(["--", destination]).map(String::from);
     program.iter().cloned().chain(own).collect()
+}
+
+/// The name or address that ssh connects to for this destination, after its configuration
+/// files.
+pub fn hostname(ssh: &[String], destination: &str) -> Option<String> {
+    let (program, options) = ssh.split_first()?;
+    let output = Command::new(program).args(options).arg("-G").arg(destination).output().ok()?;
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    text.lines().find_map(|line| line.strip_prefix("hostname ")).map(str::to_owned)
+}
+
+/// Returns a name for a run that other users of a host cannot predict.
+#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
+pub fn new_run() -> String {
+    format!("{:016x}", rand::random::<u64>())
+}
+
+/// The script of one call. The shell runs it only once it has read the closing brace, so a broken
+/// connection cannot run part of a call.
+pub fn script(run: &str, words: &[&str]) -> Result<String, String> {
+    let lease = LEASE.as_secs().to_string();
+    let call = shlex::try_join(["main", run, &lease].into_iter().chain(words.iter().copied()));
+    let (call, library) = (call.map_err(|it| it.to_string())?, LIBRARY.replace('\'', r"'\''"));
+    Ok(format!("{{ library='{library}'\neval \"$library\"\n{call}\n}} </dev/null\n"))
+}
+
+/// Returns the states of processes in a script's output.
+pub fn states(output: &str) -> Vec<ProcessState> {
+    let all = [ProcessState::Running, ProcessState::Paused, ProcessState::Gone];
+    output.lines().filter_map(|line| all.into_iter().find(|it| it.name() == line)).collect()
 }
 
 /// A command in its own process group, because Ctrl-C must not end a call that heals a fault.

@@ -237,3 +237,28 @@ fn a_process_that_runs_another_program_is_left_alone_and_told_of() {
     assert_eq!(sleeper.identity().state(), ProcessState::Paused);
     sleeper.identity().signal(Signal::SIGCONT).expect("resumed");
 }
+
+#[test]
+fn a_released_journal_is_healed_over_ssh_unless_the_host_was_booted_since() {
+    let (sleeper, boot) = (Sleeper::start(), Machine::this().boot_id);
+    let it = sleeper.identity();
+    it.signal(Signal::SIGSTOP).expect("sent");
+    it.await_state(|state| state == ProcessState::Paused, Duration::from_mins(1));
+    for (ssh, boot_id, expected) in [
+        ("exit 255", &*boot, (0, 1, ProcessState::Paused)),
+        ("exec sh -s", "earlier", (0, 0, ProcessState::Paused)),
+        ("exec sh -s", &*boot, (1, 0, ProcessState::Running)),
+    ] {
+        let (_folder, path) = journal();
+        drop(PausedProcesses::create(&path).expect("a journal"));
+        let line = serde_json::json!({"stopping": {
+            "pid": it.pid, "start_ticks": it.start_ticks, "command": "tikv-server",
+            "host": {"ssh": ["sh", "-c", ssh], "destination": "there", "boot_id": boot_id},
+        }});
+        let header = fs::read_to_string(&path).expect("a journal");
+        fs::write(&path, format!("{header}{line}\n")).expect("written");
+        as_if_the_tester_were_killed(&path);
+        let report = heal(&path, None).expect("read");
+        assert_eq!((report.resumed.len(), report.failed.len(), it.state()), expected);
+    }
+}

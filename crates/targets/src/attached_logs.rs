@@ -29,9 +29,6 @@ pub struct AttachedLog {
 impl AttachedLog {
     /// Finds the log of a process on this machine.
     pub fn of(store: StoreId, process: &ProcessIdentity) -> Option<Self> {
-        if process.host.is_some() {
-            return None;
-        }
         let folder = PathBuf::from(format!("/proc/{}", process.pid));
         let command = std::fs::read(folder.join("cmdline")).ok()?;
         let directory = std::fs::read_link(folder.join("cwd")).ok()?;

@@ -1,5 +1,7 @@
 //! Released items that the product no longer uses, as adapters to their successors.
 
+pub mod processes;
+
 use crate::{
     UnderTestError,
     hosts::{TopologyError, apply_access},

@@ -1,4 +1,4 @@
-//! The processes of a cluster, as [`super::under_test`] needs them from every kind of target.
+//! The processes of a cluster, as [`super::under_test`] needs them, by capability.
 //!
 //! In: stores by id. Out: the address and the process of each; processes killed, started again, and
 //! terminated. Calls block, and are made off the runtime. It knows nothing of PD's view, of
@@ -6,24 +6,22 @@
 
 use crate::{
     UnderTestError,
-    clocks::Clocks,
+    attached::SshStores,
     exits::{IncarnationLog, ProcessExit},
-    groups::Group,
-    network::Network,
-    small_disks::SmallDisk,
+    local_cluster::LocalCluster,
+    machines::Machines,
 };
-use disk::{Disk, Lost};
 use histories::{
     FaultEvent, FaultStep,
     fault::{ExitDiagnosis, field},
 };
-use nemesis::{DiskErrors, NetworkPlace, ProcessIdentity, StoreId};
+use nemesis::{ProcessIdentity, ProcessState, StoreId};
 use std::{
     collections::BTreeMap,
     fmt,
     net::SocketAddr,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Mutex},
 };
 
 /// The address and the process of a store.
@@ -33,117 +31,81 @@ pub struct StorePlace {
     pub address: String,
     /// The status port, if the store was started here.
     pub status: Option<SocketAddr>,
-    /// The store's process, if one is known and was not killed.
+    /// The store's process, if it is known, on this machine, and was not killed.
     pub process: Option<ProcessIdentity>,
 }
 
-/// The processes of a cluster.
-pub trait ClusterProcesses: std::any::Any + Send + std::fmt::Debug {
+/// What every cluster can do: list its servers, notice their exits, and end the run.
+pub trait Deployment: Send + fmt::Debug {
     /// The addresses of PD's members, `host:port`.
     fn pd_endpoints(&self) -> Vec<String>;
 
     /// The stores by id.
     fn stores(&self) -> BTreeMap<StoreId, StorePlace>;
 
-    /// The name by which users know a store.
-    fn store_name(&self, id: StoreId) -> String {
-        format!("store-{id}")
+    /// The members of PD that faults reach, each with its process if that runs on this machine.
+    fn pds(&self) -> Vec<Option<ProcessIdentity>> {
+        Vec::new()
     }
 
-    /// The processes known to run, with their names: stores, and PD where it is known.
+    /// The processes known to run here, with their names: stores, and PD where it is known.
     fn running(&self) -> Vec<(String, ProcessIdentity)> {
         let named =
             |(id, place): (StoreId, StorePlace)| Some((format!("store-{id}"), place.process?));
         self.stores().into_iter().filter_map(named).collect()
     }
 
-    /// Kills stores in the same instant (SIGKILL); they are gone when this returns.
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
-
-    /// Starts killed stores again: same address, same data. Stores that run are left as they are.
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
-
-    /// The network between the processes, if it can be disturbed.
-    fn network(&self) -> Option<Arc<Network>> {
-        None
-    }
-
-    /// The clocks of the processes, if they can be bent.
-    fn clocks(&self) -> Option<Arc<Clocks>> {
-        None
-    }
-
-    /// The disks of stores and PD that can be hurt.
-    fn disks(&self) -> BTreeMap<NetworkPlace, Arc<Disk>> {
-        BTreeMap::new()
-    }
-
-    /// The small disks of stores that faults fill without FUSE.
-    fn small_disks(&self) -> BTreeMap<StoreId, Arc<SmallDisk>> {
-        BTreeMap::new()
-    }
-
-    /// The control groups of stores in which faults hurt them.
-    fn groups(&self) -> BTreeMap<StoreId, Arc<Group>> {
-        BTreeMap::new()
-    }
-
-    /// Kills stores in the same instant, and takes from their disks what was not synced. If these
-    /// are all stores, PD suffers the same, and runs again when this returns.
-    fn cut_power(&mut self, _stores: &[StoreId]) -> Result<Lost, UnderTestError> {
-        Err(UnderTestError::ForeignDisk)
-    }
-
-    /// Lets the disks of stores give errors, which should end the stores. Returns the number of
-    /// operations that failed.
-    fn fail_disks(
-        &mut self,
-        _stores: &[StoreId],
-        _errors: DiskErrors,
-    ) -> Result<u64, UnderTestError> {
-        Err(UnderTestError::ForeignDisk)
-    }
-
-    /// Starts a store again if an error of its disk has ended it, or is about to.
-    fn revive(&mut self, _store: StoreId) -> Result<(), UnderTestError> {
-        Ok(())
-    }
-
-    /// The stores that exited from an injected error only after their fault was healed.
-    fn late_exits(&mut self) -> Vec<StoreId> {
-        Vec::new()
-    }
-
-    /// Starts a store anew. On a disk that gives errors it need not serve.
-    fn restart(&mut self, _store: StoreId) -> Result<(), UnderTestError> {
-        Err(UnderTestError::ForeignDisk)
-    }
-
-    /// The processes of PD's members, if they were started here; `None` = that one was killed.
-    fn pds(&self) -> Vec<Option<ProcessIdentity>> {
-        Vec::new()
-    }
-
-    /// Kills members of PD, counted from 1, and stores in the same instant (SIGKILL); they are gone
-    /// when this returns.
-    fn kill_with_pds(
-        &mut self,
-        _stores: &[StoreId],
-        _members: &[u32],
-    ) -> Result<(), UnderTestError> {
-        Err(UnderTestError::Unsuited("cannot kill a PD that jepsen-tikv did not start".into()))
-    }
-
-    /// Starts killed members of PD again: same address, same data.
-    fn start_killed_pds(&mut self) -> Result<(), UnderTestError> {
-        Err(UnderTestError::Unsuited("cannot restart a PD that jepsen-tikv did not start".into()))
+    /// The names of the processes that a signal has stopped.
+    fn paused(&self) -> Vec<String> {
+        let running = self.running().into_iter();
+        running.filter(|(_, it)| it.state() == ProcessState::Paused).map(|(name, _)| name).collect()
     }
 
     /// The processes that ended though nobody here killed them; each is returned once.
     fn ended_by_themselves(&mut self) -> Vec<EndedProcess>;
 
-    /// Terminates the processes started here, and leaves others alone.
+    /// Terminates the processes started here, and undoes the faults of others.
     fn terminate(&mut self);
+}
+
+/// A cluster whose stores are killed and started from this machine.
+pub(crate) trait Restarts: Deployment {
+    /// Kills stores in the same instant; they are gone when this returns.
+    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
+
+    /// Starts killed stores again: same address, same data. Stores that run are left as they are.
+    fn start_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
+}
+
+/// One cluster, by what it can do. The first three share one lock.
+#[derive(Debug)]
+pub(crate) struct Parts {
+    pub deployment: Arc<Mutex<dyn Deployment>>,
+    pub restarts: Option<Arc<Mutex<dyn Restarts>>>,
+    /// PD's processes, disks, clocks, the network and membership, if the tester started it.
+    pub local: Option<Arc<Mutex<LocalCluster>>>,
+    pub remote: Option<Remote>,
+}
+
+/// The servers that faults reach through a shell.
+#[derive(Debug)]
+pub(crate) enum Remote {
+    /// All of them.
+    Listed(Arc<dyn Machines>),
+    /// Some stores, for pauses.
+    Ssh(Arc<SshStores>),
+}
+
+impl Parts {
+    pub fn of(cluster: impl Deployment + 'static) -> Self {
+        let deployment = Arc::new(Mutex::new(cluster));
+        Self { deployment, restarts: None, local: None, remote: None }
+    }
+
+    pub fn local(cluster: LocalCluster) -> Self {
+        let it = Arc::new(Mutex::new(cluster));
+        Self { deployment: it.clone(), restarts: Some(it.clone()), local: Some(it), remote: None }
+    }
 }
 
 /// A process that ended though nobody here killed it.

@@ -55,7 +55,8 @@ mod user_commands;
 pub mod wholeness;
 
 pub use client_programs::client_process_id;
-pub use deployment::ClusterProcesses;
+pub use compat::processes::ClusterProcesses;
+pub use deployment::Deployment;
 pub use error::UnderTestError;
 
 use client::Security;

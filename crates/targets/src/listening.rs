@@ -2,7 +2,7 @@
 //!
 //! In: addresses of this machine, and a port. Out: the process, or the reason why it is not known:
 //! nobody listens, or it belongs to another user and may not be inspected. Other processes may
-//! listen on the same port of other addresses. [`nemesis::RemoteHost`] asks other hosts.
+//! listen on the same port of other addresses.
 
 use nemesis::ProcessIdentity;
 use procfs::net::{self, TcpNetEntry, TcpState};

@@ -9,7 +9,7 @@ use super::{
     attached::{self, AttachedCluster},
     attached_logs::AttachedLog,
     configuration_files,
-    deployment::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{Deployment, EndedProcess, StorePlace},
     listening,
 };
 use crate::{
@@ -245,7 +245,7 @@ fn without_colours(text: &str) -> String {
     text.chars().filter(|c| shown(c)).collect()
 }
 
-impl ClusterProcesses for Playground {
+impl Deployment for Playground {
     fn pd_endpoints(&self) -> Vec<String> {
         self.cluster.pd_endpoints()
     }
@@ -257,14 +257,6 @@ impl ClusterProcesses for Playground {
     fn running(&self) -> Vec<(String, ProcessIdentity)> {
         let pd = self.pd.iter().map(|pd| ("pd".to_owned(), pd.clone()));
         pd.chain(self.cluster.running()).collect()
-    }
-
-    fn kill_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
-        self.cluster.kill_stores(stores)
-    }
-
-    fn start_killed_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError> {
-        self.cluster.start_killed_stores(stores)
     }
 
     fn ended_by_themselves(&mut self) -> Vec<EndedProcess> {

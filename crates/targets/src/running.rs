@@ -1,8 +1,9 @@
 //! Finds the servers of a cluster that somebody else started: in its inventory, or by their ports.
 
 use crate::{
-    ClusterProcesses, UnderTestError,
+    UnderTestError,
     attached::AttachedCluster,
+    deployment::{Deployment, Parts, Remote},
     hosts::{HostCluster, Hosts},
     machines::Machines,
     state::OwnRecord,
@@ -11,9 +12,6 @@ use client::Security;
 use nemesis::{NetworkPlace, Server};
 use plan::config::{Access, AttachConfig, Config};
 use std::sync::Arc;
-
-/// A cluster's processes, and its machines unless the tester signals those processes itself.
-pub type Joined = (Box<dyn ClusterProcesses>, Option<Arc<dyn Machines>>);
 
 pub enum RunningCluster {
     Listed(Hosts),
@@ -65,16 +63,14 @@ impl RunningCluster {
     }
 
     /// Begins a run, whose changes go into this record.
-    pub fn join(self, record: Arc<OwnRecord>) -> Result<Joined, UnderTestError> {
+    pub fn join(self, record: Arc<OwnRecord>) -> Result<Parts, UnderTestError> {
         match self {
             Self::Listed(hosts) => {
                 let hosts = Arc::new(hosts);
-                Ok((Box::new(HostCluster::begin(Arc::clone(&hosts), record)?), Some(hosts)))
+                let cluster = HostCluster::begin(Arc::clone(&hosts), record)?;
+                Ok(Parts { remote: Some(Remote::Listed(hosts)), ..Parts::of(cluster) })
             }
-            Self::ByPorts(mut cluster) => {
-                cluster.keep_record(record);
-                Ok((cluster, None))
-            }
+            Self::ByPorts(cluster) => cluster.join(record),
         }
     }
 }

@@ -109,9 +109,14 @@ pub fn serves(address: &str) -> bool {
 /// Waits until something accepts connections at an address, or nothing does any more. Returns false
 /// if that does not come in time.
 pub fn await_serving(address: &str, wanted: bool, patience: Duration) -> bool {
+    within(patience, || serves(address) == wanted)
+}
+
+/// Waits for a condition. Returns false if it does not hold in time.
+pub fn within(patience: Duration, holds: impl Fn() -> bool) -> bool {
     let until = Instant::now() + patience;
     loop {
-        if serves(address) == wanted {
+        if holds() {
             return true;
         }
         if Instant::now() >= until {

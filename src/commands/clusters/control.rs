@@ -120,7 +120,8 @@ async fn answer(listener: &UnixListener, cluster: &UnderTest) -> io::Result<()> 
     }
     let done = match receive::<Request>(&mut stream, ASK_WITHIN).await {
         Ok(request) => {
-            cluster.with_processes(move |all, paused| request.carry_out(all, paused)).await?
+            let done = cluster.with_local(move |all, paused| request.carry_out(all, paused));
+            done.await?.ok_or(io::ErrorKind::Unsupported)?
         }
         Err(error) => {
             Err(Failure::usage(format!("the supervisor cannot parse the request: {error}")))

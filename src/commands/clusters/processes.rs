@@ -7,7 +7,7 @@
 use crate::failure::Failure;
 use nemesis::{PausedProcesses, ProcessIdentity, ProcessState, Signalled};
 use serde::{Deserialize, Serialize};
-use targets::ClusterProcesses;
+use targets::{Deployment, local_cluster::LocalCluster};
 
 /// The action on processes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +47,7 @@ impl Request {
     /// Carries the request out, and returns a sentence for each process.
     pub fn carry_out(
         &self,
-        cluster: &mut dyn ClusterProcesses,
+        cluster: &mut LocalCluster,
         paused: &PausedProcesses,
     ) -> Result<Vec<String>, Failure> {
         let mut chosen = self.chosen(cluster)?;
@@ -56,7 +56,7 @@ impl Request {
         let done = match self.act {
             Act::Kill => {
                 let processes = running(&chosen, "it cannot be killed")?;
-                cluster.kill_with_pds(&stores, &members)?;
+                cluster.kill(&stores, &members)?;
                 // A process that was paused is no longer.
                 paused.resume(&processes).map_err(Failure::target_or_disk)?;
                 "killed"
@@ -91,7 +91,7 @@ impl Request {
     }
 
     /// Returns the servers that the request names, each once, PD first.
-    fn chosen(&self, cluster: &dyn ClusterProcesses) -> Result<Vec<Server>, Failure> {
+    fn chosen(&self, cluster: &LocalCluster) -> Result<Vec<Server>, Failure> {
         let mut all = Vec::new();
         for ((number, address), process) in (1..).zip(cluster.pd_endpoints()).zip(cluster.pds()) {
             let name = format!("pd{number}");

@@ -16,6 +16,7 @@ use plan::config::{ClusterShape, TargetConfig};
 use run::interrupt::{Interrupt, Urgency};
 use std::{fs, path::Path, sync::Arc, time::Duration};
 use targets::{
+    Deployment,
     local_cluster::{Addresses, ClusterFile, LocalCluster, ProcessEntry},
     observed_cluster::ObservedCluster,
     state::OwnRecord,
@@ -105,8 +106,8 @@ impl Supervisor<'_> {
             lived = self.serve(&cluster) => lived,
             () = interrupt.at_least(Urgency::Early) => Ok(()),
         };
-        let count = cluster.with_processes(|all, _| all.running().len()).await.unwrap_or_default();
-        let processes = quantity(count, "process");
+        let count = cluster.with_local(|all, _| all.running().len()).await;
+        let processes = quantity(count.ok().flatten().unwrap_or_default(), "process");
         terminal::result(format_args!("Stopping {processes} of {} ...", directory.tag()));
         cluster.terminate().await;
         terminal::result("All processes have exited.");
@@ -160,7 +161,7 @@ impl Supervisor<'_> {
         let own = Arc::clone(&record);
         let start = move || LocalCluster::start_at(&shape, (&path, own), &addresses, &print_start);
         let no_keys = (Vec::new(), Vec::new());
-        Ok(UnderTest::of(TargetConfig::Embedded.offers(), record, no_keys, start).await?)
+        Ok(UnderTest::of_local(TargetConfig::Embedded.offers(), record, no_keys, start).await?)
     }
 
     /// Waits until the cluster is whole, says so, and watches its processes forever.

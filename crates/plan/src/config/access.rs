@@ -65,7 +65,6 @@ mod tests {
         Plan, can_suffer,
         config::{Config, TargetConfig, TopologySource},
     };
-    use nemesis::FaultKind;
     use serde::Deserialize;
     use serde_json::json;
 

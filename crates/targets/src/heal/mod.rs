@@ -152,8 +152,8 @@ impl Healed {
         changed.started.retain(|started| self.is_left(started, whereabouts, left));
         changed.groups = self.remove_groups(left);
         changed.mounts = self.unmount(left);
-        changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
         changed.hosts = self.undo_on_hosts(left);
+        changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
         if let Some(undo) = &record.attached
             && self.put_back(undo, left, changed.hosts.len() < record.hosts.len())
         {

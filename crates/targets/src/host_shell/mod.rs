@@ -1,4 +1,4 @@
-//! Runs the functions of `scripts/` on a host. This is all that depends on how a host is reached.
+//! Runs the functions of [`script`] on a host. This is all that depends on how a host is reached.
 //!
 //! In: a function and its arguments. Out: its output, or one line that says why it failed. The
 //! remote command is always `sh -s`. The scripts and the quoted arguments go to its standard input,
@@ -8,31 +8,24 @@
 mod agent_tests;
 #[cfg(test)]
 mod disk_tests;
+mod leases;
 mod recorded;
 
+pub use leases::{Leased, Leases};
+pub use nemesis::shell::{LEASE, new_run, script};
 pub use recorded::{RecordedHost, SERVES_WITHIN};
 
 use crate::locks::lock;
-use nemesis::shell;
+use nemesis::{ProcessState, shell};
 use serde::{Deserialize, Serialize};
 use std::{
+    path::PathBuf,
     process::{Child, Command, Stdio},
     sync::Mutex,
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
 
-const LIBRARY: &str = concat!(
-    include_str!("../../../../nemesis/src/shell/scripts/timer.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/processes.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/network.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/disk.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/logs.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/inspect.sh"),
-    include_str!("../../../../nemesis/src/shell/scripts/pods.sh"),
-);
-/// The time without contact after which a host undoes its faults.
-pub const LEASE: Duration = Duration::from_secs(20);
 /// The longest call. A kill waits for up to 30 s.
 const PATIENCE: Duration = Duration::from_mins(1);
 const CONNECT_WITHIN: Duration = Duration::from_secs(10);
@@ -51,10 +44,12 @@ const AGENT_IS_ABSENT: [&str; 4] =
 pub enum Transport {
     /// The host is this machine.
     Local,
-    /// The ssh program with its options.
+    /// The ssh program with its options. All calls share one connection.
     Ssh(Vec<String>),
-    /// `kubectl exec` with the arguments that reach our privileged pod on the host.
-    Agent(Vec<String>),
+    /// The words before each command: `kubectl exec` into our privileged pod on the host, or an ssh
+    /// that connects as the user has configured it.
+    #[serde(rename = "agent")]
+    Exec(Vec<String>),
     /// It is not reached, for this reason.
     Absent(String),
 }
@@ -75,7 +70,7 @@ pub struct Login {
 pub struct Shell {
     pub login: Login,
     /// The directory of ssh's control socket.
-    sockets: TempDir,
+    sockets: Option<TempDir>,
     /// The ssh process that all calls share. It exits when its input ends, also if the tester dies.
     master: Mutex<Option<Child>>,
 }
@@ -84,10 +79,11 @@ pub struct Shell {
 #[derive(Debug, Clone, Default)]
 pub struct Reply(pub String);
 
-/// Returns a name for a run that other users of a host cannot predict.
-#[expect(clippy::disallowed_methods, reason = "only real runs have hosts")]
-pub fn new_run() -> String {
-    format!("{:016x}", rand::random::<u64>())
+/// A process on a host.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Process {
+    pub pid: String,
+    pub start: String,
 }
 
 impl Login {
@@ -111,6 +107,17 @@ impl Reply {
         self.0.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(' '))
     }
 
+    pub fn processes(&self) -> impl Iterator<Item = Process> {
+        self.0.lines().filter_map(|line| {
+            let (pid, start) = line.strip_prefix("process ")?.split_once(' ')?;
+            Some(Process { pid: pid.parse::<u32>().ok()?.to_string(), start: start.into() })
+        })
+    }
+
+    pub fn states(&self) -> Vec<ProcessState> {
+        shell::states(&self.0)
+    }
+
     pub fn number(&self, key: &str) -> Option<u64> {
         self.get(key)?.parse().ok()
     }
@@ -118,7 +125,9 @@ impl Reply {
 
 impl Shell {
     pub fn new(login: Login) -> Result<Self, String> {
-        let sockets = TempDir::with_prefix_in(login.socket_prefix(), SOCKETS)
+        let sockets = matches!(login.transport, Transport::Ssh(_))
+            .then(|| TempDir::with_prefix_in(login.socket_prefix(), SOCKETS))
+            .transpose()
             .map_err(|error| format!("cannot create a directory in {SOCKETS}: {error}"))?;
         Ok(Self { login, sockets, master: Mutex::default() })
     }
@@ -126,6 +135,15 @@ impl Shell {
     /// Calls a function that prints text.
     pub fn call(&self, words: &[&str]) -> Result<Reply, String> {
         self.bytes(words).map(|bytes| Reply(String::from_utf8_lossy(&bytes).into_owned()))
+    }
+
+    /// Renews the lease, and returns the states of processes.
+    pub fn look<'a>(
+        &self,
+        processes: impl Iterator<Item = &'a Process>,
+    ) -> Result<Vec<ProcessState>, String> {
+        let words = processes.flat_map(|it| [it.pid.as_str(), it.start.as_str()]);
+        Ok(self.call(&std::iter::once("look").chain(words).collect::<Vec<_>>())?.states())
     }
 
     /// Calls a function. An error begins with the host's name.
@@ -142,7 +160,7 @@ impl Shell {
         let sh: &[&str] = if self.login.sudo { &["sudo", "-n", "sh", "-s"] } else { &["sh", "-s"] };
         let deadline = Instant::now() + AGENT_WITHIN;
         let is_awaited = |why: &String| {
-            matches!(self.login.transport, Transport::Agent(_))
+            matches!(self.login.transport, Transport::Exec(_))
                 && AGENT_IS_ABSENT.iter().any(|it| why.contains(it))
                 && Instant::now() < deadline
         };
@@ -160,17 +178,21 @@ impl Shell {
         !matches!(self.login.transport, Transport::Absent(_))
     }
 
+    fn socket(&self) -> Option<PathBuf> {
+        Some(self.sockets.as_ref()?.path().join("ssh"))
+    }
+
     fn command(&self, is_master: &str, remote: &[&str]) -> Command {
         let prefix = match &self.login.transport {
             Transport::Ssh(ssh) => {
                 let sharing = [
                     "-oControlPersist=no".into(),
                     format!("-oControlMaster={is_master}"),
-                    format!("-oControlPath={}/ssh", self.sockets.path().display()),
+                    format!("-oControlPath={}", self.socket().unwrap_or_default().display()),
                 ];
                 shell::ssh(&[ssh, &sharing[..]].concat(), &self.login.host)
             }
-            Transport::Agent(exec) => exec.clone(),
+            Transport::Exec(exec) => exec.clone(),
             Transport::Local | Transport::Absent(_) => Vec::new(),
         };
         shell::command(&prefix, remote)
@@ -183,10 +205,7 @@ impl Shell {
         let runs = |master: &mut Option<Child>| {
             master.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
         };
-        if !matches!(self.login.transport, Transport::Ssh(_)) || runs(&mut master) {
-            return;
-        }
-        let socket = self.sockets.path().join("ssh");
+        let Some(socket) = self.socket().filter(|_| !runs(&mut master)) else { return };
         let _ = std::fs::remove_file(&socket);
         let mut command = self.command("yes", &["cat"]);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
@@ -204,15 +223,6 @@ impl Drop for Shell {
             let _ = (master.kill(), master.wait());
         }
     }
-}
-
-/// The script of one call. The shell runs it only once it has read the closing brace, so a broken
-/// connection cannot run part of a call.
-pub fn script(run: &str, words: &[&str]) -> Result<String, String> {
-    let lease = LEASE.as_secs().to_string();
-    let call = shlex::try_join(["main", run, &lease].into_iter().chain(words.iter().copied()));
-    let (call, library) = (call.map_err(|it| it.to_string())?, LIBRARY.replace('\'', r"'\''"));
-    Ok(format!("{{ library='{library}'\neval \"$library\"\n{call}\n}} </dev/null\n"))
 }
 
 #[cfg(test)]

@@ -3,12 +3,8 @@
 //! In: a fault's disturbance, and its end. Out: the effect that the hosts measured. A fault is
 //! noted before any host is called, so that a half-applied one is healed too.
 
-use super::{
-    Hosts,
-    inventory::Ability,
-    server::{Process, Server},
-};
-use crate::locks::lock;
+use super::{Hosts, inventory::Ability, server::Server};
+use crate::{host_shell::Process, locks::lock};
 use nemesis::{Disturbance, NetworkPlace, Scope};
 
 /// The number of times that a throttled server's threads are sampled.

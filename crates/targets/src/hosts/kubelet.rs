@@ -8,11 +8,10 @@ use super::{
     inventory::Inspected,
     life_cycle::{Ending, LifeCycle, Successor},
     pods,
-    server::Process,
 };
 use crate::{
     exits::IncarnationLog,
-    host_shell::Reply,
+    host_shell::{Process, Reply},
     kubernetes::{Cluster, ContainerLog, Pod},
     locks::lock,
     user_commands,

@@ -3,8 +3,8 @@
 //! The locks are private to this file. Each method takes one of them once and returns no guard, so
 //! no caller can deadlock on them.
 
-use super::{inventory::Inspected, server::Process};
-use crate::{deployment::EndedProcess, locks::lock};
+use super::inventory::Inspected;
+use crate::{deployment::EndedProcess, host_shell::Process, locks::lock};
 use nemesis::ProcessState;
 use std::sync::{Arc, Mutex};
 
@@ -26,7 +26,7 @@ pub struct Incarnation {
 
 impl Incarnation {
     fn new(inspected: Inspected) -> Self {
-        let (process, state) = (Process::of(&inspected.facts), ProcessState::Running);
+        let (process, state) = (inspected.facts.processes().next(), ProcessState::Running);
         Self { inspected: Arc::new(inspected), process, state, is_killed: false }
     }
 

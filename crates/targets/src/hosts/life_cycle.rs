@@ -1,7 +1,10 @@
 //! What depends on a server's supervisor: ending and starting it, its exit status, and its log.
 
-use super::{inventory::Inspected, server::Process};
-use crate::{exits::IncarnationLog, host_shell::Reply};
+use super::inventory::Inspected;
+use crate::{
+    exits::IncarnationLog,
+    host_shell::{Process, Reply},
+};
 use nix::sys::signal::Signal;
 use std::path::Path;
 

@@ -2,6 +2,7 @@
 
 use super::{Hosts, faults::Active, in_parallel, server::Server};
 use crate::{
+    host_shell::Leased,
     locks::lock,
     machines::{Control, Machines, Observed},
 };
@@ -44,7 +45,7 @@ impl Machines for Hosts {
     }
 
     fn undo_now(&self) {
-        in_parallel(&self.by_host(), |servers| servers[0].call(&["undo_all"]));
+        self.undo_all();
     }
 
     /// A server without a zone of its own has that of its host.

@@ -10,7 +10,7 @@ use super::{
 use crate::{
     deployment::EndedProcess,
     exits::{Circumstances, IncarnationLog},
-    host_shell::{Reply, SERVES_WITHIN},
+    host_shell::{Process, Reply, SERVES_WITHIN},
     locks::lock,
 };
 use nemesis::{NetworkPlace, ProcessState, StoreId};
@@ -21,13 +21,6 @@ use std::{
 };
 
 const POLL: Duration = Duration::from_millis(300);
-
-/// A process on a host.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Process {
-    pub pid: String,
-    pub start: String,
-}
 
 /// A store or a PD member.
 #[derive(Debug)]
@@ -47,19 +40,6 @@ struct Logs {
     path: PathBuf,
     /// The part of the copies that the current process wrote.
     incarnation: IncarnationLog,
-}
-
-impl Process {
-    pub(super) fn of(reply: &Reply) -> Option<Self> {
-        let (pid, start) = reply.get("process")?.split_once(' ')?;
-        Some(Self { pid: pid.parse::<u32>().ok()?.to_string(), start: start.into() })
-    }
-}
-
-/// Parses a state as the scripts print it.
-pub fn state_named(word: &str) -> Option<ProcessState> {
-    let all = [ProcessState::Running, ProcessState::Paused, ProcessState::Gone];
-    all.into_iter().find(|state| state.name() == word)
 }
 
 impl Server {
@@ -170,7 +150,7 @@ impl Server {
     }
 
     fn note_state(&self, reply: &Reply) -> Result<ProcessState, String> {
-        let state = reply.0.lines().rev().find_map(state_named);
+        let state = reply.states().pop();
         let state = state.ok_or_else(|| format!("{} reported no state", self.host()))?;
         self.life.set_state(state);
         Ok(state)

@@ -4,9 +4,11 @@ use super::{
     inventory::Inspected,
     life_cycle::{Ending, LifeCycle, Successor},
     logs::LogCopy,
-    server::Process,
 };
-use crate::{host_shell::Reply, locks::lock};
+use crate::{
+    host_shell::{Process, Reply},
+    locks::lock,
+};
 use std::{path::Path, sync::Mutex};
 
 /// `ExecMainCode` of a process that was killed by a signal, without and with a core dump.

@@ -155,7 +155,7 @@ impl Cluster {
         let exec = ["exec", "-i", &self.agent_name(node), "-cagent", "--"].map(String::from);
         let transport = match &self.why_no_agents {
             Some(why) => Transport::Absent(why.clone()),
-            None => Transport::Agent([&self.kubectl, &exec[..]].concat()),
+            None => Transport::Exec([&self.kubectl, &exec[..]].concat()),
         };
         // It is the same in every run, so that an agent finds what an earlier one left.
         let run = format!("{}.{}", self.namespace, self.name).replace('-', "_");

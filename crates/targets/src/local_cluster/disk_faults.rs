@@ -10,7 +10,7 @@ impl LocalCluster {
     /// Kills stores in the same instant, and takes from their disks what was not synced. PD is at
     /// the same site as all of them, and has its power back first: no store starts without it.
     #[expect(clippy::disallowed_methods, reason = "real disks are not simulated")]
-    pub(super) fn cut_power(&mut self, ids: &[u64]) -> Result<Lost, UnderTestError> {
+    pub(crate) fn cut_power(&mut self, ids: &[u64]) -> Result<Lost, UnderTestError> {
         self.notice_ended();
         let is_whole_site = self.stores.keys().all(|id| ids.contains(id));
         let pds = if is_whole_site { self.pds.len() } else { 0 };
@@ -37,7 +37,7 @@ impl LocalCluster {
     }
 
     /// Starts a store anew. On a disk that gives errors it may end at once, which is right.
-    pub(super) fn restart(&mut self, id: u64) -> Result<(), UnderTestError> {
+    pub(crate) fn restart(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.kill(&[id], &[])?;
         for disk in self.chosen(&[id]).filter_map(|slot| slot.disk.clone()) {
             // The data were never damaged.
@@ -54,7 +54,7 @@ impl LocalCluster {
 
     /// Lets the disks of stores give errors, and waits until that has ended the stores, but not for
     /// long. Returns the number of operations that failed.
-    pub(super) fn fail_disks(
+    pub(crate) fn fail_disks(
         &mut self,
         ids: &[u64],
         errors: DiskErrors,
@@ -99,7 +99,7 @@ impl LocalCluster {
     }
 
     /// Starts a store again if an error of its disk has ended it, or ends it now.
-    pub(super) fn revive(&mut self, id: u64) -> Result<(), UnderTestError> {
+    pub(crate) fn revive(&mut self, id: u64) -> Result<(), UnderTestError> {
         self.await_ended(&[id], disks::ENDS_WITHIN);
         self.chosen(&[id]).for_each(|slot| slot.incarnation.outlived_fault = true);
         if self.ended_on_its_disk(id) { self.restart(id) } else { Ok(()) }

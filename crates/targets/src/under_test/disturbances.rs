@@ -175,7 +175,7 @@ impl UnderTest {
         let process = lock(&self.places).get(&store).and_then(|place| place.process.clone());
         let had_ended = process.is_none_or(|process| process.state() == ProcessState::Gone);
         let _pd_runs = self.disturbances.with_pd().await?;
-        self.change(move |cluster| cluster.restart(store)).await?;
+        self.on_local(move |cluster| cluster.restart(store)).await?;
         Ok(had_ended)
     }
 
@@ -190,7 +190,7 @@ impl UnderTest {
         let process = || lock(&self.places).get(&store).and_then(|place| place.process.clone());
         let _pd_runs = self.disturbances.with_pd().await?;
         let before = process();
-        self.change(move |cluster| cluster.revive(store)).await?;
+        self.on_local(move |cluster| cluster.revive(store)).await?;
         let again = if process() == before { "" } else { ", and the store exited" };
         Ok(touched.map(|touched| touched + again))
     }

@@ -6,24 +6,18 @@
 
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
 use crate::{
-    UnderTestError,
-    deployment::ClusterProcesses,
     disks,
     locks::lock,
     machines::{Control, Machines, Observed},
 };
 use client::pd_http::{PdHttpError, PdRegion};
-use disk::Lost;
 use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity,
     Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, Target, TargetError,
 };
 use std::{
-    sync::{
-        Arc, Mutex,
-        atomic::{AtomicU64, Ordering},
-    },
+    sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 use tokio::task::spawn_blocking;
@@ -68,14 +62,6 @@ impl UnderTest {
             };
             Ok(stores.into_iter().zip(machines.control(how, &places)?).map(seen).collect())
         }))
-    }
-
-    /// Starts or ends processes, off the runtime, and notes the new ones.
-    pub(super) async fn change(
-        &self,
-        act: impl FnOnce(&mut dyn ClusterProcesses) -> Result<(), UnderTestError> + Send + 'static,
-    ) -> Result<(), TargetError> {
-        self.with_processes(|cluster, _| act(cluster)).await.map_err(failed)?.map_err(failed)
     }
 }
 
@@ -142,14 +128,8 @@ impl Target for UnderTest {
             // PD loses its power with the last store.
             let all = stores.len() == lock(&self.places).len();
             let _turn = if all { Some(self.disturbances.turn().await?) } else { None };
-            let lost = Arc::new(Mutex::new(Lost::default()));
-            let (killed, taken) = (stores.clone(), Arc::clone(&lost));
-            self.change(move |cluster| {
-                *lock(&taken) = cluster.cut_power(&killed)?;
-                Ok(())
-            })
-            .await?;
-            let lost = disks::describe(&lock(&lost));
+            let killed = stores.clone();
+            let lost = disks::describe(&self.on_local(move |it| it.cut_power(&killed)).await?);
             Ok((seen(stores, before), lost))
         })
     }
@@ -163,15 +143,9 @@ impl Target for UnderTest {
             let before = self.processes(&stores)?;
             // A store that has to read its data is started anew.
             let _pd_runs = self.disturbances.with_pd().await?;
-            let failed = Arc::new(AtomicU64::new(0));
-            let (failing, count) = (stores.clone(), Arc::clone(&failed));
-            self.change(move |cluster| {
-                count.store(cluster.fail_disks(&failing, errors)?, Ordering::Relaxed);
-                Ok(())
-            })
-            .await?;
-            let description = errors.describe(failed.load(Ordering::Relaxed));
-            Ok((seen(stores, before), description))
+            let failing = stores.clone();
+            let failed = self.on_local(move |it| it.fail_disks(&failing, errors)).await?;
+            Ok((seen(stores, before), errors.describe(failed)))
         })
     }
 

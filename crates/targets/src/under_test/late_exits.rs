@@ -17,8 +17,8 @@ impl UnderTest {
         async move {
             loop {
                 tokio::time::sleep(LOOK_EVERY).await;
-                let is_due =
-                    self.own.cluster.try_lock().is_ok_and(|mut it| !it.late_exits().is_empty());
+                let Some(local) = &self.own.cluster.local else { continue };
+                let is_due = local.try_lock().is_ok_and(|mut it| !it.late_exits().is_empty());
                 if is_due && let Err(error) = self.restart_due().await {
                     tracing::warn!(%error, "a store was not restarted after its fault");
                 }
@@ -30,6 +30,7 @@ impl UnderTest {
     async fn restart_due(&self) -> Result<(), TargetError> {
         let _pd_runs = self.disturbances.with_pd().await?;
         // Another fault may have taken a store meanwhile.
-        self.change(|it| it.late_exits().into_iter().try_for_each(|store| it.restart(store))).await
+        self.on_local(|it| it.late_exits().into_iter().try_for_each(|store| it.restart(store)))
+            .await
     }
 }

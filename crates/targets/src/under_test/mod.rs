@@ -3,7 +3,7 @@
 //! In: a started cluster and the range of the workload's keys. Out: an [`ObservedCluster`], and (in
 //! `faults`) a [`nemesis::Target`]. Everything is bounded in time. It knows
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
-//! its processes (`ClusterProcesses`).
+//! its processes (`deployment`).
 
 mod aims;
 mod attachment;
@@ -13,18 +13,20 @@ mod faults;
 mod full_disks;
 mod late_exits;
 mod operations;
-mod own_processes;
+pub(crate) mod own_processes;
 mod progress;
 
 use super::{
-    deployment::{ClusterProcesses, EndedProcess, StorePlace},
+    deployment::{EndedProcess, Parts, Remote, StorePlace},
     local_cluster::LocalCluster,
     playground::Playground,
     undo::Undo,
     wholeness,
 };
 use crate::{
-    UnderTestError, client_programs,
+    UnderTestError,
+    attached::SshMachines,
+    client_programs,
     clocks::{Clocks, refuse_without_library},
     disks::Disks,
     groups::{Groups, refuse_without_groups},
@@ -36,7 +38,7 @@ use crate::{
     observe::{ProcessSeen, Processes},
     observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     processor::ProcessorPressure,
-    running::{Joined, RunningCluster},
+    running::RunningCluster,
     shared::{SharedCluster, health, key_mode, pd_state::PdState},
     small_disks::SmallDisks,
     state::OwnRecord,
@@ -74,12 +76,12 @@ const ASK_AGAIN: Duration = Duration::from_secs(1);
 /// A cluster under test.
 #[derive(Debug)]
 pub struct UnderTest {
-    own: Arc<OwnProcesses>,
+    pub(crate) own: Arc<OwnProcesses>,
     offers: Offers,
     pd: PdHttp,
     pd_endpoints: Vec<String>,
     places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
-    machines: Arc<dyn Machines>,
+    pub(crate) machines: Arc<dyn Machines>,
     /// The servers that aimed faults can name.
     servers: Mutex<Vec<nemesis::Server>>,
     disturbances: Disturbances,
@@ -147,13 +149,13 @@ impl UnderTest {
                 let (programs, record) = (programs.clone(), OwnRecord::of_run(&run_path)?);
                 let own = Arc::clone(&record);
                 let start = move || LocalCluster::start_binaries(&programs, &shape, &run_path, own);
-                Self::of(offers, record, range, start).await
+                Self::of_local(offers, record, range, start).await
             }
             TargetConfig::Playground(playground) => {
                 let record = OwnRecord::of_run(&run_path)?;
                 let own = Arc::clone(&record);
                 let cluster = Playground::start(playground, &shape, &run_path, own).await?;
-                Self::of(offers, record, range, || Ok(cluster)).await
+                Self::around(offers, record, range, Box::new(|| Ok(Parts::of(cluster)))).await
             }
             TargetConfig::Attach(attach) => {
                 Self::attach(attach, config, run, range).await
@@ -320,54 +322,59 @@ impl UnderTest {
             let offers = TargetConfig::Embedded.offers();
             let record = OwnRecord::of_run(&run_path)?;
             let own = Arc::clone(&record);
-            Self::of(offers, record, range, move || LocalCluster::start(&shape, &run_path, own))
-                .await
+            Self::of_local(offers, record, range, move || {
+                LocalCluster::start(&shape, &run_path, own)
+            })
+            .await
         }
         .boxed()
     }
 
-    /// Builds the target from the cluster that `start` makes or finds, which may block.
-    pub async fn of<C: ClusterProcesses + 'static>(
+    /// Builds the target from the cluster that `start` makes, which may block.
+    pub async fn of_local(
         offers: Offers,
         record: Arc<OwnRecord>,
         range: (Key, Key),
-        start: impl FnOnce() -> Result<C, UnderTestError> + Send + 'static,
+        start: impl FnOnce() -> Result<LocalCluster, UnderTestError> + Send + 'static,
     ) -> Result<Self, UnderTestError> {
-        Self::around(offers, record, range, Box::new(|| Ok((Box::new(start()?), None)))).await
+        Self::around(offers, record, range, Box::new(|| start().map(Parts::local))).await
     }
 
     async fn around(
         offers: Offers,
         record: Arc<OwnRecord>,
         range: (Key, Key),
-        start: Box<dyn FnOnce() -> Result<Joined, UnderTestError> + Send>,
+        start: Box<dyn FnOnce() -> Result<Parts, UnderTestError> + Send>,
     ) -> Result<Self, UnderTestError> {
         let paused = PausedProcesses::create(&record.journal())
             .map_err(|error| UnderTestError::StateDirectory(error.to_string()))?;
-        let (cluster, machines) = spawn_blocking(start).await??;
-        let pd_endpoints = cluster.pd_endpoints();
+        let own = Arc::new(OwnProcesses::new(spawn_blocking(start).await??, paused));
+        let pd_endpoints = lock(&own.cluster.deployment).pd_endpoints();
         let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None)?;
-        let places = cluster.stores();
-        let network = cluster.network().map_or_else(Network::start, Ok);
-        let network = network.map_err(UnderTestError::System)?;
-        for (store, place) in &places {
+        let (network, clocks, disks, small_disks, groups) = own
+            .cluster
+            .local
+            .as_deref()
+            .map(lock)
+            .map(|it| (it.network(), Some(it.clocks()), it.disks(), it.small_disks(), it.groups()))
+            .unwrap_or_default();
+        let network = network.map_or_else(Network::start, Ok).map_err(UnderTestError::System)?;
+        for (store, place) in lock(&own.places).iter() {
             network.note_called(*store, &place.address);
         }
-        let clocks = cluster.clocks();
-        let (disks, groups) = (Disks::of(cluster.disks()), Arc::new(Groups::of(cluster.groups())));
-        let small_disks = SmallDisks::of(cluster.small_disks());
-        let own = Arc::new(OwnProcesses {
-            pds: Mutex::new(cluster.pds()),
-            cluster: Mutex::new(cluster),
-            paused: Arc::new(paused),
-            places: Arc::new(Mutex::new(places)),
-        });
+        let machines: Arc<dyn Machines> = match &own.cluster.remote {
+            None => own.clone(),
+            Some(Remote::Listed(hosts)) => Arc::clone(hosts),
+            Some(Remote::Ssh(it)) => {
+                Arc::new(SshMachines { stores: it.clone(), here: own.clone() })
+            }
+        };
         Ok(Self {
             offers,
             pd,
             pd_endpoints,
             places: Arc::clone(&own.places),
-            machines: machines.unwrap_or_else(|| own.clone()),
+            machines,
             own,
             servers: Mutex::default(),
             disturbances: Disturbances::default(),
@@ -375,9 +382,9 @@ impl UnderTest {
             operations: operations::Operations::default(),
             network,
             clocks,
-            disks,
-            small_disks,
-            groups,
+            disks: Disks::of(disks),
+            small_disks: SmallDisks::of(small_disks),
+            groups: Arc::new(Groups::of(groups)),
             processor: Arc::default(),
             abandoning: Arc::default(),
             keeps_operators: AtomicBool::new(false),
@@ -396,12 +403,14 @@ impl UnderTest {
     }
 
     /// Acts on the processes and the journal of pauses, off the runtime, and notes new processes.
-    pub async fn with_processes<T: Send + 'static>(
+    /// Returns `None` if the tester did not start them itself.
+    pub async fn with_local<T: Send + 'static>(
         &self,
-        act: impl FnOnce(&mut dyn ClusterProcesses, &PausedProcesses) -> T + Send + 'static,
-    ) -> Result<T, JoinError> {
+        act: impl FnOnce(&mut LocalCluster, &PausedProcesses) -> T + Send + 'static,
+    ) -> Result<Option<T>, JoinError> {
         let own = Arc::clone(&self.own);
-        spawn_blocking(move || own.change(|cluster| act(cluster, &own.paused))).await
+        let Some(local) = own.cluster.local.clone() else { return Ok(None) };
+        spawn_blocking(move || Some(own.change(&local, |it| act(it, &own.paused)))).await
     }
 
     /// The addresses of PD's members, `host:port`.
@@ -437,17 +446,12 @@ impl UnderTest {
     /// The names of processes that a signal has stopped. Nobody here does that between faults.
     pub async fn paused(&self) -> Vec<String> {
         let own = Arc::clone(&self.own);
-        let look = move || {
-            let running = lock(&own.cluster).running().into_iter();
-            let paused = running.filter(|(_, it)| it.state() == ProcessState::Paused);
-            paused.map(|(name, _)| name).collect()
-        };
-        spawn_blocking(look).await.unwrap_or_default()
+        spawn_blocking(move || lock(&own.cluster.deployment).paused()).await.unwrap_or_default()
     }
 
     fn look_for_ended(&self) {
         // Starting or killing holds the lock, perhaps for long. The next look will do.
-        if let Ok(mut cluster) = self.own.cluster.try_lock() {
+        if let Ok(mut cluster) = self.own.cluster.deployment.try_lock() {
             let ended = cluster.ended_by_themselves();
             lock(&self.ended).all.extend(ended);
         }
@@ -490,7 +494,7 @@ impl UnderTest {
             let own = Arc::clone(&self.own);
             let terminated = spawn_blocking(move || {
                 own.paused.resume_all();
-                lock(&own.cluster).terminate();
+                lock(&own.cluster.deployment).terminate();
             });
             if let Err(error) = terminated.await {
                 tracing::error!(%error, "the cluster did not shut down cleanly");

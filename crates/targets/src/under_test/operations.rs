@@ -147,11 +147,7 @@ impl UnderTest {
         &self,
         act: impl FnOnce(&mut LocalCluster) -> Result<T, UnderTestError> + Send + 'static,
     ) -> Result<T, TargetError> {
-        let done = self
-            .with_processes(|cluster, _| {
-                (cluster as &mut dyn std::any::Any).downcast_mut::<LocalCluster>().map(act)
-            })
-            .await;
+        let done = self.with_local(|cluster, _| act(cluster)).await;
         let unsupported = TargetError::Unsupported("manage stores that it did not start");
         done.map_err(failed)?.ok_or(unsupported)?.map_err(failed)
     }

@@ -1,7 +1,7 @@
 //! [`Machines`] for processes that the tester signals itself, with a journal of pauses.
 
 use crate::{
-    deployment::{ClusterProcesses, StorePlace},
+    deployment::{Deployment, Parts, StorePlace},
     locks::lock,
     machines::{Control, Machines, Observed},
 };
@@ -12,8 +12,8 @@ use std::{
 };
 
 #[derive(Debug)]
-pub(super) struct OwnProcesses {
-    pub cluster: Mutex<Box<dyn ClusterProcesses>>,
+pub(crate) struct OwnProcesses {
+    pub cluster: Parts,
     pub paused: Arc<PausedProcesses>,
     /// These two are kept beside the cluster, so that a pause never waits for the start of a store.
     pub places: Arc<Mutex<BTreeMap<StoreId, StorePlace>>>,
@@ -21,10 +21,20 @@ pub(super) struct OwnProcesses {
 }
 
 impl OwnProcesses {
-    /// Acts on the cluster, and notes its new processes.
-    pub fn change<T>(&self, act: impl FnOnce(&mut dyn ClusterProcesses) -> T) -> T {
-        let mut cluster = lock(&self.cluster);
-        let result = act(cluster.as_mut());
+    pub fn new(cluster: Parts, paused: PausedProcesses) -> Self {
+        let places = Arc::new(Mutex::new(lock(&cluster.deployment).stores()));
+        let pds = Mutex::new(lock(&cluster.deployment).pds());
+        Self { cluster, paused: Arc::new(paused), places, pds }
+    }
+
+    /// Acts on a part of the cluster, and notes its new processes.
+    pub fn change<C: Deployment + ?Sized, T>(
+        &self,
+        part: &Mutex<C>,
+        act: impl FnOnce(&mut C) -> T,
+    ) -> T {
+        let mut cluster = lock(part);
+        let result = act(&mut cluster);
         *lock(&self.places) = cluster.stores();
         *lock(&self.pds) = cluster.pds();
         result
@@ -69,12 +79,20 @@ impl OwnProcesses {
             all.map(|it| if knows_all { it.map(Some) } else { Ok(it.ok()) }).collect()
         };
         let killed = if how == Control::Kill { Some(processes()?) } else { None };
-        let changed = self.change(|cluster| match (how, members.is_empty()) {
-            (Control::Kill, true) => cluster.kill_stores(&stores),
-            (Control::Kill, false) => cluster.kill_with_pds(&stores, &members),
-            (_, true) => cluster.start_killed_stores(&stores),
-            (_, false) => cluster.start_killed_pds(),
-        });
+        let changed = match (&self.cluster.restarts, &self.cluster.local) {
+            (Some(part), _) if members.is_empty() => self.change(part, |it| match how {
+                Control::Kill => it.kill_stores(&stores),
+                _ => it.start_stores(&stores),
+            }),
+            (_, Some(part)) => self.change(part, |it| match how {
+                Control::Kill => it.kill(&stores, &members),
+                _ => it.start_killed_pds(),
+            }),
+            _ if how == Control::Start && members.is_empty() => Ok(()),
+            _ => {
+                return Err("cannot kill or restart a server that jepsen-tikv did not start".into());
+            }
+        };
         changed.map_err(|it| it.to_string())?;
         let observed = |process: Option<ProcessIdentity>| Observed {
             pid: process.as_ref().map(|it| it.pid),

@@ -1,7 +1,26 @@
 # Finds, pauses, kills and starts servers. A process is a PID and a START: the host's boot ID and
 # the process's start time. A unit is its name and its OWNER: "system", or the ID of a user.
 
-listeners() { ss -ltnp "sport = :$1" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u; }
+sockets() { ss -ltnp "sport = :$1"; }
+
+listeners() { sockets "$1" | grep -o 'pid=[0-9]*' | cut -d= -f2 | sort -u; }
+
+listeners_in_proc() {
+  cat /proc/net/tcp /proc/net/tcp6 | grep ":$(printf %04X "$1") [0:]* 0A " |
+    while read -r _ _ _ _ _ _ _ _ _ inode _; do
+      ls -l /proc/[0-9]*/fd | sed -n -e '/^\/proc/h' -e "/socket:\[$inode\]/{g;s/[^0-9]//gp;}"
+    done
+}
+
+# Prints a process for each socket that listens on a port, with whichever tool the host has.
+find_by_port() {
+  pids=$(sockets "$1" | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | grep . ||
+    lsof -nP -t -iTCP:"$1" -sTCP:LISTEN | grep . || listeners_in_proc "$1")
+  for pid in $(printf '%s\n' $pids | sort -un); do
+    identify "$pid" || continue
+    printf '%s\n' "process $pid $start" "command $(tr '\0\n' '  ' <"/proc/$pid/cmdline")"
+  done
+}
 
 # Sets $start and $letter, the state of the main thread.
 identify() {
@@ -23,7 +42,7 @@ is_still() { ! thread_states "$1" | grep -qv '[TtZX]'; }
 state() {
   if ! exists "$1" "$2"; then
     echo gone
-  elif [ "$letter" = T ] && is_still "$1"; then
+  elif [ -z "${letter#[Tt]}" ] && is_still "$1"; then
     echo stopped
   else
     echo running
@@ -42,19 +61,32 @@ look() {
 # signal NAME PID START
 signal() { ! exists "$2" "$3" || kill -s "$1" "$2"; }
 
-# pause SERVER PID START
-pause() {
-  arm "pause-$1" signal CONT "$2" "$3"
-  signal STOP "$2" "$3" || exit 1
-  within 50 is_still "$2"
-  state "$2" "$3"
+# send NAME PID START
+send() { ! exists "$2" "$3" || { signal "$@" && echo sent; }; }
+
+# each FUNCTION [SERVER PID START]...: goes on after a failure, and fails at the end.
+each() {
+  step=$1 failed=0
+  shift
+  while [ $# != 0 ]; do
+    "$step" "$1" "$2" "$3" || failed=1
+    shift 3
+  done
+  return $failed
 }
 
-# check SERVER PID START
+arm_pause() { arm "pause-$1" signal CONT "$2" "$3"; }
+send_stop() { signal STOP "$2" "$3"; }
+await_stop() { within 50 is_still "$2" || :; }
+send_cont() { signal CONT "$2" "$3"; }
+undo_pause() { undo "pause-$1"; }
 check() { state "$2" "$3"; }
 
-# resume SERVER PID START
-resume() { undo "pause-$1" && state "$2" "$3"; }
+# pause [SERVER PID START]...
+pause() { each arm_pause "$@" && each send_stop "$@" && each await_stop "$@" && each check "$@"; }
+
+# resume [SERVER PID START]...: works even if the faults' files are lost.
+resume() { each send_cont "$@" && each undo_pause "$@" && each check "$@"; }
 
 # manage OWNER ARGUMENT...
 manage() (

@@ -18,6 +18,7 @@ main() {
   shift 2
   # /run is in memory, so a hung disk cannot block the timer.
   if [ "$uid" = 0 ]; then dir=/run/jepsen-tikv-$run; else dir=/tmp/jepsen-tikv-$run; fi
+  [ -e "$dir" ] || [ -w "${dir%/*}" ] || dir=/dev/shm/jepsen-tikv-$run
   # An agent keeps its records on the node, where its successor finds them.
   [ -z "$AGENT_RECORDS" ] || dir=$AGENT_RECORDS/jepsen-tikv-$run
   if [ -L "$dir" ] || { [ -e "$dir" ] && [ ! -O "$dir" ]; }; then
@@ -60,14 +61,17 @@ start_timer() {
   set -- /bin/sh "$dir/timer.sh" "$run" "$lease" timer
   # A unit outlives the login even with KillUserProcesses=yes.
   [ "$uid" = 0 ] && systemd-run --quiet -p DefaultDependencies=no "$@" 2>/dev/null && return
-  setsid "$@" </dev/null >/dev/null 2>&1 &
+  $(command -v setsid || command -v nohup) "$@" </dev/null >/dev/null 2>&1 &
 }
 
 # arm FAULT FUNCTION ARGUMENT...
 arm() {
   file=$dir/$1
   shift
-  if mkdir -m 700 "$dir" 2>/dev/null; then start_timer; fi
+  # The end of a login may have killed the timer.
+  if mkdir -m 700 "$dir" 2>/dev/null || { [ -s "$dir/timer" ] && ! has_timer && renew; }; then
+    start_timer
+  fi
   within 100 has_timer || fail "cannot start the undo timer in $dir"
   renew || fail "the host's timer is undoing all faults, because the connection was lost"
   printf '%s\n' "$@" >"$file.new" && mv "$file.new" "$file.fault" || exit 1

@@ -4,7 +4,6 @@
 //! fault stays possible.
 
 use crate::{
-    ClusterProcesses,
     deployment::StorePlace,
     locks::lock,
     observed_cluster::ObservedCluster,
