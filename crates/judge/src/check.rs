@@ -4,7 +4,7 @@
 //! finding for every check that was obliged to have evidence and covered nothing.
 
 use crate::{
-    Assessment, AuxiliaryKeys, Details, ended_early::Why, known, measuring::counted_range,
+    Assessment, AuxiliaryKeys, Details, ended_early::Why, extent::counted_range, known,
     traffic::Traffic,
 };
 use checker::Validity;
@@ -147,7 +147,7 @@ pub(crate) fn conclude(
             details.checks.push(Coverage::new(name, obliged, covered));
         }
     }
-    known::mark_registered(facts, &mut details);
+    known::mark_registered(header, &measured, &mut details);
     measured.details = details;
     measured.concluded()
 }

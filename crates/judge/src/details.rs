@@ -1,8 +1,8 @@
 //! [`Details`]: the findings of a run's checks, what they covered, and their reports.
 
 use crate::{
-    AuxiliaryKeys, checks::operations, interleavings::Interleavings, observers::ObserverReport,
-    traffic::OutcomeCounts,
+    Assessment, AuxiliaryKeys, checks::operations, interleavings::Interleavings, key_kind::KeyKind,
+    observers::ObserverReport, traffic::OutcomeCounts,
 };
 use findings::{Coverage, Finding, Kind, RunVerdict, Severity};
 use serde::{Deserialize, Serialize};
@@ -106,4 +106,18 @@ pub fn failure_names(findings: &[Finding]) -> BTreeSet<String> {
         _ => it.name.clone(),
     };
     findings.iter().filter(|it| it.severity.is_failure()).map(name).collect()
+}
+
+impl Assessment {
+    /// The failures in a few words, such as `stale read on a register key`.
+    pub fn failures_in_short(&self) -> String {
+        let keys = operations::wrong(self.checked()).filter_map(|(key, _)| key);
+        in_short(self.findings(), keys.map(KeyKind::of))
+    }
+}
+
+pub(crate) fn in_short(findings: &[Finding], keys: impl Iterator<Item = KeyKind>) -> String {
+    let names = Vec::from_iter(failure_names(findings)).join(", ");
+    let keys = Vec::from_iter(keys.map(KeyKind::describe).collect::<BTreeSet<_>>());
+    if keys.is_empty() { names } else { format!("{names} on {}", keys.join(" and ")) }
 }

@@ -72,3 +72,8 @@ impl Assessment {
         kinds.filter(|(_, counts)| counts.total() > 0).collect()
     }
 }
+
+/// The range of the user's keys, if the run counts them.
+pub(crate) fn counted_range(header: &histories::Header) -> Option<CountedRange> {
+    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
+}

@@ -1,11 +1,8 @@
-//! The kinds of keys that workloads use, and the failures of a run by them.
+//! The kinds of keys that workloads use.
 
-use crate::{Assessment, checks::operations, failure_names};
-use findings::Finding;
 use histories::jsonl::Text;
 use plan::key_range::{ONE_MORE, RECORDS, REGISTERS};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 /// A kind of key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -37,18 +34,4 @@ impl KeyKind {
             Self::Other => "another key",
         }
     }
-}
-
-impl Assessment {
-    /// The failures in a few words, such as `stale read on a register key`.
-    pub fn failures_in_short(&self) -> String {
-        let keys = operations::wrong(self.checked()).filter_map(|(key, _)| key);
-        in_short(self.findings(), keys.map(KeyKind::of))
-    }
-}
-
-pub(crate) fn in_short(findings: &[Finding], keys: impl Iterator<Item = KeyKind>) -> String {
-    let names = Vec::from_iter(failure_names(findings)).join(", ");
-    let keys = Vec::from_iter(keys.map(KeyKind::describe).collect::<BTreeSet<_>>());
-    if keys.is_empty() { names } else { format!("{names} on {}", keys.join(" and ")) }
 }

@@ -1,6 +1,6 @@
 //! Matches the findings of a history with known bugs.
 
-use crate::{Assessment, Details, check::Facts, crashes::signature};
+use crate::{Assessment, Details, crashes::signature};
 use findings::{
     Finding, Kind,
     known::{self, Circumstances, REGISTRY},
@@ -23,7 +23,7 @@ impl Assessment {
 }
 
 /// Marks the findings that a registered bug excuses.
-pub(crate) fn mark_registered(Facts { header, measured, .. }: &Facts<'_>, details: &mut Details) {
+pub(crate) fn mark_registered(header: &Header, measured: &Assessment, details: &mut Details) {
     let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
     run.merges_gets = merges_gets(header, measured);

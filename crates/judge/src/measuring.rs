@@ -12,6 +12,7 @@ use crate::{
     ended_processes::EndedFinder,
     endless_calls::EndlessFinder,
     experiment::ExperimentFinder,
+    extent::counted_range,
     fault_effect::judged,
     faults_seen::FaultFinder,
     internals::InternalsFinder,
@@ -29,7 +30,6 @@ use crate::{
 use checker::Verdict;
 use findings::{Finding, Kind};
 use histories::{EventRef, FaultStep, Header, Shard, fault::field, jsonl::Text};
-use plan::key_range::CountedRange;
 use std::collections::BTreeMap;
 
 /// The finders of one history.
@@ -159,10 +159,6 @@ impl Assessment {
     pub(crate) fn set_servers(&mut self, servers: Servers) {
         self.judgement.servers = servers;
     }
-}
-
-pub(crate) fn counted_range(header: &Header) -> Option<CountedRange> {
-    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
 }
 
 /// The numbers of a header's field; other values are left out.

@@ -3,9 +3,7 @@
 use super::old_verdicts::{findings_of, restored};
 use crate::{
     Assessment, Details, FaultJudged, JudgeError, Judgement, KeysJudged, KeysListed, RunVerdict,
-    internals,
-    key_kind::{self, KeyKind},
-    transaction_evidence::Evidence,
+    details, internals, key_kind::KeyKind, transaction_evidence::Evidence,
 };
 use findings::Subject;
 use histories::jsonl::Text;
@@ -119,6 +117,6 @@ impl Details {
             Some(Subject::Key(key)) => Some(KeyKind::of(&Text(key.clone().into_bytes()))),
             _ => None,
         });
-        key_kind::in_short(&self.findings, keys)
+        details::in_short(&self.findings, keys)
     }
 }
