@@ -8,11 +8,9 @@
 //! All effects go through the testbed. This crate has no socket, clock or file.
 
 mod check;
-mod episode;
 mod finding;
 mod known;
 mod limits;
-mod path_read;
 mod scheduler;
 mod search;
 mod sequence;
@@ -23,7 +21,8 @@ mod transactions;
 mod wire;
 
 pub use check::Severity;
-pub use episode::Episode;
+pub use episode_format::Episode;
+use episode_format::{episode, path_read};
 pub use finding::{Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
 pub use search::{Goal, Observer, run};

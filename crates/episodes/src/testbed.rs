@@ -1,35 +1,16 @@
 //! What the scheduler needs from the outside: clients whose calls wait at a gate, and a cluster.
 
 use bytes::Bytes;
+pub use episode_format::Abilities;
 use histories::{Event, Key, Outcome};
 use proto::unreleased::kvrpcpb::MvccInfo;
-use read_paths::{ReadPath, Servers};
+use read_paths::Servers;
 use script::{Options, Script};
-use std::{collections::BTreeSet, time::Duration};
+use std::time::Duration;
 
 /// Identifies a call of a client within an episode.
 pub type CallId = u64;
 
-/// What a testbed can do.
-#[derive(Debug, Clone, Default)]
-#[non_exhaustive]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-pub struct Abilities {
-    /// The options that clients and stores support, and that the plan allows.
-    pub options: Options,
-    /// Whether leaders can move to another store.
-    pub has_followers: bool,
-    /// Whether requests can be held inside a store.
-    pub has_failpoints: bool,
-    /// Whether episodes subscribe to the change feed.
-    pub has_change_feed: bool,
-    /// Whether the stores have GC, and show their resolved timestamps.
-    pub is_tikv: bool,
-    /// The other read paths to use. With any, a lane is `t` and the first half of a table id.
-    pub read_paths: BTreeSet<ReadPath>,
-    /// Whether the coprocessor looks up the rows of index entries.
-    pub has_index_lookups: bool,
-}
 
 /// The work of one client.
 #[derive(Debug, Clone)]

@@ -5,7 +5,7 @@
 
 use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
 use read_paths::ReadOption;
-use schemars::JsonSchema;
+pub(crate) use episode_format::{method::Method, named};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,55 +16,7 @@ pub(crate) const IN_MEMORY: &str = "from memory";
 /// The flaw of a flashback that TiDB would have left unfinished.
 pub(crate) const LEFT_CLOSED: &str = "a region reported FlashbackNotPrepared, and stayed closed";
 
-/// Declares an enum whose variants have a name in files and reports.
-macro_rules! named {
-    ($(#[$doc:meta])* $enum:ident { $($variant:ident = $name:literal,)* }) => {
-        $(#[$doc])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[derive(serde::Serialize, serde::Deserialize)]
-        pub(crate) enum $enum { $(#[serde(rename = $name)] $variant,)* }
 
-        impl $enum {
-            pub(crate) fn name(self) -> &'static str {
-                match self { $(Self::$variant => $name,)* }
-            }
-        }
-    };
-}
-pub(crate) use named;
-
-named! {
-    /// A kind of request.
-    #[derive(JsonSchema)]
-    Method {
-        Get = "Get",
-        BatchGet = "BatchGet",
-        Scan = "Scan",
-        BufferBatchGet = "BufferBatchGet",
-        PessimisticLock = "PessimisticLock",
-        PessimisticRollback = "PessimisticRollback",
-        Prewrite = "Prewrite",
-        Flush = "Flush",
-        Commit = "Commit",
-        BatchRollback = "BatchRollback",
-        TxnHeartBeat = "TxnHeartBeat",
-        CheckTxnStatus = "CheckTxnStatus",
-        CheckSecondaryLocks = "CheckSecondaryLocks",
-        ResolveLock = "ResolveLock",
-        ScanLock = "ScanLock",
-        BroadcastTxnStatus = "BroadcastTxnStatus",
-        TableScan = "TableScan",
-        IndexScan = "IndexScan",
-        IndexLookUp = "IndexLookUp",
-        Checksum = "Checksum",
-        Backup = "Backup",
-        LogBackup = "LogBackup",
-        Flashback = "Flashback",
-        Diagnostics = "Diagnostics",
-        Compact = "Compact",
-        LoadIntoMemory = "LoadIntoMemory",
-    }
-}
 
 named! {
     /// A timestamp in a request or response.
@@ -339,26 +291,6 @@ pub(crate) struct KeyError {
     pub(crate) ts: BTreeMap<Ts, u64>,
 }
 
-impl Method {
-    /// Returns true if it is sent about another transaction's lock.
-    pub(crate) fn resolves(self) -> bool {
-        matches!(self, Self::CheckTxnStatus | Self::CheckSecondaryLocks | Self::ResolveLock)
-    }
-
-    /// Returns true if it stands for a whole step on a table.
-    pub(crate) fn is_on_table(self) -> bool {
-        self >= Self::TableScan
-    }
-
-    /// Returns true if it is no part of a transaction's writes or their resolution.
-    pub(crate) fn is_read(self) -> bool {
-        self.is_on_table()
-            || matches!(
-                self,
-                Self::Get | Self::BatchGet | Self::Scan | Self::BufferBatchGet | Self::ScanLock
-            )
-    }
-}
 
 impl Request {
     pub(crate) fn new(method: Method, keys: Vec<KeyRequest>) -> Self {

@@ -4,7 +4,7 @@ use crate::{
     Plan, PlanError,
     config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport},
 };
-use episodes::Episode;
+use episode_format::Episode;
 use run_directory::RunDirectory;
 use schemars::JsonSchema;
 use script::TransactionOption;

@@ -2,7 +2,7 @@
 
 use crate::{
     episode::{Episode, KeyName, Step, is_default},
-    testbed::Abilities,
+    Abilities,
 };
 use read_paths::{ReadOption, ReadPath, Via};
 use schemars::JsonSchema;
@@ -12,24 +12,24 @@ use std::collections::BTreeSet;
 /// A read of the table that has a key. It resolves no locks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub(crate) struct PathRead {
-    pub(crate) via: Via,
-    pub(crate) key: KeyName,
+pub struct PathRead {
+    pub via: Via,
+    pub key: KeyName,
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) at: Moment,
+    pub at: Moment,
     /// For an incremental backup, the moment of the full one.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) since: Option<Moment>,
+    pub since: Option<Moment>,
     /// Those that do not apply are ignored.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) options: BTreeSet<ReadOption>,
+    pub options: BTreeSet<ReadOption>,
 }
 
 /// A timestamp. One that does not exist yet stands for now.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "EpisodeMoment")]
-pub(crate) enum Moment {
+pub enum Moment {
     #[default]
     Now,
     /// The start timestamp of the earlier client with this number.
@@ -42,7 +42,7 @@ pub(crate) enum Moment {
 
 impl PathRead {
     /// The options that TiDB or BR would send together.
-    pub(crate) fn legal_options(&self, has_followers: bool) -> BTreeSet<ReadOption> {
+    pub fn legal_options(&self, has_followers: bool) -> BTreeSet<ReadOption> {
         let is_legal = |it: &&ReadOption| {
             it.fits(&self.options) && (has_followers || **it != ReadOption::Follower)
         };
@@ -52,14 +52,16 @@ impl PathRead {
 }
 
 impl Episode {
-    pub(crate) fn reads_mut(&mut self) -> impl Iterator<Item = &mut PathRead> {
+    #[doc(hidden)]
+    pub fn reads_mut(&mut self) -> impl Iterator<Item = &mut PathRead> {
         let steps = self.steps.iter_mut();
         let reads =
             steps.filter_map(|step| if let Step::Read(it) = step { Some(it) } else { None });
         reads.chain(&mut self.afterwards)
     }
 
-    pub(crate) fn each_moment(&mut self, mut visit: impl FnMut(&mut Moment)) {
+    #[doc(hidden)]
+    pub fn each_moment(&mut self, mut visit: impl FnMut(&mut Moment)) {
         self.reads_mut()
             .flat_map(|it| it.since.iter_mut().chain([&mut it.at]))
             .for_each(&mut visit);

@@ -6,7 +6,7 @@
 
 use crate::{
     path_read::{Moment, PathRead},
-    trace::Method,
+    method::Method,
 };
 use read_paths::Layout;
 use schemars::JsonSchema;
@@ -15,12 +15,12 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The number of lanes, which are groups of keys with regions of their own.
-pub(crate) const LANES: u8 = 3;
-pub(crate) const KEYS_MAX: usize = 5;
-pub(crate) const CLIENTS_MAX: usize = 8;
-pub(crate) const EARLIER_MAX: usize = 20;
-pub(crate) const AFTERWARDS_MAX: usize = 40;
-pub(crate) const STATEMENTS_MAX: usize = 12;
+pub const LANES: u8 = 3;
+pub const KEYS_MAX: usize = 5;
+pub const CLIENTS_MAX: usize = 8;
+pub const EARLIER_MAX: usize = 20;
+pub const AFTERWARDS_MAX: usize = 40;
+pub const STATEMENTS_MAX: usize = 12;
 const STEPS_MAX: usize = 1_000;
 const WAIT_MS_MAX: u32 = 600_000;
 
@@ -29,58 +29,66 @@ const WAIT_MS_MAX: u32 = 600_000;
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Episode {
     /// The region of each key, from 0 to 2. The keys are named a, b, c, d and e.
-    pub(crate) regions: Vec<u8>,
+    #[doc(hidden)]
+    pub regions: Vec<u8>,
     /// A key that is written only together with key a, and without a pessimistic lock, as TiDB
     /// writes a row's non-unique index.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) index: Option<KeyName>,
+    #[doc(hidden)]
+    pub index: Option<KeyName>,
     /// The clients S1, S2 and so on, which run one after the other before the first step.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) earlier: Vec<Client>,
+    #[doc(hidden)]
+    pub earlier: Vec<Client>,
     /// The clients T1, T2 and so on.
-    pub(crate) clients: Vec<Client>,
+    #[doc(hidden)]
+    pub clients: Vec<Client>,
     /// What happens first. Then the clients finish in turn, and delayed requests arrive.
     #[serde(default)]
-    pub(crate) steps: Vec<Step>,
+    #[doc(hidden)]
+    pub steps: Vec<Step>,
     /// True if GC resolves the locks that are left at the end; otherwise a transaction does.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) ends_with_gc: bool,
+    #[doc(hidden)]
+    pub ends_with_gc: bool,
     /// With read paths, the keys of each region are in a table of this shape.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) table: Layout,
+    #[doc(hidden)]
+    pub table: Layout,
     /// The reads at the very end, when no key is locked.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) afterwards: Vec<PathRead>,
+    #[doc(hidden)]
+    pub afterwards: Vec<PathRead>,
 }
 
 /// A key of an episode: a letter.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema,
 )]
-pub(crate) struct KeyName(char);
+pub struct KeyName(char);
 
 /// One transaction, or one round of GC's lock resolution.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "EpisodeClient")]
-pub(crate) struct Client {
-    pub(crate) kind: Kind,
+pub struct Client {
+    pub kind: Kind,
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) options: Options,
+    pub options: Options,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) statements: Vec<Statement>,
+    pub statements: Vec<Statement>,
     /// True if it begins only if a step names it.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) is_spare: bool,
+    pub is_spare: bool,
     /// True if it rolls back instead of committing.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) rolls_back: bool,
+    pub rolls_back: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "ClientKind")]
-pub(crate) enum Kind {
+pub enum Kind {
     Optimistic,
     Pessimistic,
     /// Reads its first statement's key at the maximum timestamp.
@@ -90,18 +98,18 @@ pub(crate) enum Kind {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub(crate) struct Statement {
-    pub(crate) op: Op,
-    pub(crate) key: KeyName,
+pub struct Statement {
+    pub op: Op,
+    pub key: KeyName,
     /// True if the value is too long to be stored in its lock and commit record.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub(crate) long: bool,
+    pub long: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "StatementOp")]
-pub(crate) enum Op {
+pub enum Op {
     Read,
     /// Scans the episode's keys in the key's region.
     Scan,
@@ -122,7 +130,7 @@ pub(crate) enum Op {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "step", rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(rename = "EpisodeStep")]
-pub(crate) enum Step {
+pub enum Step {
     /// A client gets the timestamp that it waits for. Clients count from 1.
     Timestamp { client: u8 },
     /// A client runs until it sends this request, which then meets its fate.
@@ -189,7 +197,7 @@ pub(crate) enum Step {
 /// What happens to a request.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Fate {
+pub enum Fate {
     #[default]
     Delivered,
     /// The store executes it, and the client times out.
@@ -207,7 +215,7 @@ pub(crate) enum Fate {
 /// A place inside TiKV.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum HoldPoint {
+pub enum HoldPoint {
     /// A command has its latches and its snapshot.
     BeforeProcess,
     /// An async prewrite has read `max_ts`, and its lock is not yet in memory.
@@ -223,11 +231,11 @@ pub(crate) enum HoldPoint {
 }
 
 impl HoldPoint {
-    pub(crate) const OF_WRITES: &[Self] =
+    pub const OF_WRITES: &[Self] =
         &[Self::BeforeProcess, Self::BeforeMemoryLock, Self::BeforePropose, Self::BeforeApply];
-    pub(crate) const OF_READS: &[Self] = &[Self::BeforeMemoryCheck, Self::AfterSnapshot];
+    pub const OF_READS: &[Self] = &[Self::BeforeMemoryCheck, Self::AfterSnapshot];
 
-    pub(crate) fn failpoint(self) -> &'static str {
+    pub fn failpoint(self) -> &'static str {
         match self {
             Self::BeforeProcess => "txn_before_process_write",
             Self::BeforeMemoryLock => "before-set-lock-in-memory",
@@ -239,22 +247,22 @@ impl HoldPoint {
     }
 }
 
-pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+pub fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
 impl KeyName {
-    pub(crate) const FIRST: Self = Self('a');
+    pub const FIRST: Self = Self('a');
 
-    pub(crate) fn at(index: usize) -> Self {
+    pub fn at(index: usize) -> Self {
         Self(char::from(b'a' + index as u8))
     }
 
-    pub(crate) fn letter(self) -> u8 {
+    pub fn letter(self) -> u8 {
         self.0 as u8
     }
 
-    pub(crate) fn index(self) -> usize {
+    pub fn index(self) -> usize {
         (self.0 as usize).wrapping_sub('a' as usize)
     }
 }
@@ -266,12 +274,12 @@ impl fmt::Display for KeyName {
 }
 
 impl Op {
-    pub(crate) fn is_read(self) -> bool {
+    pub fn is_read(self) -> bool {
         matches!(self, Self::Read | Self::Scan | Self::ReverseScan)
     }
 
     /// The option that a statement of this kind needs.
-    pub(crate) fn option(self) -> Option<TransactionOption> {
+    pub fn option(self) -> Option<TransactionOption> {
         match self {
             Self::SharedLock => Some(TransactionOption::SharedLocks),
             Self::LockIfExists => Some(TransactionOption::LockIfExists),
@@ -283,7 +291,7 @@ impl Op {
 }
 
 impl Step {
-    pub(crate) fn is_on_tables(&self) -> bool {
+    pub fn is_on_tables(&self) -> bool {
         matches!(
             self,
             Self::Read(_)
@@ -294,7 +302,7 @@ impl Step {
         )
     }
 
-    pub(crate) fn client_mut(&mut self) -> Option<&mut u8> {
+    pub fn client_mut(&mut self) -> Option<&mut u8> {
         match self {
             Self::Timestamp { client }
             | Self::Send { client, .. }
@@ -303,7 +311,7 @@ impl Step {
         }
     }
 
-    pub(crate) fn key_mut(&mut self) -> Option<&mut KeyName> {
+    pub fn key_mut(&mut self) -> Option<&mut KeyName> {
         match self {
             Self::Send { key, .. } | Self::Arrive { key, .. } | Self::Subscribe { key, .. } => {
                 key.as_mut()
@@ -321,12 +329,14 @@ impl Step {
 }
 
 impl Episode {
-    pub(crate) fn keys(&self) -> impl Iterator<Item = KeyName> + Clone + use<> {
+    #[doc(hidden)]
+    pub fn keys(&self) -> impl Iterator<Item = KeyName> + Clone + use<> {
         (0..self.regions.len()).map(KeyName::at)
     }
 
     /// Removes a key with its statements, and renames the later ones.
-    pub(crate) fn remove_key(&mut self, removed: KeyName) {
+    #[doc(hidden)]
+    pub fn remove_key(&mut self, removed: KeyName) {
         let keeps = |key: &mut KeyName| {
             let is_kept = *key != removed;
             *key = KeyName::at(key.index() - usize::from(*key > removed));
@@ -342,7 +352,8 @@ impl Episode {
     }
 
     /// Removes the keys after the first that only earlier clients use, or none.
-    pub(crate) fn remove_unused_keys(&mut self) {
+    #[doc(hidden)]
+    pub fn remove_unused_keys(&mut self) {
         for key in (1..self.regions.len()).rev().map(KeyName::at) {
             if self.clients.iter().flat_map(|it| &it.statements).all(|it| it.key != key) {
                 self.remove_key(key);

@@ -1,0 +1,36 @@
+//! An interleaving of transactions as plans store it, and what it needs of a testbed.
+//!
+//! The crate `episodes` generates and executes it. The hidden items are for that crate alone.
+
+#[doc(hidden)]
+pub mod episode;
+#[doc(hidden)]
+pub mod method;
+#[doc(hidden)]
+pub mod path_read;
+
+pub use episode::Episode;
+use read_paths::ReadPath;
+use script::Options;
+use std::collections::BTreeSet;
+
+/// What a testbed can do.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Abilities {
+    /// The options that clients and stores support, and that the plan allows.
+    pub options: Options,
+    /// Whether leaders can move to another store.
+    pub has_followers: bool,
+    /// Whether requests can be held inside a store.
+    pub has_failpoints: bool,
+    /// Whether episodes subscribe to the change feed.
+    pub has_change_feed: bool,
+    /// Whether the stores have GC, and show their resolved timestamps.
+    pub is_tikv: bool,
+    /// The other read paths to use. With any, a lane is `t` and the first half of a table id.
+    pub read_paths: BTreeSet<ReadPath>,
+    /// Whether the coprocessor looks up the rows of index entries.
+    pub has_index_lookups: bool,
+}
