@@ -5,8 +5,8 @@
 //! removed freely, by the shrinker or by hand.
 
 use crate::{
-    path_read::{Moment, PathRead},
     method::Method,
+    path_read::{Moment, PathRead},
 };
 use read_paths::Layout;
 use schemars::JsonSchema;

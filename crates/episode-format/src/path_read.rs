@@ -1,8 +1,8 @@
 //! A read through one of TiKV's other paths, as plans hold it.
 
 use crate::{
-    episode::{Episode, KeyName, Step, is_default},
     Abilities,
+    episode::{Episode, KeyName, Step, is_default},
 };
 use read_paths::{ReadOption, ReadPath, Via};
 use schemars::JsonSchema;

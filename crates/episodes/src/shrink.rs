@@ -1,61 +1,13 @@
-//! Proposes smaller episodes, as a value tree of proptest.
-//!
-//! `simplify` accepts the last proposal and `complicate` rejects it; both then make the next one.
-//! The edits are tried in a cycle, large ones first, until a whole cycle has changed nothing.
+//! The edits that make an interleaving smaller.
 
 use crate::{
     episode::{Episode, Fate, Kind, Op, Step},
     path_read::Moment,
 };
-use proptest::strategy::ValueTree;
 use read_paths::{Layout, ReadOption};
 
-#[derive(Debug, Clone)]
-pub(crate) struct EpisodeTree {
-    accepted: Episode,
-    proposed: Episode,
-    /// The position in the cycle, and the number of proposals since one was accepted.
-    position: usize,
-    rejected: usize,
-}
-
-impl EpisodeTree {
-    pub(crate) fn new(episode: Episode) -> Self {
-        Self { accepted: episode.clone(), proposed: episode, position: 0, rejected: 0 }
-    }
-
-    fn propose(&mut self) -> bool {
-        let mut edits = smaller(&self.accepted);
-        let has_more = self.rejected < edits.len();
-        if self.position >= edits.len() {
-            self.position = 0;
-        }
-        self.proposed =
-            if has_more { edits.swap_remove(self.position) } else { self.accepted.clone() };
-        has_more
-    }
-}
-
-impl ValueTree for EpisodeTree {
-    type Value = Episode;
-
-    fn current(&self) -> Episode {
-        self.proposed.clone()
-    }
-
-    fn simplify(&mut self) -> bool {
-        (self.accepted, self.rejected) = (self.proposed.clone(), 0);
-        self.propose()
-    }
-
-    fn complicate(&mut self) -> bool {
-        (self.position, self.rejected) = (self.position + 1, self.rejected + 1);
-        self.propose()
-    }
-}
-
 /// All episodes that are one edit simpler.
-fn smaller(episode: &Episode) -> Vec<Episode> {
+pub(crate) fn smaller(episode: &Episode) -> Vec<Episode> {
     let mut all: Vec<Episode> = Vec::new();
     let mut add = |edit: &dyn Fn(&mut Episode)| {
         let mut edited = episode.clone();
@@ -172,6 +124,7 @@ fn remove_client(episode: &mut Episode, index: usize) {
 mod tests {
     use super::*;
     use crate::episode::KeyName;
+    use proptest::strategy::ValueTree;
     use serde_json::{Value, json};
 
     fn episode(value: Value) -> Episode {
@@ -191,7 +144,7 @@ mod tests {
     }
 
     fn shrunk(fails: impl Fn(&Episode) -> bool) -> Episode {
-        let mut tree = EpisodeTree::new(large());
+        let mut tree = episode_search::Shrinker::new(large(), smaller);
         let mut has_more = tree.simplify();
         while has_more {
             assert_eq!(tree.current().check(), Ok(()));

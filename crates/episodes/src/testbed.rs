@@ -11,7 +11,6 @@ use std::time::Duration;
 /// Identifies a call of a client within an episode.
 pub type CallId = u64;
 
-
 /// The work of one client.
 #[derive(Debug, Clone)]
 #[non_exhaustive]

@@ -4,8 +4,8 @@
 //! has small timestamps in the same order as the real ones, so that two executions can be compared.
 
 use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
-use read_paths::ReadOption;
 pub(crate) use episode_format::{method::Method, named};
+use read_paths::ReadOption;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,8 +15,6 @@ pub(crate) const MAX_TS: u64 = 999_999_999;
 pub(crate) const IN_MEMORY: &str = "from memory";
 /// The flaw of a flashback that TiDB would have left unfinished.
 pub(crate) const LEFT_CLOSED: &str = "a region reported FlashbackNotPrepared, and stayed closed";
-
-
 
 named! {
     /// A timestamp in a request or response.
@@ -290,7 +288,6 @@ pub(crate) struct KeyError {
     /// The other transaction's timestamps, or those that the store demands.
     pub(crate) ts: BTreeMap<Ts, u64>,
 }
-
 
 impl Request {
     pub(crate) fn new(method: Method, keys: Vec<KeyRequest>) -> Self {

@@ -1,247 +1,154 @@
-//! Groups failed episodes into findings, and shrinks the first of each.
+//! What the search needs to know of interleavings: how to run one, and which failures are alike.
 //!
 //! A violation belongs to the known bug that explains it. Otherwise it belongs to the finding with
 //! its symptom whose shrunk episode needs no kind of request that this one lacks. Shrinking follows
 //! one symptom with one cause.
 
-use super::{Observer, Runner, coverage};
+use super::{Runner, coverage};
 use crate::{
     check::{Symptom, Violation},
     episode::Episode,
     finding::{Finding, distinct},
-    scheduler::{AsWritten, Executed},
-    shrink::EpisodeTree,
+    scheduler::{AsWritten, Completion},
+    sequence, shrink,
     testbed::Trouble,
     trace::Trace,
 };
-use proptest::strategy::ValueTree;
+use episode_search::{Bench, Failure, Failures, Group};
 use std::time::Duration;
 
 /// The time for shrinking a new finding during a search, and a known one after it.
-pub(super) const SHRINK_NEW: Duration = Duration::from_secs(8);
+const SHRINK_NEW: Duration = Duration::from_secs(8);
 const SHRINK_KNOWN: Duration = Duration::from_millis(1_500);
 /// A bug has many forms, and each costs the time to shrink it.
 const FORMS_PER_SYMPTOM_MAX: usize = 3;
 
-/// What makes two failures the same.
-#[derive(Debug, Clone, PartialEq, Eq)]
-enum Signature {
-    Known(&'static str),
-    Unknown(Symptom, String),
+#[derive(Debug, Clone)]
+pub(super) struct Failed {
+    known: Option<&'static str>,
+    symptom: Symptom,
+    detail: String,
+    episode: Episode,
+    trace: Trace,
 }
 
-#[derive(Debug, Default)]
-pub(super) struct Findings {
-    all: Vec<(Signature, Finding)>,
-    strays: Strays,
-}
-
-/// The attempts of shrinking that failed in another way, each with the first episode that did.
-type Strays = Vec<(Signature, Symptom, Executed)>;
-
-fn signatures(episode: &Episode, trace: &Trace) -> Vec<(Signature, Symptom)> {
-    let signature = |(Violation { symptom, detail, .. }, known): (_, Option<&crate::KnownBug>)| {
-        (
-            known.map_or(Signature::Unknown(symptom, detail), |bug| Signature::Known(bug.name)),
-            symptom,
-        )
+pub(super) fn failures(episode: &Episode, trace: &Trace) -> Vec<Failed> {
+    let failed = |(Violation { symptom, detail, .. }, known): (_, Option<&crate::KnownBug>)| {
+        let known = known.map(|bug| bug.name);
+        Failed { known, symptom, detail, episode: episode.clone(), trace: trace.clone() }
     };
-    distinct(episode, trace).into_iter().map(signature).collect()
+    distinct(episode, trace).into_iter().map(failed).collect()
 }
 
-fn size(trace: &Trace) -> usize {
-    trace.events.len()
+impl Failed {
+    /// Known bugs are shrunk a little after a search. A crash and an advance of safe-ts take seconds.
+    pub(super) fn shrink_time_afterwards(&self) -> Option<Duration> {
+        let is_quick = self.symptom != Symptom::Crash && !self.is_of_safe_ts();
+        (self.known.is_some() && is_quick).then_some(SHRINK_KNOWN)
+    }
+
+    fn is_of_safe_ts(&self) -> bool {
+        matches!(self.symptom, Symptom::SafeTsStops | Symptom::SafeTsTooNew)
+    }
 }
 
-impl Findings {
-    /// Counts the failures of an episode. Returns true if it has any.
-    pub(super) fn add(
-        &mut self,
-        runner: &mut Runner<'_>,
-        executed: &Executed,
-        shrink_for: Duration,
-    ) -> Result<bool, Trouble> {
-        let signatures = signatures(&executed.episode, &executed.trace);
-        let added = signatures.iter().try_for_each(|(signature, symptom)| {
-            self.add_one(runner, (signature, *symptom), executed, shrink_for)
-        });
-        self.add_strays(runner, added)?;
-        Ok(!signatures.is_empty())
+impl Failure for Failed {
+    type Episode = Episode;
+
+    fn episode(&self) -> &Episode {
+        &self.episode
     }
 
-    fn add_one(
-        &mut self,
-        runner: &mut Runner<'_>,
-        (signature, symptom): (&Signature, Symptom),
-        executed: &Executed,
-        shrink_for: Duration,
-    ) -> Result<(), Trouble> {
-        let mut new = Finding {
-            number: self.all.len() as u32 + 1,
-            episodes: 1,
-            first_after_ms: runner.elapsed().as_millis() as u64,
-            symptom,
-            known: match signature {
-                Signature::Known(name) => Some((*name).to_owned()),
-                Signature::Unknown(..) => None,
-            },
-            episode: executed.episode.clone(),
-            trace: executed.trace.clone(),
-        };
-        if self.merge(signature, &new) {
-            return Ok(());
-        }
-        let time = match signature {
-            // Each attempt that crashes takes seconds.
-            Signature::Unknown(Symptom::Crash, _) => shrink_for * 4,
-            Signature::Unknown(..) => shrink_for,
-            Signature::Known(_) if is_of_safe_ts(symptom) => shrink_for.min(SHRINK_KNOWN),
-            Signature::Known(_) => Duration::ZERO,
-        };
-        let shrunk = shrink(runner, signature, &mut new, time, &mut self.strays);
-        if !self.merge(signature, &new) && confirm(runner, signature, &mut new, &mut self.strays)? {
-            runner.observer.found(&new, true);
-            self.all.push((signature.clone(), new));
-        }
-        shrunk
+    fn smaller(episode: &Episode) -> Vec<Episode> {
+        shrink::smaller(episode)
     }
 
-    /// Adds the strays that no finding stands for, even if the work that met them has failed.
-    fn add_strays(
-        &mut self,
-        runner: &mut Runner<'_>,
-        mut result: Result<(), Trouble>,
-    ) -> Result<(), Trouble> {
-        // Confirming one may meet more. Those wait for the next call.
-        for (signature, symptom, executed) in std::mem::take(&mut self.strays) {
-            if self.all.iter().all(|it| it.0 != signature) {
-                let added = self.add_one(runner, (&signature, symptom), &executed, Duration::ZERO);
-                result = result.and(added);
-            }
-        }
-        result
+    fn is_like(&self, other: &Self) -> bool {
+        let looks_alike = self.symptom == other.symptom && self.detail == other.detail;
+        self.known == other.known && (self.known.is_some() || looks_alike)
     }
 
-    /// Counts a failure for the finding that it repeats. Returns false if it is new.
-    fn merge(&mut self, signature: &Signature, new: &Finding) -> bool {
-        let ingredients = coverage::ingredients(&new.trace);
-        let mut forms: Vec<&mut Finding> =
-            self.all.iter_mut().filter(|it| it.0 == *signature).map(|it| &mut it.1).collect();
-        let has_one_form =
-            matches!(signature, Signature::Known(_)) || new.symptom == Symptom::Crash;
+    /// Without a step, a client may spin while it waits.
+    fn can_replace(&self, like: &Self) -> bool {
+        self.symptom == like.symptom && self.trace.events.len() <= like.trace.events.len()
+    }
+
+    /// A crash always matters, because the history has its exit.
+    fn matters_beside(&self, wanted: &Self) -> bool {
+        let is_worse = self.symptom.severity() < wanted.symptom.severity();
+        wanted.known.is_some() || self.symptom == Symptom::Crash || is_worse
+    }
+
+    fn merge_into(&self, forms: &mut [&mut Self]) -> Option<usize> {
+        let ingredients = coverage::ingredients(&self.trace);
+        let has_one_form = self.known.is_some() || self.symptom == Symptom::Crash;
         let is_full = has_one_form || forms.len() == FORMS_PER_SYMPTOM_MAX;
         let same =
             forms.iter().position(|it| coverage::ingredients(&it.trace).is_subset(&ingredients));
-        let Some(finding) = same.or(is_full.then_some(0)).and_then(|at| forms.get_mut(at)) else {
-            return false;
-        };
-        finding.episodes += 1;
-        if has_one_form
-            && !new.trace.is_inferred()
-            && (new.symptom, size(&new.trace)) < (finding.symptom, size(&finding.trace))
-        {
-            (finding.symptom, finding.episode, finding.trace) =
-                (new.symptom, new.episode.clone(), new.trace.clone());
+        let at = same.or(is_full.then_some(0))?;
+        let (form, rank) = (forms.get_mut(at)?, |it: &Self| (it.symptom, it.trace.events.len()));
+        if has_one_form && !self.trace.is_inferred() && rank(self) < rank(form) {
+            **form = self.clone();
         }
-        true
+        Some(at)
     }
 
-    /// Shrinks the known bugs a little, after a search.
-    pub(super) fn finish(&mut self, runner: &mut Runner<'_>) -> Result<(), Trouble> {
-        // A crash and an advance of safe-ts take seconds.
-        let is_quick = |it: &Finding| it.symptom != Symptom::Crash && !is_of_safe_ts(it.symptom);
-        let mut known =
-            self.all.iter_mut().filter(|it| matches!(it.0, Signature::Known(_)) && is_quick(&it.1));
-        let shrunk = known.try_for_each(|(signature, finding)| {
-            shrink(runner, signature, finding, SHRINK_KNOWN, &mut self.strays)
-        });
-        self.add_strays(runner, shrunk)
-    }
-
-    pub(super) fn shrink_all(
-        &mut self,
-        runner: &mut Runner<'_>,
-        time: Duration,
-    ) -> Result<(), Trouble> {
-        let mut all = self.all.iter_mut().filter(|_| !time.is_zero());
-        let shrunk = all.try_for_each(|(signature, finding)| {
-            let mut smaller = finding.clone();
-            shrink(runner, signature, &mut smaller, time, &mut self.strays)?;
-            if confirm(runner, signature, &mut smaller, &mut self.strays)? {
-                *finding = smaller;
-            }
-            Ok(())
-        });
-        self.add_strays(runner, shrunk)
-    }
-
-    pub(super) fn report(&self, observer: &mut dyn Observer) {
-        self.all.iter().for_each(|(_, finding)| observer.found(finding, false));
-    }
-}
-
-/// Replaces a finding's episode by the smallest one that fails in the same way.
-fn shrink(
-    runner: &mut Runner<'_>,
-    signature: &Signature,
-    finding: &mut Finding,
-    time: Duration,
-    strays: &mut Strays,
-) -> Result<(), Trouble> {
-    let (until, wanted) = (runner.elapsed() + time, (signature.clone(), finding.symptom));
-    let mut tree = EpisodeTree::new(finding.episode.clone());
-    let mut has_more = tree.simplify();
-    while has_more && runner.elapsed() < until && !runner.observer.should_stop() {
-        let executed = runner.execute(&tree.current(), &mut AsWritten, false)?;
-        note_strays(strays, (signature, finding.symptom), &executed);
-        let Executed { episode, trace, .. } = executed;
-        // Without a step, a client may spin while it waits.
-        has_more = if signatures(&episode, &trace).contains(&wanted)
-            && size(&trace) <= size(&finding.trace)
-        {
-            (finding.episode, finding.trace) = (episode, trace);
-            tree.simplify()
-        } else {
-            tree.complicate()
-        };
-    }
-    Ok(())
-}
-
-/// Keeps the other failures of an attempt, unless the finding is new and at least as bad. A crash
-/// is always kept, because the history has its exit.
-fn note_strays(
-    strays: &mut Strays,
-    (wanted, of_wanted): (&Signature, Symptom),
-    executed: &Executed,
-) {
-    for (signature, symptom) in signatures(&executed.episode, &executed.trace) {
-        let matters = matches!(wanted, Signature::Known(_))
-            || symptom == Symptom::Crash
-            || symptom.severity() < of_wanted.severity();
-        if matters && signature != *wanted && strays.iter().all(|it| it.0 != signature) {
-            strays.push((signature, symptom, executed.clone()));
+    fn shrink_time(&self) -> Duration {
+        match self.known {
+            // Each attempt that crashes takes seconds.
+            None if self.symptom == Symptom::Crash => SHRINK_NEW * 4,
+            None => SHRINK_NEW,
+            Some(_) if self.is_of_safe_ts() => SHRINK_KNOWN,
+            Some(_) => Duration::ZERO,
         }
     }
 }
 
-fn is_of_safe_ts(symptom: Symptom) -> bool {
-    matches!(symptom, Symptom::SafeTsStops | Symptom::SafeTsTooNew)
-}
+impl Bench for Runner<'_> {
+    type Failure = Failed;
+    type Trouble = Trouble;
 
-/// The search infers safe-ts from the stores' counts of locks. This observes it, and returns false
-/// if the finding does not stand.
-fn confirm(
-    runner: &mut Runner<'_>,
-    signature: &Signature,
-    finding: &mut Finding,
-    strays: &mut Strays,
-) -> Result<bool, Trouble> {
-    if !is_of_safe_ts(finding.symptom) || !finding.trace.is_inferred() {
-        return Ok(true);
+    fn elapsed(&self) -> Duration {
+        Duration::from_nanos(self.bed.now_ns() - self.began_ns)
     }
-    let executed = runner.execute(&finding.episode, &mut AsWritten, true)?;
-    note_strays(strays, (signature, finding.symptom), &executed);
-    finding.trace = executed.trace;
-    Ok(signatures(&finding.episode, &finding.trace).contains(&(signature.clone(), finding.symptom)))
+
+    fn should_stop(&self) -> bool {
+        self.observer.should_stop()
+    }
+
+    fn replay(&mut self, episode: &Episode) -> Failures<Self> {
+        if self.should_stop() {
+            return Err(Trouble::Other("it was interrupted".into()));
+        }
+        let executed = self.execute(episode, &mut AsWritten, true)?;
+        self.observer.replayed(&sequence::rows(&executed.trace, None));
+        if let Completion::Abandoned(why) = &executed.completion {
+            self.shortfall = Some(format!("an episode of the plan was abandoned: {why}"));
+        }
+        Ok(failures(&executed.episode, &executed.trace))
+    }
+
+    fn attempt(&mut self, episode: &Episode) -> Failures<Self> {
+        self.execute(episode, &mut AsWritten, false).map(|it| failures(&it.episode, &it.trace))
+    }
+
+    /// The search infers safe-ts from the stores' counts of locks. This observes it.
+    fn confirm(&mut self, failed: &mut Failed, seen: &mut Vec<Failed>) -> Result<bool, Trouble> {
+        if !failed.is_of_safe_ts() || !failed.trace.is_inferred() {
+            return Ok(true);
+        }
+        let executed = self.execute(&failed.episode, &mut AsWritten, true)?;
+        seen.extend(failures(&executed.episode, &executed.trace));
+        failed.trace = executed.trace;
+        let observed = failures(&failed.episode, &failed.trace);
+        Ok(observed.iter().any(|it| it.is_like(failed) && it.symptom == failed.symptom))
+    }
+
+    fn found(&mut self, group: &Group<Failed>, is_new: bool) {
+        let Group { number, episodes, first_after, .. } = *group;
+        let Failed { known, symptom, episode, trace, .. } = group.failure.clone();
+        let (first_after_ms, known) = (first_after.as_millis() as u64, known.map(str::to_owned));
+        let finding = Finding { number, episodes, first_after_ms, symptom, known, episode, trace };
+        self.observer.found(&finding, is_new);
+    }
 }

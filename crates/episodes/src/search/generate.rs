@@ -294,12 +294,14 @@ pub(super) fn mutate(episode: &mut Episode, other: &Episode, rng: &mut ChaCha8Rn
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::shrink::EpisodeTree;
+    use crate::shrink::smaller;
+    use episode_search::Shrinker;
     use proptest::{strategy::ValueTree, test_runner::TestRunner};
 
     fn generated(options: &[TransactionOption]) -> impl Iterator<Item = Episode> {
-        let options = options.iter().copied().collect();
-        let strategy = episodes(&Abilities { options, is_tikv: true, ..Abilities::default() });
+        let mut abilities = Abilities::default();
+        (abilities.options, abilities.is_tikv) = (options.iter().copied().collect(), true);
+        let strategy = episodes(&abilities);
         let mut runner = TestRunner::deterministic();
         (0..200).map(move |_| strategy.new_tree(&mut runner).expect("a tree").current())
     }
@@ -321,7 +323,7 @@ mod tests {
         let failing: Vec<Episode> = generated(TransactionOption::ALL).filter(fails).collect();
         assert!(failing.len() > 10);
         for mut smallest in failing {
-            let mut tree = EpisodeTree::new(smallest.clone());
+            let mut tree = Shrinker::new(smallest.clone(), smaller);
             let mut has_more = tree.simplify();
             while has_more {
                 assert_eq!(tree.current().check(), Ok(()));

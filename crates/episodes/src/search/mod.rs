@@ -17,12 +17,13 @@ use crate::{
     check::{self, Severity},
     episode::Episode,
     finding::{Finding, Totals},
-    scheduler::{self, AsWritten, Chooser, Completion, Executed},
-    sequence::{self, SequenceRow},
+    scheduler::{self, Chooser, Executed},
+    sequence::SequenceRow,
     testbed::{Testbed, Trouble},
 };
 use collection::Collection;
-use findings::Findings;
+use episode_search::{Bench, Findings};
+use findings::{Failed, failures};
 use guide::Guide;
 use std::time::Duration;
 
@@ -64,90 +65,57 @@ struct Runner<'a> {
     records_all: bool,
     /// Why the cluster was not restored. The episode before that still counts.
     unrestored: Option<Trouble>,
+    /// Why the episodes that ran do not meet the goal.
+    shortfall: Option<String>,
 }
 
 /// Runs episodes on a testbed.
 pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> Totals {
-    let (began_ns, totals) = (bed.now_ns(), Totals::default());
-    let records_all = matches!(goal, Goal::Replay(_));
-    let mut runner =
-        Runner { bed, observer, began_ns, number: 0, totals, records_all, unrestored: None };
-    let mut findings = Findings::default();
+    let (began_ns, records_all) = (bed.now_ns(), matches!(goal, Goal::Replay(_)));
+    let (number, totals, unrestored, shortfall) = Default::default();
+    let runner =
+        Runner { bed, observer, began_ns, number, totals, records_all, unrestored, shortfall };
+    let mut findings = Findings::on(runner);
     let result = match goal {
-        Goal::Search(seed, time) => runner.search(*seed, *time, &mut findings),
-        Goal::Replay(episodes) => runner.replay(episodes, Duration::ZERO, &mut findings),
-        Goal::Shrink(episodes, time) => runner.replay(episodes, *time, &mut findings),
+        Goal::Search(seed, time) => search(&mut findings, *seed, *time),
+        Goal::Replay(episodes) => findings.replay(episodes, Duration::ZERO),
+        Goal::Shrink(episodes, time) => findings.replay(episodes, *time),
     };
-    runner.totals.elapsed_ms = runner.elapsed().as_millis() as u64;
-    findings.report(runner.observer);
-    let trouble = runner.unrestored.take().or(result.err());
-    runner.totals.stopped_by = trouble.map(|trouble| trouble.to_string());
-    runner.totals
+    let elapsed_ms = findings.bench.elapsed().as_millis() as u64;
+    let Runner { totals, unrestored, shortfall, .. } = findings.finish();
+    let trouble = unrestored.or(result.err()).or(shortfall.map(Trouble::Abandoned));
+    Totals { elapsed_ms, stopped_by: trouble.map(|it| it.to_string()), ..totals }
+}
+
+fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Result<(), Trouble> {
+    let abilities = &findings.bench.bed.abilities().clone();
+    findings.bench.totals.untested = totals::untested(abilities);
+    let (mut guide, mut collection) = (Guide::new(abilities, seed), Collection::default());
+    let (mut troubles, mut searched) = (0, Totals::default());
+    findings.search(time, |findings| {
+        let (episode, mut explorer) = guide.propose();
+        let executed = findings.bench.execute(&episode, &mut explorer, false)?;
+        totals::count(&mut searched, &executed);
+        troubles = if executed.trace.trouble.is_some() { troubles + 1 } else { 0 };
+        if let Some(trouble) = executed.trace.trouble.clone().filter(|_| troubles == TROUBLES_MAX) {
+            return Err(Trouble::Other(trouble));
+        }
+        let failed = failures(&executed.episode, &executed.trace);
+        let has_failed = !failed.is_empty();
+        findings.add(failed, true)?;
+        guide.learn(&executed, has_failed);
+        findings.bench.totals.situations = guide.situations() as u64;
+        let collected =
+            collection.advance(&mut findings.bench, (!has_failed).then_some(executed))?;
+        collected.iter().try_for_each(|it| findings.add(failures(&it.episode, &it.trace), false))
+    })?;
+    // The totals include shrinking, which repeats crashes on purpose.
+    findings.bench.shortfall =
+        totals::shortfall(&searched).or_else(|| totals::unused_path(&searched, abilities));
+    findings.shrink_all(Failed::shrink_time_afterwards)
 }
 
 impl Runner<'_> {
-    fn elapsed(&self) -> Duration {
-        Duration::from_nanos(self.bed.now_ns() - self.began_ns)
-    }
-
-    fn search(
-        &mut self,
-        seed: u64,
-        time: Duration,
-        findings: &mut Findings,
-    ) -> Result<(), Trouble> {
-        self.totals.untested = totals::untested(self.bed.abilities());
-        let (mut guide, mut collection) =
-            (Guide::new(self.bed.abilities(), seed), Collection::default());
-        let (mut troubles, mut searched) = (0, Totals::default());
-        while self.elapsed() < time && !self.observer.should_stop() {
-            let (episode, mut explorer) = guide.propose();
-            let executed = self.execute(&episode, &mut explorer, false)?;
-            totals::count(&mut searched, &executed);
-            troubles = if executed.trace.trouble.is_some() { troubles + 1 } else { 0 };
-            if let Some(trouble) =
-                executed.trace.trouble.clone().filter(|_| troubles == TROUBLES_MAX)
-            {
-                return Err(Trouble::Other(trouble));
-            }
-            let has_failed = findings.add(self, &executed, findings::SHRINK_NEW)?;
-            guide.learn(&executed, has_failed);
-            self.totals.situations = guide.situations() as u64;
-            for collected in collection.advance(self, (!has_failed).then_some(executed))? {
-                findings.add(self, &collected, Duration::ZERO)?;
-            }
-        }
-        findings.finish(self)?;
-        // The totals include shrinking, which repeats crashes on purpose.
-        let unused = || totals::unused_path(&searched, self.bed.abilities());
-        totals::shortfall(&searched)
-            .or_else(unused)
-            .map_or(Ok(()), |why| Err(Trouble::Abandoned(why)))
-    }
-
-    fn replay(
-        &mut self,
-        episodes: &[Episode],
-        shrink_for: Duration,
-        findings: &mut Findings,
-    ) -> Result<(), Trouble> {
-        let mut result = Ok(());
-        for episode in episodes {
-            if self.observer.should_stop() {
-                return Err(Trouble::Other("it was interrupted".into()));
-            }
-            let executed = self.execute(episode, &mut AsWritten, true)?;
-            self.observer.replayed(&sequence::rows(&executed.trace, None));
-            findings.add(self, &executed, Duration::ZERO)?;
-            if let Completion::Abandoned(why) = &executed.completion {
-                result =
-                    Err(Trouble::Abandoned(format!("an episode of the plan was abandoned: {why}")));
-            }
-        }
-        findings.shrink_all(self, shrink_for)?;
-        result
-    }
-
     /// Executes an episode, has the history checker check it, and adds it to the history.
     fn execute(
         &mut self,

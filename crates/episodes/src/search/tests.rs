@@ -168,7 +168,8 @@ fn a_replay_is_stopped_by_an_abandoned_episode_but_not_by_a_crash() {
 fn an_episode_whose_feed_was_checked_in_part_is_incomplete() {
     let goal = Goal::Replay(vec![episode(&json!([{"step": "subscribe"}]))]);
     for (feed_gap, expected) in [(None, (1, 0, 0, 0)), (Some("a gap".into()), (0, 0, 0, 1))] {
-        let abilities = Abilities { has_change_feed: true, ..Abilities::default() };
+        let mut abilities = Abilities::default();
+        abilities.has_change_feed = true;
         let (totals, _) = Scripted { abilities, feed_gap, ..Scripted::default() }.run(&goal);
         assert_eq!(counts(&totals), expected);
     }

@@ -1,6 +1,6 @@
 //! Plans with fewer episodes of Raft faults, or with fewer steps in one.
 
-use super::settings::runs;
+use episode_search::runs;
 use plan::Plan;
 
 /// Returns the plan without some of its episodes, then without some steps of each of the last few.

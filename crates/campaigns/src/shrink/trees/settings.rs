@@ -1,5 +1,6 @@
 //! Plans with fewer server settings or failpoints.
 
+use episode_search::runs;
 use plan::{Plan, config::TargetConfig};
 use std::ops::Range;
 
@@ -16,14 +17,6 @@ pub fn fewer(plan: &Plan) -> Vec<Plan> {
     let settings = runs(target.settings().len()).map(|run| without(remove_settings, run));
     let failpoints = runs(target.failpoints().len()).map(|run| without(remove_failpoints, run));
     groups.chain(settings).chain(failpoints).collect()
-}
-
-/// Returns all of a list, then each half, each quarter, and so on down to single items.
-pub(super) fn runs(count: usize) -> impl Iterator<Item = Range<usize>> {
-    let lengths = std::iter::successors(Some(count), |length| Some(length / 2));
-    lengths.take_while(|length| *length > 0).flat_map(move |length| {
-        (0..count).step_by(length).map(move |start| start..count.min(start + length))
-    })
 }
 
 fn remove_settings(target: &mut TargetConfig, run: Range<usize>) {
