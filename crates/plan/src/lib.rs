@@ -20,6 +20,7 @@ mod experiment;
 mod faults;
 #[cfg(test)]
 mod fixtures;
+#[path = "kind/interleave.rs"]
 mod interleave;
 pub mod key_range;
 mod limits;

@@ -7,8 +7,10 @@
 
 mod aimed_lines;
 pub mod audience;
+#[path = "observers/change_feed.rs"]
 mod change_feed;
 pub mod clock;
+#[path = "observers/cluster_samples.rs"]
 mod cluster_samples;
 pub mod consent;
 mod counting;
@@ -21,7 +23,9 @@ mod fail_fast;
 mod fixtures;
 mod gc;
 mod injection;
+#[path = "observers/inspection.rs"]
 mod inspection;
+#[path = "kinds/interleaving.rs"]
 mod interleaving;
 pub mod interrupt;
 mod known_crashes;
@@ -32,8 +36,10 @@ pub mod measurement;
 mod mvcc_dump;
 pub mod open_files;
 pub mod pace;
+#[path = "observers/path_readers/mod.rs"]
 mod path_readers;
 mod program_transactions;
+#[path = "kinds/raft_faults/mod.rs"]
 mod raft_faults;
 mod reading_again;
 pub mod recording;
@@ -44,6 +50,7 @@ mod service_meter;
 pub mod simulate;
 pub mod stage;
 mod table_rows;
+#[path = "observers/timestamps.rs"]
 mod timestamps;
 mod transaction_features;
 mod victims;
