@@ -68,23 +68,9 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
         cli::Command::Verify(args) => commands::verify::command(&args),
-        cli::Command::Replay(args) => {
-            let mut plan = args.plan()?.on(|config| surveyed(config.clone()))?;
-            let fail_fast = args.fails_fast(&plan);
-            if let Some(times) = args.times {
-                plan.execution.fail_fast = fail_fast;
-                return ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir));
-            }
-            plan.execution = args.watching.execution(args.ending);
-            plan.execution.fail_fast = fail_fast;
-            commands::test::carry_out_from(&plan, Some(&args.run), &args.runs_dir)
-        }
+        cli::Command::Replay(args) => commands::repeat::replay(&args),
         cli::Command::Scenario(args) => {
-            let (scenario, runs_dir) = (args.scenario()?, args.runs_dir.clone());
-            let execution = args.watching.execution(args.ending);
-            let mut plan = plan::Plan::of_scenario(surveyed(args.config()?)?, scenario)?;
-            plan.execution = execution;
-            commands::test::carry_out(&plan, &runs_dir)
+            commands::test::carry_out(&args.plan(surveyed)?, None, &args.runs_dir)
         }
         cli::Command::Load(args) => commands::ycsb::load(&args),
         cli::Command::Ycsb(args) => commands::ycsb::run(&args),
@@ -99,27 +85,8 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
                 (None, false) => campaigns::fuzz::command(&fuzzing),
             })
         }
-        cli::Command::Simulate(args) => {
-            let plan = args.plan()?;
-            if let Some(runs) = args.runs {
-                let shard = args.shard.unwrap_or_default();
-                let is_drawn = args.plan.is_none();
-                return ending(campaigns::replay::seeds(
-                    &plan,
-                    is_drawn,
-                    runs,
-                    shard,
-                    &args.runs_dir(),
-                ));
-            }
-            commands::test::carry_out_from(&plan, args.plan.as_deref(), &args.runs_dir())
-        }
-        cli::Command::Shrink(args) => match args.shrinking()? {
-            shrinking if shrinking.plan.interleave.is_some() => {
-                commands::test::shrink_episodes(shrinking)
-            }
-            shrinking => ending(campaigns::shrink::command(&shrinking)),
-        },
+        cli::Command::Simulate(args) => commands::repeat::simulate(&args),
+        cli::Command::Shrink(args) => commands::repeat::shrink(args.shrinking()?),
         cli::Command::Doctor(args) => commands::doctor::command(&args),
         cli::Command::Completions(args) => args.run(),
         cli::Command::Man(args) => args.run(),

@@ -1,5 +1,5 @@
-//! The sources of flags that the command line does not give: `JEPSEN_TIKV_*`, then a file
-//! (`--config`), then the built-in defaults.
+//! The sources of flags that the command line does not give: `JEPSEN_TIKV_*`, then what the flag
+//! of a kind of run implies, then a file (`--config`). [`plan::Request`] adds the defaults.
 //!
 //! In: this process' environment and perhaps `jepsen-tikv.toml`. Out: a [`clap::Command`] that has
 //! them as environment variables and defaults, so that their values are checked like those of
@@ -54,6 +54,15 @@ fn with_environment(command: clap::Command) -> clap::Command {
             if command.is_hide_set() { command } else { with_environment(command) }
         },
     )
+}
+
+/// Gives a flag of `test` the values that the kinds of run imply for it.
+pub fn with_implied(arg: Arg) -> Arg {
+    plan::kind::ALL.iter().fold(arg, |arg, kind| {
+        let implied = kind.implies.iter().find(|(flag, _)| arg.get_long() == Some(flag));
+        let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
+        arg.default_value_if(leaked(flag.replace('-', "_")), "true", *value)
+    })
 }
 
 fn variable(flag: &str) -> String {
@@ -225,6 +234,16 @@ mod tests {
             panic!("not a self-test")
         };
         assert!(args.quick);
+    }
+
+    #[test]
+    fn a_file_ranks_below_what_a_kind_implies_and_above_its_defaults() {
+        let text = "[test]\nstores = 9\nnemesis = 'kill-one'\nkeys = 77\n";
+        let cli = parsed(text, &["test", "--raft-faults", "--regions", "2"]).expect("usable");
+        let Command::Test(args) = cli.command else { panic!("not a test") };
+        let it = args.config().expect("usable");
+        assert_eq!((it.cluster.regions, it.cluster.stores, it.nemesis.faults.len()), (2, 4, 0));
+        assert_eq!((it.workload.keys, it.workload.rate), (77, Some(16)));
     }
 
     #[test]

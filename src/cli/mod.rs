@@ -252,14 +252,6 @@ impl Command {
     }
 }
 
-/// Returns the flags of a test without any arguments.
-fn default_test() -> Result<TestArgs, Failure> {
-    match Cli::try_parse_from(["jepsen-tikv", "test"]) {
-        Ok(Cli { command: Command::Test(args), .. }) => Ok(*args),
-        _ => Err(Failure::software("the default flags do not parse")),
-    }
-}
-
 /// The argument of `internal-run` and `internal-runs`.
 #[derive(Debug, Clone, Args)]
 pub struct InternalRunArgs {

@@ -121,7 +121,7 @@ impl NamedArgs {
             TargetConfig::Attach(attach) => self.attached(attach)?,
         };
         // Any episode can be confirmed with a program, whichever client found it.
-        if plan.interleave.is_some() && self.client_command.is_some() {
+        if plan.kind().schedules_transactions && self.client_command.is_some() {
             let workload = &mut plan.config.workload;
             workload.client = plan::config::ClientName::Command;
             workload.client_command.clone_from(&self.client_command);

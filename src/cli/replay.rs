@@ -4,12 +4,10 @@ use super::{EndingArgs, named::NamedArgs, watching::WatchingArgs};
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use judge::Assessment;
-use plan::{
-    Plan,
-    config::{ClientName, TargetConfig},
-};
+use plan::{Plan, Request};
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
+use targets::survey::surveyed;
 
 /// The flags of `replay`.
 #[derive(Debug, Args)]
@@ -44,20 +42,22 @@ pub struct ReplayArgs {
 
 impl ReplayArgs {
     /// Returns true if the replay stops at its first violation. Episodes are all replayed.
-    pub fn fails_fast(&self, plan: &Plan) -> bool {
+    fn fails_fast(&self, plan: &Plan) -> bool {
         self.fail_fast.unwrap_or_else(|| {
             let original = Assessment::read(&RunDirectory::at(self.run.clone()));
-            !plan.runs_episodes() && original.as_ref().is_some_and(campaigns::replay::failed_fast)
+            !plan.kind().continues_after_failure
+                && original.as_ref().is_some_and(campaigns::replay::failed_fast)
         })
     }
 
     /// Returns the plan to execute.
     pub fn plan(&self) -> Result<Plan, Failure> {
-        let mut plan = Plan::named(&self.run)?;
-        if self.simulate {
-            simulated(&mut plan)?;
+        let mut plan =
+            stored(&self.run, self.simulate, &self.named)?.on(|it| surveyed(it.clone()))?;
+        if self.times.is_none() {
+            plan.execution = self.watching.execution(self.ending);
         }
-        self.named.name_in(&mut plan)?;
+        plan.execution.fail_fast = self.fails_fast(&plan);
         Ok(plan)
     }
 }
@@ -67,27 +67,11 @@ pub fn plan_file(path: &Path) -> PathBuf {
     if path.is_dir() { path.join("plan.json") } else { path.to_owned() }
 }
 
-/// Converts a plan to virtual time. It gets the direct client, since tikv-client brings sockets of
-/// its own.
-pub fn simulated(plan: &mut Plan) -> Result<(), Failure> {
-    if plan.scenario.is_some() {
-        return Err(Failure::usage(
-            "a scenario needs real processes and cannot be simulated: use test or scenario",
-        ));
-    }
-    if plan.interleave.is_some() {
-        return Err(Failure::usage("interleavings need real processes and cannot be simulated"));
-    }
-    if plan.raft_faults.is_some() {
-        return Err(Failure::usage("Raft faults need real processes and cannot be simulated"));
-    }
-    if !plan.read_paths.is_empty() {
-        return Err(Failure::usage("read paths need real TiKV and cannot be simulated"));
-    }
-    plan.config.target = TargetConfig::Simulated;
-    plan.config.workload.client = ClientName::Direct;
-    plan.config.workload.client_command = None;
-    plan.config.workload.lie = None;
-    plan.config.workload.transport = plan::config::Transport::Unary;
-    Ok(())
+/// Returns a stored plan, with the programs and hosts that the flags name.
+pub fn stored(path: &Path, simulate: bool, named: &NamedArgs) -> Result<Plan, Failure> {
+    let mut request = Request::default();
+    request.simulate = simulate;
+    let mut plan = request.stored(path)?;
+    named.name_in(&mut plan)?;
+    Ok(plan)
 }

@@ -1,16 +1,16 @@
-//! The flags of `scenario`, and their conversion to a checked [`Config`] and a [`ScenarioConfig`].
+//! The flags of `scenario`, and their conversion to a [`Request`].
 
-use super::{
-    EndingArgs, TestArgs, parse_ms, shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs,
-};
+use super::{EndingArgs, parse_ms, shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs};
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use cluster::profile::Profile;
 use plan::{
+    Plan, Request,
     config::{ClientName, Config},
     scenario::{ScenarioConfig, ScenarioName},
 };
 use std::path::PathBuf;
+use targets::UnderTestError;
 
 /// The flags of `scenario`.
 #[derive(Debug, Args)]
@@ -85,7 +85,7 @@ pub struct ScenarioArgs {
 
 impl ScenarioArgs {
     /// Returns the scenario's checked options.
-    pub fn scenario(&self) -> Result<ScenarioConfig, Failure> {
+    fn scenario(&self) -> Result<ScenarioConfig, Failure> {
         if self.window == 0 {
             return Err(Failure::usage(
                 "--window is 0: measure for at least a second, e.g. --window 10",
@@ -105,21 +105,20 @@ impl ScenarioArgs {
         })
     }
 
-    /// Returns the checked configuration of the scenario's run: workload A, and no drawn faults.
-    pub fn config(self) -> Result<Config, Failure> {
-        let mut args: TestArgs = super::default_test()?;
-        args.nemesis = vec!["none".into()];
-        args.name = Some(self.name.unwrap_or_else(|| format!("scenario-{}", self.scenario.name())));
-        args.seed = self.seed;
-        args.keys = Some(self.keys);
-        args.value_bytes = self.value_bytes;
-        args.client = Some(self.client);
-        args.concurrency = self.concurrency;
-        args.rate = self.rate;
-        args.op_timeout = self.op_timeout;
-        args.target = self.target;
-        args.shape = self.shape;
-        args.config()
+    /// Returns the checked plan: workload A, and no drawn faults. `survey` looks at the target.
+    pub fn plan(
+        &self,
+        survey: fn(Config) -> Result<Config, UnderTestError>,
+    ) -> Result<Plan, Failure> {
+        let mut it = Request::default();
+        (it.scenario, it.name, it.seed) = (Some(self.scenario()?), self.name.clone(), self.seed);
+        (it.keys, it.client, it.rate) = (Some(self.keys), Some(self.client), self.rate);
+        it.execution = self.watching.execution(self.ending);
+        let mut config = self.shape.on(&self.target)?;
+        config.workload.value_bytes = self.value_bytes;
+        config.workload.concurrency = self.concurrency;
+        config.workload.op_timeout_ms = self.op_timeout;
+        Ok(it.plan(survey(it.config(config)?)?)?)
     }
 }
 
@@ -130,7 +129,6 @@ mod tests {
         *,
     };
     use clap::Parser;
-    use plan::Plan;
 
     fn plan(line: &str) -> Result<Plan, Failure> {
         let Command::Scenario(args) =
@@ -138,8 +136,7 @@ mod tests {
         else {
             panic!("not a scenario")
         };
-        let scenario = args.scenario()?;
-        Ok(Plan::of_scenario(args.config()?, scenario)?)
+        args.plan(Ok)
     }
 
     #[test]

@@ -1,12 +1,11 @@
 //! The flags of the embedded cluster's shape, which several commands share.
 
 use super::suggested::{Suggested, defect_names};
+use super::target::TargetArgs;
+use crate::failure::Failure;
 use clap::Args;
 use cluster::{profile::Profile, read_mode::ReadMode};
-use plan::{
-    PlanError,
-    config::{ApiVersion, ClusterShape, DefectSpec, DiskMode, GroupsNeeded, NetworkMode},
-};
+use plan::config::{ApiVersion, ClusterShape, Config, DefectSpec, DiskMode, NetworkMode};
 
 /// The flags of the embedded cluster's shape.
 #[derive(Debug, Args)]
@@ -73,13 +72,14 @@ pub struct ShapeArgs {
 }
 
 impl ShapeArgs {
-    /// Returns the unchecked shape.
-    pub fn shape(&self) -> Result<ClusterShape, PlanError> {
-        Ok(ClusterShape {
+    /// Returns the unchecked configuration of this cluster, with a random seed and no faults.
+    pub fn on(&self, target: &TargetArgs) -> Result<Config, Failure> {
+        let seed = u64::from(rand::random::<u32>());
+        let mut config = Config { seed, target: target.target()?, ..Config::default() };
+        config.cluster = ClusterShape {
             stores: self.stores,
             replicas: self.replicas.unwrap_or(ClusterShape::default().replicas),
-            // Its flag is that of the target, which may be PD's addresses.
-            pds: 1,
+            pds: target.pds()?,
             regions: self.regions,
             region_max_keys: self.region_max_keys,
             enable_ttl: self.enable_ttl,
@@ -89,11 +89,12 @@ impl ShapeArgs {
             store_port: self.store_port,
             network: self.network,
             disk_faults: self.disk_faults,
-            small_disks: false,
-            groups: GroupsNeeded::default(),
-            wall_clocks: false,
             read: self.read,
             defects: DefectSpec::parse_all(&self.defect)?,
-        })
+            ..config.cluster
+        };
+        config.workload.prefix = target.prefix()?;
+        config.nemesis.faults.clear();
+        Ok(config)
     }
 }

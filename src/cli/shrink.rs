@@ -1,10 +1,9 @@
 //! The flags of `shrink`.
 
-use super::{named::NamedArgs, parse_ms, replay::simulated};
+use super::{named::NamedArgs, parse_ms, replay::stored};
 use crate::failure::{Exit, Failure};
 use campaigns::shrink::Shrinking;
 use clap::Args;
-use plan::Plan;
 use std::{path::PathBuf, time::Duration};
 
 /// The default attempts per step on real processes, which fail only now and then.
@@ -45,7 +44,7 @@ pub struct ShrinkArgs {
 impl ShrinkArgs {
     /// Returns the plan to shrink, on the target that the flags name.
     pub fn shrinking(&self) -> Result<Shrinking, Failure> {
-        let plan = self.plan()?;
+        let plan = stored(&self.run, self.simulate, &self.named)?;
         Ok(Shrinking {
             run: self.run.clone(),
             attempts_per_step: self
@@ -55,16 +54,6 @@ impl ShrinkArgs {
             times: self.times,
             runs_dir: self.runs_dir.clone(),
         })
-    }
-
-    /// Returns the plan to shrink.
-    fn plan(&self) -> Result<Plan, Failure> {
-        let mut plan = Plan::named(&self.run)?;
-        if self.simulate {
-            simulated(&mut plan)?;
-        }
-        self.named.name_in(&mut plan)?;
-        Ok(plan)
     }
 
     /// Returns the number of attempts per step.

@@ -1,10 +1,10 @@
 //! The flags of `simulate`: those of `test`, or a plan.
 
-use super::{TestArgs, replay::simulated};
+use super::TestArgs;
 use crate::failure::{Exit, Failure};
 use clap::{ArgMatches, Args, Command, parser::ValueSource};
 use histories::Shard;
-use plan::{Plan, config::TargetConfig};
+use plan::{Plan, Request, config::TargetConfig};
 use std::{
     path::PathBuf,
     sync::atomic::{AtomicBool, Ordering},
@@ -34,33 +34,20 @@ pub struct SimulateArgs {
 impl SimulateArgs {
     /// Returns the plan.
     pub fn plan(&self) -> Result<Plan, Failure> {
-        let mut plan = match &self.plan {
-            None => {
-                let mut config = self.test.config()?;
-                if config.target != TargetConfig::Embedded {
-                    return Err(Failure::usage(
-                        "a simulation uses its own cluster: omit --target, or use jepsen-tikv test",
-                    ));
-                }
-                config.target = TargetConfig::Simulated;
-                config.workload.check_transport(&config.target)?;
-                self.test.plan(config)?
-            }
-            Some(path) => {
-                let mut plan = Plan::named(path)?;
-                // The faults stay as written in the plan: a seed decides the rest.
-                plan.config.seed = self.test.seed.unwrap_or(plan.config.seed);
-                plan.execution = self.test.execution();
-                plan
-            }
-        };
-        simulated(&mut plan)?;
-        Ok(plan)
-    }
-
-    /// Returns the folder for run directories.
-    pub fn runs_dir(&self) -> PathBuf {
-        self.test.runs_dir.clone()
+        if let Some(path) = &self.plan {
+            let mut it = Request::default();
+            (it.simulate, it.seed, it.execution) = (true, self.test.seed, self.test.execution());
+            return Ok(it.stored(path)?);
+        }
+        let (mut request, mut config) = (self.test.request()?, self.test.config()?);
+        if config.target != TargetConfig::Embedded {
+            return Err(Failure::usage(
+                "a simulation uses its own cluster: omit --target, or use jepsen-tikv test",
+            ));
+        }
+        (request.simulate, config.target) = (true, TargetConfig::Simulated);
+        config.workload.check_transport(&config.target)?;
+        Ok(request.plan(config)?)
     }
 }
 

@@ -24,17 +24,10 @@ pub struct TargetCheckArgs {
 impl TargetCheckArgs {
     /// Returns a checked configuration; of its workload only the prefix matters.
     pub fn config(&self) -> Result<Config, Failure> {
-        let mut config = Config { name: "target-check".into(), ..Config::default() };
-        config.seed = u64::from(rand::random::<u32>());
-        config.target = self.target.target()?;
-        config.cluster = self.shape.shape()?;
-        config.cluster.pds = self.target.pds()?;
-        config.workload.prefix = match self.target.prefix()? {
-            none if none.is_empty() => "target-check/".into(),
-            prefix => prefix,
-        };
-        // The check has steps of its own.
-        config.nemesis.faults = Vec::new();
+        let mut config = Config { name: "target-check".into(), ..self.shape.on(&self.target)? };
+        if config.workload.prefix.is_empty() {
+            config.workload.prefix = "target-check/".into();
+        }
         config.check()?;
         Ok(config)
     }

@@ -1,4 +1,4 @@
-//! The flags of `test`, and their conversion to a checked [`Plan`].
+//! The flags of `test`, and their conversion to a [`Request`].
 
 use super::{
     EndingArgs, parse_ms, shape::ShapeArgs, suggested::fault_parser, target::TargetArgs,
@@ -6,19 +6,13 @@ use super::{
 };
 use crate::failure::{Exit, Failure};
 use clap::{Args, ValueEnum};
-use nemesis::Faults;
 use plan::config::{
-    AtomicMode, ClientName, ClusterShape, Config, Distribution, FaultTimes, Lie, NemesisConfig,
-    OperationName, OperationWeights, ReplicaRead, Transport, WorkloadConfig, WorkloadName,
-    default_name, parse_weight,
+    AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
+    ReplicaRead, Transport, WorkloadName, parse_weight,
 };
-use plan::{Execution, Interleave, Plan, raft::RaftFaults};
+use plan::{Execution, Plan, Request, kind};
 use run::HISTORY_SEGMENT_MIB;
 use std::path::PathBuf;
-
-/// The standard test's operations per simulated second. A simulation's cost grows with its
-/// operations, and what it finds with its faults.
-const SIMULATED_RATE: u64 = 200;
 
 /// The value of a flag that is `on` or `off`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -30,8 +24,7 @@ pub enum Switch {
 /// The flags of `test`.
 #[derive(Debug, Args)]
 #[command(after_long_help = Exit::table())]
-#[command(mut_arg("stores", |it| it.default_value_if("interleave", "true", "1").default_value_if("raft_faults", "true", "4")))]
-#[command(mut_arg("regions", |it| it.default_value_if("raft_faults", "true", "12")))]
+#[command(mut_args(super::defaults::with_implied))]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct TestArgs {
     /// The cluster under test
@@ -50,8 +43,7 @@ pub struct TestArgs {
     /// `slow-disk@pd-leader=50ms`.
     #[arg(long, default_value = "pause-two", value_delimiter = ',', help_heading = "Faults")]
     #[arg(value_parser = fault_parser(), hide_possible_values = true)]
-    #[arg(value_name = "FAULTS", default_value_if("interleave", "true", "none"))]
-    #[arg(default_value_if("raft_faults", "true", "none"))]
+    #[arg(value_name = "FAULTS")]
     pub nemesis: Vec<String>,
     /// Spread the stores, PD members and each region's replicas over zones a, b, c and so on
     #[arg(long, value_name = "N", help_heading = "Faults", hide_short_help = true)]
@@ -91,8 +83,7 @@ pub struct TestArgs {
     ///
     /// Without this flag, the standard test adds CAS, deletes, scans and batches on a few more keys.
     #[arg(long, value_enum, help_heading = "Workload")]
-    #[arg(value_name = "NAME", default_value_if("interleave", "true", "txn-register"))]
-    #[arg(default_value_if("raft_faults", "true", "register"))]
+    #[arg(value_name = "NAME")]
     pub workload: Option<WorkloadName>,
     /// Run short episodes of a few transactions, with every request scheduled from the seed
     ///
@@ -230,23 +221,8 @@ fn parse_with_unit_ms(text: &str) -> Result<u64, String> {
 }
 
 impl TestArgs {
-    fn workload(&self) -> WorkloadName {
-        self.workload.unwrap_or(WorkloadName::YcsbA)
-    }
-
-    fn fault_ms_min(&self) -> Option<u64> {
-        self.fault_length.map(|(least, _)| least).or(self.pause_ms_min)
-    }
-
     fn fault_ms_max(&self) -> Option<u64> {
         self.fault_length.map(|(_, most)| most).or(self.pause_ms_max)
-    }
-
-    /// Returns true if `pause-two` stands for the standard test, and not for its released meaning.
-    fn is_standard_test(&self, config: &Config) -> bool {
-        config.allows_standard_test()
-            && self.shape.replicas.is_none()
-            && !self.liveness.config().has_service_bounds()
     }
 
     /// Returns the options that a plan's file does not store.
@@ -260,137 +236,55 @@ impl TestArgs {
         execution
     }
 
-    /// Returns the client that the flags select.
-    fn client(&self) -> Result<ClientName, Failure> {
-        let client = self.client.unwrap_or(match self.replica_read {
-            _ if self.client_command.is_some() => ClientName::Command,
-            _ if self.workload().is_transactional() => ClientName::Direct,
-            _ if self.transport == Transport::Batch || self.raft_faults => ClientName::Direct,
-            // A client that is slow to fail over would be taken for a slow cluster.
-            _ if self.liveness.config().has_service_bounds() => ClientName::Direct,
-            ReplicaRead::Leader => ClientName::TikvClient,
-            ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => ClientName::Direct,
-        });
-        match (self.client_retries, client) {
-            (Switch::Off, _) => Ok(client),
-            (Switch::On, ClientName::TikvClient | ClientName::TikvClientStock) => {
-                Ok(ClientName::TikvClientStock)
-            }
-            (Switch::On, ClientName::Direct | ClientName::Command) => Err(Failure::usage(
-                "--client-retries on applies to tikv-client only, and this run uses another client",
-            )),
-        }
-    }
-
-    /// Returns the checked plan of a configuration from [`Self::config`].
-    pub fn plan(&self, mut config: Config) -> Result<Plan, Failure> {
-        let mut plan = if self.is_standard_test(&config) {
-            if config.target.capabilities().virtual_time {
-                config.workload.rate.get_or_insert(SIMULATED_RATE);
-            }
-            Plan::draw_standard(config, self.workload.is_none())?
-        } else {
-            Plan::draw(config)?
+    /// Returns what the flags ask for, apart from the plain values of [`Self::config`].
+    pub fn request(&self) -> Result<Request, Failure> {
+        let mut it = Request::default();
+        it.kind = match (self.interleave, self.raft_faults) {
+            (true, true) => return Err(Failure::usage("omit --interleave or --raft-faults")),
+            (true, _) => Some(&kind::INTERLEAVINGS),
+            (_, true) => Some(&kind::RAFT_FAULTS),
+            _ => None,
         };
-        if let Some(percent) = self.clock_drift {
-            plan = plan.with_clock_drift(percent)?;
-        }
-        plan.interleave = self.interleave.then(Interleave::default);
-        plan.txn_options = self.transactions.options(&plan.config.target, self.interleave);
-        plan.read_paths = self.transactions.read_paths(&plan).collect();
-        if !plan.read_paths.is_empty() && self.rotate_keys.is_some() {
+        (it.name, it.seed, it.execution) = (self.name.clone(), self.seed, self.execution());
+        // The flags conflict, so this value is from a file.
+        it.replicas = self.shape.replicas.filter(|_| !self.interleave);
+        (it.workload, it.keys, it.atomic) = (self.workload, self.keys, self.atomic);
+        (it.client, it.idle_clients, it.rate) = (self.client, self.idle_clients, self.rate);
+        it.pause_ms_min = self.fault_length.map(|(least, _)| least).or(self.pause_ms_min);
+        (it.pause_ms_max, it.interval_ms) = (self.fault_ms_max(), self.nemesis_interval);
+        (it.clock_drift, it.zones) = (self.clock_drift, self.zones.map_or(0, u32::from));
+        (it.change_feed, it.boundary_values) = (self.change_feed, self.boundary_values);
+        it.txn_options.clone_from(&self.transactions.txn_options);
+        it.read_paths.clone_from(&self.transactions.read_paths);
+        it.liveness = self.liveness.config();
+        if !it.read_paths.is_empty() && self.rotate_keys.is_some() {
             return Err(Failure::usage("--read-paths cannot be combined with --rotate-keys"));
         }
-        plan.liveness = self.liveness.config();
-        plan.raft_faults = self.raft_faults.then(RaftFaults::default);
-        plan.change_feed = self.change_feed;
-        plan.boundary_values = self.boundary_values;
-        plan.execution = self.execution();
-        plan.zones = self.zones.map_or(0, u32::from);
-        if plan.is_standard_test() {
-            plan = plan.redrawn(plan.config.clone())?;
-        } else if plan.liveness.has_service_bounds() {
-            plan = plan.into_experiment(
-                self.nemesis_interval,
-                self.fault_ms_max().or(self.fault_ms_min()),
-            )?;
-        }
-        plan.check_change_feed()?;
-        plan.check_options()?;
-        Ok(plan)
+        Ok(it)
     }
 
     /// Returns the checked configuration, with a seed drawn if none was given.
     pub fn config(&self) -> Result<Config, Failure> {
-        let times = FaultTimes::of_profile(self.shape.profile);
-        let faults: Vec<String> =
-            self.nemesis.iter().filter(|name| *name != "none").cloned().collect();
-        // Before a name is derived from them, which would be refused instead.
-        Faults::parse(&faults).map_err(Failure::usage)?;
-        let target = self.target.target()?;
-        let transactions = self.transactions.config(&target);
-        let mut shape = ClusterShape { pds: self.target.pds()?, ..self.shape.shape()? };
-        let mut name = default_name(self.workload(), &faults);
-        if self.interleave {
-            (name, shape.replicas) = ("interleave".into(), shape.stores);
+        let (request, mut config) = (self.request()?, self.shape.on(&self.target)?);
+        config.time_ms = self.time;
+        config.nemesis.faults.extend(self.nemesis.iter().filter(|it| *it != "none").cloned());
+        let Config { target, workload: it, .. } = &mut config;
+        it.operations = OperationWeights::given(&self.operations);
+        it.transactions = self.transactions.config(target);
+        (it.distribution, it.value_bytes) = (self.distribution, self.value_bytes);
+        (it.concurrency, it.op_timeout_ms) = (self.concurrency, self.op_timeout);
+        (it.lie, it.replica_read, it.transport) = (self.lie, self.replica_read, self.transport);
+        it.client_command.clone_from(&self.client_command);
+        it.client_retries = self.client_retries == Switch::On;
+        if !target.is_ours() && self.target.prefix.is_none() && !request.read_paths.is_empty() {
+            it.prefix = plan::read_paths::ATTACHED_TABLE.into();
         }
-        let mut prefix = self.target.prefix()?;
-        if !target.is_ours()
-            && self.target.prefix.is_none()
-            && !self.transactions.read_paths.is_empty()
-        {
-            prefix = plan::read_paths::ATTACHED_TABLE.into();
-        }
-        let ranges = self.raft_faults.then_some(u64::from(shape.regions));
-        if self.raft_faults {
-            name = "raft-faults".into();
-        }
-        let mut config = Config {
-            name: self.name.clone().unwrap_or(name),
-            seed: self.seed.unwrap_or_else(|| u64::from(rand::random::<u32>())),
-            target,
-            cluster: shape,
-            workload: WorkloadConfig {
-                name: self.workload(),
-                operations: OperationWeights::given(&self.operations),
-                keys: self
-                    .keys
-                    .or(ranges.map(|it| it * 16))
-                    .unwrap_or(self.workload().default_keys()),
-                distribution: self.distribution,
-                value_bytes: self.value_bytes,
-                client: self.client()?,
-                client_command: self.client_command.clone(),
-                lie: self.lie,
-                client_retries: false,
-                atomic: self.atomic.unwrap_or(self.workload().atomic()),
-                replica_read: self.replica_read,
-                transport: self.transport,
-                transactions,
-                prefix,
-                concurrency: self.concurrency,
-                idle_clients: self
-                    .idle_clients
-                    .or(ranges.and(Some(0)))
-                    .unwrap_or(self.concurrency / 4),
-                rate: self.rate.or(ranges.map(|it| it * 8)),
-                op_timeout_ms: self.op_timeout,
-            },
-            nemesis: NemesisConfig {
-                faults,
-                interval_ms: self.nemesis_interval.unwrap_or(times.interval_ms),
-                pause_ms_min: self.fault_ms_min().unwrap_or(times.pause_ms_min),
-                pause_ms_max: self
-                    .fault_ms_max()
-                    .unwrap_or_else(|| times.pause_ms_max.max(self.fault_ms_min().unwrap_or(0))),
-            },
-            time_ms: self.time,
-        };
-        if self.is_standard_test(&config) {
-            config.cluster.replicas = config.cluster.replicas.min(config.cluster.stores);
-        }
-        config.check()?;
-        Ok(config)
+        Ok(request.config(config)?)
+    }
+
+    /// Returns the checked plan of a configuration from [`Self::config`].
+    pub fn plan(&self, config: Config) -> Result<Plan, Failure> {
+        Ok(self.request()?.plan(config)?)
     }
 }
 
@@ -402,6 +296,7 @@ mod tests {
     };
     use clap::Parser;
     use cluster::profile::Profile;
+    use plan::config::FaultTimes;
 
     fn config(arguments: &[&str]) -> Result<Config, Failure> {
         let all = ["jepsen-tikv", "test"].iter().chain(arguments).copied();

@@ -7,7 +7,7 @@ use clap::{
 };
 use plan::config::{TargetConfig, TransactionConfig, TransactionFeature, TransactionMode};
 use plan::read_paths::ReadPath;
-use script::{Options, TransactionOption};
+use script::TransactionOption;
 
 /// The flags of workloads that use transactions.
 #[derive(Debug, Args)]
@@ -101,24 +101,6 @@ fn path_names() -> PossibleValuesParser {
 }
 
 impl TransactionArgs {
-    /// Returns the unchecked read paths.
-    pub fn read_paths(&self, plan: &plan::Plan) -> impl Iterator<Item = ReadPath> {
-        let is_named = |name: &str| self.read_paths.iter().any(|it| it == name);
-        let named = ReadPath::ALL.iter().copied().filter(move |it| is_named(it.name()));
-        named.chain(plan.all_read_paths().filter(move |_| is_named("all")))
-    }
-
-    /// Returns the unchecked options of the protocol.
-    pub fn options(&self, target: &TargetConfig, interleaves: bool) -> Options {
-        let is_named = |name: &str| self.txn_options.iter().any(|it| it == name);
-        let is_real = target.capabilities().real_tikv;
-        let is_in_all = |it: &TransactionOption| {
-            (is_real || it.is_embedded()) && (interleaves || *it != TransactionOption::ClientGo)
-        };
-        let all = TransactionOption::ALL.iter().copied();
-        all.filter(|it| is_named(it.name()) || is_named("all") && is_in_all(it)).collect()
-    }
-
     /// Returns the unchecked settings.
     pub fn config(&self, target: &TargetConfig) -> TransactionConfig {
         let mut config = TransactionConfig {

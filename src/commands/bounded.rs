@@ -9,10 +9,7 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::{Arg, Command, CommandFactory};
-use plan::{
-    Plan,
-    config::bounds::{BOUNDS, flag},
-};
+use plan::config::bounds::{BOUNDS, flag};
 use proptest::prelude::*;
 use std::any::TypeId;
 
@@ -75,10 +72,7 @@ fn prepare(words: &[String]) -> Result<(), Failure> {
         Test(args) | BenchRecording(args) => args.plan(args.config()?).map(drop),
         Simulate(args) => args.plan().map(drop),
         Fuzz(args) => args.fuzzing().map(drop),
-        Scenario(args) => {
-            let scenario = args.scenario()?;
-            Ok(Plan::of_scenario(args.config()?, scenario).map(drop)?)
-        }
+        Scenario(args) => args.plan(Ok).map(drop),
         cli::Command::Plan(args) => match args.command {
             cli::plan::PlanCommand::Draw(args) => args.plan(args.config()?).map(drop),
             _ => Ok(()),

@@ -21,6 +21,7 @@ pub mod nemeses;
 #[cfg(feature = "parquet")]
 mod parquet_file;
 pub mod pd_endpoints;
+pub mod repeat;
 pub mod report;
 pub mod run_steps;
 pub mod serve;

@@ -9,22 +9,13 @@ use crate::{
     failure::{Exit, Failure, ending},
     watch::ended_page::Conclusion,
 };
-use campaigns::{
-    attempts::RunOptions,
-    coverage,
-    next::Next,
-    parts, replay,
-    shrink::{SMALLEST_PLAN, Shrinking},
-};
+use campaigns::{attempts::RunOptions, coverage, next::Next, parts, replay, shrink::SMALLEST_PLAN};
 use judge::RunVerdict;
 use plan::Plan;
 use run::{consent, pace};
 use run_directory::RunDirectory;
 use std::path::Path;
 use targets::survey::{reject_bad_settings, surveyed};
-
-/// The time limit for shrinking one episode, unless `--for` gives one.
-const SHRINK_MS: u64 = 600_000;
 
 /// One run, or one part of a long run after another.
 pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
@@ -38,30 +29,19 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
     }
     let plan = args.plan(surveyed(config)?)?;
-    carry_out(&plan, &args.runs_dir)
-}
-
-/// Shrinks the episodes of a plan. That is one run, because every attempt has fresh keys.
-pub fn shrink_episodes(shrinking: Shrinking) -> Result<Exit, Failure> {
-    let mut plan = shrinking.plan.on(|config| surveyed(config.clone()))?;
-    let Some(interleave) = plan.interleave.as_mut().filter(|it| !it.episodes.is_empty()) else {
-        return Err(Failure::usage("this search has no finding to shrink"));
-    };
-    interleave.shrink = true;
-    plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
-    carry_out_from(&plan, Some(&shrinking.run), &shrinking.runs_dir)
+    carry_out(&plan, None, &args.runs_dir)
 }
 
 /// Carries a plan out in a run directory of its own, and judges it. Asks first before faults on a
-/// cluster that somebody else started.
-pub fn carry_out(plan: &Plan, runs_dir: &Path) -> Result<Exit, Failure> {
-    carry_out_from(plan, None, runs_dir)
-}
-
-/// Like [`carry_out`]. Notes if the plan fails otherwise than the run that it is `from`.
-pub fn carry_out_from(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Exit, Failure> {
+/// cluster that somebody else started. Notes if it fails otherwise than the run that it is `from`.
+pub fn carry_out(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Result<Exit, Failure> {
     let original = from.and_then(replay::failure_of);
-    let (plan, files) = begin(plan, from, runs_dir)?; // → plan.json
+    watching::check(&plan.execution)?;
+    if plan.execution.json {
+        terminal::results_to_stderr();
+    }
+    let plan = consent::obtain(&pace::before_consent(plan)?)?;
+    let files = create_directory(&plan, from, runs_dir)?; // → plan.json
     let exit = carry_out_in(&plan, &files, Some(runs_dir))?;
     original.inspect(|original| replay::note_other_failure(original, &files));
     if matches!(exit, Exit::Invalid | Exit::Stuck)
@@ -73,20 +53,6 @@ pub fn carry_out_from(plan: &Plan, from: Option<&Path>, runs_dir: &Path) -> Resu
         (if is_shrunk { next } else { next.shrink(files.path()) }).print();
     }
     Ok(exit)
-}
-
-fn begin(
-    plan: &Plan,
-    from: Option<&Path>,
-    runs_dir: &Path,
-) -> Result<(Plan, RunDirectory), Failure> {
-    watching::check(&plan.execution)?;
-    if plan.execution.json {
-        terminal::results_to_stderr();
-    }
-    let plan = consent::obtain(&pace::before_consent(plan)?)?;
-    let files = create_directory(&plan, from, runs_dir)?;
-    Ok((plan, files))
 }
 
 /// Carries a plan out in a run directory that has it already, and judges it. The run is counted in

@@ -134,7 +134,7 @@ fn settings(plan: &Plan) -> Vec<String> {
     flags
         .retain(|flag| !["--nemesis ", "--time ", "--seed "].iter().any(|it| flag.starts_with(it)));
     lines.extend(
-        (plan.interleave.is_none() && !flags.is_empty())
+        (plan.kind().runs_workload() && !flags.is_empty())
             .then(|| format!("clients: {}", flags.join(" "))),
     );
     lines

@@ -1,7 +1,7 @@
 //! The `next` row that ends every failure: the commands that lead towards its cause.
 
 use judge::{Assessment, counterexamples};
-use plan::Plan;
+use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};
 use std::path::Path;
@@ -74,11 +74,12 @@ impl Next {
         let files = RunDirectory::at(run.to_owned());
         let Ok(plan) = Plan::read(&files.plan()) else { return self };
         let words = plan.named_again(run);
-        if plan.interleave.is_some() && files.episode(1).exists() {
+        let reduction = plan.kind().reduction;
+        if matches!(reduction, Reduction::WithinRun(_)) && files.episode(1).exists() {
             // The search has shrunk its findings already.
             let episode = plan.named_again(&files.episode(1));
             self.step("Run the first finding again:", &format!("replay {episode}"))
-        } else if plan.scenario.is_some() || plan.interleave.is_some() {
+        } else if matches!(reduction, Reduction::WithinRun(_) | Reduction::Never(_)) {
             self.step("See how often it fails:", &format!("replay {words} --times 3"))
         } else {
             let arguments = format!("shrink {words} --for 5m");

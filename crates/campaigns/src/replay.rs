@@ -50,10 +50,8 @@ pub fn many(
         plan.config.target.described(),
         if virtual_time {
             "a run in virtual time is deterministic"
-        } else if plan.interleave.is_some() {
-            "each on a new cluster"
         } else {
-            "real processes repeat the schedule, not the interleaving"
+            plan.kind().repetition
         }
     ));
     let attempts = Attempts::new()?;

@@ -17,7 +17,7 @@ mod stores;
 mod testbed;
 
 use episodes::{Abilities, Goal, Observer, Totals};
-use plan::{Plan, config::ClientName};
+use plan::{Interleave, Plan, config::ClientName};
 use read_paths::ReadPath;
 use script::{Feature, Support, TransactionOption};
 use std::{sync::Arc, time::Duration};
@@ -40,7 +40,7 @@ pub fn run(
     history: &dyn History,
     observer: &mut dyn Observer,
 ) -> Result<Totals, String> {
-    let episodes = plan.interleave.as_ref().map(|it| it.episodes.clone()).unwrap_or_default();
+    let Interleave { episodes, shrink, .. } = plan.interleave.clone().unwrap_or_default();
     let mut abilities = abilities(plan, target, runtime);
     let lacking = |path: &ReadPath| {
         let versions = plan::read_paths::lacking(*path, &support(target))?.first_versions();
@@ -57,18 +57,24 @@ pub fn run(
     if !plan.txn_options.is_empty() {
         abilities.options.retain(|option| plan.txn_options.contains(option));
     }
-    let time = Duration::from_millis(plan.config.time_ms);
-    let goal = match &plan.interleave {
-        _ if episodes.is_empty() => Goal::Search(plan.config.seed, time),
-        Some(interleave) if interleave.shrink => Goal::Shrink(episodes, time),
-        _ => Goal::Replay(episodes),
-    };
     let mut cluster =
         cluster::Cluster::prepare(plan, target, runtime).map_err(|it| it.to_string())?;
     let clients: Box<dyn clients::Clients> = if plan.config.workload.client == ClientName::Command {
-        Box::new(programs::ProgramClients::new(plan, target, &mut cluster, &mut abilities)?)
+        Box::new(programs::ProgramClients::new(
+            plan,
+            &episodes,
+            target,
+            &mut cluster,
+            &mut abilities,
+        )?)
     } else {
         Box::new(clients::DirectClients::new(plan.config.cluster.api_version.into()))
+    };
+    let time = Duration::from_millis(plan.config.time_ms);
+    let goal = match () {
+        () if episodes.is_empty() => Goal::Search(plan.config.seed, time),
+        () if shrink => Goal::Shrink(episodes, time),
+        () => Goal::Replay(episodes),
     };
     let mut bed = testbed::GatedTestbed::new(abilities, cluster, clients, history);
     let mut totals = episodes::run(&goal, &mut bed, observer);

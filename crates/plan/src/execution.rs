@@ -87,10 +87,4 @@ impl Plan {
         plan.config.target.grant((allow_faults, allow_mixed_apis));
         Ok(plan)
     }
-
-    /// Returns true if the run consists of episodes. Each stands alone, so a campaign lets the run
-    /// continue after a finding.
-    pub fn runs_episodes(&self) -> bool {
-        self.interleave.is_some() || self.raft_faults.is_some()
-    }
 }

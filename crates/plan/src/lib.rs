@@ -20,18 +20,19 @@ mod experiment;
 mod faults;
 #[cfg(test)]
 mod fixtures;
-#[path = "kind/interleave.rs"]
-mod interleave;
 pub mod key_range;
+pub mod kind;
 mod limits;
 mod liveness;
 pub mod numbered;
 pub mod raft;
 pub mod read_paths;
 mod reading;
+mod request;
 pub mod scenario;
 mod standard;
 pub mod times;
+mod txn_options;
 
 pub use config::stress;
 pub use error::PlanError;
@@ -40,9 +41,10 @@ pub use faults::{
     can_suffer, fits_clients, fits_clients_or_is_named, fits_cluster, names_disk_faults,
     names_fault_requiring,
 };
-pub use interleave::Interleave;
+pub use kind::Interleave;
 pub use liveness::LivenessConfig;
 pub use nemesis::{Confirmation, FaultKind};
+pub use request::Request;
 
 use crate::{
     config::{
@@ -51,7 +53,7 @@ use crate::{
     },
     scenario::ScenarioConfig,
 };
-use nemesis::{Faults, PlannedFault};
+use nemesis::PlannedFault;
 use run_directory::RunDirectory;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -184,10 +186,10 @@ impl Plan {
     /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.
     pub fn check_options(&self) -> Result<(), PlanError> {
         self.check_change_feed_fits()?;
-        self.check_raft_faults()?;
         self.check_clock_drift()?;
         self.check_read_paths()?;
-        self.check_transactions()?;
+        self.check_txn_options()?;
+        (self.kind().check)(self).map_err(PlanError::Config)?;
         self.check_aims()?;
         self.check_experiment()?;
         self.check_liveness()
@@ -223,15 +225,7 @@ impl Plan {
 
     /// The command that repeats the plan, without flags at their defaults.
     pub fn command_line(&self) -> Result<String, PlanError> {
-        let Some(scenario) = &self.scenario else {
-            return Ok(self.test_command());
-        };
-        let defaults = Config::of_scenario(scenario.name);
-        let mut flags = scenario.flags(&ScenarioConfig::of(scenario.name));
-        // A scenario has no scheduled faults, and ends by itself.
-        let drawn = |flag: &String| flag.starts_with("--nemesis ") || flag.starts_with("--time ");
-        flags.extend(self.config.flags(&defaults).into_iter().filter(|flag| !drawn(flag)));
-        Ok(format!("jepsen-tikv scenario {} {}", scenario.name.name(), flags.join(" ")))
+        Ok((self.kind().command)(self))
     }
 
     /// The command that repeats the plan, or, if no flags draw its schedule, the one that replays
@@ -246,9 +240,11 @@ impl Plan {
                 || drawn.aims() != self.aims()
                 || stress::is_edited(&self.config)?)
         };
-        let has_episodes = self.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty())
-            || self.raft_faults.as_ref().is_some_and(|it| *it != raft::RaftFaults::default());
-        if has_episodes || self.branch.is_some() || self.scenario.is_none() && is_edited()? {
+        let kind = self.kind();
+        if (kind.lists_episodes)(self)
+            || self.branch.is_some()
+            || self.scenario.is_none() && is_edited()?
+        {
             return Ok(format!("jepsen-tikv replay {}", self.named_again(file)));
         }
         self.command_line()
@@ -281,52 +277,14 @@ impl Plan {
 
     /// The plan's size in words, for people who compare plans.
     pub fn describe(&self) -> String {
-        let Config { cluster, workload, time_ms, .. } = &self.config;
-        if let Some(Interleave { episodes, .. }) = &self.interleave {
-            let what = match episodes.len() {
-                0 => format!("interleavings for {:.0} s", *time_ms as f64 / 1e3),
-                number => counted(number as u64, "episode"),
-            };
-            return format!("{what}, {}", counted(cluster.stores.into(), "store"));
-        }
-        let kinds: Vec<&str> =
-            self.planned().into_keys().filter(|it| *it != Faults::LOSE_STORE).collect();
-        let faults = match (&self.scenario, kinds.as_slice()) {
-            (Some(scenario), _) => format!("scenario {}", scenario.name.name()),
-            (None, []) => match self.raft_faults.as_ref().map(|it| &it.episodes[..]) {
-                None => "no faults".into(),
-                Some([]) => "Raft faults".into(),
-                Some(all) => {
-                    let steps = counted(all.iter().map(|it| it.len() as u64).sum(), "step");
-                    format!("Raft faults ({}, {steps})", counted(all.len() as u64, "episode"))
-                }
-            },
-            (None, kinds) => {
-                format!("{} ({})", counted(self.schedule.len() as u64, "fault"), kinds.join(", "))
-            }
-        };
-        let stress = match self.config.target.stress_groups().len() {
-            0 => String::new(),
-            groups => format!(", {}", counted(groups as u64, "stress group")),
-        };
-        format!(
-            "{faults}, {} ({} idle), {}, {}, {}, {}{stress}, {:.1} s",
-            counted(workload.concurrency.into(), "client"),
-            workload.idle_clients,
-            counted(cluster.stores.into(), "store"),
-            counted(cluster.replicas.into(), "replica"),
-            counted(cluster.regions.into(), "region"),
-            counted(workload.keys, "key"),
-            *time_ms as f64 / 1e3
-        )
+        (self.kind().describe)(self)
     }
 
     /// Returns true if the plan injects faults or changes the cluster beyond its own keys.
     pub fn is_destructive(&self) -> bool {
-        self.scenario.is_some()
+        self.kind().is_destructive
             || !self.schedule.is_empty()
             || self.config.cluster.regions > 1
-            || self.raft_faults.is_some()
             || self.confines_change_feed()
     }
 
@@ -337,15 +295,13 @@ impl Plan {
         if !config.target.is_started_here() {
             return config;
         }
-        self.equip(&mut config, self.raft_faults.is_some());
+        self.equip(&mut config, self.kind().needs_proxy);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
-            binaries.consistency_check = self.interleave.is_none()
+            binaries.consistency_check = self.kind().runs_workload()
                 && self.liveness.idle_regions == 0
                 && replicas_stay_identical(&config.workload);
-            let own = interleave::SETTINGS.iter().filter(|_| self.interleave.is_some());
-            let own: Vec<&str> = own
-                .copied()
-                .chain(self.raft_settings())
+            let own: Vec<&str> = (self.kind().settings)(&self.config)
+                .into_iter()
                 .chain(self.read_path_settings())
                 .chain(self.liveness_settings())
                 .chain(self.change_feed.then_some(change_feed::SETTING))
@@ -379,10 +335,15 @@ impl Plan {
     }
 
     /// Reads the plan at the path that the user gave: a run directory or a file. A run of
-    /// interleavings stands for its findings.
+    /// episodes stands for its findings.
     pub fn named(path: &Path) -> Result<Self, PlanError> {
         let plan = reading::named(path)?;
-        if path.is_dir() { plan.of_findings(&RunDirectory::at(path.to_owned())) } else { Ok(plan) }
+        let run = RunDirectory::at(path.to_owned());
+        let found = if path.is_dir() { (plan.kind().found)(&plan, &run)? } else { None };
+        let Some(found) = found else { return Ok(plan) };
+        let malformed = |why| format!("with the episodes of its findings: {why}");
+        found.check().map_err(|why| PlanError::Malformed(path.into(), malformed(why)))?;
+        Ok(found)
     }
 
     /// Parses a plan. The error says what is wrong with the text.

@@ -58,8 +58,7 @@ impl Plan {
         // A simulation has its own check of recovery, and a failpoint can delay anything.
         let is_usual = !target.capabilities().virtual_time && target.failpoints().is_empty();
         let is_wanted = it.failover_max_ms.is_some() || it.idle_regions > 0 || self.loses_store();
-        self.interleave.is_none()
-            && self.scenario.is_none()
+        self.kind().allows_liveness
             && it.checks.unwrap_or(is_usual || is_wanted || it.has_service_bounds())
     }
 
@@ -108,12 +107,13 @@ impl Plan {
         let (Config { target, cluster, .. }, it) = (&self.config, &self.liveness);
         let is_local = target.capabilities().own_processes;
         let is_shared = target.capabilities().shared;
+        let flag = self.kind().flag.unwrap_or_default();
         let why = match () {
             () if it.failover_max_ms.is_some_and(|ms| !(1..=FAILOVER_MS_MAX).contains(&ms)) => {
                 "--failover-max must be above 0 and at most 24 hours"
             }
-            () if self.interleave.is_some() && !is_default(it) => {
-                "--interleave has its own checks of progress: omit the flags of liveness"
+            () if !self.kind().runs_workload() && !is_default(it) => {
+                &format!("--{flag} has its own checks of progress: omit the flags of liveness")
             }
             () if it.idle_regions > IDLE_REGIONS_MAX => "--idle-regions must be at most 2000",
             () if (it.idle_regions > 0 || it.keep_operators) && is_shared => {

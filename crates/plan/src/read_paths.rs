@@ -34,7 +34,7 @@ impl Plan {
         use WorkloadName::{Bank, Counter, TxnRegister};
         let Config { target, cluster, workload, .. } = &self.config;
         let has = |path| self.read_paths.contains(&path);
-        let is_attached = target.capabilities().shared;
+        let (is_attached, kind) = (target.capabilities().shared, self.kind());
         let unfit = match () {
             () if self.read_paths.is_empty() => return Ok(()),
             () if !is_attached && !target.capabilities().server_settings => {
@@ -49,16 +49,18 @@ impl Plan {
             () if cluster.api_version != ApiVersion::V1 => {
                 "writes TiDB's tables, which need --api-version 1"
             }
-            () if self.interleave.is_none()
+            () if !kind.schedules_transactions
                 && !matches!(workload.name, Bank | Counter | TxnRegister) =>
             {
                 "needs --interleave, or --workload bank, counter or txn-register"
             }
             () if workload.client != ClientName::Direct => "needs --client direct",
             () if self.change_feed => "cannot be combined with --change-feed",
-            () if self.interleave.is_some() => return Ok(()),
+            () if kind.schedules_transactions => return Ok(()),
             () if has(ReadPath::Flashback) => "flashback needs --interleave",
-            () if self.raft_faults.is_some() => "cannot be combined with --raft-faults",
+            () if !kind.allows_read_paths => {
+                &format!("cannot be combined with --{}", kind.flag.unwrap_or_default())
+            }
             () if workload.transactions.gc => "cannot be combined with --gc",
             () if workload.keys > 1_000 || workload.value_bytes > 32_768 => {
                 "reads whole tables: use at most --keys 1000 and --value-bytes 32768"
@@ -74,7 +76,7 @@ impl Plan {
             if self.config.target.capabilities().shared {
                 *path == ReadPath::Coprocessor
             } else {
-                *path != ReadPath::Flashback || self.interleave.is_some()
+                *path != ReadPath::Flashback || self.kind().schedules_transactions
             }
         })
     }
@@ -91,7 +93,7 @@ impl Plan {
             // Runs that share a cluster differ in the end of their prefix.
             format!("t{:0>8}", prefix.get(prefix.len().saturating_sub(8)..).unwrap_or_default())
         };
-        (!self.read_paths.is_empty() && self.interleave.is_none()).then(|| table + "_rrow:")
+        (!self.read_paths.is_empty() && self.kind().runs_workload()).then(|| table + "_rrow:")
     }
 
     pub(crate) fn read_path_settings(&self) -> impl Iterator<Item = &'static str> {

@@ -111,7 +111,7 @@ impl HeldCluster {
         output: PathBuf,
     ) -> Result<Request, CampaignError> {
         let mut plan = self.with_own_keys(plan);
-        plan.execution.fail_fast |= self.fail_fast && !plan.runs_episodes();
+        plan.execution.fail_fast |= self.fail_fast && !plan.kind().continues_after_failure;
         write_whole(&run.plan(), &plan.to_json()?)?;
         Ok(Request { run: run.path().to_owned(), output, unstored: plan.unstored() })
     }
@@ -256,12 +256,10 @@ async fn one(
     let alters_cluster = plan.schedule.iter().any(
         |fault| matches!(fault.what, Action::Operate { operation, .. } if operation.is_lasting()),
     );
-    // Interleavings leave PD's clock ahead and its balancing off.
     if is_whole
         && !hurts_disks
         && !alters_cluster
-        && plan.interleave.is_none()
-        && plan.raft_faults.is_none()
+        && plan.kind().leaves_cluster_reusable
         && !plan.loses_store()
         && plan.liveness.idle_regions == 0
     {

@@ -459,7 +459,7 @@ mod tests {
                 let settings = NightSettings::parse(&text).expect("TOML");
                 for cell in combine(&settings, 1, &read).expect("a matrix").cells {
                     let Work::PlanAsCommand(plan) = cell.work() else { panic!("{}", cell.label) };
-                    let expected = fails_fast && !plan.runs_episodes();
+                    let expected = fails_fast && !plan.kind().continues_after_failure;
                     assert_eq!(plan.execution.fail_fast, expected, "{}", cell.label);
                     let is_printed = cell.arguments.contains(&"--fail-fast".to_owned());
                     assert_eq!(is_printed, expected && !sweep, "{}", cell.label);

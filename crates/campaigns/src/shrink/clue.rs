@@ -24,7 +24,7 @@ pub struct Clue {
 impl Clue {
     /// Returns the clue of a plan's run, unless nothing says when it failed.
     pub fn of(plan: &Plan, run: &Assessment, wanted: &Failure) -> Option<Self> {
-        if plan.runs_episodes() || plan.branch.is_some() {
+        if !plan.kind().has_schedule || plan.branch.is_some() {
             return None;
         }
         let faults = || {

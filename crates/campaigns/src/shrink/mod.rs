@@ -59,10 +59,8 @@ pub struct Shrinking {
 /// Shrinks a plan.
 pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
     let plan = args.plan.clone().on(|config| surveyed(config.clone()))?;
-    if plan.scenario.is_some() {
-        return Err(CampaignError::Unsuited(
-            "a scenario is a fixed script and cannot be shrunk".into(),
-        ));
+    if let plan::kind::Reduction::Never(why) = plan.kind().reduction {
+        return Err(CampaignError::Unsuited(why.into()));
     }
     let mut plan = consent::obtain(&plan)?;
     let deadline = Deadline::within(args.time);

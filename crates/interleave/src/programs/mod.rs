@@ -54,6 +54,7 @@ impl ProgramClients {
     /// cannot execute the plan.
     pub(crate) fn new(
         plan: &Plan,
+        episodes: &[Episode],
         target: &UnderTest,
         cluster: &mut Cluster,
         abilities: &mut Abilities,
@@ -73,8 +74,8 @@ impl ProgramClients {
         let clients = Self { start, options, backend, clients: BTreeMap::new(), runtime };
         let supported = clients.connect().map_err(|it| it.to_string())?.program.options().clone();
         abilities.options.retain(|option| supported.contains(option));
-        let episodes = plan.interleave.iter().flat_map(|it| &it.episodes);
-        match episodes.flat_map(Episode::options).find(|option| !supported.contains(option)) {
+        match episodes.iter().flat_map(Episode::options).find(|option| !supported.contains(option))
+        {
             Some(option) => Err(format!(
                 "an episode of this plan needs the option {}, which the client program lacks",
                 option.name()

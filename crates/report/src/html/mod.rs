@@ -111,7 +111,7 @@ fn page(
     let errors = errors::by_kind(history);
     let title = title(run);
     let repeat = Plan::read(&run.plan()).ok().and_then(|plan| {
-        let has_episodes = plan.interleave.as_ref().is_some_and(|it| !it.episodes.is_empty());
+        let has_episodes = (plan.kind().lists_episodes)(&plan);
         if has_episodes { plan.repeated_by(Path::new("plan.json")) } else { plan.command_line() }
             .ok()
     });

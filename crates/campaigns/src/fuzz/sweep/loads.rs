@@ -6,6 +6,7 @@ use plan::config::{
     },
     ReplicaRead, WorkloadName,
 };
+use plan::kind::{self, Kind};
 
 /// A workload and its clients.
 #[derive(Debug, Clone, Copy)]
@@ -39,10 +40,8 @@ pub struct Load {
     pub gc: bool,
     /// Failpoints that widen the races of this workload, if the build has failpoints.
     pub delays: &'static [&'static str],
-    /// True for scheduled interleavings, which ignore the other fields.
-    pub is_interleaved: bool,
-    /// True for episodes of faults on Raft messages, with each region as a range.
-    pub raft_faults: bool,
+    /// A kind with a workload of its own ignores most other fields.
+    pub kind: &'static Kind,
     /// True for subscribers of the change feed, on real TiKV.
     pub change_feed: bool,
     /// True for all read paths that the build has.
@@ -52,7 +51,7 @@ pub struct Load {
 impl Load {
     /// Returns true if it generates its own faults, and so gains more from time than from variation.
     pub fn is_generated(&self) -> bool {
-        self.is_interleaved || self.raft_faults
+        !self.kind.has_schedule
     }
 }
 
@@ -80,8 +79,7 @@ pub const RAW_CONTENDED: Load = Load {
     read_staleness_ms: 0,
     gc: false,
     delays: &[],
-    is_interleaved: false,
-    raft_faults: false,
+    kind: &kind::SCHEDULE,
     change_feed: false,
     read_paths: false,
 };
@@ -90,7 +88,7 @@ pub const INTERLEAVED: Load = Load {
     workload: WorkloadName::TxnRegister,
     regions: 1,
     batch: false,
-    is_interleaved: true,
+    kind: &kind::INTERLEAVINGS,
     ..RAW_CONTENDED
 };
 
@@ -109,7 +107,7 @@ pub const RAFT_RAW: Load = Load {
     rate: Some(64),
     replica_read: ReplicaRead::Former,
     batch: false,
-    raft_faults: true,
+    kind: &kind::RAFT_FAULTS,
     ..RAW_CONTENDED
 };
 

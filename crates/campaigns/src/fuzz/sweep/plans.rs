@@ -8,16 +8,15 @@ use super::{
 };
 use crate::{CampaignError, fuzz::Space};
 use cluster::profile::Profile;
-use nemesis::{Action, Capability, Failpoint, FaultKind, PlannedFault, Shape, Whom};
+use nemesis::{Action, Capability, Failpoint, FaultKind, Faults, PlannedFault, Shape, Whom};
 use plan::{
-    Interleave, Plan, PlanError, can_suffer,
+    Plan, PlanError, Request, can_suffer,
     config::{
         ApiVersion, AtomicMode, ClientName, ClusterShape, Config, NemesisConfig, NetworkMode,
         OperationName, OperationWeights, ReplicaRead, TransactionConfig, TransactionMode,
         Transport, WorkloadConfig,
     },
     fits_clients, fits_cluster,
-    raft::RaftFaults,
     read_paths::{self, ReadPath},
     stress::{DrawnGroup, GROUPS, Group},
 };
@@ -70,8 +69,7 @@ pub fn steps(seed: u64, space: &Space) -> impl Iterator<Item = Step> {
         };
         let weighted = || FIRST_PASS.choose_weighted(&mut random, weight).ok();
         let like = fixed.or_else(weighted).unwrap_or(&FIRST_PASS[0]);
-        // Stress changes regions and timestamps behind the scheduler's back.
-        let is_stressed = !like.probes[0].load.is_interleaved
+        let is_stressed = like.probes[0].load.kind.tolerates_stress
             && (fixed.is_none() || space.target.stress().is_some_and(|it| it.groups.is_none()));
         let stress_seed = is_stressed.then(|| u64::from(random.random::<u32>()));
         let is_whole = fixed.is_some() || like.probes[0].load.is_generated();
@@ -221,21 +219,36 @@ impl Step {
         Ok(Plan::draw(config)?.config.target.stress_groups().to_vec())
     }
 
+    /// Returns the step's options. Its configuration leaves no value to a default.
+    fn request(&self, config: &Config) -> Request {
+        let (load, mut it) = (&self.probe.load, Request::default());
+        (it.kind, it.replicas) = (Some(load.kind), Some(config.cluster.replicas));
+        it.boundary_values = load.kind.runs_workload();
+        let is_real = config.target.capabilities().controls_tikv();
+        // Without a change feed, a probe without a workload would only repeat another.
+        it.change_feed = load.change_feed && (is_real || !load.kind.runs_workload());
+        // Raw keys have a change feed only under API v2, which the user may have ruled out.
+        it.change_feed &=
+            load.workload.is_transactional() || config.cluster.api_version == ApiVersion::V2;
+        if self.setup.invites_stalls {
+            it.liveness.keep_operators = true;
+            let loses_store = config.nemesis.faults.iter().any(|it| it == Faults::LOSE_STORE);
+            it.liveness.idle_regions = if loses_store { 0 } else { IDLE_REGIONS };
+        }
+        // The probes' writes would bring the followers' commit index up to date.
+        if self.setup.settings.contains(&super::probes::RARE_RESOLVED_TS) {
+            it.liveness.checks = Some(false);
+        }
+        let options = TransactionOption::ALL.iter().filter(|it| is_real || it.is_embedded());
+        let options = options.filter(|it| load.features && !OWN_CHOICES.contains(it));
+        it.txn_options = options.map(|it| it.name().to_owned()).collect();
+        it
+    }
+
     /// Returns the plan of the step's configuration.
     pub fn plan(&self, config: Config) -> Result<Plan, CampaignError> {
         config.check()?;
-        let mut plan = Plan::draw(config)?;
-        plan.interleave = self.probe.load.is_interleaved.then(Interleave::default);
-        plan.raft_faults = self.probe.load.raft_faults.then(RaftFaults::default);
-        plan.boundary_values = !self.probe.load.is_interleaved;
-        // Without a change feed this probe would only repeat another.
-        let is_real = plan.config.target.capabilities().controls_tikv();
-        plan.change_feed =
-            self.probe.load.change_feed && (is_real || self.probe.load.is_interleaved);
-        // Raw keys have a change feed only under API v2, which the user may have ruled out.
-        plan.change_feed &= plan.config.workload.name.is_transactional()
-            || plan.config.cluster.api_version == ApiVersion::V2;
-        plan.check_change_feed()?;
+        let mut plan = self.request(&config).plan(config)?;
         if let Some(tikv_server) = plan.config.target.tikv_server()
             && self.probe.load.read_paths
         {
@@ -248,19 +261,6 @@ impl Step {
             if plan.check_read_paths().is_err() {
                 plan.read_paths.clear();
             }
-        }
-        if self.setup.invites_stalls {
-            plan.liveness.keep_operators = true;
-            plan.liveness.idle_regions = if plan.loses_store() { 0 } else { IDLE_REGIONS };
-        }
-        // The probes' writes would bring the followers' commit index up to date.
-        if self.setup.settings.contains(&super::probes::RARE_RESOLVED_TS) {
-            plan.liveness.checks = Some(false);
-        }
-        if self.probe.load.features {
-            let fits =
-                |it: &TransactionOption| (is_real || it.is_embedded()) && !OWN_CHOICES.contains(it);
-            plan.txn_options = TransactionOption::ALL.iter().copied().filter(fits).collect();
         }
         let faults = plan.schedule.iter_mut().filter(|it| it.kind.requires(Capability::Failpoints));
         for (fault, chosen) in faults.zip(self.probe.points.iter().cycle()) {
@@ -308,7 +308,7 @@ fn shape(setup: Setup, load: &Load, space: &Space) -> ClusterShape {
         api_version,
         enable_ttl: needs_ttl && api_version == ApiVersion::V1,
         // Whatever the faults are, so that probes can share a cluster.
-        network: if load.is_interleaved { NetworkMode::Auto } else { NetworkMode::Proxy },
+        network: if load.kind.runs_workload() { NetworkMode::Proxy } else { NetworkMode::Auto },
         disk_faults: setup.disks,
         profile: setup.profile,
         defects: space.defects.clone(),

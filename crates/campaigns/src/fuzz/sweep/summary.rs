@@ -48,11 +48,7 @@ impl Summary {
         } else {
             self.decided.insert(probe);
             let workload = plan.config.workload.name.name();
-            self.workloads.insert(if plan.interleave.is_some() {
-                "interleavings"
-            } else {
-                workload
-            });
+            self.workloads.insert(plan.kind().own_workload.unwrap_or(workload));
         }
         let Ok(judgement) = &attempt.judged else { return };
         let worked_ms = judgement.ended_early().map_or(plan.config.time_ms, |it| it.after_ms);

@@ -12,17 +12,18 @@
 //!   lengths (`times`).
 
 mod in_turn;
-mod raft;
 mod settings;
 mod shapes;
 mod times;
 
 use cluster::read_mode::ReadMode;
+use episode_search::Shrinker;
 use in_turn::InTurn;
 use nemesis::Action;
 use plan::{
     Plan,
     config::{ApiVersion, Config, Distribution, OperationWeights, TransactionConfig},
+    kind::Reduction,
 };
 use proptest::strategy::ValueTree;
 use shapes::{Listed, SmallerNumber, WithoutFaults};
@@ -88,10 +89,10 @@ impl PlanPart {
     pub fn tree(self, plan: &Plan) -> PlanTree {
         let config = &plan.config;
         match self {
-            Self::Faults if plan.raft_faults.is_some() => {
-                Box::new(Listed::new(plan, raft::fewer(plan)))
-            }
-            Self::Faults => Box::new(WithoutFaults::of(plan)),
+            Self::Faults => match plan.kind().reduction {
+                Reduction::OfEpisodes(smaller) => Box::new(Shrinker::new(plan.clone(), smaller)),
+                _ => Box::new(WithoutFaults::of(plan)),
+            },
             Self::Clients => Box::new(Listed::new(plan, fewer_clients(plan))),
             Self::Time => {
                 let steps = config.time_ms.div_ceil(TIME_STEP_MS);

@@ -1,0 +1,116 @@
+//! The kinds of run, and what each needs and allows. Other code reads a [`Kind`]'s fields, and never
+//! asks which one it is. The crate `run` has the driver of each.
+
+mod compat;
+mod concurrent;
+mod interleave;
+mod raft;
+#[cfg(test)]
+mod tests;
+
+pub use concurrent::{SCENARIO, SCHEDULE};
+pub use interleave::{INTERLEAVINGS, Interleave};
+pub use raft::RAFT_FAULTS;
+
+use crate::{Plan, PlanError, config::Config};
+use run_directory::RunDirectory;
+
+/// The most episodes in a plan.
+const EPISODES_MAX: usize = 1_000;
+
+/// All kinds.
+pub const ALL: [&Kind; 4] = [&SCHEDULE, &SCENARIO, &INTERLEAVINGS, &RAFT_FAULTS];
+
+/// A kind of run.
+#[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Kind {
+    /// Its flag of `test`. This also names its runs, and the header field that promises its evidence.
+    pub flag: Option<&'static str>,
+    /// The values that its flag gives to other flags.
+    pub implies: &'static [(&'static str, &'static str)],
+    /// The name of what it runs instead of the configured workload, with its own keys and clients.
+    pub own_workload: Option<&'static str>,
+    /// True if its faults are those of the plan's schedule.
+    pub has_schedule: bool,
+    /// True if it chooses each step of a transaction, and so can test flashbacks and any client.
+    pub schedules_transactions: bool,
+    /// True if its failures are independent, so that campaigns and replays continue after one.
+    pub continues_after_failure: bool,
+    /// True if another run can use its cluster afterwards.
+    pub leaves_cluster_reusable: bool,
+    /// True if regions and timestamps may change in the background, as they do under `--stress`.
+    pub tolerates_stress: bool,
+    /// What to expect of repeated runs on real processes.
+    pub repetition: &'static str,
+    /// How a failing plan becomes smaller.
+    pub reduction: Reduction,
+    /// Returns true if a plan has episodes, which no flags give.
+    pub lists_episodes: fn(&Plan) -> bool,
+    /// True if it injects faults even without a schedule, and if these need a proxy between stores.
+    pub(crate) is_destructive: bool,
+    pub(crate) needs_proxy: bool,
+    pub(crate) allows_liveness: bool,
+    pub(crate) allows_read_paths: bool,
+    /// Why it cannot run in virtual time.
+    pub(crate) not_simulated: Option<&'static str>,
+    /// Replaces built-in defaults.
+    pub(crate) defaults: fn(&mut Config),
+    /// Makes a drawn plan one of this kind.
+    pub(crate) adopt: fn(&mut Plan),
+    /// Says why a plan does not fit it.
+    pub(crate) check: fn(&Plan) -> Result<(), String>,
+    /// The settings of TiKV that it needs.
+    pub(crate) settings: fn(&Config) -> Vec<&'static str>,
+    pub(crate) describe: fn(&Plan) -> String,
+    pub(crate) command: fn(&Plan) -> String,
+    /// The plan that repeats what a run found, if that is another than its own.
+    pub(crate) found: fn(&Plan, &RunDirectory) -> Found,
+}
+
+type Found = Result<Option<Plan>, PlanError>;
+
+/// How a failing plan becomes smaller.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub enum Reduction {
+    /// It does not, for this reason.
+    Never(&'static str),
+    /// Each attempt is a run with a smaller schedule or configuration.
+    OfSchedule,
+    /// The same with smaller episodes. The function returns the plans that are one edit simpler.
+    OfEpisodes(fn(&Plan) -> Vec<Plan>),
+    /// A search shrinks its own findings. The function makes a plan shrink its episodes further.
+    WithinRun(fn(&mut Plan)),
+}
+
+impl Kind {
+    /// Returns true if concurrent clients run the configured workload, which observers can follow.
+    pub fn runs_workload(&self) -> bool {
+        self.own_workload.is_none()
+    }
+}
+
+impl Plan {
+    /// Its kind of run. If it has the fields of several, the check of this one rejects it.
+    pub fn kind(&self) -> &'static Kind {
+        match (&self.raft_faults, &self.interleave, &self.scenario) {
+            (Some(_), ..) => &RAFT_FAULTS,
+            (_, Some(_), _) => &INTERLEAVINGS,
+            (.., Some(_)) => &SCENARIO,
+            _ => &SCHEDULE,
+        }
+    }
+}
+
+/// Returns the episodes of the plans that a run saved for its findings.
+fn saved<E: Clone>(run: &RunDirectory, listed: fn(&Plan) -> &[E]) -> Result<Vec<E>, PlanError> {
+    let mut episodes = Vec::new();
+    for file in (1..).map(|number| run.episode(number)).take_while(|file| file.exists()) {
+        episodes.extend_from_slice(listed(&Plan::read(&file)?));
+        if episodes.len() > EPISODES_MAX {
+            break;
+        }
+    }
+    Ok(episodes)
+}

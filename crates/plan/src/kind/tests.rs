@@ -1,0 +1,55 @@
+use super::*;
+use crate::{Request, config::WorkloadName, raft::RaftStep};
+
+fn requested(request: &Request) -> Result<Plan, PlanError> {
+    let mut config = Config::default();
+    config.nemesis.faults.clear();
+    request.plan(request.config(config)?)
+}
+
+fn of(kind: &'static Kind) -> Request {
+    Request { kind: Some(kind), workload: Some(WorkloadName::TxnRegister), ..Request::default() }
+}
+
+#[test]
+fn a_kind_with_a_flag_keeps_it_in_its_file_its_name_and_its_command() {
+    for (kind, flag) in ALL.into_iter().filter_map(|it| Some((it, it.flag?))) {
+        let drawn = requested(&of(kind)).expect(flag);
+        let plan = Plan::parse(&drawn.to_json().expect("JSON")).expect(flag);
+        assert_eq!((plan.kind().flag, &*plan.config.name), (Some(flag), flag));
+        assert!(plan.command_line().expect(flag).ends_with(&format!(" --{flag}")));
+        assert!(!(kind.lists_episodes)(&plan));
+        let simulated = requested(&Request { simulate: true, ..of(kind) });
+        assert_eq!(simulated.err().map(|it| it.to_string()).as_deref(), kind.not_simulated);
+    }
+}
+
+#[test]
+fn given_values_override_the_defaults_of_a_kind_and_those_the_built_in_ones() {
+    let keys = |request| requested(&request).expect("a plan").config.workload.keys;
+    assert_eq!(keys(of(&SCHEDULE)), WorkloadName::TxnRegister.default_keys());
+    assert_eq!(keys(of(&RAFT_FAULTS)), 16);
+    assert_eq!(keys(Request { keys: Some(7), ..of(&RAFT_FAULTS) }), 7);
+}
+
+#[test]
+fn a_plan_of_two_kinds_is_rejected() {
+    let plan = requested(&of(&INTERLEAVINGS)).expect("a plan").with_raft_episodes(Vec::new());
+    assert!(plan.check().expect_err("two kinds").contains("omit --nemesis and --interleave"));
+}
+
+#[test]
+fn raft_episodes_shrink_to_the_steps_that_a_failure_needs() {
+    use RaftStep::{Heal, Idle, Split};
+    use proptest::strategy::ValueTree;
+    let plan = requested(&of(&RAFT_FAULTS)).expect("a plan");
+    let Reduction::OfEpisodes(smaller) = plan.kind().reduction else { panic!() };
+    let large = plan.with_raft_episodes(vec![vec![Heal], vec![Idle, Split, Heal], vec![Idle]]);
+    let mut tree = episode_search::Shrinker::new(large, smaller);
+    let mut has_more = tree.simplify();
+    while has_more {
+        let steps = tree.current().raft_faults.expect("episodes").episodes.concat();
+        has_more = if steps.contains(&Split) { tree.simplify() } else { tree.complicate() };
+    }
+    assert_eq!(tree.current(), plan.with_raft_episodes(vec![vec![Split]]));
+}

@@ -1,0 +1,38 @@
+//! `replay`, `simulate` and `shrink`: each is one run like that of `test`, or a campaign of many.
+
+use super::test::carry_out;
+use crate::{
+    cli::{ReplayArgs, SimulateArgs},
+    failure::{Exit, Failure, ending},
+};
+use campaigns::shrink::Shrinking;
+use plan::kind::Reduction;
+use targets::survey::surveyed;
+
+/// The time limit for shrinking one episode, unless `--for` gives one.
+const SHRINK_MS: u64 = 600_000;
+
+pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
+    let plan = args.plan()?;
+    let Some(times) = args.times else { return carry_out(&plan, Some(&args.run), &args.runs_dir) };
+    ending(campaigns::replay::many(&plan, &args.run, times, &args.runs_dir))
+}
+
+pub fn simulate(args: &SimulateArgs) -> Result<Exit, Failure> {
+    let (plan, shard, dir) = (args.plan()?, args.shard.unwrap_or_default(), &args.test.runs_dir);
+    let Some(runs) = args.runs else { return carry_out(&plan, args.plan.as_deref(), dir) };
+    ending(campaigns::replay::seeds(&plan, args.plan.is_none(), runs, shard, dir))
+}
+
+pub fn shrink(shrinking: Shrinking) -> Result<Exit, Failure> {
+    let Reduction::WithinRun(ask_to_shrink) = shrinking.plan.kind().reduction else {
+        return ending(campaigns::shrink::command(&shrinking));
+    };
+    let mut plan = shrinking.plan.on(|config| surveyed(config.clone()))?;
+    if !(plan.kind().lists_episodes)(&plan) {
+        return Err(Failure::usage("this search has no finding to shrink"));
+    }
+    ask_to_shrink(&mut plan);
+    plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
+    carry_out(&plan, Some(&shrinking.run), &shrinking.runs_dir)
+}
