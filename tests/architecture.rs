@@ -177,6 +177,35 @@ fn modules_of_the_program_have_no_circle_but_those_listed() {
 }
 
 #[test]
+fn only_the_seam_asks_which_kind_of_run_it_is() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut asking = Vec::new();
+    for (file, code) in ["crates", "src"].iter().flat_map(|it| sources(&root.join(it))) {
+        let file = Path::new(&file).strip_prefix(root).expect("below").display().to_string();
+        let is_field = |name: &str| {
+            // A verdict has the report of Raft faults under the same name.
+            let of_verdict =
+                ["crates/judge", "crates/report"].iter().any(|it| file.starts_with(it));
+            ["interleave", "runs_episodes"].contains(&name) || name == "raft_faults" && !of_verdict
+        };
+        let asks = code.split('.').any(|after| is_field(&name_at(after)))
+            || ["plan.raft_faults", "kind.flag ==", "kind().flag =="]
+                .iter()
+                .any(|it| code.contains(it));
+        asking.extend((asks && !file.contains("compat")).then_some(file));
+    }
+    let seam = [
+        "crates/interleave/src/lib.rs",
+        "crates/plan/src/kind/interleave.rs",
+        "crates/plan/src/kind/mod.rs",
+        "crates/plan/src/kind/raft.rs",
+        "crates/run/src/kinds/mod.rs",
+        "src/cli/test.rs",
+    ];
+    assert_eq!(asking, seam, "say what differs in a field of `plan::kind::Kind`, and read that");
+}
+
+#[test]
 fn names_in_a_list_of_imports_are_found() {
     assert_eq!(first_names("a::{b, c}, d, e::f as g}; use x"), ["a", "d", "e"]);
 }

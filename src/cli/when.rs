@@ -4,7 +4,6 @@ use super::named::NamedArgs;
 use crate::failure::{Exit, Failure};
 use campaigns::when::Search;
 use clap::Args;
-use plan::Plan;
 use std::path::PathBuf;
 
 /// The default number of runs for each moment in virtual time.
@@ -36,8 +35,7 @@ pub struct WhenArgs {
 impl WhenArgs {
     /// Returns the checked search.
     pub fn search(&self) -> Result<Search, Failure> {
-        let mut plan = Plan::named(&self.run)?;
-        self.named.name_in(&mut plan)?;
+        let plan = super::replay::stored(&self.run, false, &self.named)?;
         let is_simulated = plan.config.target.capabilities().virtual_time;
         let usual = if is_simulated { IN_VIRTUAL_TIME } else { ON_PROCESSES };
         Ok(Search {

@@ -77,8 +77,9 @@ impl Request {
         let mut plan = match &self.scenario {
             Some(scenario) => Plan::of_scenario(config, scenario.clone())?,
             None if self.is_standard_test(&config) => {
-                config.workload.rate =
-                    config.workload.rate.or(self.simulate.then_some(SIMULATED_RATE));
+                if config.target.capabilities().virtual_time {
+                    config.workload.rate.get_or_insert(SIMULATED_RATE);
+                }
                 Plan::draw_standard(config, self.workload.is_none())?
             }
             None => Plan::draw(config)?,

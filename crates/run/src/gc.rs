@@ -97,9 +97,8 @@ impl Collector {
         }
         for (name, times) in [("--gc (safe point)", advances), ("--gc (snapshots reread)", rereads)]
         {
-            for what in (ModeEffect { name: name.into(), times, tries: None }).events() {
-                self.recording.nemesis(what);
-            }
+            self.recording
+                .nemesis_all((ModeEffect { name: name.into(), times, tries: None }).events());
         }
     }
 

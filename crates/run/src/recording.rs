@@ -175,6 +175,13 @@ impl Recording {
         let _ = self.listeners.set(listeners);
     }
 
+    /// Records several events of the nemesis, or the events of an observation.
+    pub(crate) fn nemesis_all(&self, events: impl IntoIterator<Item = What>) {
+        for what in events {
+            self.nemesis(what);
+        }
+    }
+
     /// Sends an event to the listeners.
     pub fn emit(&self, event: RunEvent<'_>) {
         for listener in self.listeners.get().into_iter().flatten().filter_map(Weak::upgrade) {
@@ -215,9 +222,7 @@ impl Recording {
 
     /// Records that the clients ended early.
     pub fn ended_early(&self, early: EndedEarly) {
-        for what in early.events() {
-            self.nemesis(what);
-        }
+        self.nemesis_all(early.events());
     }
 
     /// Records an event of the nemesis now and returns its time.

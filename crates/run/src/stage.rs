@@ -5,26 +5,19 @@
 //! beginning and the last count is the caller's: `crate::course` for real clusters, with progress,
 //! interrupts and listeners, and `crate::simulate` in virtual time.
 
+mod clients;
+pub(crate) mod header;
+mod real;
+
 use crate::{
-    IDLE_BEYOND_PAUSE_MS, RunError,
-    clock::Clock,
-    counting,
-    gc::Collector,
-    reading_again,
-    recording::Recording,
-    table_rows::as_rows,
-    transaction_features,
-    workers::{Libraries, Workers},
+    RunError, clock::Clock, counting, gc::Collector, reading_again, recording::Recording,
+    table_rows::as_rows, transaction_features, workers::Workers,
 };
 use client::{DirectClient, DirectTransactions, RawKv, TransactionalOptions, pd_http::ServerBuild};
 use cluster::profile::Profile;
-use histories::{Header, Recorder, RecorderOptions, fault::ModeEffect};
+use histories::{Recorder, RecorderOptions, fault::ModeEffect};
 use judge::promises;
-use plan::{
-    Plan,
-    config::{ClientName, Config, ReplicaRead, Transport, value_name},
-    key_range::CountedRange,
-};
+use plan::{Plan, config::Config, key_range::CountedRange};
 use std::{path::Path, sync::Arc, time::Duration};
 use targets::observed_cluster::ObservedCluster;
 use tokio::sync::watch;
@@ -35,11 +28,6 @@ pub const COUNT_WITHIN: Duration = Duration::from_mins(1);
 /// The time for each step in preparing local servers with short timers. It is several times what
 /// a busy machine needs, and leaves a search its time if a cluster stalls at the start.
 const OWN_CLUSTER_READY_WITHIN: Duration = Duration::from_mins(2);
-
-/// The most keys and bytes in a batch of the load, and the least number of batches.
-const LOAD_BATCH_KEYS: usize = 64;
-const LOAD_BATCH_BYTES: usize = 256 << 10;
-const LOAD_BATCHES_MIN: u64 = 150;
 
 /// With a client's own retries, each of its tries may take an operation's time divided by this.
 /// Otherwise the first try would use up all of it, and nothing would be retried.
@@ -142,8 +130,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         for library in libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]) {
             library.use_options(&txn_options);
         }
-        // Interleavings bring their own clients.
-        if self.plan.interleave.is_none() {
+        if self.plan.kind().runs_workload() {
             libraries.prepare(self.busy_clients() as usize).await.map_err(RunError::Clients)?;
         }
         let header = self.header(self.mode_effects(&libraries).len());
@@ -152,56 +139,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let workers = self.workers(&recording, libraries);
         let unhealed = course(&workers, &recorder).await?;
         let effects = self.mode_effects(&workers.libraries);
-        for what in effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()) {
-            recording.nemesis(what);
-        }
+        recording
+            .nemesis_all(effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()));
         recorder.finish().map_err(RunError::Recording)?;
         Ok(unhealed)
-    }
-
-    /// Counts how often the requested lie, read mode and transport took effect.
-    fn mode_effects(&self, libraries: &Libraries) -> Vec<ModeEffect> {
-        let workload = &self.plan.config.workload;
-        let lie = workload.lie.map(|lie| ModeEffect {
-            name: format!("--lie {}", value_name(&lie)),
-            times: self.cluster.take_lies(),
-            tries: None,
-        });
-        let read_mode = match workload.replica_read {
-            ReplicaRead::Follower | ReplicaRead::Any | ReplicaRead::Former => {
-                Some("--replica-read")
-            }
-            ReplicaRead::Leader => {
-                (workload.transactions.read_staleness_ms > 0).then_some("--read-staleness")
-            }
-        };
-        let all = libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]);
-        let counts = all.clone().map(|library| library.replica_reads());
-        let reads = read_mode.map(|name| ModeEffect {
-            name: name.into(),
-            times: counts.clone().map(|it| it.served).sum(),
-            tries: Some(counts.map(|it| it.sent).sum()),
-        });
-        let batched = self.cluster.batch_traffic();
-        let transport = (workload.transport == Transport::Batch).then(|| ModeEffect {
-            name: "--transport batch".into(),
-            times: batched.responses(),
-            tries: Some(batched.requests()),
-        });
-        let count = |effect| all.clone().map(|library| library.transaction_effects(effect)).sum();
-        let features =
-            transaction_features::effects(self.plan, &self.cluster.server_builds(), count);
-        lie.into_iter().chain(reads).chain(transport).chain(features).collect()
-    }
-
-    fn lone_library(&self) -> Arc<dyn RawKv> {
-        let client = self.cluster.lone_library(&self.plan.config);
-        if !self.workload.is_transactional() {
-            return Arc::new(client);
-        }
-        let options = transactional_options(&self.plan.config, self.op_timeout());
-        let features = transaction_features::of(&self.plan.config, &self.cluster.server_builds());
-        Arc::new(DirectTransactions::with_features(client, options, Arc::default(), features))
     }
 
     /// Runs garbage collection until the clients stop, if the plan has it.
@@ -222,60 +163,6 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             Duration::from_millis(config.workload.transactions.read_staleness_ms.into());
         let recording = Arc::clone(recording);
         Collector::new(client, recording, range, self.idle_op_timeout(), staleness).run(stop).await;
-    }
-
-    fn libraries(&self) -> Libraries {
-        let config = &self.plan.config;
-        let library = |rpc_timeout| as_rows(self.plan, self.cluster.library(config, rpc_timeout));
-        let idle = (0..config.workload.idle_clients).map(|_| library(self.idle_op_timeout()));
-        Libraries {
-            busy: library(self.op_timeout()),
-            lone: self.plan.cuts_a_client().then(|| as_rows(self.plan, self.lone_library())),
-            idle: idle.collect(),
-        }
-    }
-
-    fn workers(&self, recording: &Arc<Recording>, libraries: Libraries) -> Workers {
-        Workers {
-            workload: self.workload.clone(),
-            recording: Arc::clone(recording),
-            libraries,
-            busy_clients: self.busy_clients(),
-            op_timeout: self.op_timeout(),
-            idle_op_timeout: self.idle_op_timeout(),
-            rate: self.plan.config.workload.rate,
-            has_lulls: self.plan.config.target.needs_idle_regions(),
-            load_batch: self.load_batch(),
-            quiet_until_ns: Arc::default(),
-            contended: self.plan.has_contended_keys().then(|| {
-                let config = Workload::contended(&self.plan.config);
-                (Workload::of(&config), self.cluster.library(&config, self.op_timeout()))
-            }),
-        }
-    }
-
-    /// Real TiKV is loaded in batches. A client program need not have them.
-    fn load_batch(&self) -> usize {
-        let Config { target, workload, .. } = &self.plan.config;
-        let is_real = target.capabilities().real_tikv;
-        let has_batches = matches!(workload.client, ClientName::Direct | ClientName::TikvClient);
-        if !is_real || !has_batches || workload.lie.is_some() || self.workload.is_transactional() {
-            return 1;
-        }
-        // A few keys load quickly anyway, and a lost put is easier to read than a lost batch.
-        let for_keys = (workload.keys / LOAD_BATCHES_MIN) as usize;
-        for_keys.min(LOAD_BATCH_BYTES / workload.value_bytes.max(1)).clamp(1, LOAD_BATCH_KEYS)
-    }
-
-    fn busy_clients(&self) -> u32 {
-        let workload = &self.plan.config.workload;
-        workload.concurrency - workload.idle_clients
-    }
-
-    /// The deadline of an idle client's operation, which outlasts any pause.
-    fn idle_op_timeout(&self) -> Duration {
-        let beyond_pause_ms = self.plan.config.nemesis.pause_ms_max + IDLE_BEYOND_PAUSE_MS;
-        Duration::from_millis(self.plan.config.workload.op_timeout_ms.max(beyond_pause_ms))
     }
 
     /// Counts the keys; puts one more and counts again unless that was done. Keys written by
@@ -322,44 +209,5 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// The range of keys to count.
     pub fn counted_range(&self) -> CountedRange {
         self.workload.counted_range()
-    }
-
-    /// The header of the history; judging needs nothing else.
-    fn header(&self, modes: usize) -> Header {
-        let shape = &self.plan.config.cluster;
-        let counted =
-            |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
-        // The profile does not describe a cluster that somebody else configured.
-        let is_shared = self.plan.config.target.capabilities().shared;
-        let target = format!(
-            "{} of {}, {}{}{}{}{}",
-            self.cluster.kind(&self.plan.config),
-            counted(shape.stores, "store"),
-            counted(shape.replicas, "replica"),
-            if is_shared { String::new() } else { format!(", profile {}", shape.profile.name()) },
-            shape.describe_reads(),
-            shape.defects_shown(),
-            self.plan.config.workload.lie_shown()
-        );
-        let mut header = crate::header(self.plan, self.plan_hash, &target, &self.counted_range());
-        // Only a stage keeps these promises, so a program that records by itself does not make them.
-        let config = &self.plan.config;
-        for (field, is_promised) in [
-            (promises::END_FIELD, true),
-            (promises::TIMESTAMPS_FIELD, self.plan.affects_pd() && self.plan.interleave.is_none()),
-            (promises::RECOVERY_FIELD, config.target.capabilities().virtual_time),
-        ] {
-            header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
-        }
-        header.fields.extend((modes > 0).then(|| (promises::MODES_FIELD.to_owned(), modes.into())));
-        if self.plan.counted_pause().is_some() {
-            let range = serde_json::json!(self.counted_range());
-            header.fields.insert(promises::PAUSED_COUNT.into(), range);
-        }
-        let builds = self.cluster.server_builds();
-        if !builds.is_empty() {
-            header.fields.insert("versions".into(), serde_json::json!(builds));
-        }
-        header
     }
 }

@@ -63,7 +63,7 @@ pub(crate) fn effects(
         }
     }
     // Which options apply depends on the workload, so they count together.
-    if !plan.txn_options.is_empty() && plan.interleave.is_none() {
+    if !plan.txn_options.is_empty() && plan.kind().runs_workload() {
         let times = |option: &TransactionOption| count(TransactionEffect::Used(*option));
         let used: Vec<&str> =
             plan.txn_options.iter().filter(|it| times(it) > 0).map(|it| it.name()).collect();

@@ -2,21 +2,17 @@
 
 use super::{event_lines::EventLines, leaders::LeadersWatched};
 use crate::{
-    RunError,
-    interrupt::{Interrupt, Urgency},
-    listener::RunEvent,
-    recording::Recording,
+    RunError, interrupt::Urgency, listener::RunEvent, recording::Recording, session::Session,
 };
-use histories::{Recorder, What};
+use histories::What;
 use judge::{JudgeError, ended_early::Why};
 use nemesis::Observer;
-use run_directory::RunDirectory;
 use std::{
     collections::VecDeque,
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
 };
-use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::observed_cluster::ObservedCluster;
 use terminal::progress::{Pace, Progress};
 use tokio::time::Instant;
 
@@ -34,26 +30,11 @@ pub enum Ending {
     Early(Why),
 }
 
-/// Watches a phase: shows the progress, and ends it when its time is over or it no longer makes
-/// sense.
-pub struct Watcher<'a> {
-    pub recording: &'a Recording,
-    pub recorder: &'a Recorder,
-    pub target: &'a UnderTest,
-    pub run: &'a RunDirectory,
-    pub progress: &'a Progress,
-    pub in_force: Arc<Mutex<Vec<String>>>,
-}
-
-impl Watcher<'_> {
+impl Session<'_> {
     /// Waits until the time is over (`None`: never) or somebody asks for an early end. Returns
     /// which of the two; fails when recording failed.
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
-    pub async fn watch(
-        &self,
-        time: Option<Duration>,
-        interrupt: &Interrupt,
-    ) -> Result<Ending, RunError> {
+    pub async fn watch(&self, time: Option<Duration>) -> Result<Ending, RunError> {
         let started = Instant::now();
         let mut next_lines = crate::measurement::INTERVAL;
         let mut looks = VecDeque::from([self.look()]);
@@ -61,7 +42,7 @@ impl Watcher<'_> {
         loop {
             tokio::select! {
                 () = tokio::time::sleep(LOOK_EVERY) => {}
-                () = interrupt.at_least(Urgency::Early) => return Ok(Ending::Early(Why::Interrupted)),
+                () = self.interrupt.at_least(Urgency::Early) => return Ok(Ending::Early(Why::Interrupted)),
             }
             if let Some(failure) = self.recorder.failure() {
                 return Err(RunError::Recording(failure));
@@ -70,7 +51,7 @@ impl Watcher<'_> {
                 // Further events would go to a file that nobody can find.
                 return Err(JudgeError::HistoryLost(self.run.history()).into());
             }
-            note_ended(self.target, self.recording, self.progress);
+            self.note_ended();
             let elapsed = started.elapsed();
             if looks.len() > LOOKS_AVERAGED {
                 looks.pop_front();
@@ -98,10 +79,18 @@ impl Watcher<'_> {
 
     /// Waits until a process of the cluster has ended by itself, and records it.
     pub async fn lost(&self) {
-        while self.target.lost().is_none() {
+        while self.stage.cluster.lost().is_none() {
             tokio::time::sleep(LOOK_EVERY).await;
         }
-        note_ended(self.target, self.recording, self.progress);
+        self.note_ended();
+    }
+
+    /// Records and prints the processes that ended though nobody here killed them.
+    pub fn note_ended(&self) {
+        for ended in self.stage.cluster.newly_ended() {
+            self.progress.line(&ended.to_string());
+            self.recording.nemesis_all(ended.to_event().pair());
+        }
     }
 
     fn look(&self) -> Look {
@@ -141,16 +130,6 @@ impl Look {
         Pace {
             operations_per_s: (self.completed - before.completed) as f64 / apart_s,
             latency_ms: (succeeded > 0 && latency_us > 0.0).then_some(latency_us / 1e3),
-        }
-    }
-}
-
-/// Records and prints the processes that ended though nobody here killed them.
-pub fn note_ended(target: &UnderTest, recording: &Recording, progress: &Progress) {
-    for ended in target.newly_ended() {
-        progress.line(&ended.to_string());
-        for event in ended.to_event().pair() {
-            recording.nemesis(event);
         }
     }
 }

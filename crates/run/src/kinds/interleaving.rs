@@ -3,21 +3,20 @@
 //! The scheduler blocks, so it has a thread of its own. Meanwhile this watches for interrupts and
 //! for servers that exit. Each finding goes into the history, and gets a plan that repeats it.
 
+use super::{Driver, Driving};
 use crate::{
     RunError,
-    course::Course,
-    interrupt::Interrupt,
+    fail_fast::FailFast,
     recording::Recording,
-    watcher::{Watcher, note_ended},
+    session::{Session, save_finding},
 };
 use episodes::{Finding, Observer, SequenceRow};
-use histories::Recorder;
 use judge::{
     ended_early::{EndedEarly, Why},
     interleavings::{finding_events, totals_events},
 };
-use plan::Plan;
-use run_directory::{RunDirectory, write_whole};
+use plan::{Interleave, Plan};
+use run_directory::RunDirectory;
 use std::{
     sync::{
         Arc,
@@ -41,16 +40,16 @@ struct Findings {
 /// Stops the scheduler however its caller ends.
 struct StopOnDrop(Arc<AtomicBool>);
 
-impl Course<'_> {
+impl Driver for Interleave {
+    fn drive<'a>(&'a self, session: &'a Session<'a>, _: Option<FailFast>) -> Driving<'a> {
+        Box::pin(session.run_scheduler(self.episodes.is_empty()))
+    }
+}
+
+impl Session<'_> {
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
-    pub(crate) async fn interleave(
-        &self,
-        recording: &Arc<Recording>,
-        recorder: &Recorder,
-        interrupt: &Interrupt,
-    ) -> Result<Vec<String>, RunError> {
-        let (plan, target) = (self.stage.plan, &self.stage.cluster);
-        let is_search = plan.interleave.as_ref().is_some_and(|it| it.episodes.is_empty());
+    async fn run_scheduler(&self, is_search: bool) -> Result<Vec<String>, RunError> {
+        let (plan, target, recording) = (self.stage.plan, &self.stage.cluster, self.recording);
         let time = is_search.then(|| Duration::from_millis(plan.config.time_ms));
         self.progress.phase("interleaving transactions", time);
         let stop = StopOnDrop(Arc::default());
@@ -67,23 +66,19 @@ impl Course<'_> {
             let (plan, history) = (findings.plan.clone(), Arc::clone(&findings.recording));
             interleave::run(&plan, (&cluster, &runtime), &*history, &mut findings)
         });
-        let (run, progress, began) = (self.run, self.progress, Instant::now());
-        let watcher =
-            Watcher { recording, recorder, target, run, progress, in_force: Arc::default() };
+        let began = Instant::now();
         let (ended, is_interrupted) = tokio::select! {
             ended = &mut scheduler => (ended, false),
-            interrupted = watcher.watch(None, interrupt) => {
+            interrupted = self.watch(None) => {
                 interrupted?;
                 stop.0.store(true, Ordering::Relaxed);
                 (scheduler.await, true)
             }
         };
-        note_ended(target, recording, self.progress);
+        self.note_ended();
         let totals = ended.map_err(|error| RunError::Loading(error.to_string()))?;
         let totals = totals.map_err(targets::UnderTestError::Unsuited)?;
-        for what in totals_events(&totals) {
-            recording.nemesis(what);
-        }
+        self.recording.nemesis_all(totals_events(&totals));
         if stop.0.load(Ordering::Relaxed) {
             let why = if is_interrupted { Why::Interrupted } else { Why::BrokenPromise };
             recording.ended_early(EndedEarly::now(
@@ -98,16 +93,9 @@ impl Course<'_> {
 
 impl Observer for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
-        for what in finding_events(finding) {
-            self.recording.nemesis(what);
-        }
-        let (path, plan) = (
-            self.run.episode(finding.number()),
-            self.plan.with_episodes(vec![finding.episode().clone()]),
-        );
-        terminal::complain(
-            plan.to_json().map_err(RunError::from).and_then(|it| Ok(write_whole(&path, &it)?)),
-        );
+        self.recording.nemesis_all(finding_events(finding));
+        let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
+        save_finding(&self.run, finding.number(), &plan);
         let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
         let known =
             report.known.as_ref().map(|name| format!(" (known: {name})")).unwrap_or_default();

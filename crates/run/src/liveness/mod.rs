@@ -118,9 +118,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
     }
 
     fn record(&self, observation: &Observation) {
-        for what in observation.events() {
-            self.recording.nemesis(what);
-        }
+        self.recording.nemesis_all(observation.events());
     }
 
     fn timing(&self) -> ::liveness::Timing {

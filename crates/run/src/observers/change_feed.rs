@@ -8,14 +8,20 @@
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
+use super::{Observer, Step};
 use crate::{
     RunError,
+    session::Session,
     stage::{Stage, transactional_options},
 };
 use change_feed::{HEADER, REPEATS_OF_A_STALL, Record};
 use client::{
     DirectTransactions, ScriptClient,
     direct::{ChangeFeed, FeedProgress, LATE_BY_MAX},
+};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, ready},
 };
 use histories::Key;
 use proto::keys::KeyMode;
@@ -25,12 +31,12 @@ use std::{
     convert::Infallible,
     fs::File,
     io::{self, BufWriter, Write},
-    path::Path,
     sync::{Arc, mpsc},
     thread::JoinHandle,
     time::Duration,
 };
 use targets::{UnderTestError, observed_cluster::ObservedCluster, under_test::UnderTest};
+use terminal::progress::Progress;
 use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
@@ -48,6 +54,7 @@ const LOGICAL_BITS: u32 = 18;
 
 pub(crate) struct Subscribers<'a> {
     stage: &'a Stage<'a, UnderTest>,
+    terminal: &'a Progress,
     feed: ChangeFeed,
     range: (Key, Key),
     /// The oldest checkpoint of any subscription.
@@ -60,10 +67,8 @@ pub(crate) struct Subscribers<'a> {
 
 impl<'a> Subscribers<'a> {
     /// Creates the file, if the plan has a change feed.
-    pub async fn begin(
-        stage: &'a Stage<'a, UnderTest>,
-        path: &Path,
-    ) -> Result<Option<Self>, RunError> {
+    pub async fn begin(session: &'a Session<'a>) -> Result<Option<Self>, RunError> {
+        let (stage, path) = (session.stage, session.run.change_feed());
         if !stage.plan.change_feed {
             return Ok(None);
         }
@@ -83,19 +88,12 @@ impl<'a> Subscribers<'a> {
             feed.record(Record::Attached(first_ts));
         }
         let progress = FeedProgress::new([range.clone()], first_ts);
-        Ok(Some(Self {
-            stage,
-            feed,
-            range,
-            first_ts,
-            progress,
-            is_ending: watch::Sender::new(false),
-            writer,
-        }))
+        let (terminal, is_ending) = (session.progress, watch::Sender::new(false));
+        Ok(Some(Self { stage, terminal, feed, range, first_ts, progress, is_ending, writer }))
     }
 
     /// Subscribes until it is dropped.
-    pub async fn run(&self) -> Infallible {
+    async fn run(&self) -> Infallible {
         let mut is_ending = self.is_ending.subscribe();
         let late = async {
             tokio::select! {
@@ -160,7 +158,8 @@ impl<'a> Subscribers<'a> {
 
     /// Resolves the locks that are left, and waits until the main subscriber has all writes or
     /// stands still. The clients must have stopped, and [`Self::run`] must go on meanwhile.
-    pub async fn catch_up(&self) {
+    async fn catch_up(&self) {
+        self.terminal.phase("waiting for the change feed", None);
         self.is_ending.send_replace(true);
         let client = transactions(self.stage);
         let settle = async {
@@ -187,19 +186,27 @@ impl<'a> Subscribers<'a> {
             sleep(LOOK_EVERY).await;
         }
     }
+}
+
+impl<'a> Observer<'a> for Subscribers<'a> {
+    fn background(&self) -> BoxFuture<'_, Infallible> {
+        self.run().boxed()
+    }
+
+    fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
+        if is_whole { self.catch_up().boxed() } else { ready(()).boxed() }
+    }
 
     /// Ends the record while the subscriptions are still open.
-    pub fn end(&self) {
+    fn stop(&self) {
         self.feed.record(Record::End);
     }
 
     /// Waits until the file is written.
-    pub fn finish(self) -> Result<(), RunError> {
+    fn finish(self: Box<Self>) -> Step<'a> {
         drop(self.feed);
-        self.writer
-            .join()
-            .unwrap_or_else(|it| std::panic::resume_unwind(it))
-            .map_err(RunError::System)
+        let written = self.writer.join().unwrap_or_else(|it| std::panic::resume_unwind(it));
+        ready(written.map_err(RunError::System)).boxed()
     }
 }
 

@@ -5,12 +5,13 @@
 //! file, and the judge takes states of regions from it. No verdict rests on it, so a failed sample
 //! or a full disk does not end the run.
 
-use crate::clock::Clock;
+use super::Observer;
+use crate::{clock::Clock, session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use histories::cluster_sample::{ProcessWord, RegionSeen, Sample, StoreSeen};
 use judge::logs::LogLine;
 use run_directory::RunDirectory;
-use std::{collections::BTreeMap, fs::File, io::Write, path::Path, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, fs::File, io::Write, sync::Arc, time::Duration};
 use targets::observe::{Processes, Sampler};
 use tokio::{
     task::JoinHandle,
@@ -28,25 +29,25 @@ const SIMULATED_EPOCH_MS: u64 = 1_700_000_000_000;
 #[derive(Debug)]
 pub struct Watch(Option<JoinHandle<()>>);
 
+impl Observer<'_> for Watch {
+    fn stop(&self) {
+        self.0.iter().for_each(JoinHandle::abort);
+    }
+}
+
 impl Drop for Watch {
     fn drop(&mut self) {
-        if let Some(task) = self.0.take() {
-            task.abort();
-        }
+        self.stop();
     }
 }
 
 /// Begins to sample.
-pub fn watch(
-    path: &Path,
-    pd_endpoints: &[String],
-    security: Option<&client::Security>,
-    processes: Arc<dyn Processes>,
-    clock: Clock,
-) -> Watch {
+pub fn watch(session: &Session<'_>) -> Watch {
+    let (path, target) = (&session.run.samples(), &session.stage.cluster);
+    let (clock, processes) = (session.recording.clock(), target.clone() as Arc<dyn Processes>);
     let opened = std::fs::File::create_new(path);
     let (Ok(mut file), Ok(mut sampler)) =
-        (opened, Sampler::new(pd_endpoints, security, Some(processes)))
+        (opened, Sampler::new(target.pd_endpoints(), target.security(), Some(processes)))
     else {
         tracing::warn!(path = %path.display(), "cannot sample the cluster: the report will lack leaders and regions");
         return Watch(None);

@@ -2,7 +2,12 @@
 //!
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
-use crate::{known_crashes, recording::Recording, replica_comparison, stage::Stage};
+use super::{Observer, Step};
+use crate::{
+    known_crashes, replica_comparison,
+    session::Session,
+    stage::{Stage, header::compares_replicas},
+};
 use client::{
     DirectClient,
     direct::{ReplicaPages, ReplicaScan},
@@ -12,7 +17,7 @@ use histories::{
     FaultEvent, FaultStep, Key,
     fault::{ModeEffect, ServerActivity, field},
 };
-use plan::{Plan, config::TargetConfig};
+use plan::config::TargetConfig;
 use std::time::Duration;
 use targets::{observe::ActivityCounter, under_test::UnderTest};
 
@@ -27,7 +32,7 @@ const PAGE_KEYS_MAX: usize = 1024;
 
 /// The inspection of one run.
 pub struct Inspection<'a> {
-    stage: &'a Stage<'a, UnderTest>,
+    session: &'a Session<'a>,
     /// `None` on a cluster that others use, since their work would be counted too.
     activity: Option<ActivityCounter>,
 }
@@ -35,48 +40,45 @@ pub struct Inspection<'a> {
 impl<'a> Inspection<'a> {
     /// Begins to count. Returns `None` for the embedded cluster, and for an attached one without a
     /// topology.
-    pub async fn begin(stage: &'a Stage<'a, UnderTest>) -> Option<Self> {
-        let target = &stage.plan.config.target;
+    pub async fn begin(session: &'a Session<'a>) -> Option<Self> {
+        let target = &session.stage.plan.config.target;
         if target.capabilities().has_dedicated_tikv() {
-            let activity = Some(ActivityCounter::begin(stage.cluster.pd()).await);
-            return Some(Self { stage, activity });
+            let activity = Some(ActivityCounter::begin(session.stage.cluster.pd()).await);
+            return Some(Self { session, activity });
         }
-        target.capabilities().is_inspectable().then_some(Self { stage, activity: None })
+        target.capabilities().is_inspectable().then_some(Self { session, activity: None })
     }
 
     /// Compares the workload's data on all replicas. The clients must have stopped.
-    pub async fn compare_replicas(&self, recording: &Recording, is_whole: bool) {
-        if !compares_replicas(self.stage.plan) {
+    async fn compare_replicas(&self, is_whole: bool) {
+        let Session { stage, progress, .. } = *self.session;
+        progress.phase("comparing the replicas", None);
+        if !compares_replicas(stage.plan) {
             return;
         }
-        let (client, range) = (self.stage.direct_library(), self.stage.counted_range());
+        let (client, range) = (stage.direct_library(), stage.counted_range());
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let is_healthy = || is_whole && self.stage.cluster.lost_processes().is_empty();
+        let is_healthy = || is_whole && stage.cluster.lost_processes().is_empty();
         let patience = || {
             if is_healthy() { PATIENCE } else { PATIENCE_AFTER_LOSS }
         };
-        let result = if known_crashes::forbids_replica_reads(
-            self.stage.plan,
-            &self.stage.cluster.builds(),
-        ) {
-            let scan = scans(self.stage, end.clone());
+        let result = if known_crashes::forbids_replica_reads(stage.plan, &stage.cluster.builds()) {
+            let scan = scans(stage, end.clone());
             let read =
                 |start| client.scan_replicas_locally(scan(start)).map_err(|it| it.message).boxed();
             replica_comparison::compare_lagging(&read, (start, end), &patience, is_healthy()).await
         } else {
-            let read = pages(self.stage, &client, end.clone());
+            let read = pages(stage, &client, end.clone());
             replica_comparison::compare(&read, (start, end), &patience).await
         };
-        record(
-            recording,
-            FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result),
-        );
+        let seen = FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result);
+        self.session.recording.nemesis_all(seen.pair());
     }
 
-    /// Records the counts.
-    pub async fn finish(self, recording: &Recording) {
+    async fn record_counts(self) {
+        let stage = self.session.stage;
         let Some(activity) = self.activity else { return };
-        let stress = match &self.stage.plan.config.target {
+        let stress = match &stage.plan.config.target {
             TargetConfig::Binaries(programs) => {
                 targets::survey::stress_in_force(programs).map(|it| it.name.clone()).collect()
             }
@@ -84,26 +86,24 @@ impl<'a> Inspection<'a> {
         };
         let activity = ServerActivity { stress, counts: activity.finish().await };
         // A safe point that no store acted on has tested nothing.
-        if self.stage.plan.config.workload.transactions.gc {
+        if stage.plan.config.workload.transactions.gc {
             let times = activity.counts.get(ServerActivity::GC_VERSIONS).copied().unwrap_or(0);
             let removed = ModeEffect { name: "--gc (versions removed)".into(), times, tries: None };
-            for what in removed.events() {
-                recording.nemesis(what);
-            }
+            self.session.recording.nemesis_all(removed.events());
         }
-        record(
-            recording,
-            FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity),
-        );
+        let seen = FaultEvent::new(FaultStep::ServerActivity).with(field::ACTIVITY, activity);
+        self.session.recording.nemesis_all(seen.pair());
     }
 }
 
-/// Returns true if a run of this plan ends with a comparison of its replicas.
-pub(crate) fn compares_replicas(plan: &Plan) -> bool {
-    let (target, shape) = (&plan.config.target, &plan.config.cluster);
-    target.capabilities().is_inspectable()
-        && plan.interleave.is_none()
-        && shape.stores.min(shape.replicas) > 1
+impl<'a> Observer<'a> for Inspection<'a> {
+    fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
+        self.compare_replicas(is_whole).boxed()
+    }
+
+    fn finish(self: Box<Self>) -> Step<'a> {
+        self.record_counts().map(Ok).boxed()
+    }
 }
 
 /// Returns the function that reads a page of the workload's keys before `end` from all replicas.
@@ -125,10 +125,4 @@ pub(crate) fn scans(
     let is_transactional = workload.name.is_transactional();
     let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
     move |start| ReplicaScan { is_transactional, start, end: end.clone(), limit }
-}
-
-fn record(recording: &Recording, observation: FaultEvent) {
-    for what in observation.pair() {
-        recording.nemesis(what);
-    }
 }

@@ -4,16 +4,19 @@
 //! asked too. Out: their answers in the history, a line about once a second. They decide nothing:
 //! `judge` does, from the history.
 
-use crate::recording::Recording;
+use super::{Observer, Step};
+use crate::{recording::Recording, session::Session};
 use client::TimestampClient;
 use cluster::simulation::Simulation;
+use futures::FutureExt;
 use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, GivenTimestamp},
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
+    task::JoinSet,
     time::{Instant, sleep},
 };
 
@@ -21,6 +24,31 @@ use tokio::{
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time between two lines in the history.
 const NOTED_EVERY: Duration = Duration::from_secs(1);
+/// The time in which a member of PD must answer whoever asks for timestamps all the time.
+const TIMESTAMP_WITHIN: Duration = Duration::from_secs(1);
+
+/// The clients of a real run, and the signal that stops them.
+pub(super) struct Askers(JoinSet<()>, watch::Sender<bool>);
+
+impl Askers {
+    /// Asks each member of PD if the plan has faults that may confuse them.
+    pub fn begin(session: &Session<'_>) -> Self {
+        let (mut asking, stop, stage) = (JoinSet::new(), watch::Sender::new(false), session.stage);
+        for member in stage.cluster.pd_endpoints().iter().filter(|_| stage.plan.affects_pd()) {
+            let client = TimestampClient::new(member, stage.cluster.security(), TIMESTAMP_WITHIN);
+            let (recording, stop) = (Arc::clone(session.recording), stop.subscribe());
+            asking.spawn(async move { ask(&recording, stop, Oracle::Member(client.into())).await });
+        }
+        Self(asking, stop)
+    }
+}
+
+impl<'a> Observer<'a> for Askers {
+    fn finish(self: Box<Self>) -> Step<'a> {
+        self.1.send_replace(true);
+        self.0.join_all().map(|_| Ok(())).boxed()
+    }
+}
 
 /// The source of timestamps.
 pub enum Oracle {

@@ -9,12 +9,15 @@ use super::{
     target::{SimulatedTarget, slower_by},
 };
 use crate::{
-    HISTORY_SEGMENT_MIB, RunError, cluster_samples,
+    HISTORY_SEGMENT_MIB, RunError,
     interrupt::{Interrupt, Urgency},
     liveness::Monitor,
+    observers::{
+        cluster_samples,
+        timestamps::{self, Oracle},
+    },
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
-    timestamps::{self, Oracle},
     workers::Workers,
 };
 use ::liveness::{Check, Setup, Timing};

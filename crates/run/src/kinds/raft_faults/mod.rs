@@ -12,13 +12,12 @@ mod operations;
 mod range;
 mod suspects;
 
-use crate::{
-    RunError, course::Course, recording::Recording, watcher::note_ended, workers::Workers,
-};
-use futures::future::join_all;
+use super::activity::{Activity, Phase};
+use crate::{RunError, session::Session, workers::Workers};
+use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
-use nemesis::Target;
+use nemesis::{Observer, Target};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;
@@ -44,7 +43,7 @@ const CAMPAIGNS_WITHIN: Duration = Duration::from_secs(3);
 
 /// What the ranges of a run share.
 struct Shared<'a> {
-    course: &'a Course<'a>,
+    session: &'a Session<'a>,
     workers: &'a Workers,
     traffic: Arc<Traffic>,
     stores: Vec<u64>,
@@ -64,14 +63,26 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Course<'_> {
+impl Activity for RaftFaults {
+    /// Each range has its own clients, which its episodes pause and resume.
+    fn clients<'a>(&'a self, phase: &'a Phase<'a>) -> BoxFuture<'a, Result<(), RunError>> {
+        Box::pin(async move {
+            phase.events.in_force(&["Raft faults"]);
+            let injected = phase.session.inject_raft_faults(self, phase.stop).await;
+            phase.events.in_force(&[]);
+            injected
+        })
+    }
+}
+
+impl Session<'_> {
     /// Runs the ranges' clients and episodes until `stop`, heals, and records the report.
-    pub(crate) async fn inject_raft_faults(
+    async fn inject_raft_faults(
         &self,
-        (faults, workers): (&RaftFaults, &Workers),
+        faults: &RaftFaults,
         stop: &watch::Receiver<bool>,
     ) -> Result<(), RunError> {
-        let (plan, target) = (self.stage.plan, &self.stage.cluster);
+        let (plan, target, workers) = (self.stage.plan, &self.stage.cluster, self.workers);
         let workloads = self.stage.workload.by_region(plan.config.cluster.regions);
         let traffic = Arc::new(Traffic::new(workloads.len()));
         let (mut proxies, mut detours) = (Vec::new(), BTreeMap::new());
@@ -86,13 +97,13 @@ impl Course<'_> {
         target.divert_stores(detours);
         let has_failpoints =
             plan.config.target.capabilities().real_tikv && target.has_failpoints().await;
-        let mut faults = faults.clone();
+        let (is_search, mut faults) = (faults.episodes.is_empty(), faults.clone());
         faults.without_holds |= !has_failpoints;
         // Mutation reaches no more than fresh episodes do, so only a plan with a corpus gets it.
         faults.unguided |= faults.corpus.is_empty();
         let shared = Shared {
             holds: Holds::new(Arc::<UnderTest>::clone(target), Arc::clone(&traffic)),
-            course: self,
+            session: self,
             workers,
             traffic,
             stores: proxies.iter().map(|(store, _)| *store).collect(),
@@ -123,14 +134,14 @@ impl Course<'_> {
         // A step may have been cut off by a crash.
         shared.restart_crashed().await;
         target.divert_stores(BTreeMap::new());
-        shared.record_report(&workers.recording);
+        shared.record_report(is_search);
         Ok(())
     }
 }
 
 impl Shared<'_> {
     fn target(&self) -> &UnderTest {
-        &self.course.stage.cluster
+        &self.session.stage.cluster
     }
 
     /// Passes `stop` on, notes violations and restarts crashed stores.
@@ -164,7 +175,7 @@ impl Shared<'_> {
             self.stop.send_replace(true);
             return;
         };
-        note_ended(self.target(), &self.workers.recording, self.course.progress);
+        self.session.note_ended();
         let message = lost.exit.and_then(|it| it.diagnosis.message).unwrap_or_default();
         let range = suspects::region_in(&message).and_then(|region| self.traffic.range_of(region));
         self.report(ObserverFindingKind::Context, "crash", &format!("store-{store} exited"), range);
@@ -176,7 +187,7 @@ impl Shared<'_> {
 
     /// Waits until the replicas that PD no longer lists have stopped campaigning.
     async fn await_removed_replicas(&self) {
-        let started = self.course.stage.plan.started().target;
+        let started = self.session.stage.plan.started().target;
         let drawn = started.stress_groups().iter().flat_map(|group| &group.settings);
         let mut settings = drawn.chain(started.settings()).map(ToString::to_string);
         let key = PROMPT_STALE_CHECK.split('=').next().unwrap_or_default();
@@ -215,7 +226,7 @@ impl Shared<'_> {
 
     /// Notes a finding, and saves a plan of the episodes that preceded it in a range, or in all.
     fn report(&self, kind: ObserverFindingKind, name: &str, sentence: &str, range: Option<usize>) {
-        let Course { stage, run, progress, .. } = self.course;
+        let Session { stage, run, progress, .. } = self.session;
         let mut suspects = locked(&self.suspects);
         if !suspects.has_room_for(name) {
             return;
@@ -230,7 +241,7 @@ impl Shared<'_> {
         suspects.findings.push(finding);
     }
 
-    fn record_report(&self, recording: &Recording) {
+    fn record_report(&self, is_search: bool) {
         self.note_violations();
         let mut report = ObserverReport::default();
         report.counts =
@@ -241,13 +252,9 @@ impl Shared<'_> {
         } else if !report.counts.contains_key("episodes") {
             Some("no episode of Raft faults was completed".into())
         } else {
-            let is_search =
-                self.course.stage.plan.raft_faults.iter().all(|it| it.episodes.is_empty());
             (is_search && !report.counts.contains_key("filters"))
                 .then(|| "no filter met a Raft message".into())
         };
-        for what in report.events(RAFT_FAULTS) {
-            recording.nemesis(what);
-        }
+        self.session.recording.nemesis_all(report.events(RAFT_FAULTS));
     }
 }

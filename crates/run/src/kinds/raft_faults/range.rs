@@ -1,7 +1,7 @@
 //! One key range: its clients, the steps of its episodes, and the check after each.
 
 use super::{Shared, holds::Hold, locked};
-use crate::{inspection, replica_comparison, workers::Workers};
+use crate::{observers::inspection, replica_comparison, workers::Workers};
 use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
@@ -45,13 +45,13 @@ pub(super) struct Range<'a> {
 
 impl<'a> Range<'a> {
     pub fn new(shared: &'a Shared<'a>, number: usize, workload: Workload) -> Self {
-        let client = shared.course.stage.direct_library();
+        let client = shared.session.stage.direct_library();
         let [is_busy, is_bursting] = [true, false].map(watch::Sender::new);
         Self { shared, number, workload, client, is_busy, is_bursting }
     }
 
     pub async fn run(&self) {
-        let ranges = self.shared.course.stage.plan.config.cluster.regions;
+        let ranges = self.shared.session.stage.plan.config.cluster.regions;
         let workers = Workers {
             workload: self.workload.clone(),
             has_lulls: false,
@@ -81,9 +81,7 @@ impl<'a> Range<'a> {
             locked(suspects).begin(self.number, &episode);
             let keys = self.workload.counted_range();
             let keys = (Text(keys.start.into_bytes()), Text(keys.end.into_bytes()));
-            for what in RaftEpisode::new(keys, &episode).events() {
-                self.shared.workers.recording.nemesis(what);
-            }
+            self.shared.session.recording.nemesis_all(RaftEpisode::new(keys, &episode).events());
             let mut held = Vec::new();
             for step in episode.iter().take_while(|_| !*stop.borrow()) {
                 self.step(step, &cast, &mut held).await;
@@ -119,7 +117,7 @@ impl<'a> Range<'a> {
             }
             RaftStep::Delay(point, ms) if *has_failpoints && !holds.uses(point) => {
                 let (target, point) =
-                    (Arc::clone(&self.shared.course.stage.cluster), point.clone());
+                    (Arc::clone(&self.shared.session.stage.cluster), point.clone());
                 let actions = format!("{DELAYED_PASSES}*sleep({ms})");
                 locked(&self.shared.delayed).insert(point.clone());
                 // A store that is down misses it, and a busy one gets it late.
@@ -151,7 +149,7 @@ impl<'a> Range<'a> {
     }
 
     async fn restart(&self, store: u64, is_graceful: bool) {
-        let (Shared { traffic, restarts, course, holds, .. }, target) =
+        let (Shared { traffic, restarts, session, holds, .. }, target) =
             (self.shared, self.shared.target());
         let Ok(mut not_before) = restarts.try_lock() else { return };
         if Instant::now() < *not_before || !target.lost_processes().is_empty() {
@@ -161,7 +159,7 @@ impl<'a> Range<'a> {
             // A shutdown would wait for the held threads. A kill should find them in place.
             let _unheld = holds.exclude(store).await;
             ("stops", target.stop_gracefully(store).await)
-        } else if course.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
+        } else if session.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
             ("power failures", target.cut_power(vec![store]).await.map(drop))
         } else {
             ("kills", target.kill(vec![store]).await.map(drop))
@@ -177,10 +175,10 @@ impl<'a> Range<'a> {
 
     /// Waits until every replica responds, and compares them. Returns false if they differ.
     async fn check(&self) -> bool {
-        let Shared { course, workers, stop, .. } = self.shared;
+        let Shared { session, workers, stop, .. } = self.shared;
         let range = self.workload.counted_range();
         let (start, end) = (range.start.into_bytes(), range.end.into_bytes());
-        let read = inspection::pages(&course.stage, &self.client, end.clone());
+        let read = inspection::pages(session.stage, &self.client, end.clone());
         let (began, mut is_reported, mut differ_since) = (Instant::now(), false, None);
         // The final comparison of all ranges follows.
         while !*stop.borrow() {
@@ -233,7 +231,7 @@ impl<'a> Range<'a> {
 
     /// Reads `[start, end)` once from every replica. The error says why one did not respond.
     async fn replicas_agree(&self, mut start: Key, end: &Key) -> Result<bool, String> {
-        let scan = inspection::scans(&self.shared.course.stage, end.clone());
+        let scan = inspection::scans(self.shared.session.stage, end.clone());
         while start < *end {
             let round =
                 self.client.scan_replicas_locally(scan(start)).await.map_err(|it| it.message)?;

@@ -1,12 +1,10 @@
 //! The recent episodes of each range, which are saved as a plan when something fails.
 
+use crate::session::save_finding;
 use judge::{observers::ObserverFinding, raft_episodes::described};
 use plan::{Plan, raft::RaftStep};
-use run_directory::{RunDirectory, write_whole};
-use std::{
-    collections::{BTreeMap, VecDeque},
-    path::Path,
-};
+use run_directory::RunDirectory;
+use std::collections::{BTreeMap, VecDeque};
 
 /// A failure can show an episode later than its cause.
 const REMEMBERED: usize = 2;
@@ -55,7 +53,8 @@ impl Suspects {
         for episode in ranges.iter().flatten() {
             episodes.extend((!episodes.contains(episode)).then(|| episode.clone()));
         }
-        let path = run.episode(self.findings.len() as u32 + 1);
+        let number = self.findings.len() as u32 + 1;
+        let path = run.episode(number);
         let name = path.file_name().unwrap_or_default().display();
         let mut lines = vec![match range {
             Some(_) => {
@@ -64,15 +63,9 @@ impl Suspects {
             None => format!("{name} repeats the last episodes of all ranges"),
         }];
         lines.extend(episodes.last().filter(|_| range.is_some()).map(|it| described(it)));
-        save_episodes(plan, episodes, &path);
+        save_finding(run, number, &plan.with_raft_episodes(episodes));
         lines
     }
-}
-
-/// Writes the plan that repeats these episodes. A failure is only printed.
-fn save_episodes(plan: &Plan, episodes: Vec<Vec<RaftStep>>, path: &Path) {
-    let saved = plan.with_raft_episodes(episodes).to_json().map_err(crate::RunError::from);
-    terminal::complain(saved.and_then(|json| Ok(write_whole(path, &json)?)));
 }
 
 /// The region that a store's last words name.

@@ -7,7 +7,9 @@ mod client;
 mod servers;
 
 use self::{client::PathClient, servers::Cluster};
-use crate::{RunError, recording::Recording, stage::Stage, transaction_features::support};
+use super::{Client, Observer};
+use crate::{RunError, recording::Recording, session::Session, transaction_features::support};
+use futures::{FutureExt, TryFutureExt};
 use histories::{ClientId, Mode, Operation, Step, Transaction};
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, READ_PATHS};
 use plan::read_paths::lacking;
@@ -16,12 +18,20 @@ use rand_chacha::ChaCha8Rng;
 use read_paths::{Error, Query, ReadPath, Reader, Table, Via};
 use script::Feature;
 use std::sync::Arc;
-use targets::{UnderTestError, under_test::UnderTest};
-use terminal::progress::Progress;
+use targets::UnderTestError;
 use tokio::{sync::watch, task::spawn_blocking};
 
+pub(super) struct ReadPaths<'a>(pub &'a Session<'a>);
+
+impl<'a> Observer<'a> for ReadPaths<'a> {
+    fn client(&self, stop: watch::Receiver<bool>) -> super::Step<'a, Option<Client<'a>>> {
+        let recording = self.0.recording;
+        PathReaders::begin(self.0).map_ok(|it| Some(it?.run(recording, stop).boxed())).boxed()
+    }
+}
+
 /// A client for each path of a run.
-pub(crate) struct PathReaders {
+struct PathReaders {
     clients: Vec<PathClient>,
     read: Operation,
     _running: watch::Sender<()>,
@@ -39,10 +49,8 @@ struct Tally {
 
 impl PathReaders {
     /// Creates the table, if the plan has one. This must precede its first write.
-    pub(crate) async fn begin(
-        stage: &Stage<'_, UnderTest>,
-        progress: &Progress,
-    ) -> Result<Option<Self>, RunError> {
+    async fn begin(session: &Session<'_>) -> Result<Option<Self>, RunError> {
+        let Session { stage, progress, .. } = *session;
         let (plan, keys) = (stage.plan, stage.workload.keys());
         if plan.row_prefix().is_none() {
             return Ok(None);
@@ -104,20 +112,14 @@ impl PathReaders {
     }
 
     /// Reads until the clients stop, and records the report. Returns what could not be undone.
-    pub(crate) async fn run(
-        self,
-        recording: &Arc<Recording>,
-        stop: &watch::Receiver<bool>,
-    ) -> Vec<String> {
+    async fn run(self, recording: &Arc<Recording>, stop: watch::Receiver<bool>) -> Vec<String> {
         let threads = self.clients.into_iter().map(|it| {
             let (client, read, stop) = (recording.client(), self.read.clone(), stop.clone());
             spawn_blocking(move || it.run(client, &read, &stop))
         });
         // Without the report, the run is unknown.
         let Ok(tallies) = futures::future::try_join_all(threads).await else { return Vec::new() };
-        for what in report(&tallies).events(READ_PATHS) {
-            recording.nemesis(what);
-        }
+        recording.nemesis_all(report(&tallies).events(READ_PATHS));
         let unclosed =
             |it: Tally| Some(format!("cannot stop {}: {}", it.path.name(), it.unclosed?));
         tallies.into_iter().filter_map(unclosed).collect()

@@ -1,0 +1,127 @@
+//! Drives a run of the configured workload: begin to observe, load, work under faults, settle.
+
+#![expect(clippy::disallowed_methods, reason = "only real runs do this")]
+
+use super::{
+    Driver, Driving,
+    activity::{Activity, Phase, Worked},
+};
+use crate::{
+    RunError,
+    event_lines::EventLines,
+    fail_fast::{self, FailFast},
+    leaders::LeadersWatched,
+    listener::RunEvent,
+    observers::Observers,
+    session::Session,
+    watcher::{Ending, RunObserver},
+};
+use futures::{FutureExt, future::join_all};
+use histories::fault::ModeEffect;
+use judge::ended_early::{EndedEarly, Why};
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::{oneshot, watch},
+    time::Instant,
+};
+
+impl<A: Activity> Driver for A {
+    fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a> {
+        drive(self, session, looking).boxed()
+    }
+}
+
+async fn drive<'a>(
+    activity: &dyn Activity,
+    session: &'a Session<'a>,
+    looking: Option<FailFast>,
+) -> Result<Vec<String>, RunError> {
+    let observers = Observers::begin(session).await?;
+    let monitor = observers.monitor();
+    let observed = async {
+        let work = work(activity, session, &observers, looking).boxed();
+        let (worked, serves) = match monitor {
+            Some(monitor) => monitor.during(work).boxed().await?,
+            None => (work.await?, true),
+        };
+        let is_whole = session.settle(worked.counted, (monitor, serves)).await;
+        Ok((worked.unhealed, is_whole))
+    };
+    let unhealed = observers.follow(observed.boxed()).await?;
+    let _listeners = observers.finish().await?;
+    session.note_ended();
+    Ok(unhealed)
+}
+
+/// Loads, and then lets clients and faults work until the time or the script is over.
+async fn work(
+    activity: &dyn Activity,
+    session: &Session<'_>,
+    observers: &Observers<'_>,
+    looking: Option<FailFast>,
+) -> Result<Worked, RunError> {
+    let Session { stage, recording, progress, .. } = *session;
+    let (config, (stopper, stop)) = (&stage.plan.config, watch::channel(false));
+    let of_ms = (!activity.is_scripted()).then_some(config.time_ms);
+    let readers = observers.clients(&stop).await?;
+    if stage.workload.loads() && session.load(&stop, of_ms.is_some()).await? {
+        recording.ended_early(EndedEarly::now(Duration::ZERO, of_ms, Why::NotLoaded));
+        return Ok(Worked::default());
+    }
+
+    let time = of_ms.map(Duration::from_millis);
+    progress.phase("clients and faults", time);
+    recording.take_measurement();
+    let began = Instant::now();
+    let events = Arc::new(RunObserver {
+        recording: Arc::clone(recording),
+        in_force: Arc::clone(&session.in_force),
+        progress: progress.clone(),
+        lines: time.map(|_| EventLines::default()),
+        leaders: LeadersWatched::default(),
+    });
+    let phase = Phase { session, monitor: observers.monitor(), events, stop: &stop };
+    recording.emit(RunEvent::Work(true));
+    let (over, is_over) = oneshot::channel();
+    let (mut worked, clients, (), ended, hits, left) = tokio::join!(
+        activity.faults(&phase).inspect(|_| _ = over.send(())),
+        activity.clients(&phase),
+        stage.collect_garbage(recording, &stop),
+        until_over(session, (began, time), is_over, looking.as_ref(), &stopper),
+        stage.cluster.keep_failpoints(config.target.failpoints(), &stop),
+        join_all(readers),
+    );
+    worked.unhealed.extend(left.into_iter().flatten());
+    clients?;
+    session.recording.nemesis_all(hits.iter().flat_map(ModeEffect::events));
+    recording.emit(RunEvent::Work(false));
+    if let (Ending::Early(why), after) = ended? {
+        recording.ended_early(EndedEarly::now(after, of_ms, why));
+    }
+    Ok(worked)
+}
+
+/// Stops clients and faults at the end of the time or the script, a violation, a signal or an error.
+async fn until_over(
+    session: &Session<'_>,
+    (began, time): (Instant, Option<Duration>),
+    faults_ended: oneshot::Receiver<()>,
+    looking: Option<&FailFast>,
+    stop: &watch::Sender<bool>,
+) -> Result<(Ending, Duration), RunError> {
+    let ended = tokio::select! {
+        ended = session.watch(time) => ended,
+        said = fail_fast::broken(looking) => {
+            session.announce(&format!("found a violation ({said}): ending the run early"));
+            session.lines(began);
+            Ok(Ending::Early(Why::BrokenPromise))
+        }
+        Ok(()) = faults_ended, if time.is_none() => {
+            session.lines(began);
+            Ok(Ending::InTime)
+        }
+    };
+    let after = began.elapsed();
+    stop.send_replace(true);
+    Ok((ended?, after))
+}

@@ -1,0 +1,100 @@
+//! The workload's keys before and after the faults: the load, and the final count or reads.
+
+#![expect(clippy::disallowed_methods, reason = "only real runs do this")]
+
+use crate::{RunError, liveness::Monitor, mvcc_dump, session::Session, stage::COUNT_WITHIN};
+use histories::jsonl::Text;
+use judge::not_whole::NotWhole;
+use std::time::Duration;
+use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
+use tokio::{sync::watch, time::Instant};
+
+/// The time for counting once a process of the cluster has ended by itself and stays down.
+const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
+
+impl Session<'_> {
+    /// Loads the keys. Returns true if a process of the cluster ended or hung meanwhile, so that
+    /// there is no sense in going on: the history says so, and no verdict on it will be valid.
+    pub(super) async fn load(
+        &self,
+        stop_signal: &watch::Receiver<bool>,
+        announces: bool,
+    ) -> Result<bool, RunError> {
+        let keys = self.stage.plan.config.workload.keys;
+        self.progress.phase_of_operations("loading the keys", keys);
+        let load_started = Instant::now();
+        let missing = tokio::select! {
+            missing = self.workers.load(stop_signal) => missing,
+            () = self.lost() => Vec::new(),
+            ended = self.watch(None) => {
+                ended?;
+                return Err(RunError::Interrupted);
+            }
+        };
+        self.lines(load_started);
+        if self.stage.cluster.lost().is_some() {
+            return Ok(true);
+        }
+        let Some(key) = missing.first() else {
+            if announces {
+                self.announce(&format!("loaded the keys ({keys}), starting clients"));
+            }
+            return Ok(false);
+        };
+        let failure = format!("cannot load the keys, including {}", Text(key.clone()));
+        if !self.stage.cluster.paused().await.is_empty() {
+            self.note_not_whole(failure).await;
+            return Ok(true);
+        }
+        Err(RunError::Loading(format!(
+            "{failure}; check whether the disk is full, and see the logs in {}",
+            self.run.path().display()
+        )))
+    }
+
+    /// Waits until the cluster is whole, and counts the keys. Returns true if it is whole.
+    pub(super) async fn settle(
+        &self,
+        one_more_is_put: bool,
+        (monitor, serves): (Option<&Monitor<'_, UnderTest>>, bool),
+    ) -> bool {
+        let (target, began) = (&self.stage.cluster, Instant::now());
+        let failure = match monitor {
+            Some(monitor) if serves && monitor.await_health().await => None,
+            Some(_) => {
+                let not_whole = |missing: String| target.not_whole(began.elapsed(), &missing);
+                target.lost().or(target.missing().await.map(not_whole))
+            }
+            None => {
+                target.await_whole(self.stage.whole_within()).await.err().map(|it| it.to_string())
+            }
+        };
+        if let Some(failure) = &failure {
+            let missing = format!("after the faults {failure}");
+            self.progress.line(&missing);
+            // The end of a process is in the history by itself.
+            if target.lost().is_none() {
+                self.note_not_whole(missing).await;
+            }
+        }
+        let is_read_again = self.stage.workload.is_transactional();
+        let phase = if is_read_again { "reading the keys again" } else { "counting the keys" };
+        self.progress.phase(phase, None);
+        // Without PD, or without most of the stores, waiting longer would not help.
+        let within =
+            if target.lost().is_none() && serves { COUNT_WITHIN } else { COUNT_AFTER_LOSS_WITHIN };
+        self.stage.count(self.recording, one_more_is_put, within).await;
+        if is_read_again && self.stage.plan.config.target.capabilities().real_tikv {
+            self.progress.phase("saving MVCC records", None);
+            let (client, keys) = (self.stage.direct_library(), self.recording.written_keys());
+            mvcc_dump::save(&client, keys, &self.run.mvcc()).await;
+        }
+        serves && failure.is_none()
+    }
+
+    /// Records that the cluster is not whole, and which of its processes hang.
+    async fn note_not_whole(&self, missing: String) {
+        self.recording
+            .nemesis_all(NotWhole { missing, paused: self.stage.cluster.paused().await }.events());
+    }
+}

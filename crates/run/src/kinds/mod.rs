@@ -1,0 +1,33 @@
+//! How each [kind of run](plan::kind) is driven.
+//!
+//! A kind with keys and clients of its own implements [`Driver`]. One that runs the configured
+//! workload implements [`activity::Activity`] instead, and gets the load, the observers and the
+//! final reads from `concurrent`.
+
+mod activity;
+mod concurrent;
+mod interleaving;
+mod keys;
+mod raft_faults;
+
+use crate::{RunError, fail_fast::FailFast, session::Session};
+use futures::future::BoxFuture;
+use plan::Plan;
+
+/// Ends with the failures of healing, in sentences.
+type Driving<'a> = BoxFuture<'a, Result<Vec<String>, RunError>>;
+
+pub(crate) trait Driver: Sync {
+    /// Does everything between the history's header and its end. `looking` follows the workload's
+    /// operations if the run ends at its first violation.
+    fn drive<'a>(&'a self, session: &'a Session<'a>, looking: Option<FailFast>) -> Driving<'a>;
+}
+
+pub(crate) fn driver(plan: &Plan) -> &dyn Driver {
+    match (&plan.raft_faults, &plan.interleave, &plan.scenario) {
+        (Some(it), ..) => it,
+        (_, Some(it), _) => it,
+        (.., Some(it)) => it,
+        _ => &activity::Schedule,
+    }
+}

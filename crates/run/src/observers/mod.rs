@@ -1,0 +1,141 @@
+//! The observers of a real run's workload. They gather evidence, and decide nothing.
+//!
+//! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
+
+mod change_feed;
+pub(crate) mod cluster_samples;
+pub(crate) mod inspection;
+mod liveness;
+mod path_readers;
+pub(crate) mod timestamps;
+
+use crate::{
+    RunError,
+    audience::{Listeners, Running},
+    liveness::Monitor,
+    session::Session,
+};
+use futures::{
+    FutureExt,
+    future::{BoxFuture, join_all, ok, pending, ready},
+};
+use std::{convert::Infallible, sync::Arc};
+use targets::under_test::UnderTest;
+use tokio::sync::watch;
+
+type Step<'a, T = ()> = BoxFuture<'a, Result<T, RunError>>;
+/// Runs alongside the workload's clients, and ends with what it could not undo.
+type Client<'a> = BoxFuture<'a, Vec<String>>;
+
+/// The steps of an observer, in their order. After an error or a second signal it is only dropped,
+/// which must end its tasks.
+trait Observer<'a>: Send + Sync {
+    /// Runs from before the load until all observers have settled.
+    fn background(&self) -> BoxFuture<'_, Infallible> {
+        pending().boxed()
+    }
+
+    /// Before the load, prepares a client that runs until the signal.
+    fn client(&self, _stop: watch::Receiver<bool>) -> Step<'a, Option<Client<'a>>> {
+        ok(None).boxed()
+    }
+
+    /// The faults are healed, and the final reads are over.
+    fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
+        ready(()).boxed()
+    }
+
+    /// The background work stands still, and is dropped next.
+    fn stop(&self) {}
+
+    /// Completes its evidence.
+    fn finish(self: Box<Self>) -> Step<'a> {
+        ok(()).boxed()
+    }
+}
+
+/// The observers of one run.
+#[derive(Default)]
+pub(crate) struct Observers<'a> {
+    all: Vec<Box<dyn Observer<'a> + 'a>>,
+    monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    listeners: Listeners,
+}
+
+impl<'a> Observers<'a> {
+    /// Begins those that the plan and the target have.
+    pub async fn begin(session: &'a Session<'a>) -> Result<Self, RunError> {
+        // The servers' counters are read before anything else makes them work.
+        let inspection = inspection::Inspection::begin(session).await;
+        let samples = cluster_samples::watch(session);
+        let running = Running {
+            name: session.stage.plan.config.name.clone(),
+            target: Arc::clone(&session.stage.cluster),
+            recording: Arc::clone(session.recording),
+            progress: session.progress.clone(),
+        };
+        let listeners = session.audience.join(running).await?;
+        session.recording.set_listeners(&listeners);
+        let timestamps = timestamps::Askers::begin(session);
+        let liveness = liveness::Liveness::begin(session).await;
+        let feed = change_feed::Subscribers::begin(session).await?;
+        let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
+        // Every later step has this order. Locks must expire by themselves before the feed resolves
+        // them, and replicas are compared after the last write.
+        Ok(Self { all: Vec::new(), monitor, listeners }
+            .with(Some(samples))
+            .with(liveness)
+            .with(feed)
+            .with(inspection)
+            .with(Some(timestamps))
+            .with(Some(path_readers::ReadPaths(session))))
+    }
+
+    fn with(mut self, observer: Option<impl Observer<'a> + 'a>) -> Self {
+        self.all.extend(observer.map(|it| Box::new(it) as _));
+        self
+    }
+
+    /// The monitor of liveness, which the faults and the wait for a healthy cluster also use.
+    pub fn monitor(&self) -> Option<&Monitor<'a, UnderTest>> {
+        self.monitor.as_deref()
+    }
+
+    /// Prepares the observers' own clients.
+    pub async fn clients(&self, stop: &watch::Receiver<bool>) -> Result<Vec<Client<'a>>, RunError> {
+        let mut clients = Vec::new();
+        for observer in &self.all {
+            clients.extend(observer.client(stop.clone()).await?);
+        }
+        Ok(clients)
+    }
+
+    /// Observes `work`, which also returns whether the cluster is healthy in the end.
+    #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
+    pub async fn follow<T>(&self, work: Step<'_, (T, bool)>) -> Result<T, RunError> {
+        let background = join_all(self.all.iter().map(|it| it.background()));
+        let settled = async {
+            let (result, is_whole) = work.await?;
+            for observer in &self.all {
+                observer.settled(is_whole).await;
+            }
+            self.all.iter().for_each(|it| it.stop());
+            Ok(result)
+        };
+        tokio::select! {
+            result = settled => result,
+            _ = background => unreachable!("it runs until it is dropped"),
+        }
+    }
+
+    /// Completes the evidence. Returns the listeners, which hear events for as long as they live.
+    pub async fn finish(self) -> Result<Listeners, RunError> {
+        for observer in self.all {
+            observer.finish().await?;
+        }
+        Ok(self.listeners)
+    }
+}
+
+#[cfg(test)]
+mod tests;

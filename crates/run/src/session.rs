@@ -1,0 +1,39 @@
+//! A real run whose recording has begun: what its driver and its observers work with.
+
+use crate::{
+    RunError, RunSettings, audience::Audience, interrupt::Interrupt, recording::Recording,
+    stage::Stage, workers::Workers,
+};
+use histories::Recorder;
+use plan::Plan;
+use run_directory::{RunDirectory, write_whole};
+use std::sync::{Arc, Mutex};
+use targets::under_test::UnderTest;
+use terminal::progress::Progress;
+
+pub(crate) struct Session<'a> {
+    pub stage: &'a Stage<'a, UnderTest>,
+    pub run: &'a RunDirectory,
+    pub progress: &'a Progress,
+    pub options: RunSettings,
+    pub audience: &'a dyn Audience,
+    pub interrupt: &'a Interrupt,
+    pub workers: &'a Workers,
+    pub recording: &'a Arc<Recording>,
+    pub recorder: &'a Recorder,
+    /// The active faults, for the progress.
+    pub in_force: Arc<Mutex<Vec<String>>>,
+}
+
+impl Session<'_> {
+    /// Prints a line with the time on the history's clock.
+    pub fn announce(&self, line: &str) {
+        self.progress.line(&format!("{:.1} s  {line}", self.recording.now_ns() as f64 / 1e9));
+    }
+}
+
+/// Writes the plan that repeats a finding. A failure is only printed.
+pub(crate) fn save_finding(run: &RunDirectory, number: u32, plan: &Plan) {
+    let json = plan.to_json().map_err(RunError::from);
+    terminal::complain(json.and_then(|it| Ok(write_whole(&run.episode(number), &it)?)));
+}

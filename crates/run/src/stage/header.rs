@@ -1,0 +1,131 @@
+//! The header of a history: what the run is, and the evidence that it promises.
+
+use super::{ClusterUnderTest, Stage};
+use histories::{Header, jsonl::Text};
+use judge::promises;
+use plan::{Plan, key_range::CountedRange};
+use workload::Workload;
+
+/// The header of a plan's history, for any target.
+pub fn header(plan: &Plan, plan_hash: &str, target: &str, range: &CountedRange) -> Header {
+    let (config, kind) = (&plan.config, plan.kind());
+    let faults = match &plan.scenario {
+        Some(scenario) => serde_json::json!([scenario.name]),
+        // An edited plan may have no faults left.
+        None if plan.schedule.is_empty() && !plan.loses_store() => serde_json::json!([]),
+        None => serde_json::json!(config.nemesis.faults),
+    };
+    let value = serde_json::json!({
+        "target": target,
+        "client": config.workload.client,
+        "atomic": config.workload.atomic,
+        "workload": config.workload.name,
+        "concurrency": config.workload.concurrency,
+        "op-timeout-ms": config.workload.op_timeout_ms,
+        "nemesis": faults,
+        "keys": config.workload.keys,
+        "seed": config.seed,
+        "plan-hash": plan_hash,
+        "tool-version": env!("CARGO_PKG_VERSION"),
+        "planned": plan.planned(),
+    });
+    let splits = match config.cluster.regions {
+        0 | 1 => Vec::new(),
+        regions => Workload::of_plan(plan).split_keys(regions),
+    };
+    let mut fields = match value {
+        serde_json::Value::Object(fields) => fields,
+        _ => serde_json::Map::new(),
+    };
+    if !kind.runs_workload() {
+        // Episodes have their own keys, clients and final reads.
+        for name in ["workload", "concurrency", "op-timeout-ms", "keys", "atomic"] {
+            fields.shift_remove(name);
+        }
+    } else if config.workload.name.is_transactional() {
+        fields.insert("transactions".into(), serde_json::json!(config.workload.transactions));
+    } else {
+        fields.insert("key-count".into(), serde_json::json!(range));
+    }
+    let promised = [
+        // An episode's subscriptions are checked with its trace.
+        (plan.change_feed && kind.runs_workload()).then_some(judge::observers::CHANGE_FEED),
+        kind.flag,
+        plan.row_prefix().and(Some(judge::observers::READ_PATHS)),
+        plan.checks_liveness().then_some("liveness"),
+        compares_replicas(plan).then_some("replica-comparison"),
+    ];
+    fields.extend(promised.into_iter().flatten().map(|name| (name.to_owned(), true.into())));
+    if let Some(tolerated_ppm) = plan.exceeded_drift_ppm() {
+        fields.insert(judge::clock_drift::HEADER_FIELD.into(), tolerated_ppm.into());
+    }
+    if !splits.is_empty() {
+        let splits: Vec<Text> = splits.into_iter().map(Text).collect();
+        fields.insert("split-at".into(), serde_json::json!(splits));
+    }
+    if let Some(scenario) = &plan.scenario {
+        fields.insert("scenario".into(), serde_json::json!(scenario));
+    }
+    Header { fields }
+}
+
+/// Returns true if a run of this plan ends with a comparison of its replicas.
+pub(crate) fn compares_replicas(plan: &Plan) -> bool {
+    let (target, shape) = (&plan.config.target, &plan.config.cluster);
+    target.capabilities().is_inspectable()
+        && plan.kind().runs_workload()
+        && shape.stores.min(shape.replicas) > 1
+}
+
+impl<C: ClusterUnderTest> Stage<'_, C> {
+    /// The header of the history; judging needs nothing else.
+    pub(super) fn header(&self, modes: usize) -> Header {
+        let shape = &self.plan.config.cluster;
+        let counted =
+            |number: u32, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
+        // The profile does not describe a cluster that somebody else configured.
+        let is_shared = self.plan.config.target.capabilities().shared;
+        let target = format!(
+            "{} of {}, {}{}{}{}{}",
+            self.cluster.kind(&self.plan.config),
+            counted(shape.stores, "store"),
+            counted(shape.replicas, "replica"),
+            if is_shared { String::new() } else { format!(", profile {}", shape.profile.name()) },
+            shape.describe_reads(),
+            shape.defects_shown(),
+            self.plan.config.workload.lie_shown()
+        );
+        let mut header = header(self.plan, self.plan_hash, &target, &self.counted_range());
+        // Only a stage keeps these promises, so a program that records by itself does not make them.
+        let config = &self.plan.config;
+        for (field, is_promised) in [
+            (promises::END_FIELD, true),
+            (
+                promises::TIMESTAMPS_FIELD,
+                self.plan.affects_pd() && self.plan.kind().runs_workload(),
+            ),
+            (promises::RECOVERY_FIELD, config.target.capabilities().virtual_time),
+        ] {
+            header.fields.extend(is_promised.then(|| (field.to_owned(), true.into())));
+        }
+        header.fields.extend((modes > 0).then(|| (promises::MODES_FIELD.to_owned(), modes.into())));
+        if self.plan.counted_pause().is_some() {
+            let range = serde_json::json!(self.counted_range());
+            header.fields.insert(promises::PAUSED_COUNT.into(), range);
+        }
+        let builds = self.cluster.server_builds();
+        if !builds.is_empty() {
+            header.fields.insert("versions".into(), serde_json::json!(builds));
+        }
+        header
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_kind_promises_the_evidence_that_its_check_looks_for() {
+        assert_eq!(plan::kind::INTERLEAVINGS.flag, Some(judge::interleavings::HEADER_FIELD));
+        assert_eq!(plan::kind::RAFT_FAULTS.flag, Some(judge::observers::RAFT_FAULTS));
+    }
+}
