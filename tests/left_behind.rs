@@ -298,7 +298,7 @@ fn stores_behind_ssh_are_paused_between_kills_by_the_users_commands() {
         over_ssh(&place)
     );
     let mut tester = place.spawn(&mut killing(&place, &arguments));
-    place.await_output(&mut tester, "killed store-");
+    place.await_output(&mut tester, "restarted stores");
     place.await_during(&mut tester, "a pause of new processes", || place.paused() == 2);
     place.ends_valid(tester, &[("kill-all", ""), ("pause-two", "")]);
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
