@@ -6,8 +6,8 @@
 
 use crate::{
     action::{DiskErrors, PlannedFault},
-    aimed::{AimedFault, Scope},
     disturbance::Disturbance,
+    fault::{AimedFault, Scope},
     record::{FaultRecord, Hurt, StoreRole},
     shared_state::{CutShort, Down, POLL, SharedState},
     target::{Pds, Region, SeenProcess, StoreId, TargetError},

@@ -13,7 +13,6 @@
 //! judged.
 
 mod action;
-mod aimed;
 mod capability;
 mod compat;
 mod disturb;
@@ -21,6 +20,7 @@ mod disturbance;
 mod draw;
 mod failpoint;
 mod families;
+mod fault;
 mod faults;
 mod injection;
 mod journal;
@@ -41,13 +41,13 @@ mod spec;
 mod target;
 
 pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
-pub use aimed::{AimedFault, Aims, Scope, Server};
 pub use capability::{Capability, DisksToHurt, Possible};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
 pub use families::{FaultKind, Operation};
+pub use fault::{AimedFault, Aims, Scope, Server};
 pub use faults::{Faults, FaultsError, did_you_mean};
 pub use injection::StepRequest;
 pub use journal::{HealReport, JournalError, heal, left_paused};

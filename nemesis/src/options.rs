@@ -1,6 +1,6 @@
 //! How a schedule is executed, beyond its faults.
 
-use crate::{aimed::Aims, limits::Limits};
+use crate::{fault::Aims, limits::Limits};
 use futures::future::BoxFuture;
 use std::sync::Arc;
 

@@ -9,7 +9,7 @@
 
 use crate::{
     action::{Action, PlannedFault},
-    aimed::Aims,
+    fault::Aims,
     injection::inject,
     limits::Limits,
     options::Options,

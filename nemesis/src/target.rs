@@ -9,9 +9,9 @@
 
 use crate::{
     action::DiskErrors,
-    aimed::{Scope, Server},
     disturbance::{Disturbance, NetworkPlace},
     families::Operation,
+    fault::{Scope, Server},
     process::ProcessState,
 };
 use serde::Serialize;

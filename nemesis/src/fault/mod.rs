@@ -4,17 +4,17 @@
 //! the sizes that were left open, and injects the fault. `actions` and `victims` are the two
 //! vocabularies, and `injection` replaces the kind's victims.
 
-mod actions;
-mod injection;
+mod scope;
+mod size;
 #[cfg(test)]
 mod tests;
 mod victims;
 
-pub use injection::Scope;
+pub use scope::Scope;
 pub use victims::Server;
 
 use crate::{Action, FaultKind, Faults};
-use actions::{ACTIONS, Reach, Size, Verb};
+use size::{ACTIONS, Reach, Size, Verb};
 use std::{
     collections::{BTreeMap, BTreeSet},
     str::FromStr,
@@ -52,16 +52,16 @@ impl FromStr for AimedFault {
         };
         let (action, rest) = full.split_once('@').ok_or("expected ACTION@VICTIM[=SIZE]")?;
         let verb = ACTIONS.iter().find(|it| it.name == action);
-        let verb = verb.ok_or_else(|| format!("the actions are {}", actions::names(|_| true)))?;
+        let verb = verb.ok_or_else(|| format!("the actions are {}", size::names(|_| true)))?;
         let (victims, size) = split(rest, '=');
         let (victim, peer) = split(victims, '/');
         let (victim, peer): (Who, _) = (victim.parse()?, peer.map(str::parse).transpose()?);
         if peer.is_some() && verb.reach != Reach::Links {
-            let fitting = actions::names(|it| it.reach == Reach::Links);
+            let fitting = size::names(|it| it.reach == Reach::Links);
             return Err(format!("the actions on a link are {fitting}"));
         }
         if victim.is_pd() && verb.on_pd.is_none() {
-            let fitting = actions::names(|it| it.on_pd.is_some());
+            let fitting = size::names(|it| it.on_pd.is_some());
             return Err(format!("the actions on PD are {fitting}"));
         }
         let size = size.map(|it| verb.size(it)).transpose()?;

@@ -1,6 +1,6 @@
 //! From the names of victims to servers. Pure.
 
-use super::{AimedFault, actions::Reach};
+use super::{AimedFault, size::Reach};
 use crate::{NetworkPlace, Region, StoreId};
 use std::{collections::BTreeSet, str::FromStr};
 

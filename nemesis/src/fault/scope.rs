@@ -2,7 +2,7 @@
 
 use super::{
     AimedFault,
-    actions::Reach,
+    size::Reach,
     victims::{Group, Roles, Who},
 };
 use crate::{
