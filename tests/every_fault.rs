@@ -9,7 +9,7 @@ use crate::{
         tested::{LONG_TIME, has_confirmed, has_lasted, is_tested, is_tested_once_healed},
     },
 };
-use nemesis::{Capability, FaultKind};
+use nemesis::{Capability, FaultKind, FaultSpec, Verb};
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -224,12 +224,12 @@ fn the_cases_for_real_binaries_cover_every_workload_read_mode_and_lie() {
 #[test]
 #[ignore = "long: simulates each fault"]
 fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
-    let is_offered = |kind: &FaultKind| can_suffer(&TargetConfig::Simulated, kind.name()).is_ok();
-    let is_confirmed = |kind: FaultKind| {
-        let (place, name) = (Place::new(), kind.name());
-        let transacts = kind.requires(Capability::DirectTransactions);
+    let is_offered = |kind: &FaultSpec| can_suffer(&TargetConfig::Simulated, kind.name).is_ok();
+    let is_confirmed = |kind: &FaultSpec| {
+        let (place, name) = (Place::new(), kind.name);
+        let transacts = kind.fault.requires(Capability::DirectTransactions);
         let workload = if transacts { "bank" } else { "register" };
-        let pds = if kind.needs_pds() { 3 } else { 1 };
+        let pds = if kind.topology.pds > 1 || name.contains("@pd") { 3 } else { 1 };
         let (code, said) = place.run(&format!(
             "simulate --nemesis {name} --workload {workload} --pd {pds} --stores 5 --rate 40 \
              --time 20 --seed 1"
@@ -240,8 +240,23 @@ fn each_fault_that_a_simulation_offers_is_confirmed_in_one() {
         let faults = verdict["faults"].as_array().expect("faults");
         faults.iter().any(|fault| fault["name"] == name && fault["confirmed"] == true)
     };
-    let offered = FaultKind::ALL.into_iter().filter(is_offered);
-    assert_eq!(offered.filter(|kind| !is_confirmed(*kind)).collect::<Vec<_>>(), []);
+    let actions = Verb::WORDS.iter().map(|(action, _, sizes)| match sizes.first() {
+        Some(size) => format!("{action}@follower={size}"),
+        None => format!("{action}@follower"),
+    });
+    let victims = [
+        "kill@leader",
+        "kill@pd",
+        "pause@pd-follower",
+        "delay@pd-leader",
+        "freeze@stores",
+        "partition@leader/follower",
+    ];
+    let aimed =
+        actions.chain(victims.map(String::from)).map(|it| FaultSpec::named(&it).expect(&it));
+    let offered = FaultSpec::all().iter().copied().chain(aimed).filter(is_offered);
+    let unconfirmed: Vec<_> = offered.filter(|it| !is_confirmed(it)).map(|it| it.name).collect();
+    assert_eq!(unconfirmed, [""; 0]);
 }
 
 #[test]

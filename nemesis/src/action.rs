@@ -1,12 +1,9 @@
 //! The actions of faults as a plan states them: victims by role, length and strength. Pure data,
 //! JSON in plan.json.
 //!
-//! Stores are not named here: a role is resolved to stores when the fault is injected.
+//! The program works on [`Fault`](crate::Fault); `stored` converts between the two.
 
-use crate::{
-    failpoint::Failpoint,
-    families::{FaultKind, Operation},
-};
+use crate::{failpoint::Failpoint, families::Operation, kind::FaultKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -364,90 +361,4 @@ pub struct PlannedFault {
     pub required: bool,
     /// The seed of the choices made at injection: region and stores.
     pub draw: u32,
-}
-
-impl Action {
-    /// Returns the expected length in milliseconds. The time spent waiting for the cluster is a
-    /// guess.
-    pub fn expected_ms(mut self) -> u64 {
-        const CLUSTER_REACTS_MS: u64 = 1_000;
-        let waits_ms = match self {
-            Self::KillLeaderLast { alone_ms, .. } => alone_ms,
-            Self::PauseOverlap { election_wait_ms_max, serve_ms, .. } => {
-                election_wait_ms_max / 4 + serve_ms
-            }
-            Self::KillFollowers { alone_ms, election_wait_ms_max, .. } => {
-                alone_ms + election_wait_ms_max / 4
-            }
-            Self::MergeLagging => return 3 * CLUSTER_REACTS_MS,
-            Self::MergeRollback { election_wait_ms_max } => {
-                return CLUSTER_REACTS_MS + election_wait_ms_max / 4;
-            }
-            _ => 0,
-        };
-        self.length_ms().map_or(CLUSTER_REACTS_MS, |length_ms| waits_ms + *length_ms)
-    }
-
-    /// Returns this action with no part longer than `most_ms`. Waits for the cluster stay as they
-    /// are.
-    #[must_use]
-    pub fn no_longer_than(mut self, most_ms: u64) -> Self {
-        match &mut self {
-            Self::PauseOverlap { serve_ms: wait_ms, .. }
-            | Self::KillFollowers { alone_ms: wait_ms, .. }
-            | Self::KillLeaderLast { alone_ms: wait_ms, .. } => *wait_ms = most_ms.min(*wait_ms),
-            _ => {}
-        }
-        if let Some(length_ms) = self.length_ms() {
-            *length_ms = most_ms.min(*length_ms);
-        }
-        self
-    }
-
-    /// Returns this action with another length; an action without a length stays as it is.
-    pub(crate) fn with_length(mut self, new_ms: u64) -> Self {
-        if let Some(length_ms) = self.length_ms() {
-            *length_ms = new_ms;
-        }
-        self
-    }
-
-    /// Returns the length of the fault itself, or `None` if the cluster determines it.
-    fn length_ms(&mut self) -> Option<&mut u64> {
-        match self {
-            Self::Pause { length_ms, .. }
-            | Self::Kill { length_ms, .. }
-            | Self::KillLeaderLast { length_ms, .. }
-            | Self::PauseOverlap { length_ms, .. }
-            | Self::KillFollowers { length_ms, .. }
-            | Self::Partition { length_ms, .. }
-            | Self::DelayMessages { length_ms, .. }
-            | Self::LoseMessages { length_ms, .. }
-            | Self::SlowNetwork { length_ms, .. }
-            | Self::SlowDisk { length_ms, .. }
-            | Self::DiskError { length_ms, .. }
-            | Self::PowerFailure { length_ms, .. }
-            | Self::HungDisk { length_ms, .. }
-            | Self::DiskFull { length_ms, .. }
-            | Self::FlipBit { length_ms, .. }
-            | Self::ClockSkew { length_ms, .. }
-            | Self::ClockJump { length_ms, .. }
-            | Self::Freeze { length_ms, .. }
-            | Self::CpuPressure { length_ms, .. }
-            | Self::MemoryPressure { length_ms, .. }
-            | Self::PausePd { length_ms, .. }
-            | Self::KillPd { length_ms, .. }
-            | Self::Failpoint { length_ms, .. }
-            | Self::Operate { length_ms, .. }
-            | Self::AbandonTransactions { length_ms } => Some(length_ms),
-            Self::TransferLeader
-            | Self::MoveReplica
-            | Self::Split
-            | Self::Merge
-            | Self::MergeLagging
-            | Self::MergeRollback { .. }
-            | Self::MaxReplicas { .. }
-            | Self::TransferPdLeader => None,
-        }
-    }
 }

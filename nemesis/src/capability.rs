@@ -201,7 +201,7 @@ impl FaultSpec {
     }
 
     /// Returns the cluster size or workload that the fault needs, in words; `None` = any.
-    pub(crate) fn needs(&self) -> Option<String> {
+    pub fn needs(&self) -> Option<String> {
         if self.requires.contains(&Capability::DirectTransactions) {
             return Some("transactions and --client direct".into());
         }

@@ -1,118 +1,60 @@
 //! Disturbances of network, disks, clocks, clients and PD, from their beginning to their healing.
 //!
-//! In: a [`Disturbing`] from the fault's family. Out: one disturbance of the target, and its
+//! In: a fault and its chosen victims. Out: one disturbance of the target, and its
 //! observed effect. A partition that no message met, or a slow disk that nobody wrote to, had none.
 //! [`Injection`] ends the disturbances that are left when it ends.
 
 use crate::{
-    action::Whom,
-    disturbance::{Disturbance, NetworkPlace},
+    Disturbance, Region, Scope, StoreId, Verb,
+    choice::Choice,
     injection::{Ended, Injection},
     record::StoreRole,
-    select::choose,
-    target::{Capabilities, Pds, Region, StoreId},
 };
 use histories::{
     FaultEvent, What,
     fault::field::{self, StoreSaid},
 };
-use rand::RngExt;
-use rand_chacha::ChaCha8Rng;
 use std::time::Duration;
 
-/// A disturbance whose victims are yet to be chosen.
-pub(crate) struct Disturbing {
-    aim: Aim,
-    build: Box<Build>,
-}
-
-/// Names the victims of a disturbance. `None` = there are none now, so the choice is made again.
-type Build = dyn Fn(&mut Site<'_>) -> Option<Disturbance> + Send + Sync;
-
-/// What a disturbance is aimed at.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Aim {
-    /// A voter of a workload region, by role.
-    Store(Whom),
-    /// A PD member.
-    Pd,
-    /// No process in particular.
-    Cluster,
-}
-
-/// The state of the cluster at the moment of injection.
-pub(crate) struct Site<'a> {
-    aim: Aim,
-    /// A workload region with a leader.
-    pub(crate) region: &'a Region,
-    /// The stores that the history names as victims; empty unless the aim is a store.
-    pub(crate) victims: Vec<StoreId>,
-    /// All stores.
-    pub(crate) stores: &'a [StoreId],
-    /// PD's members, which are looked up only if the aim is PD.
-    pub(crate) pds: Pds,
-    pub(crate) capabilities: Capabilities,
-    pub(crate) random: &'a mut ChaCha8Rng,
-}
-
-impl Disturbing {
-    pub(crate) fn new(
-        aim: Aim,
-        build: impl Fn(&mut Site<'_>) -> Option<Disturbance> + Send + Sync + 'static,
-    ) -> Self {
-        Self { aim, build: Box::new(build) }
-    }
-
-    /// A disturbance that affects all processes alike.
-    pub(crate) fn everywhere(disturbance: Disturbance) -> Self {
-        Self::new(Aim::Cluster, move |_| Some(disturbance.clone()))
-    }
-}
-
-impl Aim {
-    /// The aim of an action in which an absent `whom` means PD.
-    pub(crate) fn store_or_pd(whom: Option<Whom>) -> Self {
-        whom.map_or(Self::Pd, Self::Store)
-    }
-}
-
-impl Site<'_> {
-    /// Returns the chosen store.
-    pub(crate) fn store(&self) -> Option<StoreId> {
-        self.victims.first().copied()
-    }
-
-    /// Returns the owner of a clock or disk: the chosen store, or PD's leader, since only the
-    /// leader's timestamps and writes matter.
-    pub(crate) fn owner(&mut self) -> Option<NetworkPlace> {
-        if self.aim == Aim::Pd {
-            self.pd_member(true)
-        } else {
-            self.store().map(NetworkPlace::Store)
+/// The disturbance of the first victim, or `None` if the action cannot have such a victim.
+fn disturbance(action: Verb, choice: &Choice, is_simulated: bool) -> Option<Disturbance> {
+    use Disturbance as D;
+    let (place, store) =
+        (choice.scope.victims.first().copied(), choice.scope.stores().first().copied());
+    Some(match action.stored_as() {
+        Verb::Freeze => D::Frozen { store: store? },
+        Verb::CpuPressure { percent } => D::CpuPressure { store: store?, percent },
+        Verb::MemoryPressure => D::MemoryPressure { store: store? },
+        Verb::Partition(_) => D::Cut(choice.cuts.clone()),
+        Verb::Delay { ms } => D::Delay { ms_max: ms },
+        Verb::Loss { lost, twice, late, late_ms_max } => D::Lose {
+            lost_per_mille: lost,
+            twice_per_mille: twice,
+            late_per_mille: late,
+            late_ms_max,
+        },
+        Verb::SlowNetwork { kib_per_s } => D::SlowNetwork { kib_per_s },
+        Verb::SlowDisk { times } => D::SlowDisk { place: place?, times },
+        Verb::HungDisk => D::HungDisk { place: place? },
+        Verb::DiskFull { almost: true } if !is_simulated => D::DiskAlmostFull { store: store? },
+        Verb::DiskFull { .. } => D::DiskFull { store: store? },
+        Verb::FlipBit => D::FlippedBit { store: store? },
+        Verb::ClockJump { ms } => D::WallClock { place: place?, offset_ms: ms },
+        Verb::ClockSkew { drift_ppm, wall_offset_ms } => {
+            D::Clock { store: store?, only_wall: false, drift_ppm, wall_offset_ms }
         }
-    }
-
-    /// Returns PD's leader, or any member. `None` = there is no leader now.
-    pub(crate) fn pd_member(&mut self, leader: bool) -> Option<NetworkPlace> {
-        match self.pds.count {
-            0 | 1 => Some(NetworkPlace::Pd),
-            _ if leader => self.pds.leader.map(NetworkPlace::Member),
-            count => Some(NetworkPlace::Member(self.random.random_range(1..=count))),
-        }
-    }
+        Verb::AbandonTransactions => D::AbandonTransactions,
+        Verb::Failpoint { point, delay_ms } => D::Failpoint { store: store?, point, delay_ms },
+        Verb::Operate(operation) => D::Operation { operation, store },
+        _ => return None,
+    })
 }
 
 impl Injection {
-    /// Disturbs, waits, heals.
-    pub(crate) async fn disturb(&mut self, how: Disturbing, length_ms: u64) -> Result<(), Ended> {
-        self.begin_disturbance(how, length_ms).await?;
-        self.hold(length_ms).await
-    }
-
     /// Waits until the target has observed the effect of this fault's disturbance. Returns false if
     /// it has not in time.
     pub(crate) async fn await_effect(&self, within: Duration) -> Result<bool, Ended> {
-        let (target, fault) = (&self.shared.target, self.record.fault);
+        let (target, fault) = (self.shared.target.maintenance()?, self.record.fault);
         let seen =
             || async move { (target.has_taken_effect(fault).await == Ok(true)).then_some(()) };
         Ok(self.shared.until(within, seen).await?.is_some())
@@ -121,26 +63,26 @@ impl Injection {
     /// Begins a disturbance, and returns its victims.
     pub(crate) async fn begin_disturbance(
         &mut self,
-        how: Disturbing,
+
         length_ms: u64,
     ) -> Result<Vec<StoreId>, Ended> {
-        let (mut region, mut about, mut disturbance) = self.resolve(how).await?;
-        if let Some(aim) = self.aim.clone() {
-            let (aimed, scope) = self.take_aim(&aim, None).await?;
-            (region, about, disturbance) = (aimed, scope.stores(), scope.moved(&disturbance));
-            self.scope = Some(scope);
-        }
-        self.begin_resolved(&region, about, disturbance, length_ms).await
+        let choice = self.choose(None).await?;
+        let what =
+            disturbance(self.fault.action, &choice, self.shared.target.capabilities().simulated);
+        let what = what.ok_or_else(|| Ended::Error("its action cannot have this victim".into()))?;
+        let stores = choice.scope.stores();
+        self.begin_resolved(&choice.region, &stores, (what, Some(choice.scope)), length_ms).await?;
+        Ok(stores)
     }
 
     /// Begins a disturbance whose region and victims are chosen.
     pub(crate) async fn begin_resolved(
         &mut self,
         region: &Region,
-        about: Vec<StoreId>,
-        disturbance: Disturbance,
+        about: &[StoreId],
+        (disturbance, scope): (Disturbance, Option<Scope>),
         length_ms: u64,
-    ) -> Result<Vec<StoreId>, Ended> {
+    ) -> Result<(), Ended> {
         let role = |store| {
             if region.leader == Some(store) { StoreRole::Leader } else { StoreRole::Follower }
         };
@@ -150,30 +92,30 @@ impl Injection {
             .with(field::REGION, region.id)
             .with(field::STORES, self.with_true_roles(region, about.iter().map(store)))
             .with(field::LENGTH_MS, length_ms);
-        let (scope, target) = (self.scope.take(), std::sync::Arc::clone(&self.shared.target));
+        let cluster = std::sync::Arc::clone(&self.shared.target);
+        let target = cluster.disturbances()?;
+        let scope = scope.filter(|it| self.fault.has_aim() && !it.victims.is_empty());
         if let Some(scope) = &scope {
             begun = scope.describe(&begun);
         }
         let moved = scope.iter().flat_map(|it| &it.victims).map(|it| disturbance.at(*it));
-        if moved.chain([disturbance.clone()]).any(|it| target.hits_shared_disk(&it)) {
+        let mut each = vec![disturbance.clone()];
+        each.extend(moved.filter(|it| *it != disturbance));
+        if each.iter().any(|it| target.hits_shared_disk(it)) {
             begun.set(field::SHARED_DISK, true);
         }
         let mut ended = FaultEvent::new(begun.step.clone());
         // Noted first: a disturbance that was half done must be ended too.
-        self.shared.note_disturbed(self.record.fault, &disturbance);
+        self.shared.note_disturbed(self.record.fault, each);
         self.disturbance = Some(disturbance.clone());
         self.begin(begun);
-        let done = match scope {
-            Some(scope) => target.disturb_within(self.record.fault, disturbance, scope).await,
-            None => target.disturb(self.record.fault, disturbance).await,
-        };
+        let done = target.disturb(self.record.fault, disturbance, scope).await;
         self.shared.set_impairing(true);
         if let Err(error) = &done {
             ended.set(field::ERROR, error.to_string());
         }
         self.complete(ended);
-        done?;
-        Ok(about)
+        Ok(done?)
     }
 
     /// Ends this fault's disturbance and notes its observed effect.
@@ -183,7 +125,7 @@ impl Injection {
         let mut ended = begun.clone().with(field::REGIONS, self.record.regions.clone());
         let begun = begun.with(field::FAULT, self.record.fault as u64);
         self.shared.observer.record(What::FaultInvoke(begun));
-        let restored = self.shared.target.end_disturbance(self.record.fault).await;
+        let restored = self.shared.target.disturbances()?.end_disturbance(self.record.fault).await;
         match &restored {
             Ok(Some(touched)) => {
                 ended.set(field::TOUCHED, touched.clone());
@@ -197,29 +139,5 @@ impl Injection {
         self.shared.note_disturbance_ended(self.record.fault);
         self.disturbance = None;
         Ok(())
-    }
-
-    /// Chooses the region and the victims, and builds the disturbance for them.
-    async fn resolve(
-        &mut self,
-        Disturbing { aim, build }: Disturbing,
-    ) -> Result<(Region, Vec<StoreId>, Disturbance), Ended> {
-        let stores: Vec<StoreId> =
-            self.shared.target.stores().await?.iter().map(|store| store.id).collect();
-        self.find_with_pds(matches!(aim, Aim::Pd), |shared, regions, pds, random| {
-            let (region, victims) = match aim {
-                Aim::Store(whom) => choose(whom, regions, &shared.down(), random)?,
-                Aim::Pd | Aim::Cluster => {
-                    (choose(Whom::Leader, regions, &shared.down(), random)?.0, Vec::new())
-                }
-            };
-            let capabilities = shared.target.capabilities();
-            let mut site =
-                Site { aim, region: &region, victims, stores: &stores, pds, capabilities, random };
-            let disturbance = build(&mut site)?;
-            let victims = site.victims;
-            Some((region, victims, disturbance))
-        })
-        .await
     }
 }

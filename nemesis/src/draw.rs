@@ -1,14 +1,25 @@
-//! The inputs from which a fault's specification draws its parameters.
+//! Draws the sizes of a fault, and its victim where a name leaves that to chance.
 //!
-//! The order of draws is part of what a seed means, so a specification must not reorder its own.
+//! The order of draws is part of what a seed means.
 
-use crate::{action::Whom, schedule::ScheduleConfig};
+use crate::{DiskErrors, Fault, FaultSpec, Operation, Pace, Verb, Who, families::failpoints};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
+/// The largest share of the CPU time that pressure leaves to a store.
+const CPU_PERCENT_MAX: u64 = 20;
+/// The highest bandwidth of a slow network: a few busy clients exhaust it.
+const KIB_PER_S_MAX: u64 = 128;
+/// The largest offset of a skewed wall clock.
+const WALL_OFFSET_MS_MAX: i64 = 3_600_000;
+/// A jump is drawn between two of these powers of two: 64 ms to 70 minutes.
+const JUMP_BITS: std::ops::RangeInclusive<u32> = 6..=21;
+/// A leader without followers steps down after an election timeout, so it is paused before.
+const ALONE_MS_MAX: u64 = 500;
+
 /// The context in which one fault of a schedule is drawn.
 pub(crate) struct Draw<'a> {
-    pub(crate) config: &'a ScheduleConfig,
+    pub(crate) config: &'a Pace,
     pub(crate) random: &'a mut ChaCha8Rng,
     /// The length that the schedule has drawn for the fault.
     pub(crate) length_ms: u64,
@@ -19,6 +30,82 @@ pub(crate) struct Draw<'a> {
 }
 
 impl Draw<'_> {
+    pub(crate) fn fault(&mut self, spec: &FaultSpec) -> Fault {
+        let mut fault = spec.basis().fault.lasting(self.length_ms);
+        self.fill(&mut fault);
+        if spec.fault.action != spec.fault.action.stored_as() {
+            fault.action = spec.fault.action;
+        }
+        spec.aim(spec.sized(fault))
+    }
+
+    fn fill(&mut self, Fault { action, victim, length_ms, .. }: &mut Fault) {
+        let Pace { pause_ms_min, pause_ms_max, replicas, .. } = *self.config;
+        let election_ms_max = (pause_ms_max * 2).max(10_000);
+        match action {
+            Verb::CpuPressure { percent } => {
+                (*percent, *victim) = (self.between(1, CPU_PERCENT_MAX), self.leader_or_one());
+            }
+            Verb::Delay { ms } => *ms = self.between(10, pause_ms_max / 8),
+            Verb::Loss { lost, twice, late, late_ms_max } => {
+                *lost = self.between(10, 300) as u32;
+                (*twice, *late) = (self.between(0, 200) as u32, self.between(0, 200) as u32);
+                *late_ms_max = self.between(1, pause_ms_max / 4);
+            }
+            Verb::SlowNetwork { kib_per_s } => *kib_per_s = self.between(4, KIB_PER_S_MAX),
+            Verb::SlowDisk { times } => {
+                *times = self.between(10, 400);
+                if !victim.is_pd() {
+                    *victim = self.leader_or_one();
+                }
+            }
+            Verb::Freeze | Verb::MemoryPressure | Verb::HungDisk | Verb::FlipBit
+                if !victim.is_pd() =>
+            {
+                *victim = self.leader_or_one();
+            }
+            Verb::DiskFull { almost } => {
+                (*almost, *victim) = (self.turn.is_multiple_of(2), self.leader_or_one());
+            }
+            Verb::DiskError(errors) => {
+                *errors = DiskErrors::ALL[(self.turn % DiskErrors::ALL.len() as u64) as usize];
+                *victim = self.leader_or_one();
+            }
+            Verb::PowerFailure => {
+                *victim = if self.chance(0.5) { Who::All } else { self.leader_or_one() }
+            }
+            Verb::ClockSkew { drift_ppm, wall_offset_ms } => {
+                let most_ppm = i64::from(self.config.drift_ppm_max);
+                *victim = self.leader_or_one();
+                *drift_ppm = self.random.random_range(-most_ppm..=most_ppm) as i32;
+                *wall_offset_ms =
+                    self.random.random_range(-WALL_OFFSET_MS_MAX..=WALL_OFFSET_MS_MAX);
+            }
+            Verb::ClockJump { ms } => {
+                // Small jumps are as likely as large ones: leases and timestamps differ in scale.
+                let least_ms = 1_u64 << self.random.random_range(JUMP_BITS);
+                let size_ms = self.between(least_ms, 2 * least_ms) as i64;
+                *ms = if self.chance(0.5) { -size_ms } else { size_ms };
+                let of_pd = self.chance(0.3) && self.config.all_clocks;
+                *victim = if of_pd { Who::PdLeader } else { self.leader_or_one() };
+            }
+            Verb::Failpoint { .. } => (*action, *victim) = failpoints::draw(self),
+            Verb::Operate(Operation::Compact | Operation::Add | Operation::Decommission) => {
+                *length_ms = 0;
+            }
+            Verb::MaxReplicas { to } => *to = replicas + if self.replicas_raised { 0 } else { 2 },
+            Verb::MergeRollback { election_ms } => *election_ms = election_ms_max,
+            Verb::PauseOverlap { election_ms, serve_ms } => {
+                (*election_ms, *serve_ms) = (election_ms_max, pause_ms_max / 2);
+            }
+            Verb::KillFollowers { alone_ms, election_ms } => {
+                (*alone_ms, *election_ms) = (pause_ms_min.min(ALONE_MS_MAX), election_ms_max);
+            }
+            Verb::KillLeaderLast { alone_ms } => *alone_ms = pause_ms_max / 2,
+            _ => {}
+        }
+    }
+
     /// Draws a number with both bounds included; `low` if the range is empty.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         self.random.random_range(low..=high.max(low))
@@ -29,12 +116,7 @@ impl Draw<'_> {
     }
 
     /// Draws the leader half of the time, and any voter otherwise.
-    pub(crate) fn leader_or_one(&mut self) -> Whom {
-        if self.chance(0.5) { Whom::Leader } else { Whom::One }
-    }
-
-    /// Returns the longest wait for an election.
-    pub(crate) fn election_wait_ms_max(&self) -> u64 {
-        (self.config.pause_ms_max * 2).max(10_000)
+    pub(crate) fn leader_or_one(&mut self) -> Who {
+        if self.chance(0.5) { Who::Leader } else { Who::One }
     }
 }

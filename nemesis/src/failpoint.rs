@@ -4,7 +4,7 @@
 //! which skips work, is never used. The names were checked against TiKV 8e964719. A version that
 //! lacks one accepts it all the same, and the fault is then not confirmed.
 
-use crate::action::Whom;
+use crate::Who;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -39,7 +39,7 @@ pub struct Requests {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Trigger {
     /// The workload's requests, on a store of this role.
-    Load(Whom),
+    Load(Who),
     Split,
     Merge,
     /// A peer is removed from the store and created again from a snapshot.
@@ -58,8 +58,8 @@ enum Needs {
     PessimisticLocks,
 }
 
-const LEADER: Trigger = Trigger::Load(Whom::Leader);
-const VOTER: Trigger = Trigger::Load(Whom::One);
+const LEADER: Trigger = Trigger::Load(Who::Leader);
+const VOTER: Trigger = Trigger::Load(Who::One);
 
 const fn delay(name: &'static str, trigger: Trigger, needs: Needs) -> Failpoint {
     Failpoint { name, trigger, needs, crashes: false }

@@ -1,17 +1,17 @@
-//! The faults of a run: from names on the command line to kinds that the cluster allows.
+//! The faults of a run: from names on the command line to those that the cluster allows.
 //!
-//! In: names, and the target's capabilities. Out: [`Faults`], or an error that explains the refusal
+//! In: names, and the target's capabilities. Out: [`Deck`], or an error that explains the refusal
 //! in one sentence. Pure.
 
-use crate::{capability::Possible, families::FaultKind};
-use serde::{Deserialize, Serialize};
+use crate::{FaultSpec, Possible, Verb};
 use thiserror::Error;
 
-/// The faults of a run.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Faults {
-    /// The kinds, each once, in a fixed order.
-    pub kinds: Vec<FaultKind>,
+/// The faults that a run draws from.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Deck {
+    /// The faults, in the order of their bases.
+    pub specs: Vec<FaultSpec>,
     /// True if faults overlap on purpose (`mix`).
     pub overlap: bool,
 }
@@ -45,11 +45,11 @@ pub enum FaultsError {
 }
 
 fn unknown(name: &str) -> String {
-    match name.parse::<crate::AimedFault>() {
+    match FaultSpec::aimed(name) {
         Err(why) if name.contains('@') => format!("nemesis {name:?}: {why}"),
         _ => format!(
             "unknown nemesis {name:?}{}; `jepsen-tikv nemeses` lists them all",
-            did_you_mean(name, &Faults::known_names())
+            did_you_mean(name, &Deck::known_names())
         ),
     }
 }
@@ -76,20 +76,9 @@ const AS_NEAR: f64 = 0.02;
 /// The greatest number of suggested names.
 const SUGGESTED_MAX: usize = 6;
 
-impl Faults {
+impl Deck {
     /// The fault that is never healed. A run injects it before those of its schedule.
     pub const LOSE_STORE: &str = "lose-store";
-
-    /// `kill-one`, widened to all servers on the store's host.
-    pub const KILL_HOST: &str = "kill-host";
-    /// `kill-one`, widened to all servers on the hosts of the store's zone.
-    pub const KILL_ZONE: &str = "kill-zone";
-    /// The faults that kill a [`FailureDomain`](crate::FailureDomain).
-    pub const DOMAINS: [&str; 2] = [Self::KILL_HOST, Self::KILL_ZONE];
-    /// `kill-one` by deleting the store's pod.
-    pub const DELETE_POD: &str = "delete-pod";
-    /// The names that stand for an aimed `kill-one`.
-    pub const SHORTHANDS: &[&str] = &[Self::KILL_HOST, Self::KILL_ZONE, Self::DELETE_POD];
 
     /// Returns the name that leaves a fault out of `mix`.
     pub fn exclusion(name: &str) -> String {
@@ -98,63 +87,69 @@ impl Faults {
 
     /// Returns the fault that a name leaves out of `mix`.
     pub fn excluded(name: &str) -> Option<&str> {
-        let is_fault = |it: &&str| FaultKind::named(it).is_some() || Self::SHORTHANDS.contains(it);
-        name.strip_prefix("no-").filter(|it| !it.contains('@')).filter(is_fault)
+        name.strip_prefix("no-").filter(|name| FaultSpec::all().iter().any(|it| it.name == *name))
     }
 
-    /// All names that [`Faults::parse`] knows, apart from exclusions.
+    /// All names that [`Self::parse`] knows, apart from aimed faults and exclusions.
     pub fn known_names() -> Vec<&'static str> {
-        let kinds = FaultKind::ALL.into_iter().map(FaultKind::name);
-        let others = Self::SHORTHANDS.iter().copied().chain([Self::LOSE_STORE, "mix"]);
-        std::iter::once("none").chain(kinds).chain(others).collect()
+        let named = FaultSpec::all().iter().map(|it| it.name);
+        std::iter::once("none").chain(named).chain([Self::LOSE_STORE, "mix"]).collect()
     }
 
     /// Parses names of faults; `none` adds none, `mix` adds all but those excluded by `no-NAME`,
     /// and lets them overlap.
     pub fn parse<S: AsRef<str>>(names: &[S]) -> Result<Self, FaultsError> {
-        let mut faults = Self { kinds: Vec::new(), overlap: false };
-        for name in names.iter().map(|name| name.as_ref().trim()) {
-            match FaultKind::named(name) {
-                Some(kind) => faults.kinds.push(kind),
-                None if name == "mix" => {
-                    let excluded = names.iter().filter_map(|it| Self::excluded(it.as_ref().trim()));
-                    let is_kept = |kind: &FaultKind| excluded.clone().all(|it| it != kind.name());
-                    faults.kinds.extend(FaultKind::ALL.into_iter().filter(is_kept));
-                    faults.overlap = true;
-                }
-                None if Self::SHORTHANDS.contains(&name) => faults.kinds.push(FaultKind::KillOne),
-                None if Self::excluded(name).is_some() => {}
-                None if name == "none" || name == Self::LOSE_STORE => {}
-                None => return Err(FaultsError::Unknown(name.to_owned())),
+        let names: Vec<&str> = names.iter().map(|name| name.as_ref().trim()).collect();
+        let (mut given, overlap) = (Vec::new(), names.contains(&"mix"));
+        for name in &names {
+            match FaultSpec::named(name) {
+                Some(spec) => given.push(spec),
+                None if ["mix", "none", Self::LOSE_STORE].contains(name)
+                    || Self::excluded(name).is_some() => {}
+                None => return Err(FaultsError::Unknown((*name).to_owned())),
             }
         }
-        faults.kinds.sort_unstable();
-        faults.kinds.dedup();
-        Ok(faults)
+        let is_kept = |it: &FaultSpec| overlap && !names.contains(&&*Self::exclusion(it.name));
+        // Who leaves out `kill-one` does not want `kill-host` either.
+        let has_basis = |it: &FaultSpec| {
+            is_kept(it.basis())
+                || given.iter().any(|own| !own.is_aimed() && own.basis() == it.basis())
+        };
+        let rows = FaultSpec::all()
+            .iter()
+            .filter(|it| names.contains(&it.name) || is_kept(it) && has_basis(it));
+        let mut specs: Vec<_> =
+            rows.chain(given.iter().filter(|it| it.is_aimed())).copied().collect();
+        specs.sort_by_cached_key(|it| (it.fault.stored_kind(), it == it.basis()));
+        Ok(Self { specs, overlap })
     }
 
-    /// Refuses faults that this cluster does not allow. A `mix`, which names no fault, leaves them
-    /// out instead.
+    /// Rejects the faults that fail a test. A `mix` leaves them out instead, unless they are aimed.
+    pub fn require<E>(&mut self, test: impl Fn(&FaultSpec) -> Result<(), E>) -> Result<(), E> {
+        self.specs.retain(|it| !self.overlap || it.is_aimed() || test(it).is_ok());
+        self.specs.iter().try_for_each(test)
+    }
+
+    /// [Requires](Self::require) that this cluster allows the faults.
     pub fn fit(mut self, possible: &Possible) -> Result<Self, FaultsError> {
-        let replicas = self.replicas_during_faults(possible);
-        if self.overlap {
-            self.kinds.retain(|kind| kind.spec().fits(possible, possible.replicas).is_ok());
-        }
-        for kind in &self.kinds {
-            let present = if *kind == FaultKind::Replicas { possible.replicas } else { replicas };
-            kind.spec().fits(possible, present)?;
-        }
+        let (raised, first) = (self.replicas_during_faults(possible), self.replicas().copied());
+        self.require(|it| {
+            it.fits(possible, if Some(*it) == first { possible.replicas } else { raised })
+        })?;
         Ok(self)
     }
 
-    /// Returns true if replicas are raised before the other faults and lowered after them:
-    /// `replicas` in a combination.
-    pub fn raises_replicas_first(&self) -> bool {
-        !self.overlap && self.kinds.len() > 1 && self.kinds.contains(&FaultKind::Replicas)
+    pub(crate) fn replicas(&self) -> Option<&FaultSpec> {
+        self.specs.iter().find(|it| matches!(it.fault.action, Verb::MaxReplicas { .. }))
+    }
+
+    /// In a combination, replicas are raised before the other faults and lowered after them.
+    pub(crate) fn raised_first(&self) -> Option<&FaultSpec> {
+        self.replicas().filter(|_| !self.overlap && self.specs.len() > 1)
     }
 
     fn replicas_during_faults(&self, possible: &Possible) -> u32 {
-        possible.replicas + if self.raises_replicas_first() { 2 } else { 0 }
+        possible.replicas + if self.raised_first().is_some() { 2 } else { 0 }
     }
 
     /// The warnings before the run starts: the faults that leave a region without a majority, on
@@ -169,17 +164,17 @@ impl Faults {
                     .into(),
             ];
         }
-        let sentence = |kind: &FaultKind| {
-            let taken = kind.spec().voters_lost.of(replicas);
+        let sentence = |spec: &FaultSpec| {
+            let taken = spec.fault.voters_lost().of(replicas);
             (taken > 0 && replicas - taken.min(replicas) < majority).then(|| {
                 format!(
                     "{} takes down {taken} of a region's {replicas} replicas (majority: \
                      {majority}), so unavailability is expected until they are back",
-                    kind.name()
+                    spec.name
                 )
             })
         };
-        self.kinds.iter().filter_map(sentence).collect()
+        self.specs.iter().filter_map(sentence).collect()
     }
 }
 
@@ -187,7 +182,7 @@ impl Faults {
 mod tests {
     use super::*;
     use crate::target::BendableClocks;
-    use crate::{Capability, DisksToHurt, FaultSpec};
+    use crate::{Capability, DisksToHurt, FaultKind, Faults};
 
     const SIX: Possible = Possible {
         pause: true,

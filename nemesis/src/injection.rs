@@ -5,9 +5,8 @@
 //! steps that differ between kinds are in [`crate::families`].
 
 use crate::{
-    action::{DiskErrors, PlannedFault},
+    Fault, Scheduled, Verb, Who,
     disturbance::Disturbance,
-    fault::{AimedFault, Scope},
     record::{FaultRecord, Hurt, StoreRole},
     shared_state::{CutShort, Down, POLL, SharedState},
     target::{Pds, Region, SeenProcess, StoreId, TargetError},
@@ -32,24 +31,21 @@ const AFTERMATH: Duration = Duration::from_millis(300);
 pub(crate) async fn inject(
     shared: Arc<SharedState>,
     fault: usize,
-    planned: PlannedFault,
-    aim: Option<AimedFault>,
+    planned: Scheduled,
 ) -> FaultRecord {
-    let what = aim.as_ref().map_or(planned.what, |it| it.sized(planned.what));
     let mut injection = Injection {
-        record: FaultRecord::new(fault, aim.as_ref().map_or(planned.kind.name(), AimedFault::name)),
-        aim,
-        scope: None,
+        record: FaultRecord::new(fault, planned.fault.recorded_name()),
+        fault: planned.fault,
         random: ChaCha8Rng::seed_from_u64(planned.draw.into()),
         taken: Vec::new(),
         disturbance: None,
         domain: None,
-        disk_errors: DiskErrors::default(),
+
         before: Vec::new(),
         leaders_stay: false,
         shared,
     };
-    let carried_out = injection.act(what).await;
+    let carried_out = injection.act().await;
     injection.end(carried_out).await
 }
 
@@ -57,17 +53,13 @@ pub(crate) struct Injection {
     pub(crate) shared: Arc<SharedState>,
     pub(crate) record: FaultRecord,
     pub(crate) random: ChaCha8Rng,
-    /// The user's choice of victims, and those of the disturbance that is about to begin.
-    pub(crate) aim: Option<AimedFault>,
-    pub(crate) scope: Option<Scope>,
+    pub(crate) fault: Fault,
     /// The stores that this fault has down now.
     pub(crate) taken: Vec<(StoreId, Down)>,
     /// The current disturbance of this fault.
     pub(crate) disturbance: Option<Disturbance>,
     /// The name of the host or zone that this fault kills.
     pub(crate) domain: Option<String>,
-    /// The errors that disks give which this fault lets fail.
-    pub(crate) disk_errors: DiskErrors,
     /// The workload's regions when the fault began.
     pub(crate) before: Vec<Region>,
     /// True if the fault would move leaders and the target cannot.
@@ -178,21 +170,17 @@ impl Injection {
             .with(field::LENGTH_MS, length_ms);
         let request = StepRequest { at_ns: self.begin(begun), at: Instant::now() };
         let mut effect = self.domain.take().map(|domain| format!("killed {domain}"));
-        let mut noted = |(seen, description)| {
-            effect = description;
-            seen
-        };
         let target = &self.shared.target;
-        let done = match how {
-            Down::Paused => target.pause(stores.to_vec()).await,
-            Down::Killed if self.aim.as_ref().is_some_and(crate::AimedFault::deletes_pods) => {
-                target.delete_pods(stores.to_vec()).await
+        let done = match (how, self.fault.action) {
+            (Down::Paused, _) => target.pauses()?.pause(stores.to_vec()).await,
+            (_, action) if action != Verb::Kill && Down::by(action).is_some() => {
+                let ended = target.kills()?.end_by(action, stores.to_vec()).await;
+                ended.map(|(seen, description)| {
+                    effect = description.or(effect.take());
+                    seen
+                })
             }
-            Down::Killed => target.kill(stores.to_vec()).await,
-            Down::DiskFailed => {
-                target.fail_disks(stores.to_vec(), self.disk_errors).await.map(&mut noted)
-            }
-            Down::WithoutPower => target.cut_power(stores.to_vec()).await.map(&mut noted),
+            _ => target.kills()?.kill(stores.to_vec()).await,
         };
         self.shared.set_impairing(true);
         for (hurt, seen) in self.record.hurt[place..].iter_mut().zip(done.iter().flatten()) {
@@ -217,6 +205,19 @@ impl Injection {
         }
     }
 
+    /// Stores that a fault names need not have a voter of its region, and then have no role.
+    pub(crate) fn with_true_roles(
+        &self,
+        region: &Region,
+        stores: impl Iterator<Item = StoreSaid>,
+    ) -> Vec<StoreSaid> {
+        let is_named = !matches!(self.fault.victim, Who::All | Who::Cluster);
+        let has_role = |id| !is_named || region.voters.contains(&id);
+        stores
+            .map(|it| StoreSaid { role: it.role.filter(|_| it.id.is_some_and(has_role)), ..it })
+            .collect()
+    }
+
     /// Returns true if one of these stores led a region when the fault began.
     fn led_at_first(&self, stores: &[StoreId]) -> bool {
         self.before.iter().filter_map(|it| it.leader).any(|leader| stores.contains(&leader))
@@ -236,12 +237,7 @@ impl Injection {
             .with(field::STORES, stores.iter().copied().map(StoreSaid::id).collect::<Vec<_>>());
         let at_ns = self.shared.observer.record(What::FaultInvoke(begun));
         let request = StepRequest { at_ns, at: Instant::now() };
-        let done = match how {
-            Down::Paused => self.shared.target.resume(stores.to_vec()).await,
-            Down::Killed | Down::DiskFailed | Down::WithoutPower => {
-                self.shared.target.start(stores.to_vec()).await
-            }
-        };
+        let done = self.shared.bring_back(how, stores.to_vec()).await;
         let mut ended = request.seen(step, &done);
         if !self.record.regions.is_empty() {
             ended.set(field::REGIONS, self.record.regions.clone());
@@ -293,11 +289,10 @@ impl Injection {
     /// Notes how the regions changed since the fault began. A PD that this fault has down need not
     /// answer.
     pub(crate) async fn compare(&mut self) {
-        let aims_at_pd = self.aim.as_ref().is_some_and(|it| it.kind_on_pd().is_some());
-        let without_pd = aims_at_pd || self.disturbance.as_ref().is_some_and(Disturbance::hurts_pd);
+        let without_pd = self.fault.impairs_pd();
         let asked = self.shared.in_time(self.shared.target.regions());
         // Waiting for a member that is down would prolong the fault.
-        let regions = if aims_at_pd {
+        let regions = if without_pd {
             tokio::time::timeout(POLL * 5, asked).await.unwrap_or(Err(CutShort))
         } else {
             asked.await

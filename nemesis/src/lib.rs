@@ -1,10 +1,10 @@
 //! Faults: their kinds, times and victims, and the healing that always follows.
 //!
-//! Flow: fault names → [`Faults`] → [`schedule()`] (pure, seeded, part of plan.json) → [`run()`],
-//! which picks stores by role at the moment of injection, hurts a [`Target`] and gives one
-//! [`FaultRecord`] per fault. Events of a history go to the [`Observer`].
+//! Flow: fault names → [`Deck`] → [`Deck::deal`] (pure, seeded, part of plan.json) → [`run_with`],
+//! which chooses victims at the moment of injection, acts through a cluster's [`abilities`] and
+//! gives one [`FaultRecord`] per fault. Events of a history go to the [`Observer`].
 //!
-//! Each fault is defined once, by a [`FaultSpec`] next to its injection code in `families`.
+//! A [`Fault`] is a value, and a name is one row of `table`.
 //!
 //! A target pauses local processes with [`PausedProcesses`], which writes a journal first and
 //! resumes on every way out; [`heal()`] does it for a tester that was killed.
@@ -12,8 +12,10 @@
 //! This crate does not know which cluster it hurts, what the clients do, or how a history is
 //! judged.
 
+pub mod abilities;
 mod action;
 mod capability;
+mod choice;
 mod compat;
 mod disturb;
 mod disturbance;
@@ -38,19 +40,25 @@ mod select;
 mod shared_state;
 pub mod shell;
 mod spec;
+mod stored;
+mod table;
 mod target;
 
 pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
 pub use capability::{Capability, DisksToHurt, Possible};
+pub use compat::{
+    AimedFault, Aims, FailureDomain, Faults, ScheduleConfig, Target, run, run_within, schedule,
+};
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::{Place, Role};
 pub use disturbance::{ClockError, Disturbance, NetworkPlace, clock_off, clock_pace};
 pub use failpoint::{Failpoint, Requests};
-pub use families::{FaultKind, Operation};
-pub use fault::{AimedFault, Aims, Scope, Server};
-pub use faults::{Faults, FaultsError, did_you_mean};
+pub use families::Operation;
+pub use fault::{Fault, Scheduled, Scope, Server, Verb, Who};
+pub use faults::{Deck, FaultsError, did_you_mean};
 pub use injection::StepRequest;
 pub use journal::{HealReport, JournalError, heal, left_paused};
+pub use kind::FaultKind;
 pub use limits::Limits;
 pub use machine::{Machine, Whereabouts};
 pub use options::{Options, PauseHooks};
@@ -58,13 +66,13 @@ pub use paused::{PauseError, PausedProcesses, Signalled};
 pub use process::{ProcessIdentity, ProcessState, SignalError};
 pub use record::{FaultRecord, Hurt, RegionChange, StoreRole, region_change};
 pub use remote::RemoteHost;
-pub use run::{NemesisReport, Observer, run, run_with, run_within};
-pub use schedule::{FAULTS_MAX, ScheduleConfig, schedule, standard_schedule};
+pub use run::{NemesisReport, Observer, run_with};
+pub use schedule::{FAULTS_MAX, Pace, standard_schedule};
 pub use shared_state::SharedState;
 pub use spec::{
     Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost,
 };
 pub use target::{
-    BendableClocks, Capabilities, FailureDomain, Pds, Pending, Region, RegionId, SeenProcess,
-    Store, StoreId, Target, TargetError,
+    BendableClocks, Capabilities, Pds, Pending, Region, RegionId, SeenProcess, Store, StoreId,
+    TargetError,
 };

@@ -1,12 +1,9 @@
 //! The most that a schedule may do to a cluster, whatever the cluster reports while it runs.
 //!
-//! [`Limits::of`] derives them from a schedule, so that a user can consent to them, and
-//! [`run_within`](crate::run_within) enforces them.
+//! [`Limits::of_faults`] derives them from a schedule, so that a user can consent to them, and
+//! [`run_with`](crate::run_with) enforces them.
 
-use crate::{
-    action::{Action, PlannedFault, Whom},
-    families::merges,
-};
+use crate::{Fault, Scheduled, Verb, Who, families::merges, shared_state::Down};
 use serde::{Deserialize, Serialize};
 
 /// The time for observing a fault's effect before it is healed.
@@ -26,26 +23,26 @@ pub struct Limits {
 
 impl Limits {
     /// What a schedule needs on a cluster of this size. `domain` gives the number of stores that
-    /// the fault at an index of the schedule hits, where its kind would hit one.
-    pub fn of(
-        schedule: &[PlannedFault],
+    /// the fault at an index of the schedule hits, if its victim is one store, host or zone.
+    pub fn of_faults(
+        schedule: &[Scheduled],
         (stores, replicas): (u32, u32),
         domain: &dyn Fn(usize) -> u32,
     ) -> Self {
         let (mut fault_ms, mut stores_down) = (0, 0);
         let (mut voters, mut down) = (replicas, 0_u32);
-        for (index, fault) in schedule.iter().enumerate() {
-            if let Action::MaxReplicas { to } = fault.what {
+        for (index, Scheduled { fault, overlaps, .. }) in schedule.iter().enumerate() {
+            if let Verb::MaxReplicas { to } = fault.action {
                 voters = voters.max(to);
             }
-            let own = match stores_taken(fault.what, stores, voters) {
+            let own = match stores_taken(fault, stores, voters) {
                 1 => domain(index),
                 count => count,
             };
             // A fault that does not overlap waits for all earlier ones.
-            down = if fault.overlaps { down.saturating_add(own) } else { own };
+            down = if *overlaps { down.saturating_add(own) } else { own };
             stores_down = stores_down.max(down.min(stores));
-            fault_ms = held_ms(fault.what).map_or(0, |ms| ms + OBSERVE_MS).max(fault_ms);
+            fault_ms = held_ms(fault).map_or(0, |ms| ms + OBSERVE_MS).max(fault_ms);
         }
         Self { fault_ms, stores_down, stores_killed: stores_down }
     }
@@ -61,40 +58,28 @@ impl Limits {
     }
 }
 
-fn stores_taken(action: Action, stores: u32, voters: u32) -> u32 {
-    match action {
-        Action::Pause { whom, .. }
-        | Action::Kill { whom, .. }
-        | Action::DiskError { whom, .. }
-        | Action::PowerFailure { whom, .. } => match whom {
-            Whom::Leader | Whom::One => 1,
-            Whom::Two | Whom::TwoFollowers => 2,
-            Whom::All => stores,
-        },
-        Action::PauseOverlap { .. }
-        | Action::KillFollowers { .. }
-        | Action::KillLeaderLast { .. } => voters,
-        Action::MergeLagging | Action::MergeRollback { .. } | Action::Failpoint { .. } => 1,
-        _ => 0,
+fn stores_taken(fault: &Fault, stores: u32, voters: u32) -> u32 {
+    match (fault.action, fault.victim) {
+        (action, _) if action.is_choreography() => voters,
+        (Verb::MergeLagging | Verb::MergeRollback { .. } | Verb::Failpoint { .. }, _) => 1,
+        (action, victim) if Down::by(action).is_none() || victim.is_pd() => 0,
+        (_, Who::Two | Who::TwoFollowers) => 2,
+        (_, Who::All) => stores,
+        _ => 1,
     }
 }
 
 /// The time for which an action impairs a server, with its waits for the cluster. `None` for a
 /// mere request to PD.
-fn held_ms(action: Action) -> Option<u64> {
-    Some(match action {
-        Action::PauseOverlap { election_wait_ms_max, serve_ms: step_ms, length_ms }
-        | Action::KillFollowers { election_wait_ms_max, alone_ms: step_ms, length_ms } => {
-            election_wait_ms_max + step_ms + length_ms
+fn held_ms(fault: &Fault) -> Option<u64> {
+    Some(match fault.action {
+        Verb::PauseOverlap { election_ms, serve_ms: step_ms }
+        | Verb::KillFollowers { election_ms, alone_ms: step_ms } => {
+            election_ms + step_ms + fault.length_ms
         }
-        Action::MergeLagging => merges::MERGE_PATIENCE.as_millis() as u64,
-        Action::MergeRollback { election_wait_ms_max } => election_wait_ms_max + merges::SERVES_MS,
-        Action::TransferLeader
-        | Action::MoveReplica
-        | Action::MaxReplicas { .. }
-        | Action::Split
-        | Action::Merge
-        | Action::TransferPdLeader => return None,
-        _ => action.expected_ms(),
+        Verb::MergeLagging => merges::MERGE_PATIENCE.as_millis() as u64,
+        Verb::MergeRollback { election_ms } => election_ms + merges::SERVES_MS,
+        _ if fault.is_change_at_pd() => return None,
+        _ => fault.expected_ms(),
     })
 }

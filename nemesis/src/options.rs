@@ -1,6 +1,6 @@
 //! How a schedule is executed, beyond its faults.
 
-use crate::{fault::Aims, limits::Limits};
+use crate::limits::Limits;
 use futures::future::BoxFuture;
 use std::sync::Arc;
 
@@ -8,8 +8,6 @@ use std::sync::Arc;
 #[derive(Default)]
 #[non_exhaustive]
 pub struct Options {
-    /// The aimed faults.
-    pub aims: Aims,
     /// A fault that would exceed these takes fewer stores or none, or ends early.
     pub limits: Option<Limits>,
     /// True if leaders and replicas move to the stores that have had the fewest turns as leader.

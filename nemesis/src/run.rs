@@ -1,21 +1,20 @@
 //! Carries out a schedule: begins each fault when it is due, ends all of them, heals what is left.
 //!
-//! In: planned faults, a [`Target`], an [`Observer`] (the run), and a switch that ends it early.
+//! In: planned faults, a [`Cluster`], an [`Observer`] (the run), and a switch that ends it early.
 //! Out: a [`NemesisReport`]. Invariants:
 //! - on return every store runs again and the number of replicas is the one found, or the report
 //!   says what failed;
-//! - if the future of [`run()`] is dropped or panics, every paused process is resumed at once;
+//! - if the future of [`run_with`] is dropped or panics, every paused process is resumed at once;
 //! - every wait also ends when the switch is thrown.
 
 use crate::{
-    action::{Action, PlannedFault},
-    fault::Aims,
+    Scheduled, Verb,
+    abilities::Cluster,
     injection::inject,
-    limits::Limits,
     options::Options,
     record::FaultRecord,
     shared_state::{CutShort, POLL, SharedState},
-    target::{ResumeOnDrop, Target},
+    target::ResumeOnDrop,
 };
 use futures::{FutureExt, future::BoxFuture};
 use histories::What;
@@ -91,35 +90,11 @@ pub struct NemesisReport {
     pub unhealed: Vec<String>,
 }
 
-/// Carries out a schedule against a target. Returns when its last fault is healed, or soon after
-/// `stop` turns true.
-pub fn run(
-    schedule: &[PlannedFault],
-    target: Arc<dyn Target>,
-    observer: Arc<dyn Observer>,
-    stop: watch::Receiver<bool>,
-) -> BoxFuture<'_, NemesisReport> {
-    run_within(schedule, Aims::new(), None, target, observer, stop)
-}
-
-/// Like [`run()`], with aimed faults. A fault that would exceed the limits takes fewer stores or
-/// none, or ends early.
-pub fn run_within(
-    schedule: &[PlannedFault],
-    aims: Aims,
-    limits: Option<Limits>,
-    target: Arc<dyn Target>,
-    observer: Arc<dyn Observer>,
-    stop: watch::Receiver<bool>,
-) -> BoxFuture<'_, NemesisReport> {
-    run_with(schedule, Options { aims, limits, ..Options::default() }, target, observer, stop)
-}
-
-/// Like [`run()`], with options.
+/// Executes a schedule. Returns when its last fault is healed, or soon after `stop` turns true.
 pub fn run_with(
-    schedule: &[PlannedFault],
+    schedule: &[Scheduled],
     options: Options,
-    target: Arc<dyn Target>,
+    target: Arc<dyn Cluster>,
     observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
 ) -> BoxFuture<'_, NemesisReport> {
@@ -127,19 +102,19 @@ pub fn run_with(
         // Declared first, thus dropped last: after the tasks that could still hurt a store.
         let guard = ResumeOnDrop::new(Arc::clone(&target));
         let changes_replicas =
-            schedule.iter().any(|fault| matches!(fault.what, Action::MaxReplicas { .. }));
-        let aims = options.aims.clone();
-        let shared = Arc::new(SharedState::new(target, observer, stop).with(options));
+            schedule.iter().any(|it| matches!(it.fault.action, Verb::MaxReplicas { .. }));
+
+        let shared = Arc::new(SharedState::on(target, observer, stop).with(options));
         if changes_replicas {
             shared.note_initial_replicas().await;
         }
         let mut faults = Faults::new(Arc::clone(&shared));
-        let refused = faults.carry_out(schedule, aims).await;
+        let refused = faults.carry_out(schedule).await;
         faults.finish_all().await;
         let mut records = faults.records;
         for (fault, planned) in schedule.iter().enumerate() {
             records.entry(fault).or_insert_with(|| {
-                FaultRecord::not_injected(fault, planned.kind.name(), refused.clone())
+                FaultRecord::not_injected(fault, planned.fault.recorded_name(), refused.clone())
             });
         }
         let unhealed = shared.heal("healed").await;
@@ -163,7 +138,7 @@ impl Faults {
     }
 
     /// Begins fault after fault. Returns the reason that the remaining faults were not begun.
-    async fn carry_out(&mut self, schedule: &[PlannedFault], mut aims: Aims) -> String {
+    async fn carry_out(&mut self, schedule: &[Scheduled]) -> String {
         let start = Instant::now();
         let mut origin = start;
         for (fault, planned) in schedule.iter().enumerate() {
@@ -193,14 +168,14 @@ impl Faults {
                 () = tokio::time::sleep_until(origin + begin) => {}
                 () = self.shared.stop_requested() => return ENDED.into(),
             }
-            let aim = aims.remove(&fault);
-            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned, aim));
-            self.places.insert(task.id(), (fault, planned.kind.name()));
+
+            let task = self.tasks.spawn(inject(self.shared.for_one_fault(), fault, *planned));
+            self.places.insert(task.id(), (fault, planned.fault.recorded_name()));
             if planned.required {
                 self.finish_all().await;
                 let record = self.records.get(&fault);
                 if record.is_none_or(|record| record.error.is_some()) {
-                    return format!("the preceding {} failed", planned.kind.name());
+                    return format!("the preceding {} failed", planned.fault.recorded_name());
                 }
             }
         }

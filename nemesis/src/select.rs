@@ -5,7 +5,7 @@
 //! Pure.
 
 use crate::{
-    action::Whom,
+    Who,
     disturbance::NetworkPlace,
     shared_state::LeadersHurt,
     target::{Region, StoreId},
@@ -17,9 +17,9 @@ use std::{
 };
 
 /// Draws a region and stores of the wanted roles. Stores that are down are not drawn, nor is a
-/// region whose leader is unknown or down.
+/// region whose leader is unknown or down. For any other victim it gives the leader.
 pub(crate) fn choose(
-    whom: Whom,
+    whom: Who,
     regions: &[Region],
     down: &BTreeSet<StoreId>,
     random: &mut impl RngExt,
@@ -32,11 +32,9 @@ pub(crate) fn choose(
             region.voters.iter().copied().filter(|store| !down.contains(store)).collect();
         voters.shuffle(random);
         let wanted = match whom {
-            Whom::Leader => return Some((region.clone(), vec![leader])),
-            Whom::All => voters.len(),
-            Whom::One => 1,
-            Whom::Two => 2,
-            Whom::TwoFollowers => {
+            Who::One => 1,
+            Who::Two => 2,
+            Who::TwoFollowers => {
                 voters.retain(|store| *store != leader);
                 // Stores that lead another region of the workload are taken only if there are no
                 // others.
@@ -45,6 +43,7 @@ pub(crate) fn choose(
                 });
                 2
             }
+            _ => return Some((region.clone(), vec![leader])),
         };
         voters.truncate(wanted);
         (voters.len() == wanted).then(|| (region.clone(), voters))
@@ -185,7 +184,7 @@ mod tests {
     }
 
     fn draws(
-        whom: Whom,
+        whom: Who,
         regions: &[Region],
         down: &[StoreId],
     ) -> Vec<Option<(Region, Vec<StoreId>)>> {
@@ -198,34 +197,34 @@ mod tests {
     #[test]
     fn roles_are_kept() {
         let regions = [region(1, 10, &[10, 11, 12, 13, 14])];
-        for (_, stores) in draws(Whom::TwoFollowers, &regions, &[]).into_iter().flatten() {
+        for (_, stores) in draws(Who::TwoFollowers, &regions, &[]).into_iter().flatten() {
             assert_eq!(stores.len(), 2);
             assert!(!stores.contains(&10) && stores[0] != stores[1]);
         }
-        for (_, stores) in draws(Whom::Leader, &regions, &[]).into_iter().flatten() {
+        for (_, stores) in draws(Who::Leader, &regions, &[]).into_iter().flatten() {
             assert_eq!(stores, [10]);
         }
         let any: BTreeSet<_> =
-            draws(Whom::Two, &regions, &[]).into_iter().flatten().flat_map(|it| it.1).collect();
+            draws(Who::Two, &regions, &[]).into_iter().flatten().flat_map(|it| it.1).collect();
         assert_eq!(any.into_iter().collect::<Vec<_>>(), [10, 11, 12, 13, 14], "all are drawn");
     }
 
     #[test]
     fn who_is_down_is_not_hurt_again() {
         let regions = [region(1, 10, &[10, 11, 12])];
-        assert!(draws(Whom::One, &regions, &[10]).iter().all(Option::is_none), "no leader runs");
-        assert!(draws(Whom::TwoFollowers, &regions, &[11]).iter().all(Option::is_none));
-        for (_, stores) in draws(Whom::Two, &regions, &[11]).into_iter().flatten() {
+        assert!(draws(Who::One, &regions, &[10]).iter().all(Option::is_none), "no leader runs");
+        assert!(draws(Who::TwoFollowers, &regions, &[11]).iter().all(Option::is_none));
+        for (_, stores) in draws(Who::Two, &regions, &[11]).into_iter().flatten() {
             assert!(!stores.contains(&11));
         }
         let two = [region(1, 10, &[10, 11, 12]), region(2, 20, &[20, 21, 22])];
-        assert!(draws(Whom::Leader, &two, &[10]).iter().flatten().all(|it| it.0.id == 2));
+        assert!(draws(Who::Leader, &two, &[10]).iter().flatten().all(|it| it.0.id == 2));
     }
 
     #[test]
     fn followers_that_lead_nothing_come_first() {
         let regions = [region(1, 10, &[10, 11, 12, 13]), region(2, 11, &[11, 12, 13])];
-        let of_first = draws(Whom::TwoFollowers, &regions, &[]).into_iter().flatten();
+        let of_first = draws(Who::TwoFollowers, &regions, &[]).into_iter().flatten();
         for (_, stores) in of_first.filter(|(region, _)| region.id == 1) {
             assert!(!stores.contains(&11), "{stores:?}");
         }

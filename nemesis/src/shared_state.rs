@@ -6,13 +6,15 @@
 //! another one paused.
 
 use crate::{
+    Verb,
+    abilities::Cluster,
     disturbance::{Disturbance, NetworkPlace},
     options::Options,
     process::ProcessState,
     record::FaultRecord,
     run::Observer,
     select::majority_runs,
-    target::{Region, RegionId, StoreId, Target, TargetError},
+    target::{Region, RegionId, SeenProcess, StoreId, TargetError},
 };
 use histories::{
     FaultEvent, FaultStep, What,
@@ -46,6 +48,17 @@ impl Down {
     pub(crate) const ALL: [Self; 4] =
         [Self::Paused, Self::Killed, Self::DiskFailed, Self::WithoutPower];
 
+    /// How an action leaves its victims, if it takes them down in one step.
+    pub(crate) fn by(action: Verb) -> Option<Self> {
+        match action.stored_as() {
+            Verb::Pause => Some(Self::Paused),
+            Verb::Kill => Some(Self::Killed),
+            Verb::DiskError(_) => Some(Self::DiskFailed),
+            Verb::PowerFailure => Some(Self::WithoutPower),
+            _ => None,
+        }
+    }
+
     /// The names of its steps in a history: the one that hurts, and the one that heals.
     pub(crate) fn steps(self) -> (FaultStep, FaultStep) {
         match self {
@@ -67,7 +80,7 @@ impl Down {
 
 /// The state shared by all faults of a run, those of a schedule or those of a scenario.
 pub struct SharedState {
-    pub(crate) target: Arc<dyn Target>,
+    pub(crate) target: Arc<dyn Cluster>,
     pub(crate) observer: Arc<dyn Observer>,
     stop: watch::Receiver<bool>,
     records: Arc<Mutex<Records>>,
@@ -79,8 +92,8 @@ pub struct SharedState {
 #[derive(Default)]
 struct Records {
     down: BTreeMap<StoreId, Down>,
-    /// The disturbance of each fault.
-    disturbed: BTreeMap<usize, Disturbance>,
+    /// The disturbances of each fault, one for each victim.
+    disturbed: BTreeMap<usize, Vec<Disturbance>>,
     in_force: BTreeMap<usize, InForce>,
     replicas: Option<Replicas>,
     leaders_hurt: LeadersHurt,
@@ -98,7 +111,7 @@ pub(crate) struct LeadersHurt {
 impl Records {
     /// The stores that no further fault can pause or kill.
     fn out_of_reach(&self) -> BTreeSet<StoreId> {
-        let frozen = self.disturbed.values().filter_map(Disturbance::freezes);
+        let frozen = self.disturbed.values().flatten().filter_map(Disturbance::freezes);
         self.down.keys().copied().chain(frozen).collect()
     }
 }
@@ -116,8 +129,8 @@ struct Replicas {
 
 impl SharedState {
     /// The state before the first fault. `stop` turns true when the run is to end.
-    pub fn new(
-        target: Arc<dyn Target>,
+    pub fn on(
+        target: Arc<dyn Cluster>,
         observer: Arc<dyn Observer>,
         stop: watch::Receiver<bool>,
     ) -> Self {
@@ -131,7 +144,7 @@ impl SharedState {
 
     /// A handle on the same state, with a deadline of its own.
     pub(crate) fn for_one_fault(&self) -> Arc<Self> {
-        let fresh = Self::new(self.target.clone(), self.observer.clone(), self.stop.clone());
+        let fresh = Self::on(self.target.clone(), self.observer.clone(), self.stop.clone());
         Arc::new(Self {
             records: Arc::clone(&self.records),
             options: Arc::clone(&self.options),
@@ -235,9 +248,9 @@ impl SharedState {
         let mut records = self.records();
         let fresh = InForce { name: record.name, majority_left: true };
         records.in_force.entry(record.fault).or_insert(fresh);
-        let cuts = records.disturbed.values().flat_map(Disturbance::cuts).copied();
+        let cuts = records.disturbed.values().flatten().flat_map(Disturbance::cuts).copied();
         let cuts: BTreeSet<(NetworkPlace, NetworkPlace)> = cuts.collect();
-        let out = records.disturbed.values().filter_map(Disturbance::takes_out);
+        let out = records.disturbed.values().flatten().filter_map(Disturbance::takes_out);
         let out = records.down.keys().copied().chain(out).collect();
         if !majority_runs(regions, &out, &cuts) {
             records.in_force.values_mut().for_each(|fault| fault.majority_left = false);
@@ -281,8 +294,8 @@ impl SharedState {
     }
 
     /// Notes the disturbance that a fault is about to begin.
-    pub(crate) fn note_disturbed(&self, fault: usize, disturbance: &Disturbance) {
-        self.records().disturbed.insert(fault, disturbance.clone());
+    pub(crate) fn note_disturbed(&self, fault: usize, each: Vec<Disturbance>) {
+        self.records().disturbed.insert(fault, each);
     }
 
     /// Notes that a fault's disturbance is over.
@@ -292,7 +305,7 @@ impl SharedState {
 
     /// Notes the number of replicas to restore at the end of the run.
     pub(crate) async fn note_initial_replicas(&self) {
-        match self.target.max_replicas().await {
+        match async { self.target.operators()?.max_replicas().await }.await {
             Ok(initial) => self.note_replicas(initial, initial),
             Err(error) => tracing::warn!(%error, "the number of replicas is not known"),
         }
@@ -336,16 +349,8 @@ impl SharedState {
             for store in stores {
                 let step =
                     FaultEvent::new(how.steps().1).with(field::STORES, vec![StoreSaid::id(store)]);
-                let healed = self
-                    .heal_step(step, || async move {
-                        let heal = match how {
-                            Down::Paused => self.target.resume(vec![store]),
-                            _ => self.target.start(vec![store]),
-                        };
-                        heal.await.map(|_| ())
-                    })
-                    .await;
-                match healed {
+                let heal = || async move { self.bring_back(how, vec![store]).await.map(drop) };
+                match self.heal_step(step, heal).await {
                     Ok(()) => self.give_back(&[store]),
                     Err(error) => {
                         unhealed.push(format!("store-{store} could not be {verb}: {error}"));
@@ -357,7 +362,8 @@ impl SharedState {
             let step = FaultEvent::new(FaultStep::MaxReplicas)
                 .with(field::FROM, u64::from(wanted))
                 .with(field::TO, u64::from(initial));
-            match self.heal_step(step, || self.target.set_max_replicas(initial)).await {
+            let restore = || async { self.target.operators()?.set_max_replicas(initial).await };
+            match self.heal_step(step, restore).await {
                 Ok(()) => _ = self.want_replicas(initial),
                 Err(error) => unhealed
                     .push(format!("max-replicas is {wanted} and could not be restored: {error}")),
@@ -366,13 +372,25 @@ impl SharedState {
         unhealed
     }
 
+    pub(crate) async fn bring_back(
+        &self,
+        how: Down,
+        stores: Vec<StoreId>,
+    ) -> Result<Vec<SeenProcess>, TargetError> {
+        match how {
+            Down::Paused => self.target.pauses()?.resume(stores).await,
+            _ => self.target.kills()?.start(stores).await,
+        }
+    }
+
     /// Ends every disturbance that is left. Returns the failures in sentences.
     async fn end_disturbances(&self) -> Vec<String> {
         let left = self.records().disturbed.clone();
         let mut unhealed = Vec::new();
-        for (fault, disturbance) in left {
-            let (_, step) = disturbance.steps();
-            let restore = || async { self.target.end_disturbance(fault).await.map(|_| ()) };
+        for (fault, each) in left {
+            let (_, step) = each[0].steps();
+            let restore =
+                || async { self.target.disturbances()?.end_disturbance(fault).await.map(|_| ()) };
             match self.heal_step(FaultEvent::new(step.clone()), restore).await {
                 Ok(()) => self.note_disturbance_ended(fault),
                 Err(error) => unhealed.push(format!("{} failed: {error}", step.name())),

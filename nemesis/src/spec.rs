@@ -1,12 +1,14 @@
-//! The specification of a fault: everything that the rest of the program knows about it.
-//!
-//! Each fault has one [`FaultSpec`], next to its injection code in `families`. No field has a
-//! default, so a new fault cannot be left out of help, validation, fuzzing or coverage by accident.
+//! What a name of `--nemesis` stands for: a fault, the smallest cluster for it, and its weight in
+//! searches. `table` lists the named ones, and `fault::syntax` reads aimed ones.
 
-use crate::{action::Action, capability::Capability, draw::Draw};
+use crate::{
+    Capability, Fault, Verb, Who,
+    fault::{size::Size, verb::Traits},
+    table::TABLE,
+};
 
-/// The definition of one kind of fault.
-#[derive(Debug, Clone, Copy)]
+/// The definition of one name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FaultSpec {
     /// The name on the command line, in plans and in histories.
@@ -27,8 +29,91 @@ pub struct FaultSpec {
     pub search: Search,
     /// The observation without which the fault does not count.
     pub confirmed_by: Confirmation,
-    /// Draws the fault's parameters from the seed.
-    pub(crate) draw: fn(&mut Draw<'_>) -> Action,
+    /// The fault, without the length and sizes that a schedule draws.
+    pub fault: Fault,
+    /// The size that replaces a drawn one.
+    pub(crate) size: Option<Size>,
+}
+
+impl FaultSpec {
+    /// Every named fault.
+    pub fn all() -> &'static [Self] {
+        &TABLE
+    }
+
+    /// The named faults that searches choose from. The others need hosts, zones or pods.
+    pub fn searchable() -> impl Iterator<Item = &'static Self> + Clone {
+        TABLE.iter().filter(|it| it.search.weight > 0)
+    }
+
+    /// The searchable faults by family. Within a family, those that kill stores come last.
+    pub fn by_family() -> Vec<&'static Self> {
+        let mut all: Vec<_> = Self::searchable().collect();
+        all.sort_by_key(|it| (it.family, it.fault.requires(Capability::Kill)));
+        all
+    }
+
+    /// Returns the definition of a named or aimed fault.
+    pub fn named(name: &str) -> Option<Self> {
+        let name = name.trim();
+        TABLE.iter().find(|it| it.name == name).copied().or_else(|| Self::aimed(name).ok())
+    }
+
+    /// Returns the row with this victim and this action, whatever its size.
+    pub fn of(action: Verb, victim: Who) -> Option<&'static Self> {
+        let kind = std::mem::discriminant::<Verb>;
+        TABLE.iter().find(|it| kind(&it.fault.action) == kind(&action) && it.fault.victim == victim)
+    }
+
+    pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {
+        let fault = Fault::new(name, action, victim);
+        let Traits { family, requires, confirmed_by, .. } = fault.traits();
+        let victims = Victims::ByRole(match victim {
+            _ if victim.is_pd() => &[Victim::Pd],
+            Who::Leader => &[Victim::Leader],
+            Who::Follower | Who::TwoFollowers => &[Victim::Follower],
+            Who::Two => &[Victim::Follower, Victim::Both],
+            Who::All => &[Victim::Both],
+            Who::Cluster => &[Victim::Nobody],
+            _ => &[Victim::Leader, Victim::Follower],
+        });
+        Self {
+            name,
+            description: "",
+            family,
+            requires,
+            topology: Topology::ANY,
+            voters_lost: fault.voters_lost(),
+            victims,
+            search: Search { weight: 0, guided: (Layer::Outage, 1), nightly: false },
+            confirmed_by,
+            fault,
+            size: None,
+        }
+    }
+
+    pub(crate) fn about(self, description: &'static str) -> Self {
+        Self { description, ..self }
+    }
+
+    pub(crate) fn on(self, topology: Topology) -> Self {
+        Self { topology, ..self }
+    }
+
+    pub(crate) fn searched(self, weight: usize, guided: (Layer, u64)) -> Self {
+        Self { search: Search { weight, guided, ..self.search }, ..self }
+    }
+
+    pub(crate) fn nightly(self) -> Self {
+        Self { search: Search { nightly: true, ..self.search }, ..self }
+    }
+
+    /// Gives the roles of victims that are drawn, or that the action's steps choose.
+    pub(crate) fn hitting(self, roles: &'static [Victim]) -> Self {
+        let how =
+            if self.fault.action.is_choreography() { Victims::EachLeader } else { Victims::ByRole };
+        Self { victims: how(roles), ..self }
+    }
 }
 
 /// The part of the system that a fault is injected into.

@@ -1,19 +1,11 @@
-//! The trait [`Target`]: the operations that a nemesis needs of the cluster it hurts.
+//! What a cluster tells a nemesis through its [abilities](crate::abilities).
 //!
-//! A target names its stores and the workload's regions, and carries out requests on them. It
-//! states its limits in advance ([`Target::capabilities`]), so that a plan can refuse a fault.
 //! Stores are named by id everywhere. The answer to a fault is the *observed* state of the process,
 //! not the fact that a signal was sent.
 
 #![expect(clippy::disallowed_types, reason = "the time of a signal to a real process")]
 
-use crate::{
-    action::DiskErrors,
-    disturbance::{Disturbance, NetworkPlace},
-    families::Operation,
-    fault::{Scope, Server},
-    process::ProcessState,
-};
+use crate::{abilities::Cluster, process::ProcessState};
 use serde::Serialize;
 use std::{pin::Pin, sync::Arc, time::Instant};
 use thiserror::Error;
@@ -67,25 +59,6 @@ pub struct Pds {
     pub count: u32,
     /// The leader, counted from 1; `None` = nobody leads now.
     pub leader: Option<u32>,
-}
-
-/// Servers that fail together: those of a host, or of a zone.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct FailureDomain {
-    /// The domain in words: `host 10.0.1.5`.
-    pub name: String,
-    /// Its stores.
-    pub stores: Vec<StoreId>,
-    /// One of its PD members. When the fault kills that one, the target kills the others too.
-    pub pd: Option<NetworkPlace>,
-}
-
-impl FailureDomain {
-    /// Creates a domain.
-    pub fn new(name: String, stores: Vec<StoreId>, pd: Option<NetworkPlace>) -> Self {
-        Self { name, stores, pd }
-    }
 }
 
 /// The clocks of a target's processes that can be bent.
@@ -155,161 +128,14 @@ pub enum TargetError {
     Failed(String),
 }
 
-/// A cluster that a nemesis can hurt. Every call is bounded in time by the target.
-///
-/// A list of stores in a call is treated in the same instant, and the answer has the same order.
-pub trait Target: Send + Sync {
-    /// The target's capabilities.
-    fn capabilities(&self) -> Capabilities;
-
-    /// The target's stores.
-    fn stores(&self) -> Pending<'_, Vec<Store>>;
-
-    /// The regions that hold the workload's keys.
-    fn regions(&self) -> Pending<'_, Vec<Region>>;
-
-    /// Pauses stores (SIGSTOP) and waits until each is seen stopped or gone.
-    fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
-
-    /// Resumes stores (SIGCONT) and waits until each is seen running or gone. A store that runs is
-    /// left as it is.
-    fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
-
-    /// Kills stores (SIGKILL) and waits until each is gone.
-    fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
-
-    /// Ends stores by deleting their pods. [`Self::start`] then waits for the new ones.
-    fn delete_pods(&self, _stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        Box::pin(async { Err(TargetError::Unsupported("delete pods")) })
-    }
-
-    /// The servers that a fault kills together with one store; `None` = only that store.
-    fn failure_domain(&self, _fault: usize, _store: StoreId) -> Option<FailureDomain> {
-        None
-    }
-
-    /// Starts killed stores again, on their old data and address, and waits until each serves. A
-    /// store that runs is left as it is.
-    fn start(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
-
-    /// Asks PD to move a region's leader to a store with a voter of the region. Does not wait for
-    /// the move.
-    fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()>;
-
-    /// Asks PD to move a region's replica from one store to another one. Does not wait for the
-    /// move.
-    fn move_replica(&self, region: RegionId, from: StoreId, to: StoreId) -> Pending<'_, ()>;
-
-    /// Asks PD to remove a region's replica from a store. Does not wait for that.
-    fn remove_replica(&self, _region: RegionId, _from: StoreId) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("remove replicas")) })
-    }
-
-    /// The number of replicas that PD wants of a region.
-    fn max_replicas(&self) -> Pending<'_, u32>;
-
-    /// Tells PD the number of replicas that a region shall have. Does not wait for them.
-    fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()>;
-
-    /// Asks PD to split a region in the middle of its keys. Does not wait for the split. A region
-    /// with fewer than two keys stays as it is.
-    fn split(&self, _region: RegionId) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("split regions")) })
-    }
-
-    /// Asks PD to merge a region into a neighbour. Does not wait for the merge.
-    fn merge(&self, _source: RegionId, _target: RegionId) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("merge regions")) })
-    }
-
-    /// Lets PD forget what it wants of a region now.
-    fn cancel_operator(&self, _region: RegionId) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("cancel PD operators")) })
-    }
-
-    /// Withdraws a transfer, move, split or merge that did not finish, if that would block later
-    /// requests for the region.
-    fn withdraw_request(&self, _region: RegionId) -> Pending<'_, ()> {
-        Box::pin(async { Ok(()) })
-    }
-
-    /// PD's members.
-    fn pds(&self) -> Pending<'_, Pds> {
-        Box::pin(async { Ok(Pds { count: 1, leader: Some(1) }) })
-    }
-
-    /// Asks the leader of several PDs to let another one lead, and waits for that. Returns the
-    /// change in words; `None` = there was none in time.
-    fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
-        Box::pin(async { Err(TargetError::Unsupported("transfer PD's leadership")) })
-    }
-
-    /// Lets the disks of stores give errors, waits until that has ended the stores, and returns
-    /// their observed states, and the errors in words; `None` = there was none. [`Target::start`]
-    /// gives them disks that work.
-    fn fail_disks(
-        &self,
-        _stores: Vec<StoreId>,
-        _errors: DiskErrors,
-    ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async { Err(TargetError::Unsupported("inject disk errors")) })
-    }
-
-    /// Kills stores, waits until each is gone, and takes from their disks what was not synced.
-    /// Returns what that was, in words; `None` = nothing.
-    fn cut_power(&self, _stores: Vec<StoreId>) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async { Err(TargetError::Unsupported("simulate a power failure")) })
-    }
-
-    /// Disturbs network, disks, clocks or PD on behalf of a fault.
-    fn disturb(&self, _fault: usize, _what: Disturbance) -> Pending<'_, ()> {
-        Box::pin(async {
-            Err(TargetError::Unsupported("inject network, disk, clock or PD faults"))
-        })
-    }
-
-    /// The servers that aimed faults can name.
-    fn servers(&self) -> Pending<'_, Vec<Server>> {
-        Box::pin(async { Err(TargetError::Unsupported("aim faults")) })
-    }
-
-    /// Like [`Self::disturb`], for all servers or links of a scope.
-    fn disturb_within(&self, _fault: usize, _what: Disturbance, _scope: Scope) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("aim faults")) })
-    }
-
-    /// Returns true if a disturbance throttles a disk that other servers use too.
-    fn hits_shared_disk(&self, _what: &Disturbance) -> bool {
-        false
-    }
-
-    /// Checks that an operation makes sense and is safe now. The error gives the reason if not.
-    fn may_operate(&self, _operation: Operation, _store: Option<StoreId>) -> Pending<'_, ()> {
-        Box::pin(async { Err(TargetError::Unsupported("perform administrative operations")) })
-    }
-
-    /// Returns true once a fault's disturbance has had the effect that the fault waits for.
-    fn has_taken_effect(&self, _fault: usize) -> Pending<'_, bool> {
-        Box::pin(async { Ok(false) })
-    }
-
-    /// Ends a fault's disturbance. Returns its observed effect in words; `None` = it had none.
-    fn end_disturbance(&self, _fault: usize) -> Pending<'_, Option<String>> {
-        Box::pin(async { Ok(None) })
-    }
-
-    /// Resumes every paused store, at once and without a runtime: the last way out.
-    fn resume_all_now(&self);
-}
-
 /// Resumes everything at the end of its scope, unless it was disarmed.
 pub(crate) struct ResumeOnDrop {
-    target: Arc<dyn Target>,
+    target: Arc<dyn Cluster>,
     armed: bool,
 }
 
 impl ResumeOnDrop {
-    pub(crate) fn new(target: Arc<dyn Target>) -> Self {
+    pub(crate) fn new(target: Arc<dyn Cluster>) -> Self {
         Self { target, armed: true }
     }
 

@@ -10,7 +10,7 @@ use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, probe_names};
 use clap::Args;
 use cluster::read_mode::ReadMode;
 use histories::Shard;
-use nemesis::Faults;
+use nemesis::Deck;
 use plan::config::{ApiVersion, ClientName, Config, DefectSpec, TargetConfig, WorkloadName};
 use std::{path::PathBuf, time::Duration};
 use targets::survey::{reject_bad_settings, surveyed};
@@ -151,11 +151,7 @@ impl FuzzArgs {
             profile = FuzzProfile::broad();
         }
         if !self.nemesis.is_empty() {
-            Faults::parse(&self.nemesis).map_err(Failure::usage)?;
-            if let Some(aimed) = self.nemesis.iter().find(|it| it.contains('@')) {
-                let why = format!("a search draws its own victims: use test for --nemesis {aimed}");
-                return Err(Failure::usage(why));
-            }
+            Deck::parse(&self.nemesis).map_err(Failure::usage)?;
             profile.faults.clone_from(&self.nemesis);
         }
         if !self.client.is_empty() {

@@ -1,7 +1,7 @@
 //! `nemeses`: the faults, what each needs, and the targets that offer it.
 
 use crate::failure::Exit;
-use nemesis::{AimedFault, Capability, FaultKind};
+use nemesis::{Capability, Deck, Family, FaultSpec, Verb, Who};
 use plan::{
     can_suffer,
     config::{AttachConfig, BinariesConfig, PlaygroundConfig, TargetConfig},
@@ -28,10 +28,10 @@ pub fn command(matrix: bool, reference: bool) -> Exit {
 fn list(width: usize) -> Vec<String> {
     let targets = targets();
     let mut groups: Vec<(String, Vec<(&str, String)>)> = Vec::new();
-    for kind in FaultKind::ALL {
+    for kind in FaultSpec::all() {
         let offered = offered(kind, &targets);
         let needs = kind.needs().map_or_else(String::new, |needs| format!(" Needs {needs}."));
-        let fault = (kind.name(), format!("{}{needs}", kind.effect()));
+        let fault = (kind.name, format!("{}{needs}", kind.description));
         match groups.iter_mut().find(|(heading, _)| *heading == offered) {
             Some((_, faults)) => faults.push(fault),
             None => groups.push((offered, vec![fault])),
@@ -41,27 +41,15 @@ fn list(width: usize) -> Vec<String> {
     groups[0].1.extend([("mix", all.to_owned()), ("none", "No fault.".to_owned())]);
     let loss =
         "Kills a leader's store for good; PD must replace its replicas. Needs a spare store.";
-    groups.push(("embedded, binaries".into(), vec![(nemesis::Faults::LOSE_STORE, loss.into())]));
-    let host = "Kills all stores and PD members on one host, and restarts them.";
-    let zone = "Kills all stores and PD members in one zone, and restarts them. Also with --zones.";
-    let domains = nemesis::Faults::DOMAINS.into_iter().zip([host.into(), zone.into()]);
-    groups.push((
-        "attach with --tiup-cluster or --topology (docs/hosts.md has more)".into(),
-        domains.collect(),
-    ));
-    let deletion = "Deletes one store's pod, and waits for the new one.".to_owned();
-    groups.push((
-        "attach with --kubernetes (docs/kubernetes.md has more)".into(),
-        vec![(nemesis::Faults::DELETE_POD, deletion)],
-    ));
-    let action = |(name, sizes): (&str, &[&str])| match sizes {
+    groups.push(("embedded, binaries".into(), vec![(Deck::LOSE_STORE, loss.into())]));
+    let action = |&(name, _, sizes): &(&str, Verb, &[&str])| match sizes {
         [] => name.to_owned(),
         _ => format!("{name} ({})", sizes.join(" or ")),
     };
-    let actions: Vec<_> = AimedFault::actions().map(action).collect();
+    let actions: Vec<_> = Verb::WORDS.iter().map(action).collect();
     groups.push((
         "ACTION@VICTIM[=SIZE] aims a fault (docs/experiments.md)".into(),
-        vec![("ACTION (SIZE)", actions.join(", ")), ("VICTIM", AimedFault::VICTIMS.into())],
+        vec![("ACTION (SIZE)", actions.join(", ")), ("VICTIM", Who::FORMS.into())],
     ));
     let mut lines = vec![
         "Faults for --nemesis NAME[,NAME…], grouped by the targets that support them".to_owned(),
@@ -82,7 +70,13 @@ fn list(width: usize) -> Vec<String> {
 }
 
 /// The names of the targets that offer a fault, with their conditions.
-fn offered(kind: FaultKind, targets: &[TargetConfig]) -> String {
+fn offered(kind: &FaultSpec, targets: &[TargetConfig]) -> String {
+    if kind.fault.victim.is_domain() {
+        return "attach with --tiup-cluster or --topology (docs/hosts.md has more)".into();
+    }
+    if kind.fault.action == Verb::DeletePod {
+        return "attach with --kubernetes (docs/kubernetes.md has more)".into();
+    }
     let with_condition = |target: &TargetConfig| match rights(kind, target, User::Any) {
         "–" => None,
         "command" => Some(format!("{} (with --kill-command)", target.name())),
@@ -108,25 +102,27 @@ enum User {
 }
 
 /// Returns what a fault needs on a target, for a user.
-fn rights(kind: FaultKind, target: &TargetConfig, user: User) -> &'static str {
-    let signals = kind.requires(Capability::Pause) && !kind.kills();
+fn rights(kind: &FaultSpec, target: &TargetConfig, user: User) -> &'static str {
+    let needs = |capability| kind.fault.requires(capability);
+    let needs_groups = needs(Capability::Freezer) || needs(Capability::Memory);
+    let signals = needs(Capability::Pause) && !needs(Capability::Kill);
     match target.capabilities() {
-        _ if can_suffer(target, kind.name()).is_err() => "–",
-        it if it.controls_tikv() && kind.requires(Capability::Failpoints) => "failpoints",
-        it if it.controls_tikv() && kind.requires(Capability::SecondBinary) => "upgrade",
+        _ if can_suffer(target, kind.name).is_err() => "–",
+        it if it.controls_tikv() && needs(Capability::Failpoints) => "failpoints",
+        it if it.controls_tikv() && needs(Capability::SecondBinary) => "upgrade",
         it if it.own_processes => match user {
-            User::Other if kind.hurts_disks() => "userns",
-            User::Other if kind.needs_groups() => "scope",
+            User::Other if kind.family == Family::Disk => "userns",
+            User::Other if needs_groups => "scope",
             // Without FUSE root still has one of these.
-            _ if kind.requires(Capability::SlowDisks) => "FUSE/cgroup",
-            _ if kind.requires(Capability::FullDisks) => "FUSE/tmpfs",
-            _ if kind.hurts_disks() => "FUSE",
-            _ if kind.needs_groups() => "cgroup",
+            _ if needs(Capability::SlowDisks) => "FUSE/cgroup",
+            _ if needs(Capability::FullDisks) => "FUSE/tmpfs",
+            _ if kind.family == Family::Disk => "FUSE",
+            _ if needs_groups => "cgroup",
             _ => "yes",
         },
         // Processes that somebody else started belong to that user.
         it if !it.virtual_time && signals => "own",
-        it if it.shared && kind.kills() => "command",
+        it if it.shared && needs(Capability::Kill) => "command",
         _ => "yes",
     }
 }
@@ -145,11 +141,11 @@ fn matrix_lines() -> Vec<String> {
     let row = |cells: Vec<String>| format!("| {} |", cells.join(" | "));
     let head = row(std::iter::once("fault".to_owned()).chain(columns.iter().map(name)).collect());
     let line = format!("|{}", "---|".repeat(columns.len() + 1));
-    let of = |kind: FaultKind| {
+    let of = |kind: &FaultSpec| {
         let cells = columns.iter().map(|(target, user)| rights(kind, target, *user).to_owned());
-        row(std::iter::once(format!("`{}`", kind.name())).chain(cells).collect())
+        row(std::iter::once(format!("`{}`", kind.name)).chain(cells).collect())
     };
-    [head, line].into_iter().chain(FaultKind::ALL.into_iter().map(of)).collect()
+    [head, line].into_iter().chain(FaultSpec::searchable().map(of)).collect()
 }
 
 /// The page `docs/fault-reference.md`.
@@ -161,14 +157,14 @@ fn reference_lines() -> Vec<String> {
          mechanisms and their limits."
             .to_owned(),
     ];
-    for kinds in FaultKind::by_family().chunk_by(|a, b| a.spec().family == b.spec().family) {
-        let heading = format!("## {} faults", kinds[0].spec().family.name());
+    for kinds in FaultSpec::by_family().chunk_by(|a, b| a.family == b.family) {
+        let heading = format!("## {} faults", kinds[0].family.name());
         let table = ["| Name | Effect | Needs | Confirmed by |", "|---|---|---|---|"];
         lines.extend(["", &heading, "", table[0], table[1]].map(str::to_owned));
         lines.extend(kinds.iter().map(|kind| {
-            let (name, effect) = (kind.name(), kind.effect());
+            let (name, effect) = (kind.name, kind.description);
             let needs = kind.needs().unwrap_or_else(|| "–".to_owned());
-            let confirmation = kind.spec().confirmed_by.description();
+            let confirmation = kind.confirmed_by.description();
             format!("| `{name}` | {effect} | {needs} | {confirmation} |")
         }));
     }
@@ -214,7 +210,7 @@ pub(super) fn targets() -> [TargetConfig; 5] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use nemesis::Faults;
+    use nemesis::{FaultKind, Faults};
 
     #[test]
     fn the_manual_has_the_current_reference() {

@@ -10,7 +10,7 @@ use histories::{
     fault::field::{self, RegionChange, StoreRole, StoreSaid},
 };
 use liveness::FaultSpan;
-use plan::{Confirmation, FaultKind};
+use plan::{Confirmation, Family, Fault};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -125,12 +125,12 @@ impl FaultSeen {
 
     /// Returns true if the fault bends clocks, and with them the times in logs.
     pub fn bends_clocks(&self) -> bool {
-        self.kind().is_some_and(FaultKind::hurts_clocks)
+        self.requested().is_some_and(|it| it.family() == Family::Clock)
     }
 
-    /// Returns the fault's kind. Those of foreign histories may have none.
-    pub fn kind(&self) -> Option<FaultKind> {
-        FaultKind::named(&self.name)
+    /// Returns the action and victim that were asked for. Foreign histories may not tell.
+    pub fn requested(&self) -> Option<Fault> {
+        Fault::named(&self.name)
     }
 
     /// The time when the fault was healed and the elections that it caused had been seen.
@@ -240,7 +240,7 @@ impl FaultFinder {
         let finished = |mut fault: FaultSeen| {
             fault.effects = std::mem::take(&mut fault.seen).into_iter().collect();
             // A store that lags is not the fault yet: the run may end before the merge begins.
-            let confirmation = fault.kind().map(|kind| kind.spec().confirmed_by);
+            let confirmation = fault.requested().map(|it| it.confirmed_by());
             fault.confirmed &= fault.has_merged || confirmation != Some(Confirmation::Merge);
             if confirmation == Some(Confirmation::Failpoint) {
                 fault.confirmed = fault.was_hit;

@@ -20,11 +20,13 @@ pub(crate) const NS_PER_MS: u64 = 1_000_000;
 /// A store may be slow for this long after its fault, and an observation may lag by this much.
 pub(crate) const AFTERMATH_NS: u64 = 3_000 * NS_PER_MS;
 /// The fault that PD must repair.
-pub(crate) const LOSE_STORE: &str = "lose-store";
+pub(crate) const LOSE_STORE: &str = nemesis::Deck::LOSE_STORE;
 /// A hundred regions of one store fail alike.
 const VIOLATIONS_PER_CHECK_MAX: usize = 3;
-/// The faults whose purpose is a failover.
-const OF_LEADERS: [&str; 2] = ["pause-leader", "partition-leader"];
+
+fn deposes_leader(name: &str) -> bool {
+    nemesis::Fault::named(name).is_some_and(|it| it.deposes_leader())
+}
 
 /// The liveness checks of one history.
 #[derive(Debug, Default)]
@@ -114,8 +116,7 @@ impl Checker {
             it.recovery_ms = None;
         }
         let no_failover = self.no_failover(&faults, setup).filter(|_| violations.is_empty());
-        let are_all_of_leaders =
-            self.impairments.names.values().all(|it| OF_LEADERS.contains(&&**it));
+        let are_all_of_leaders = self.impairments.names.values().all(|it| deposes_leader(it));
         let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
         gaps.extend(self.results.gaps(setup, &self.waits, &abandoned));
         Some(Liveness {
@@ -220,8 +221,7 @@ impl Checker {
 
     fn no_failover(&self, faults: &[FaultTimes], setup: &Setup) -> Option<String> {
         let of_leaders = self.impairments.all.iter().filter(|it| {
-            it.end_ns != u64::MAX
-                && self.impairments.name(it).is_some_and(|name| OF_LEADERS.contains(&name))
+            it.end_ns != u64::MAX && self.impairments.name(it).is_some_and(deposes_leader)
         });
         let longest_ms =
             of_leaders.map(|it| it.end_ns.saturating_sub(it.begin_ns)).max()? / NS_PER_MS;

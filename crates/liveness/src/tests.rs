@@ -199,14 +199,17 @@ fn a_starved_machine_proves_nothing() {
 
 #[test]
 fn faults_that_are_too_short_for_an_election_are_unknown_if_the_tester_chose_them() {
-    let short = |chose_lengths| {
+    let short = |name, chose_lengths| {
         let setup = |it: &mut Setup| {
             (it.chose_lengths, it.timing.election_min_ms) = (chose_lengths, 60_000);
         };
-        History::new(setup).pause("pause-leader", 1, [10, 14]).outage([10, 14], |_| {}).checked()
+        History::new(setup).pause(name, 1, [10, 14]).outage([10, 14], |_| {}).checked()
     };
-    assert!(short(false).no_failover.unwrap().contains("the configuration allows none"));
-    assert!(short(true).is_vacuous && !short(false).is_vacuous);
+    for name in ["pause-leader", "pause@leader"] {
+        assert!(short(name, false).no_failover.unwrap().contains("the configuration allows none"));
+        assert!(short(name, true).is_vacuous && !short(name, false).is_vacuous);
+    }
+    assert!(!short("pause@store", true).is_vacuous);
 }
 
 #[test]

@@ -1,112 +1,122 @@
-//! Which faults of a schedule are aimed, and whether the target allows them.
+//! A plan's faults as values, and whether the cluster has their victims.
 //!
-//! Released programs match [`FaultKind`] and [`nemesis::PlannedFault`] exhaustively, so the aims are
-//! a list of their own. It names each fault by its `draw`, which shrinking and retiming keep.
+//! The field `schedule` is their released form, which has no room for most victims. Those are in a
+//! list of their own, `aims`. It names each fault by its `draw`, which shrinking and retiming keep.
+
+mod compat;
 
 use crate::{
     Plan, PlanError,
-    config::{Config, DiskMode, NetworkMode},
+    config::{ClusterShape, Config, DiskMode, NetworkMode},
+    faults::parsed,
 };
-use nemesis::{AimedFault, Aims, FaultKind, Faults, NetworkPlace, Server};
+use nemesis::{Deck, Fault, FaultSpec, NetworkPlace, Scheduled, Server, Verb, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The victim and size of one fault of the schedule.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) struct ListedAim {
     /// The fault's `draw` in the schedule.
-    pub(crate) draw: u32,
+    draw: u32,
     /// Its name in `config.nemesis.faults`, such as `kill@leader`.
-    pub(crate) fault: String,
-}
-
-/// The names that the faults of a kind take in turn.
-pub(crate) fn names_of(kind: FaultKind, config: &Config) -> Vec<&str> {
-    let named = config.nemesis.faults.iter().map(|it| it.trim());
-    let has = |name: &str| named.clone().any(|it| it == name);
-    let is_mixed = |name| has("mix") && !has(&Faults::exclusion(name));
-    let is_possible = |name| match name {
-        Faults::DELETE_POD => config.target.has_pods(),
-        _ => config.target.has_topology(),
-    };
-    let domains = Faults::SHORTHANDS
-        .iter()
-        .copied()
-        .filter(|it| kind == FaultKind::KillOne && (has(it) || is_possible(*it) && is_mixed(*it)));
-    let aimed = named.clone().filter(|it| it.contains('@') && FaultKind::named(it) == Some(kind));
-    domains.chain(aimed).chain(Some(kind.name()).filter(|it| has(it) || is_mixed(it))).collect()
+    fault: String,
 }
 
 impl Plan {
-    /// The aimed faults of the schedule.
-    pub fn aims(&self) -> Aims {
+    /// The faults of the schedule.
+    pub fn faults(&self) -> Vec<Scheduled> {
         // Copies of an entry have the same draw, and take its aims in order.
         let mut listed: BTreeMap<u32, VecDeque<&str>> = BTreeMap::new();
         for ListedAim { draw, fault } in &self.aims {
             listed.entry(*draw).or_default().push_back(fault);
         }
-        let aims = self.schedule.iter().enumerate().filter_map(|(index, fault)| {
-            let names = listed.get_mut(&fault.draw)?;
-            let name = *names.front()?;
-            let aim = name.parse::<AimedFault>().ok();
-            let kind = aim.as_ref().map(AimedFault::kind).or(FaultKind::named(name));
-            kind.filter(|it| *it == fault.kind)?;
-            names.rotate_left(1);
-            Some((index, aim?))
+        let faults = self.schedule.iter().map(|stored| {
+            let aim = listed.get_mut(&stored.draw).and_then(|names| {
+                let spec = FaultSpec::named(names.front()?)?;
+                (spec.fault.stored_kind() == stored.kind).then(|| names.rotate_left(1))?;
+                Some(spec)
+            });
+            Scheduled::of_stored(stored, aim.as_ref().unwrap_or(stored.kind.spec()))
         });
-        aims.collect()
+        faults.collect()
+    }
+
+    /// Replaces the schedule.
+    pub fn set_faults(&mut self, faults: &[Scheduled]) {
+        self.schedule = faults.iter().map(Scheduled::stored).collect();
+        let both = || faults.iter().zip(&self.schedule);
+        // A fault without an entry could be taken for another of its kind.
+        let kinds: BTreeSet<_> =
+            both().filter(|it| it.0.fault.has_aim()).map(|it| it.1.kind).collect();
+        let listed =
+            both().filter(|it| kinds.contains(&it.1.kind) || self.liveness.has_service_bounds());
+        self.aims = listed
+            .map(|(it, _)| ListedAim { draw: it.draw, fault: it.fault.name.into() })
+            .collect();
+    }
+
+    /// Changes the sizes or lengths of faults, each of which comes with its index.
+    pub fn edit_faults(&mut self, mut edit: impl FnMut(usize, &mut Fault)) {
+        for (index, mut it) in self.faults().into_iter().enumerate() {
+            edit(index, &mut it.fault);
+            self.schedule[index] = it.stored();
+        }
+    }
+
+    /// Returns true if the schedule has such a fault.
+    pub fn has_fault(&self, is_it: impl Fn(&Fault) -> bool) -> bool {
+        self.faults().iter().any(|it| is_it(&it.fault))
     }
 
     /// Returns true if a fault can affect PD, and so its timestamps.
     pub fn affects_pd(&self) -> bool {
-        self.schedule.iter().any(|it| it.kind.hurts_timestamps())
-            || self.aims().values().any(|it| it.kind_on_pd().is_some())
+        self.has_fault(Fault::risks_timestamps)
     }
 
     /// The servers of a cluster that the tester starts. Stores have their numbers for ids.
     pub fn own_servers(&self) -> Vec<Server> {
-        let shape = &self.config.cluster;
-        let member = |it| if shape.pds == 1 { NetworkPlace::Pd } else { NetworkPlace::Member(it) };
-        let stores = (1..=shape.stores.into()).map(NetworkPlace::Store);
-        let mut all: Vec<_> = (1..=shape.pds).map(member).chain(stores).map(Server::new).collect();
-        // A single PD is in no zone, or that zone's faults would stop the cluster.
-        for server in all.iter_mut().filter(|it| it.place != NetworkPlace::Pd) {
-            let zone = (server.number - 1).checked_rem(self.zones.into());
-            server.zone = zone.and_then(|it| ('a'..='z').nth(it as usize)).map(String::from);
-        }
-        all
+        servers(&self.config.cluster, self.zones)
     }
 
-    /// Gives the faults their names in turn, unless the plan lists aims. Earlier releases did so
-    /// during the run, so this also migrates their plans.
+    /// What the configured names stand for.
+    pub(crate) fn named_faults(&self) -> Vec<FaultSpec> {
+        parsed(&self.config.nemesis.faults, &self.config.target).unwrap_or_default().specs
+    }
+
+    /// Gives the faults of a file without `aims` the configured names in turn.
     pub(crate) fn deal_aims(&mut self) {
         if !self.aims.is_empty() {
             return;
         }
-        let all = FaultKind::ALL.into_iter().map(|kind| (kind, names_of(kind, &self.config)));
-        let aimed = all.filter(|(kind, names)| *names != [kind.name()]);
-        let mut turns: BTreeMap<_, _> = aimed.map(|it| (it.0, it.1.into_iter().cycle())).collect();
-        for fault in &mut self.schedule {
-            let Some(name) = turns.get_mut(&fault.kind).and_then(Iterator::next) else { continue };
-            fault.what = name.parse().map_or(fault.what, |it: AimedFault| it.sized(fault.what));
-            self.aims.push(ListedAim { draw: fault.draw, fault: name.into() });
+        let named = self.named_faults();
+        let groups =
+            named.chunk_by(|a, b| a.basis() == b.basis()).filter(|it| it[0] != *it[0].basis());
+        let mut turns: BTreeMap<_, _> =
+            groups.map(|it| (it[0].fault.stored_kind(), it.iter().cycle())).collect();
+        for (mut it, stored) in self.faults().into_iter().zip(&mut self.schedule) {
+            let Some(spec) = turns.get_mut(&stored.kind).and_then(Iterator::next) else { continue };
+            it.fault = spec.sized(it.fault);
+            *stored = it.stored();
+            self.aims.push(ListedAim { draw: it.draw, fault: spec.name.into() });
         }
     }
 
     /// Takes the aim from faults whose name is no longer configured.
     pub(crate) fn narrow_aims(&mut self) {
+        let named = self.named_faults();
         for listed in &mut self.aims {
-            if let Some(kind) = listed.unconfigured(&self.config) {
-                listed.fault = kind.name().into();
+            if let Some(basis) = listed.unconfigured(&named) {
+                listed.fault = basis.name.into();
             }
         }
     }
 
     /// Rejects zones and aimed faults that the cluster cannot have.
     pub(crate) fn check_aims(&self) -> Result<(), PlanError> {
-        let Config { target, cluster, nemesis, .. } = &self.config;
+        let (Config { target, cluster, .. }, named) = (&self.config, self.named_faults());
         let reject = |why: String| Err(PlanError::Config(why));
         if self.zones > 0 && !target.is_started_here() {
             return reject("--zones needs --target binaries or embedded".into());
@@ -116,54 +126,64 @@ impl Plan {
         }
         // The user confirms the configured names.
         for (index, it) in self.aims.iter().enumerate() {
-            if it.unconfigured(&self.config).is_some() || Faults::parse(&[&it.fault]).is_err() {
+            if it.unconfigured(&named).is_some() || Deck::parse(&[&it.fault]).is_err() {
                 return reject(format!(
                     "aims[{index}]: {:?} is not in config.nemesis.faults",
                     it.fault
                 ));
             }
         }
-        for aim in nemesis.faults.iter().filter_map(|it| it.trim().parse::<AimedFault>().ok()) {
-            let is_attached = target.capabilities().shared;
-            let absent = || aim.check(&self.own_servers()).err().filter(|_| !is_attached);
-            if let Some(why) = self.obstacle(&aim).map(String::from).or_else(absent) {
-                return reject(format!("nemesis {} cannot be used here: {why}", aim.text()));
-            }
-        }
-        Ok(())
-    }
-
-    /// What keeps an aimed fault from working where its kind does.
-    fn obstacle(&self, aim: &AimedFault) -> Option<&'static str> {
-        let Config { target, cluster, nemesis, .. } = &self.config;
-        let clients_use_proxy =
-            target.capabilities().proxied_clients && cluster.network != NetworkMode::Namespaces;
-        let has_fuse = target.is_started_here() && cluster.disk_faults != DiskMode::System;
-        let is_mixed = aim.text().contains('@') && nemesis.faults.iter().any(|it| it == "mix");
-        let obstacles = [
-            (
-                target.capabilities().virtual_time,
-                "a simulation has only the named faults of `jepsen-tikv nemeses`: use test",
-            ),
-            (is_mixed, "mix chooses its own victims: list the faults instead"),
-            (
-                aim.cuts_clients() && !clients_use_proxy,
-                "cutting clients off needs --target binaries and --network proxy: use partition",
-            ),
-            (
-                aim.disk_delay_ms().is_some() && !has_fuse,
-                "a delay needs FUSE under a cluster that the tester starts: use a factor such as 10x",
-            ),
-        ];
-        obstacles.into_iter().find_map(|(applies, why)| applies.then_some(why))
+        named.iter().try_for_each(|it| self.config.check_aim(it, self.zones))
     }
 }
 
+impl Config {
+    /// Rejects a fault whose victim or size this cluster, with this many zones, cannot have.
+    pub fn check_aim(&self, spec: &FaultSpec, zones: u32) -> Result<(), PlanError> {
+        let is_known = !self.target.capabilities().shared && spec != spec.basis();
+        let absent = || spec.fault.check(&servers(&self.cluster, zones)).err().filter(|_| is_known);
+        self.obstacle(&spec.fault).map(String::from).or_else(absent).map_or(Ok(()), |why| {
+            Err(PlanError::Config(format!("nemesis {} cannot be used here: {why}", spec.name)))
+        })
+    }
+
+    fn obstacle(&self, fault: &Fault) -> Option<&'static str> {
+        let Self { target, cluster, .. } = self;
+        let clients_use_proxy =
+            target.capabilities().proxied_clients && cluster.network != NetworkMode::Namespaces;
+        let has_fuse = target.is_started_here() && cluster.disk_faults != DiskMode::System;
+        match (fault.action, target.capabilities().virtual_time) {
+            (Verb::Loss { .. } | Verb::SlowNetwork { .. }, true)
+                if fault.ends().any(Who::is_pd) =>
+            {
+                Some("a simulation loses and throttles only messages between stores: use test")
+            }
+            (Verb::Isolate, false) if !clients_use_proxy => Some(
+                "cutting clients off needs --target binaries and --network proxy: use partition",
+            ),
+            (Verb::DiskDelay { .. }, false) if !has_fuse => Some(
+                "a delay needs FUSE under a cluster that the tester starts: use a factor such as 10x",
+            ),
+            _ => None,
+        }
+    }
+}
+
+fn servers(shape: &ClusterShape, zones: u32) -> Vec<Server> {
+    let mut all = Server::all(shape.pds, 1..=shape.stores.into());
+    // A single PD is in no zone, or that zone's faults would stop the cluster.
+    for server in all.iter_mut().filter(|it| it.place != NetworkPlace::Pd) {
+        let zone = (server.number - 1).checked_rem(zones.into());
+        server.zone = zone.and_then(|it| ('a'..='z').nth(it as usize)).map(String::from);
+    }
+    all
+}
+
 impl ListedAim {
-    /// Returns its kind if it is aimed, and the configuration does not name it.
-    fn unconfigured(&self, config: &Config) -> Option<FaultKind> {
-        let kind = self.fault.parse::<AimedFault>().ok()?.kind();
-        (!names_of(kind, config).contains(&&*self.fault)).then_some(kind)
+    /// Returns its basis if it is aimed, and not among these.
+    fn unconfigured(&self, named: &[FaultSpec]) -> Option<&'static FaultSpec> {
+        let spec = FaultSpec::named(&self.fault).filter(|it| !named.contains(it))?;
+        Some(spec.basis()).filter(|it| **it != spec)
     }
 }
 

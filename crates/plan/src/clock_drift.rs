@@ -12,12 +12,12 @@
 //! `clock-skew` therefore shortens it by a tick, unless a setting chooses the lease.
 
 use crate::{
-    FaultKind, Plan, PlanError,
+    Plan, PlanError,
     config::{Config, ServerSetting, Servers, bounds},
     times::parse_ms,
 };
 use cluster_settings::read_mode::ReadMode;
-use nemesis::Action;
+use nemesis::Verb;
 
 const LEASE: &str = "raftstore.raft-store-max-leader-lease";
 const TICK: &str = "raftstore.raft-base-tick-interval";
@@ -36,7 +36,7 @@ impl Plan {
     pub fn with_clock_drift(mut self, percent: u32) -> Result<Self, PlanError> {
         self.clock_drift_percent = Some(percent);
         self.check_clock_drift()?;
-        if !crate::faults::faults(&self.config)?.kinds.contains(&FaultKind::ClockSkew) {
+        if !self.skews_clocks() {
             return Err(PlanError::Config("--clock-drift needs clock-skew in --nemesis".into()));
         }
         self.redrawn(self.config.clone())
@@ -67,11 +67,11 @@ impl Plan {
         let most =
             self.exceeded_drift_ppm().filter(|_| is_real && self.clock_drift_percent.is_none());
         let (most, stored) = (most?.cast_signed(), self.scheduled_drift_ppm());
-        for fault in &mut self.schedule {
-            if let Action::ClockSkew { drift_ppm, .. } = &mut fault.what {
+        self.edit_faults(|_, fault| {
+            if let Verb::ClockSkew { drift_ppm, .. } = &mut fault.action {
                 *drift_ppm = (*drift_ppm).clamp(-most, most);
             }
-        }
+        });
         Some(format!(
             "the plan's drift_ppm of up to {stored} is cut to the {most} that leases tolerate; to \
              keep it, add \"clock-drift-percent\": {} to the plan",
@@ -93,8 +93,8 @@ impl Plan {
     }
 
     fn scheduled_drift_ppm(&self) -> u32 {
-        let drifts = self.schedule.iter().map(|fault| match fault.what {
-            Action::ClockSkew { drift_ppm, .. } => drift_ppm.unsigned_abs(),
+        let drifts = self.faults().into_iter().map(|it| match it.fault.action {
+            Verb::ClockSkew { drift_ppm, .. } => drift_ppm.unsigned_abs(),
             _ => 0,
         });
         drifts.max().unwrap_or(0)

@@ -1,8 +1,8 @@
 //! The schedule of a run with service bounds: a baseline, then each fault in the given order, held
 //! for one length, with a rest after it.
 
-use crate::{Plan, PlanError, aims::ListedAim};
-use nemesis::{Action, AimedFault, FAULTS_MAX, Faults, ScheduleConfig};
+use crate::{Plan, PlanError};
+use nemesis::{Deck, FAULTS_MAX, Family};
 
 /// A fault lasts at least this long after recovery is due.
 const RECOVERED_MS: u64 = 10_000;
@@ -62,30 +62,25 @@ impl Plan {
 
     /// Repeats the named faults for as long as one and its rest fit.
     pub(crate) fn hold_faults(&mut self) -> Result<(), PlanError> {
-        let drawn = crate::faults::schedule_config(&self.config, self.clock_drift_percent)?;
+        let drawn = crate::faults::pace(&self.config, self.clock_drift_percent);
         let (rest_ms, length_ms) = (drawn.interval_ms, drawn.pause_ms_max);
         let count = drawn.duration_ms.saturating_sub(rest_ms) / (length_ms + rest_ms).max(1);
-        (self.schedule, self.aims) = Default::default();
+        let (mut faults, mut alone) = (Vec::new(), drawn);
+        (alone.pause_ms_min, alone.duration_ms) = (length_ms, 2 * (length_ms + rest_ms));
         let names = self.config.nemesis.faults.iter().map(|it| it.trim()).cycle();
         for (turn, name) in (0..count).zip(names).take(FAULTS_MAX) {
-            let alone = ScheduleConfig {
-                faults: Faults::parse(&[name])?,
-                pause_ms_min: length_ms,
-                duration_ms: 2 * (length_ms + rest_ms),
-                seed: drawn.seed.wrapping_add(turn),
-                ..drawn.clone()
+            alone.seed = drawn.seed.wrapping_add(turn);
+            let Some(mut it) = Deck::parse(&[name])?.deal(&alone).first().copied() else {
+                continue;
             };
-            let Some(mut fault) = nemesis::schedule(&alone).first().copied() else { continue };
-            fault.begin_ms = rest_ms + turn * (length_ms + rest_ms);
-            if let Action::Operate { length_ms, .. } = &mut fault.what {
+            it.begin_ms = rest_ms + turn * (length_ms + rest_ms);
+            if it.fault.family() == Family::Operation {
                 // It is the pause between two stores, whose restarts need time too.
-                *length_ms /= 2 * u64::from(self.config.cluster.stores.max(1));
+                it.fault.length_ms /= 2 * u64::from(self.config.cluster.stores.max(1));
             }
-            fault.what = name.parse().map_or(fault.what, |it: AimedFault| it.sized(fault.what));
-            self.aims.push(ListedAim { draw: fault.draw, fault: name.into() });
-            self.schedule.push(fault);
+            faults.push(it);
         }
-        Ok(())
+        self.set_drawn_faults(&faults)
     }
 
     /// Returns true if the run measures throughput and latency around its faults.

@@ -1,7 +1,7 @@
 //! The faults of a plan: which of them the target allows, and what the cluster needs for them.
 
 use crate::{
-    Plan, PlanError, aims, clock_drift,
+    Plan, PlanError, clock_drift,
     config::{
         ClientName, ClusterShape, Config, DiskMode, GroupsNeeded, NetworkMode, OperationName,
         OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
@@ -10,8 +10,8 @@ use crate::{
     standard,
 };
 use nemesis::{
-    AimedFault, BendableClocks, Capabilities, Capability, DisksToHurt, FAULTS_MAX, FaultKind,
-    Faults, FaultsError, PlannedFault, Possible, Requests, ScheduleConfig, schedule,
+    BendableClocks, Capabilities, Capability, Deck, DisksToHurt, FAULTS_MAX, Family, Fault,
+    FaultSpec, FaultsError, Pace, Possible, Requests, Scheduled, Verb, Who,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,35 +37,32 @@ impl Plan {
 
     /// Sets the configured faults to the kinds in the schedule, from which some were removed.
     pub fn name_its_faults(&mut self) {
-        let aims = self.aims();
-        let name = |(index, fault): (usize, &PlannedFault)| {
-            (fault.kind, aims.get(&index).map_or(fault.kind.name(), AimedFault::text))
-        };
-        let names: BTreeSet<_> = self.schedule.iter().enumerate().map(name).collect();
-        let names = names
-            .into_iter()
-            .map(|it| it.1)
-            .chain(self.loses_store().then_some(Faults::LOSE_STORE));
+        let both = self.schedule.iter().zip(self.faults());
+        let names: BTreeSet<_> = both.map(|(stored, it)| (stored.kind, it.fault.name)).collect();
+        let names =
+            names.into_iter().map(|it| it.1).chain(self.loses_store().then_some(Deck::LOSE_STORE));
         self.config.nemesis.faults = names.map(Into::into).collect();
         self.narrow_aims();
     }
 
     /// Warnings for the user before the start, in sentences.
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        let (mut faults, planned) = (self.configured_faults()?, self.planned());
-        if self.is_standard_test() {
-            faults.kinds.clear();
+        let (deck, faults) = (self.configured_faults()?, self.faults());
+        let mut warnings = if self.is_standard_test() {
+            Vec::new()
+        } else {
+            deck.warnings(&possible(&self.config))
+        };
+        for spec in deck.specs.iter().filter(|it| it.is_aimed()) {
+            let name = spec.name;
+            let mut own = faults.iter().enumerate().filter(|it| it.1.fault.name == name).peekable();
+            if own.peek().is_none() {
+                warnings.push(format!("--time leaves no room for {name}, so it is not tested"));
+            }
+            if let Some((at, _)) = own.find(|(_, it)| spec.sized(it.fault) != it.fault) {
+                warnings.push(format!("schedule[{at}].what overrides the size in the name {name}"));
+            }
         }
-        // A kind says nothing about the victims of an aimed fault.
-        faults
-            .kinds
-            .retain(|kind| aims::names_of(*kind, &self.config).iter().any(|it| !it.contains('@')));
-        let mut warnings = faults.warnings(&possible(&self.config));
-        let names = self.config.nemesis.faults.iter().map(|it| it.trim());
-        let left_out = names.filter(|it| it.contains('@') && !planned.contains_key(it));
-        warnings.extend(
-            left_out.map(|it| format!("--time leaves no room for {it}, so it is not tested")),
-        );
         if self.config.target.capabilities().build_lacks_failpoints() {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }
@@ -75,97 +72,78 @@ impl Plan {
 
     /// Returns true if a fault cuts one client off.
     pub fn cuts_a_client(&self) -> bool {
-        self.schedule.iter().any(|fault| fault.kind.requires(Capability::ClientProxy))
+        self.has_fault(|it| it.requires(Capability::ClientProxy))
     }
 
-    /// Planned faults by the name of their kind.
+    /// Planned faults by their names in the history.
     pub fn planned(&self) -> BTreeMap<&'static str, u64> {
-        let mut planned =
-            BTreeMap::from_iter(self.loses_store().then_some((Faults::LOSE_STORE, 1)));
-        let aims = self.aims();
-        for (index, fault) in self.schedule.iter().enumerate() {
-            *planned
-                .entry(aims.get(&index).map_or(fault.kind.name(), AimedFault::name))
-                .or_default() += 1;
+        let mut planned = BTreeMap::from_iter(self.loses_store().then_some((Deck::LOSE_STORE, 1)));
+        for it in self.faults() {
+            *planned.entry(it.fault.recorded_name()).or_default() += 1;
         }
         planned
     }
 
     /// Draws the schedule that the configuration determines.
     pub(crate) fn deal_faults(&mut self) -> Result<(), PlanError> {
-        self.schedule = schedule(&schedule_config(&self.config, self.clock_drift_percent)?);
-        self.deal_aims();
-        limit_faults(&self.schedule)
+        let drawn = faults(&self.config)?.deal(&pace(&self.config, self.clock_drift_percent));
+        self.set_drawn_faults(&drawn)
+    }
+
+    pub(crate) fn set_drawn_faults(&mut self, faults: &[Scheduled]) -> Result<(), PlanError> {
+        if faults.len() > FAULTS_MAX {
+            return Err(PlanError::Config(format!(
+                "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
+            )));
+        }
+        self.set_faults(faults);
+        Ok(())
     }
 
     /// Gives the cluster the proxy, file system, cgroups and clocks that the faults need.
     pub(crate) fn equip(&self, config: &mut Config, needs_proxy: bool) {
-        let kinds = self.kinds();
-        let has = |hurts: fn(FaultKind) -> bool| kinds.iter().any(|kind| hurts(*kind));
+        let faults = self.possible_faults();
+        let has = |capability| faults.iter().any(|it| it.requires(capability));
         if config.cluster.network == NetworkMode::Auto {
-            let is_hurt = has(FaultKind::hurts_network) || needs_proxy;
+            let is_hurt = has(Capability::Network) || needs_proxy;
             config.cluster.network = if is_hurt { NetworkMode::Proxy } else { NetworkMode::Direct };
         }
         if config.cluster.disk_faults == DiskMode::Auto {
-            let is_hurt = has(FaultKind::hurts_disks);
+            let is_hurt = faults.iter().any(|it| it.family() == Family::Disk);
             config.cluster.disk_faults = if is_hurt { DiskMode::Fuse } else { DiskMode::Off };
         }
         let of_system = config.cluster.disk_faults == DiskMode::System;
         config.cluster.groups = GroupsNeeded {
-            freezer: has(|kind| kind.requires(Capability::Freezer)),
-            memory: has(|kind| kind.requires(Capability::Memory)),
-            disk: of_system && has(|kind| kind.requires(Capability::SlowDisks)),
+            freezer: has(Capability::Freezer),
+            memory: has(Capability::Memory),
+            disk: of_system && has(Capability::SlowDisks),
         };
-        config.cluster.small_disks = of_system && has(|kind| kind.requires(Capability::FullDisks));
+        config.cluster.small_disks = of_system && has(Capability::FullDisks);
         let clocks = config.target.offers().faults.clocks;
         config.cluster.wall_clocks =
-            clocks == BendableClocks::WallClocksOfStores && has(FaultKind::hurts_clocks);
+            clocks == BendableClocks::WallClocksOfStores && has(Capability::Clocks);
     }
 
     pub(crate) fn skews_clocks(&self) -> bool {
-        self.kinds().contains(&FaultKind::ClockSkew)
+        self.possible_faults().iter().any(|it| matches!(it.action, Verb::ClockSkew { .. }))
     }
 
     /// A schedule may be edited, or drawn again once the target's pace is known.
-    fn kinds(&self) -> Vec<FaultKind> {
-        let kinds = faults(&self.config).map_or_else(|_| Vec::new(), |faults| faults.kinds);
-        self.schedule.iter().map(|fault| fault.kind).chain(kinds).collect()
+    fn possible_faults(&self) -> Vec<Fault> {
+        let named = faults(&self.config).unwrap_or_default().specs;
+        self.faults().iter().map(|it| it.fault).chain(named.iter().map(|it| it.fault)).collect()
     }
 }
 
-pub(crate) fn limit_faults(schedule: &[PlannedFault]) -> Result<(), PlanError> {
-    if schedule.len() > FAULTS_MAX {
-        return Err(PlanError::Config(format!(
-            "these flags schedule more than {FAULTS_MAX} faults: use a longer --nemesis-interval or a shorter --time"
-        )));
-    }
-    Ok(())
-}
-
-pub(crate) fn schedule_config(
-    config: &Config,
-    clock_drift_percent: Option<u32>,
-) -> Result<ScheduleConfig, PlanError> {
-    let mut faults = faults(config)?;
-    // Aimed faults of one kind each get a turn.
-    for kind in faults.kinds.clone() {
-        let names = aims::names_of(kind, config);
-        if names.iter().any(|it| it.contains('@')) {
-            faults.kinds.extend(vec![kind; names.len() - 1]);
-        }
-    }
-    Ok(ScheduleConfig {
-        faults,
-        replicas: config.cluster.replicas,
-        interval_ms: config.nemesis.interval_ms,
-        pause_ms_min: config.nemesis.pause_ms_min,
-        pause_ms_max: config.nemesis.pause_ms_max,
-        drift_ppm_max: clock_drift::drawn_ppm_max(config, clock_drift_percent),
-        all_clocks: possible(config).clocks == BendableClocks::All,
-        requests: requests(&config.workload),
-        duration_ms: config.time_ms,
-        seed: config.seed,
-    })
+pub(crate) fn pace(config: &Config, clock_drift_percent: Option<u32>) -> Pace {
+    let (mut pace, nemesis) = (Pace::default(), &config.nemesis);
+    (pace.replicas, pace.interval_ms) = (config.cluster.replicas, nemesis.interval_ms);
+    (pace.pause_ms_min, pace.pause_ms_max) = (nemesis.pause_ms_min, nemesis.pause_ms_max);
+    pace.drift_ppm_max = clock_drift::drawn_ppm_max(config, clock_drift_percent);
+    pace.all_clocks = possible(config).clocks == BendableClocks::All;
+    pace.requests = requests(&config.workload);
+    (pace.duration_ms, pace.seed) = (config.time_ms, config.seed);
+    pace
 }
 
 fn requests(workload: &WorkloadConfig) -> Requests {
@@ -241,37 +219,39 @@ fn possible_in<S: AsRef<str>>(
 
 /// Returns true if one of these names is of a fault of disks.
 pub fn names_disk_faults<S: AsRef<str>>(names: &[S]) -> bool {
-    names.iter().filter_map(|name| FaultKind::named(name.as_ref())).any(FaultKind::hurts_disks)
+    names
+        .iter()
+        .filter_map(|name| Fault::named(name.as_ref()))
+        .any(|it| it.family() == Family::Disk)
 }
 
 /// Returns true if one of these names is of a fault that requires the capability.
 pub fn names_fault_requiring<S: AsRef<str>>(names: &[S], capability: Capability) -> bool {
-    let mut kinds = names.iter().filter_map(|name| FaultKind::named(name.as_ref()));
+    let mut kinds = names.iter().filter_map(|name| Fault::named(name.as_ref()));
     kinds.any(|kind| kind.requires(capability))
 }
 
-pub(crate) fn faults(config: &Config) -> Result<Faults, PlanError> {
+pub(crate) fn faults(config: &Config) -> Result<Deck, PlanError> {
     let mut faults = fit(&config.nemesis.faults, &config.target, &possible(config))?;
-    let is_unfit = |kind: FaultKind| {
-        !fits_clients_or_is_named(
-            kind.name(),
+    faults.require(|spec| {
+        if fits_clients_or_is_named(
+            spec.name,
             &config.nemesis.faults,
             &config.workload,
             &config.target,
-        )
-    };
-    if let Some(kind) = faults.kinds.iter().find(|kind| !faults.overlap && is_unfit(**kind)) {
-        let instead = if kind.hurts_clocks() {
+        ) {
+            return Ok(());
+        }
+        let instead = if spec.family == Family::Clock {
             "a skewed clock would expire values early: remove put-ttl from --operations"
         } else {
             "it stops clients between the phases of a commit: use --workload bank --client direct"
         };
-        return Err(PlanError::Config(format!(
+        Err(PlanError::Config(format!(
             "--nemesis {} is incompatible with these clients, since {instead}",
-            kind.name()
-        )));
-    }
-    faults.kinds.retain(|kind| !is_unfit(*kind));
+            spec.name
+        )))
+    })?;
     Ok(faults)
 }
 
@@ -312,13 +292,7 @@ pub fn fits_cluster<S: AsRef<str>>(
     names: &[S],
 ) -> Result<(), PlanError> {
     // Only a plan has zones of its own.
-    let is_named = |domain: &&str| names.iter().any(|it| it.as_ref().trim() == *domain);
-    if let Some(name) =
-        Faults::DOMAINS.into_iter().find(is_named).filter(|_| !target.has_topology())
-    {
-        let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
-        return Err(nemesis::FaultsError::Unsupported { name, what }.into());
-    }
+    parsed(names, target)?.specs.iter().try_for_each(|it| require_places(it, target, false))?;
     fit(names, target, &possible_in(target, shape, names)).map(|_| ())
 }
 
@@ -334,56 +308,70 @@ pub(crate) fn fits(config: &Config, scenario: &ScenarioConfig) -> Result<(), Pla
         ScenarioName::OneStore => &["pause-leader"],
         ScenarioName::TwoStores => &["replicas", "pause-two"],
     };
-    let faults = Faults::parse(like).and_then(|faults| faults.fit(&possible(config)));
+    let faults = Deck::parse(like).and_then(|faults| faults.fit(&possible(config)));
     faults
         .map(|_| ())
         .map_err(|error| PlanError::Scenario(format!("scenario {}: {error}", scenario.name.name())))
 }
 
-/// Returns what hosts cannot do if a fault is never injected on them.
-fn withheld(kind: FaultKind) -> Option<&'static str> {
-    match kind {
-        FaultKind::SlowDisk
-        | FaultKind::SlowPdDisk
-        | FaultKind::HungDisk
-        | FaultKind::HungPdDisk => None,
-        _ if kind.hurts_disks() => Some("inject faults that can destroy data"),
-        _ if kind.requires(Capability::Delays) => Some("delay messages between hosts"),
-        _ => None,
-    }
+/// Rejects a fault that is never injected on hosts.
+fn allow_on_hosts(spec: &FaultSpec) -> Result<(), FaultsError> {
+    let what = match spec.fault.action.stored_as() {
+        Verb::SlowDisk { .. } | Verb::HungDisk => return Ok(()),
+        _ if spec.family == Family::Disk => "inject faults that can destroy data",
+        Verb::Delay { .. } => "delay messages between hosts",
+        _ => return Ok(()),
+    };
+    Err(FaultsError::Unsupported { name: spec.name, what })
 }
 
-/// Parses the names of faults, and fits them to a cluster as [`Faults::fit`] does.
+/// Rejects a fault of pods, hosts or zones on a target without them. Aimed faults get their advice
+/// from [`Config::check_aim`].
+fn require_places(
+    spec: &FaultSpec,
+    target: &TargetConfig,
+    may_have_zones: bool,
+) -> Result<(), FaultsError> {
+    let what = match spec.fault.victim {
+        _ if spec.fault.action == Verb::DeletePod && !target.has_pods() => {
+            "delete pods, which needs --kubernetes"
+        }
+        Who::Zone(_) if may_have_zones => return Ok(()),
+        victim if victim.is_domain() && !spec.is_aimed() && !target.has_topology() => {
+            "kill hosts or zones, which needs --tiup-cluster or --topology"
+        }
+        _ => return Ok(()),
+    };
+    Err(FaultsError::Unsupported { name: spec.name, what })
+}
+
+/// Parses the names of faults. `mix` has those of pods, hosts and zones only where there are any.
+pub(crate) fn parsed<S: AsRef<str>>(
+    names: &[S],
+    target: &TargetConfig,
+) -> Result<Deck, FaultsError> {
+    let mut deck = Deck::parse(names)?;
+    let is_named = |spec: &FaultSpec| names.iter().any(|it| it.as_ref().trim() == spec.name);
+    deck.specs.retain(|it| is_named(it) || require_places(it, target, false).is_ok());
+    Ok(deck)
+}
+
+/// Parses the names of faults, and fits them to a cluster as [`Deck::fit`] does.
 pub(crate) fn fit<S: AsRef<str>>(
     names: &[S],
     target: &TargetConfig,
     possible: &Possible,
-) -> Result<Faults, PlanError> {
-    let mut faults = Faults::parse(names)?;
+) -> Result<Deck, PlanError> {
+    let mut faults = parsed(names, target)?;
     let mut names = names.iter().map(|name| name.as_ref().trim());
-    if let Some(name) = names.clone().find(|it| !faults.overlap && Faults::excluded(it).is_some()) {
+    if let Some(name) = names.find(|it| !faults.overlap && Deck::excluded(it).is_some()) {
         return Err(PlanError::Config(format!(
             "--nemesis {name} only leaves a fault out of mix: use --nemesis mix,{name}"
         )));
     }
-    let deletes_pods = |name: &str| name.split('@').next() == Some(Faults::DELETE_POD);
-    if names.clone().any(deletes_pods) && !target.has_pods() {
-        let what = "delete pods, which needs --kubernetes";
-        return Err(FaultsError::Unsupported { name: Faults::DELETE_POD, what }.into());
-    }
-    if !target.has_topology() {
-        let is_possible = |name| name == Faults::KILL_ZONE && target.is_started_here();
-        let domain =
-            |name| Faults::DOMAINS.into_iter().find(|it| *it == name && !is_possible(name));
-        if let Some(name) = names.find_map(domain) {
-            let what = "kill hosts or zones, which needs --tiup-cluster or --topology";
-            return Err(FaultsError::Unsupported { name, what }.into());
-        }
-    } else if faults.overlap {
-        faults.kinds.retain(|kind| withheld(*kind).is_none());
-    } else if let Some((kind, what)) = faults.kinds.iter().find_map(|it| Some((it, withheld(*it)?)))
-    {
-        return Err(FaultsError::Unsupported { name: kind.name(), what }.into());
+    faults.specs.iter().try_for_each(|it| require_places(it, target, target.is_started_here()))?;
+    if target.has_topology() {
+        faults.require(allow_on_hosts)?;
     }
     Ok(faults.fit(possible)?)
 }

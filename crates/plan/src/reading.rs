@@ -191,8 +191,11 @@ pub(super) fn makes_sense(plan: &Plan) -> Result<(), String> {
             );
         }
         // `mix` leaves out faults that do not fit; a schedule must not contain them.
-        let fit =
-            crate::faults::fit(&[fault.kind.name()], &plan.config.target, &possible(&plan.config));
+        let fit = crate::faults::fit(
+            &[fault.kind.spec().name],
+            &plan.config.target,
+            &possible(&plan.config),
+        );
         if let Err(error) = fit
             && !is_made_possible_by_replicas(plan)
         {

@@ -6,9 +6,9 @@
 use crate::{
     Plan, PlanError,
     config::{ClientName, Config, WorkloadName},
-    faults::{possible, schedule_config},
+    faults::{pace, possible},
 };
-use nemesis::{Action, FaultKind, Faults};
+use nemesis::{Deck, Fault, Verb, Who};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -34,8 +34,9 @@ impl Config {
     /// Returns true if the faults and the target are those of the standard test.
     pub fn allows_standard_test(&self) -> bool {
         let faults = &self.nemesis.faults;
-        !self.target.capabilities().shared
-            && matches!(&faults[..], [name] if name.trim() == FaultKind::PauseTwo.name())
+        let is_standard =
+            |name| Fault::named(name).is_some_and(|it| it.is(Verb::Pause, Who::TwoFollowers));
+        !self.target.capabilities().shared && matches!(&faults[..], [name] if is_standard(name))
     }
 }
 
@@ -65,16 +66,17 @@ impl Plan {
     /// The index of the pause during which the keys are counted. It must leave a majority, also
     /// after the schedule was edited.
     pub fn counted_pause(&self) -> Option<usize> {
-        let draw = self.standard()?.count_during?;
-        let index = self.schedule.iter().position(|it| it.draw == draw)?;
-        let resized = self.schedule[..index].iter().rev().find_map(|it| match it.what {
-            Action::MaxReplicas { to } => Some(to),
+        let (draw, faults) = (self.standard()?.count_during?, self.faults());
+        let index = faults.iter().position(|it| it.draw == draw)?;
+        let resized = faults[..index].iter().rev().find_map(|it| match it.fault.action {
+            Verb::MaxReplicas { to } => Some(to),
             _ => None,
         });
         let (voters, fault) =
-            (resized.unwrap_or(self.config.cluster.replicas), self.schedule[index]);
-        let can_count = matches!(fault.what, Action::Pause { .. })
-            && 2 * fault.kind.spec().voters_lost.of(voters) < voters
+            (resized.unwrap_or(self.config.cluster.replicas), faults[index].fault);
+        let can_count = fault.action == Verb::Pause
+            && !fault.impairs_pd()
+            && 2 * fault.voters_lost().of(voters) < voters
             && self.config.workload.name == WorkloadName::YcsbA;
         can_count.then_some(index)
     }
@@ -85,9 +87,9 @@ impl Plan {
     }
 
     /// The configured faults. The standard test fits every cluster, whatever its name needs.
-    pub(crate) fn configured_faults(&self) -> Result<Faults, PlanError> {
+    pub(crate) fn configured_faults(&self) -> Result<Deck, PlanError> {
         if self.is_standard_test() {
-            Ok(Faults::parse(&self.config.nemesis.faults)?)
+            Ok(Deck::parse(&self.config.nemesis.faults)?)
         } else {
             crate::faults::faults(&self.config)
         }
@@ -104,12 +106,12 @@ impl Plan {
         let is_tikv = target.capabilities().real_tikv;
         let has_experiment =
             *time_ms >= if is_tikv { EXPERIMENT_ON_TIKV_MS } else { EXPERIMENT_MS };
-        let config = schedule_config(&without_faults(self.config.clone()), None)?;
-        self.schedule = nemesis::standard_schedule(&config, &possible, has_experiment);
-        let first = self.schedule.iter().find(|it| matches!(it.what, Action::Pause { .. }));
+        let faults =
+            nemesis::standard_schedule(&pace(&self.config, None), &possible, has_experiment);
+        let first = faults.iter().find(|it| it.fault.action == Verb::Pause);
         self.standard_test.get_or_insert_default().count_during =
             first.filter(|_| has_experiment).map(|it| it.draw);
-        crate::faults::limit_faults(&self.schedule)
+        self.set_drawn_faults(&faults)
     }
 }
 

@@ -92,8 +92,8 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
     let affected = if affected.is_empty() { "PD" } else { affected };
     let region = invoked.get(field::REGION);
     let aimed = crate::aimed_lines::sentence(invoked);
-    let deletes_pods =
-        invoked.get(field::NAME).is_some_and(|it| it.starts_with(nemesis::Faults::DELETE_POD));
+    let fault = invoked.get(field::NAME).and_then(|it| nemesis::Fault::named(&it));
+    let deletes_pods = fault.is_some_and(|it| it.action == nemesis::Verb::DeletePod);
     let said = match invoked.step {
         _ if aimed.is_some() => aimed?,
         FaultStep::Pause => format!("paused {}", hurt(invoked)),

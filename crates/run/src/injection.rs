@@ -8,7 +8,7 @@ use crate::{
 };
 use client::DirectClient;
 use futures::{FutureExt, future::BoxFuture};
-use nemesis::{Limits, NemesisReport, Observer, PauseHooks, Target};
+use nemesis::{Limits, NemesisReport, Observer, PauseHooks, abilities::Cluster};
 use plan::{config::ClientName, key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
@@ -16,7 +16,7 @@ use tokio::sync::watch;
 /// The requests that each idle client sends to a paused leader.
 const REQUESTS_EACH: u32 = 6;
 
-impl<C: ClusterUnderTest + Target + 'static> Stage<'_, C> {
+impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
     /// Injects the faults, and returns when all are healed.
     pub(crate) async fn inject(
         &self,
@@ -39,12 +39,12 @@ impl<C: ClusterUnderTest + Target + 'static> Stage<'_, C> {
             })
         });
         let mut options = nemesis::Options::default();
-        (options.aims, options.limits) = (plan.aims(), limits);
+        options.limits = limits;
         options.rotates_leaders = plan.is_standard_test();
         options.catches_up = plan.is_standard_test();
         options.hooks = clients.clone().map(|it| it as _);
         let target = self.cluster.clone();
-        let report = nemesis::run_with(&plan.schedule, options, target, observer, stop).await;
+        let report = nemesis::run_with(&plan.faults(), options, target, observer, stop).await;
         if let Some(clients) = clients {
             clients.old_routes.finish().await;
         }

@@ -6,7 +6,7 @@
 
 use crate::{RunError, crash_risk};
 use ::liveness::{Timing, seconds};
-use nemesis::{Action, FaultKind, PlannedFault};
+use nemesis::{Scheduled, Verb};
 use plan::{Plan, config::NemesisConfig};
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
@@ -93,10 +93,12 @@ fn fitted(plan: &Plan, free: Free, timing: &Timing) -> Result<Plan, RunError> {
     let mut plan = if config == plan.config { plan.clone() } else { plan.redrawn(config)? };
     // A few short faults must not be all that a run draws.
     if free.pause_max && longest_on_leader(&plan).is_some_and(|ms| ms < long_ms) {
-        let first = plan.schedule.iter_mut().find(|it| aims_at_leader(it)).map(|it| &mut it.what);
-        if let Some(Action::Pause { length_ms, .. } | Action::Partition { length_ms, .. }) = first {
-            *length_ms = long_ms;
-        }
+        let first = plan.faults().iter().position(aims_at_leader);
+        plan.edit_faults(|index, fault| {
+            if Some(index) == first {
+                fault.length_ms = long_ms;
+            }
+        });
     }
     Ok(plan)
 }
@@ -106,11 +108,11 @@ fn survivable_hang_ms(timing: &Timing) -> Option<u64> {
 }
 
 fn longest_hang_ms(plan: &Plan) -> Option<u64> {
-    let hangs = plan.schedule.iter().filter_map(|it| match it.what {
-        Action::HungDisk { whom: Some(_), length_ms } => Some(length_ms),
-        _ => None,
-    });
-    hangs.max()
+    let faults = plan.faults().into_iter().map(|it| it.fault);
+    faults
+        .filter(|it| it.action == Verb::HungDisk && !it.victim.is_pd())
+        .map(|it| it.length_ms)
+        .max()
 }
 
 /// Explains why a plan would make a correct store exit.
@@ -129,16 +131,15 @@ fn interval_ms(timing: &Timing) -> u64 {
     timing.outlasts_election_ms().min(CHOSEN_MS_MAX) / 2
 }
 
-fn aims_at_leader(fault: &PlannedFault) -> bool {
-    matches!(fault.kind, FaultKind::PauseLeader | FaultKind::PartitionLeader) && !fault.overlaps
+fn aims_at_leader(it: &Scheduled) -> bool {
+    it.fault.deposes_leader() && !it.overlaps
 }
 
 /// The longest fault on a leader, as far as it lies within the run's time.
 fn longest_on_leader(plan: &Plan) -> Option<u64> {
-    let length = |it: &PlannedFault| {
-        it.what.expected_ms().min(plan.config.time_ms.saturating_sub(it.begin_ms))
-    };
-    plan.schedule.iter().filter(|it| aims_at_leader(it)).map(length).max()
+    let length =
+        |it: &Scheduled| it.fault.length_ms.min(plan.config.time_ms.saturating_sub(it.begin_ms));
+    plan.faults().iter().filter(|it| aims_at_leader(it)).map(length).max()
 }
 
 fn warning(plan: &Plan, timing: &Timing) -> Option<String> {

@@ -1,23 +1,16 @@
 //! What plans will do to an attached cluster, summed up for the user's consent.
 
 use liveness::seconds;
-use nemesis::{Action, AimedFault, FaultKind, Faults, Limits, Server};
+use nemesis::{Deck, Fault, Limits, Scheduled, Server, Verb, Who};
 use plan::Plan;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The faults that the nemesis injects again if they miss their moment.
-const REPEATED: [FaultKind; 4] = [
-    FaultKind::PauseOverlap,
-    FaultKind::KillFollowers,
-    FaultKind::MergeLagging,
-    FaultKind::MergeRollback,
-];
 
 /// The faults of one or more plans that run in turn.
 #[derive(Debug, Default)]
 pub(crate) struct Impact {
     pub(crate) limits: Limits,
-    pub(crate) kinds: BTreeSet<FaultKind>,
+    /// One fault of each name, action and victim.
+    pub(crate) faults: Vec<Fault>,
     /// The number of faults under each name of `--nemesis`.
     counts: BTreeMap<String, usize>,
     /// The values that `max-replicas` gets.
@@ -26,18 +19,23 @@ pub(crate) struct Impact {
 
 impl Impact {
     pub(crate) fn add(&mut self, plan: &Plan, servers: &[Server]) {
-        let (aims, shape) = (plan.aims(), &plan.config.cluster);
-        let domain = |index| aims.get(&index).and_then(|it| it.check(servers).ok()).unwrap_or(1);
-        let mut limits = Limits::of(&plan.schedule, (shape.stores, shape.replicas), &domain);
+        let (faults, shape) = (plan.faults(), &plan.config.cluster);
+        let domain = |index: usize| {
+            let fault = Some(faults[index].fault).filter(|it| it.victim.is_domain());
+            fault.and_then(|it| it.check(servers).ok()).unwrap_or(1)
+        };
+        let mut limits = Limits::of_faults(&faults, (shape.stores, shape.replicas), &domain);
         if spares_a_store(plan) {
             limits.stores_killed = limits.stores_killed.min(shape.stores.saturating_sub(1));
         }
         self.limits = self.limits.union(limits);
-        for (index, fault) in plan.schedule.iter().enumerate() {
-            self.kinds.insert(fault.kind);
-            let name = aims.get(&index).map_or(fault.kind.name(), AimedFault::text);
-            *self.counts.entry(name.into()).or_default() += 1;
-            if let Action::MaxReplicas { to } = fault.what {
+        let form = |it: &Fault| (it.name, std::mem::discriminant(&it.action), it.victim);
+        for Scheduled { fault, .. } in faults {
+            if self.faults.iter().all(|it| form(it) != form(&fault)) {
+                self.faults.push(fault);
+            }
+            *self.counts.entry(fault.name.into()).or_default() += 1;
+            if let Verb::MaxReplicas { to } = fault.action {
                 self.replicas.insert(to);
             }
         }
@@ -58,7 +56,7 @@ impl Impact {
         if fault_ms > 0 {
             lines.push(format!("will begin to heal each fault within {}", seconds(fault_ms)));
         }
-        let repeated = REPEATED.iter().filter(|it| self.kinds.contains(it)).map(|it| it.name());
+        let repeated = self.faults.iter().filter(|it| it.action.is_repeated()).map(|it| it.name);
         lines.extend(
             repeated.map(|it| format!("  {it} takes up to three tries, healed in between")),
         );
@@ -69,7 +67,7 @@ impl Impact {
                 shape.stores
             ));
         }
-        if self.counts.keys().any(|name| name.contains("host") || name.contains("zone")) {
+        if self.faults.iter().flat_map(Fault::ends).any(Who::is_domain) {
             lines.push("a fault of a host or zone can also hit the PD members there".into());
         }
         let others = self.replicas.iter().filter(|to| **to != shape.replicas);
@@ -80,8 +78,9 @@ impl Impact {
 
 /// Returns true if the user has excluded `kill-all`, which other kills must then not add up to.
 fn spares_a_store(plan: &Plan) -> bool {
-    let (faults, name) = (&plan.config.nemesis.faults, FaultKind::KillAll.name());
-    faults.contains(&Faults::exclusion(name)) && faults.iter().all(|it| it != name)
+    let kills_all = |name: &str| Fault::named(name).is_some_and(|it| it.is(Verb::Kill, Who::All));
+    let mut names = plan.config.nemesis.faults.iter().map(String::as_str);
+    names.clone().filter_map(Deck::excluded).any(kills_all) && !names.any(kills_all)
 }
 
 pub(crate) fn replica_change(from: u32, to: u32) -> [String; 2] {

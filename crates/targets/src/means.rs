@@ -5,7 +5,7 @@
 //! as a run would use it, and nothing is left of that.
 
 use crate::{UnderTestError, groups::hierarchy::Control, network};
-use nemesis::{Capability, FaultKind};
+use nemesis::{Capability, Family, Fault, FaultSpec};
 use plan::config::{Config, DiskMode};
 use std::process::Command;
 
@@ -30,8 +30,8 @@ pub struct Means {
 
 /// Tries everything that some fault needs.
 pub fn all() -> Vec<Means> {
-    let names = |needs: fn(FaultKind) -> bool| {
-        let kinds = FaultKind::ALL.into_iter().filter(|kind| needs(*kind)).map(FaultKind::name);
+    let names = |needs: fn(Fault) -> bool| {
+        let kinds = FaultSpec::all().iter().filter(|it| needs(it.fault)).map(|it| it.name);
         kinds.collect::<Vec<_>>().join(", ")
     };
     let fuse = why_no_fuse().unwrap_or_else(|failure| Some(failure.to_string()));
@@ -39,7 +39,7 @@ pub fn all() -> Vec<Means> {
     vec![
         Means {
             name: "FUSE",
-            needed_by: names(FaultKind::hurts_disks),
+            needed_by: names(|it| it.family() == Family::Disk),
             missing: fuse.map(|why| format!("{why}; {FUSE_ADVICE}")),
         },
         Means {
@@ -68,8 +68,6 @@ pub fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
 /// The disks for the faults of a configuration on this machine. Without FUSE root still has slow
 /// disks or full ones, if no other fault of disks is named. Everything else is refused.
 pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
-    let names =
-        |kind: FaultKind| config.nemesis.faults.iter().any(|it| FaultKind::named(it) == Some(kind));
     let mode = config.cluster.disk_faults;
     let is_needed = match mode {
         DiskMode::Off => false,
@@ -90,14 +88,13 @@ pub fn mode_here(config: &Config) -> Result<DiskMode, UnderTestError> {
         });
     }
     let Some(reason) = why_no_fuse()? else { return Ok(mode) };
-    let of_disks = FaultKind::ALL.into_iter().filter(|kind| kind.hurts_disks() && names(*kind));
-    let is_left = match (mode, &*of_disks.collect::<Vec<_>>()) {
-        (DiskMode::Auto, [_]) if fills => why_not_in_memory()?.is_none(),
-        (DiskMode::Auto, [only]) if only.requires(Capability::SlowDisks) => {
-            Control::Disk.place().is_ok()
-        }
-        _ => false,
+    let named = config.nemesis.faults.iter().filter_map(|it| Fault::named(it));
+    let all_need = |capability| {
+        mode == DiskMode::Auto
+            && named.clone().all(|it| it.family() != Family::Disk || it.requires(capability))
     };
+    let is_left = all_need(Capability::FullDisks) && why_not_in_memory()?.is_none()
+        || all_need(Capability::SlowDisks) && Control::Disk.place().is_ok();
     if is_left {
         return Ok(DiskMode::System);
     }

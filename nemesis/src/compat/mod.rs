@@ -1,6 +1,15 @@
 //! Names that earlier releases exported, kept so that programs written against them compile.
 
-use crate::{FaultKind, FaultRecord, Pending, ProcessState, Target};
+mod foreign_target;
+mod kinds;
+mod schedules;
+mod target;
+
+pub use kinds::{AimedFault, Aims};
+pub use schedules::{Faults, ScheduleConfig, run, run_within, schedule};
+pub use target::{FailureDomain, Target};
+
+use crate::{FaultKind, FaultRecord, Pending, ProcessState};
 
 /// The former name of [`NetworkPlace`](crate::NetworkPlace).
 #[deprecated(note = "use `NetworkPlace`")]

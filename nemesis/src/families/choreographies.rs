@@ -11,12 +11,9 @@
 //!   precondition is not met heals and begins again, a few times, instead of going on by the clock.
 
 use crate::{
-    action::Action,
-    capability::Capability,
     injection::{Ended, Injection},
     select::choose_next_leader,
     shared_state::{Down, SharedState},
-    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -34,61 +31,6 @@ const WAITS_AFTER: Duration = Duration::from_millis(200);
 const AFTER_RESUME_MS: u64 = 200;
 /// The longest time until a leader without followers has such a waiting write.
 const TAIL_PATIENCE: Duration = Duration::from_secs(3);
-/// A leader without followers steps down after an election timeout, so it is paused before.
-const ALONE_MS_MAX: u64 = 500;
-
-pub(super) const PAUSE_OVERLAP: FaultSpec = FaultSpec {
-    name: "pause-overlap",
-    description: "Pauses a leader; once a new leader has acknowledged writes, pauses the other \
-                  voters and resumes the old leader.",
-    family: Family::Process,
-    requires: &[Capability::Pause],
-    topology: Topology::replicas(3),
-    voters_lost: VotersLost::AllButOne,
-    victims: Victims::EachLeader(&[Victim::Leader, Victim::Both]),
-    search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: true },
-    confirmed_by: Confirmation::ProcessState,
-    draw: |draw| Action::PauseOverlap {
-        election_wait_ms_max: draw.election_wait_ms_max(),
-        serve_ms: draw.config.pause_ms_max / 2,
-        length_ms: draw.length_ms,
-    },
-};
-
-pub(super) const KILL_LEADER_LAST: FaultSpec = FaultSpec {
-    name: "kill-leader-last",
-    description: "Kills the followers of a region, then the leader, which has accepted writes \
-                  alone in between; restarts all.",
-    family: Family::Process,
-    requires: &[Capability::Kill],
-    topology: Topology::replicas(2),
-    voters_lost: VotersLost::All,
-    victims: Victims::EachLeader(&[Victim::Leader, Victim::Follower]),
-    search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: false },
-    confirmed_by: Confirmation::ProcessState,
-    draw: |draw| Action::KillLeaderLast {
-        alone_ms: draw.config.pause_ms_max / 2,
-        length_ms: draw.length_ms,
-    },
-};
-
-pub(super) const KILL_FOLLOWERS: FaultSpec = FaultSpec {
-    name: "kill-followers",
-    description: "Kills the followers of a region until the leader has unreplicated writes; \
-                  pauses it, restarts the others, and resumes it after an election.",
-    family: Family::Process,
-    requires: &[Capability::Pause, Capability::Kill],
-    topology: Topology::replicas(3),
-    voters_lost: VotersLost::All,
-    victims: Victims::EachLeader(&[Victim::Leader, Victim::Follower]),
-    search: Search { weight: 8, guided: (Layer::Outage, 16), nightly: false },
-    confirmed_by: Confirmation::ProcessState,
-    draw: |draw| Action::KillFollowers {
-        alone_ms: draw.config.pause_ms_min.min(ALONE_MS_MAX),
-        election_wait_ms_max: draw.election_wait_ms_max(),
-        length_ms: draw.length_ms,
-    },
-};
 
 /// The ending of one try of a choreography.
 pub(crate) enum Try {
@@ -290,7 +232,7 @@ impl Injection {
             .with(field::FROM, region.leader)
             .with(field::TO, to);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
-        match self.shared.target.transfer_leader(region.id, to).await {
+        match self.shared.target.operators()?.transfer_leader(region.id, to).await {
             Ok(()) => step.set(field::MOVED, self.await_leader(region.id, to).await?),
             Err(error) => step.set(field::ERROR, error.to_string()),
         }

@@ -4,16 +4,13 @@
 //! Afterwards the store is made the leader, so that clients read the state that it was left with.
 
 use crate::{
-    action::{Action, Whom},
-    capability::Capability,
-    disturb::{Aim, Disturbing},
+    Verb, Who,
     disturbance::Disturbance,
     draw::Draw,
     failpoint::{Failpoint, Trigger},
     injection::{Ended, Injection},
     select::{choose_move, choose_neighbours},
     shared_state::{Down, SharedState},
-    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::{Region, StoreId},
 };
 use histories::{FaultEvent, FaultStep, fault::field};
@@ -42,47 +39,30 @@ const CATCHES_UP_WITHIN: Duration = Duration::from_secs(15);
 /// The time in which PD replaces a removed peer.
 const PEER_RETURNS_WITHIN: Duration = Duration::from_secs(20);
 
-pub(super) const FAILPOINT: FaultSpec = FaultSpec {
-    name: "failpoint",
-    description: "Delays or crashes one store at a failpoint, and causes the split, merge, \
-                  snapshot or leader transfer that passes through it.",
-    family: Family::Process,
-    requires: &[Capability::Binaries, Capability::Failpoints],
-    topology: Topology::replicas(3),
-    voters_lost: VotersLost::One,
-    victims: Victims::ByRole(&[Victim::Leader, Victim::Follower]),
-    search: Search { weight: 8, guided: (Layer::Ambient, 8), nightly: false },
-    confirmed_by: Confirmation::Failpoint,
-    draw,
-};
-
-fn draw(draw: &mut Draw<'_>) -> Action {
+pub(crate) fn draw(draw: &mut Draw<'_>) -> (Verb, Who) {
     let requests = draw.config.requests;
     let reached: Vec<_> = Failpoint::ALL.iter().filter(|it| it.is_reached_by(requests)).collect();
     let point = *reached[draw.between(0, reached.len() as u64 - 1) as usize];
     let crash = point.crashes && draw.chance(0.4);
     let delay_ms = DELAYS_MS[draw.between(0, DELAYS_MS.len() as u64 - 1) as usize];
     let whom = match point.trigger {
-        Trigger::Load(Whom::Leader) | Trigger::Transfer => Whom::Leader,
-        Trigger::Snapshot => Whom::One,
+        Trigger::Load(Who::Leader) | Trigger::Transfer => Who::Leader,
+        Trigger::Snapshot => Who::One,
         Trigger::Load(_) | Trigger::Split | Trigger::Merge => draw.leader_or_one(),
     };
     let delay_ms = (!crash).then_some(delay_ms);
-    Action::Failpoint { point, whom, delay_ms, length_ms: draw.length_ms }
+    (Verb::Failpoint { point, delay_ms }, whom)
 }
 
 impl Injection {
     pub(super) async fn failpoint(
         &mut self,
         point: Failpoint,
-        whom: Whom,
+
         delay_ms: Option<u64>,
         length_ms: u64,
     ) -> Result<(), Ended> {
-        let set = Disturbing::new(Aim::Store(whom), move |site| {
-            Some(Disturbance::Failpoint { store: site.store()?, point, delay_ms })
-        });
-        let stores = self.begin_disturbance(set, length_ms).await?;
+        let stores = self.begin_disturbance(length_ms).await?;
         let Some(&store) = stores.first() else { return Ok(()) };
         if point.is_hot() {
             self.await_effect(LOAD_HITS_WITHIN).await?;
@@ -210,8 +190,7 @@ impl Injection {
     /// Moves the store's peer away and back. Without a spare store it is removed, and PD adds it
     /// again.
     async fn recreate_peer(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
-        let stores: Vec<StoreId> =
-            self.shared.target.stores().await?.iter().map(|store| store.id).collect();
+        let stores = self.store_ids().await?;
         let spare = |shared: &SharedState, _: &[Region], random: &mut _| {
             Some(choose_move(
                 std::slice::from_ref(region),
@@ -246,7 +225,8 @@ impl Injection {
     /// Returns false if the peer was not removed.
     async fn remove_and_await_peer(&self, store: StoreId, region: &Region) -> Result<bool, Ended> {
         let (target, id) = (&self.shared.target, region.id);
-        target.remove_replica(id, store).await?;
+        let maintenance = target.maintenance()?;
+        maintenance.remove_replica(id, store).await?;
         let has_voter = || async move {
             let regions = target.regions().await.ok()?;
             Some(regions.iter().find(|it| it.id == id)?.voters.contains(&store))
@@ -259,7 +239,7 @@ impl Injection {
             matches!(self.disturbance, Some(Disturbance::Failpoint { delay_ms: None, .. }));
         let fault = self.record.fault;
         let is_back = || async move {
-            if crashes && target.has_taken_effect(fault).await == Ok(true) {
+            if crashes && maintenance.has_taken_effect(fault).await == Ok(true) {
                 return Some(());
             }
             has_voter().await?.then_some(())

@@ -7,12 +7,10 @@
 
 use super::choreographies::Try;
 use crate::{
-    action::{Action, Whom},
-    capability::Capability,
+    Who,
     injection::{Ended, Injection},
     select::{choose, choose_neighbours},
     shared_state::{Down, SharedState},
-    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -32,47 +30,6 @@ const WRITES_PATIENCE: Duration = Duration::from_secs(3);
 const PREPARES_WITHIN_MS: u64 = 200;
 /// The time for which the regions serve after a merge was rolled back, before the fault is healed.
 pub(crate) const SERVES_MS: u64 = 1_000;
-
-pub(super) const MERGE: FaultSpec = FaultSpec {
-    name: "merge",
-    description: "Asks PD to merge a region into its neighbour.",
-    family: Family::Region,
-    requires: &[Capability::Operators],
-    topology: Topology::ANY,
-    voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Victim::Nobody]),
-    search: Search { weight: 2, guided: (Layer::Change, 2), nightly: true },
-    confirmed_by: Confirmation::Merge,
-    draw: |_| Action::Merge,
-};
-
-pub(super) const MERGE_LAGGING: FaultSpec = FaultSpec {
-    name: "merge-lagging",
-    description: "Kills a follower of two adjacent regions, merges them, restarts it and makes \
-                  it the leader.",
-    family: Family::Region,
-    requires: &[Capability::Operators, Capability::Kill],
-    topology: Topology::replicas(3),
-    voters_lost: VotersLost::One,
-    victims: Victims::ByRole(&[Victim::Follower, Victim::Nobody]),
-    search: Search { weight: 2, guided: (Layer::Outage, 16), nightly: true },
-    confirmed_by: Confirmation::Merge,
-    draw: |_| Action::MergeLagging,
-};
-
-pub(super) const MERGE_ROLLBACK: FaultSpec = FaultSpec {
-    name: "merge-rollback",
-    description: "Starts a merge while the target's leader is paused, and splits the target, so \
-                  that the merge is rolled back.",
-    family: Family::Region,
-    requires: &[Capability::Operators, Capability::Pause],
-    topology: Topology::replicas(3),
-    voters_lost: VotersLost::One,
-    victims: Victims::ByRole(&[Victim::Leader, Victim::Nobody]),
-    search: Search { weight: 2, guided: (Layer::Outage, 16), nightly: false },
-    confirmed_by: Confirmation::Merge,
-    draw: |draw| Action::MergeRollback { election_wait_ms_max: draw.election_wait_ms_max() },
-};
 
 impl Injection {
     /// Asks PD to merge two neighbours, and waits for it.
@@ -166,7 +123,7 @@ impl Injection {
         target: &Region,
         patience_ms: u64,
     ) -> Result<bool, Ended> {
-        let cluster = &self.shared.target;
+        let cluster = self.shared.target.operators()?;
         self.ask_to_merge(source, target).await?;
         self.hold(PREPARES_WITHIN_MS).await?;
         // PD keeps the target as it is until the merge is over, so it has to forget about it.
@@ -214,12 +171,13 @@ impl Injection {
     async fn ask_to_merge(&self, source: &Region, target: &Region) -> Result<(), Ended> {
         let shared = &self.shared;
         let (source, target) = (source.id, target.id);
-        let agreed = || async move { shared.target.merge(source, target).await.ok() };
+        let agreed =
+            || async move { shared.target.operators().ok()?.merge(source, target).await.ok() };
         if shared.until(AGREES_WITHIN, agreed).await?.is_some() {
             return Ok(());
         }
         // The last refusal says why.
-        Ok(shared.in_time(shared.target.merge(source, target)).await??)
+        Ok(shared.in_time(shared.target.operators()?.merge(source, target)).await??)
     }
 
     async fn await_merge(&self, source: &Region, target: RegionId) -> Result<bool, Ended> {
@@ -267,7 +225,7 @@ impl Injection {
             choose_neighbours(regions, &shared.down(), same_stores, random)
         };
         let pair_or_sole = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            let sole = choose(Whom::Leader, regions, &shared.down(), random);
+            let sole = choose(Who::Leader, regions, &shared.down(), random);
             pair(shared, regions, random).map(Ok).or_else(|| sole.map(|(region, _)| Err(region.id)))
         };
         let region = match self.find(pair_or_sole).await? {
@@ -280,7 +238,7 @@ impl Injection {
             .with(field::REGION, region)
             .with(field::COUNT_BEFORE, before as u64);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
-        let regions = match self.shared.target.split(region).await {
+        let regions = match self.shared.target.operators()?.split(region).await {
             Ok(()) => self.await_split(region).await?,
             Err(error) => return Err(error.into()),
         };
@@ -310,12 +268,12 @@ impl Injection {
             .with(field::TO, to);
         self.shared.observer.record(What::FaultInvoke(step.clone()));
         let deadline = tokio::time::Instant::now() + patience;
-        let mut accepted = self.shared.target.transfer_leader(region, to).await;
+        let mut accepted = self.shared.target.operators()?.transfer_leader(region, to).await;
         while accepted.is_err()
             && tokio::time::Instant::now() < deadline
             && self.hold(ASK_AGAIN_MS).await.is_ok()
         {
-            accepted = self.shared.target.transfer_leader(region, to).await;
+            accepted = self.shared.target.operators()?.transfer_leader(region, to).await;
         }
         match accepted {
             Ok(()) => step.set(field::MOVED, self.await_leader(region, to).await?),

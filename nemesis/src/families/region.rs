@@ -2,12 +2,10 @@
 //! Each waits for PD to report the change, and withdraws the request if it does not in time.
 
 use crate::{
-    action::{Action, Whom},
-    capability::Capability,
+    Who,
     injection::{Ended, Injection},
     select::{choose, choose_move, choose_new_leader},
     shared_state::SharedState,
-    spec::{Confirmation, Family, FaultSpec, Layer, Search, Topology, Victim, Victims, VotersLost},
     target::{Region, RegionId, StoreId},
 };
 use histories::{FaultEvent, FaultStep, fault::field};
@@ -22,60 +20,6 @@ const REPLICAS_PATIENCE: Duration = Duration::from_mins(1);
 /// The longest time that one replica may take to move.
 const MOVE_PATIENCE: Duration = Duration::from_secs(10);
 
-pub(super) const TRANSFER_LEADER: FaultSpec = FaultSpec {
-    name: "transfer-leader",
-    description: "Asks PD to transfer the leadership of a region.",
-    family: Family::Region,
-    requires: &[Capability::Operators],
-    topology: Topology::replicas(2),
-    voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Victim::Leader]),
-    search: Search { weight: 2, guided: (Layer::Change, 16), nightly: true },
-    confirmed_by: Confirmation::ChangeAtPd,
-    draw: |_| Action::TransferLeader,
-};
-
-pub(super) const REPLICAS: FaultSpec = FaultSpec {
-    name: "replicas",
-    description: "Raises the number of replicas by two, and lowers it again.",
-    family: Family::Region,
-    requires: &[Capability::MaxReplicas],
-    topology: Topology { spare_stores: 2, ..Topology::ANY },
-    voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Victim::Nobody]),
-    search: Search { weight: 2, guided: (Layer::Change, 1), nightly: true },
-    confirmed_by: Confirmation::ChangeAtPd,
-    draw: |draw| Action::MaxReplicas {
-        to: draw.config.replicas + if draw.replicas_raised { 0 } else { 2 },
-    },
-};
-
-pub(super) const MOVE_REPLICA: FaultSpec = FaultSpec {
-    name: "move-replica",
-    description: "Asks PD to move a follower's replica to a store that has none.",
-    family: Family::Region,
-    requires: &[Capability::Operators],
-    topology: Topology { spare_stores: 1, ..Topology::replicas(2) },
-    voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Victim::Follower]),
-    search: Search { weight: 2, guided: (Layer::Change, 8), nightly: true },
-    confirmed_by: Confirmation::ChangeAtPd,
-    draw: |_| Action::MoveReplica,
-};
-
-pub(super) const SPLIT: FaultSpec = FaultSpec {
-    name: "split",
-    description: "Asks PD to split a region at its middle workload key.",
-    family: Family::Region,
-    requires: &[Capability::Operators],
-    topology: Topology::ANY,
-    voters_lost: VotersLost::None,
-    victims: Victims::ByRole(&[Victim::Nobody]),
-    search: Search { weight: 2, guided: (Layer::Change, 8), nightly: true },
-    confirmed_by: Confirmation::ChangeAtPd,
-    draw: |_| Action::Split,
-};
-
 impl Injection {
     pub(super) async fn transfer_leader(&mut self) -> Result<(), Ended> {
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
@@ -85,7 +29,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::TransferLeader);
         let begun = step().with(field::REGION, region.id).with(field::FROM, region.leader);
         self.begin(begun.with(field::TO, to));
-        let moved = match self.shared.target.transfer_leader(region.id, to).await {
+        let moved = match self.shared.target.operators()?.transfer_leader(region.id, to).await {
             // A leader that did not move in time had no effect; the comparison will show that.
             Ok(()) => self.await_leader(region.id, to).await.map(|_| ()),
             Err(error) => Err(error.into()),
@@ -100,8 +44,7 @@ impl Injection {
     }
 
     pub(super) async fn move_replica(&mut self) -> Result<(), Ended> {
-        let stores: Vec<StoreId> =
-            self.shared.target.stores().await?.iter().map(|store| store.id).collect();
+        let stores = self.store_ids().await?;
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
             choose_move(regions, &stores, &shared.down(), &shared.turns(), random)
         };
@@ -118,7 +61,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::MoveReplica);
         let begun = step().with(field::REGION, region.id).with(field::FROM, from);
         self.begin(begun.with(field::TO, to));
-        let request = self.shared.target.move_replica(region.id, from, to).await;
+        let request = self.shared.target.operators()?.move_replica(region.id, from, to).await;
         let moved = match request {
             Ok(()) => self.await_replica(region.id, from, to).await,
             Err(error) => Err(error.into()),
@@ -166,7 +109,7 @@ impl Injection {
 
     pub(super) async fn split(&mut self) -> Result<(), Ended> {
         let pick = |shared: &SharedState, regions: &[Region], random: &mut _| {
-            choose(Whom::Leader, regions, &shared.down(), random)
+            choose(Who::Leader, regions, &shared.down(), random)
         };
         let (region, _) = self.find(pick).await?;
         self.split_region(&region).await
@@ -175,7 +118,7 @@ impl Injection {
     pub(super) async fn split_region(&mut self, region: &Region) -> Result<(), Ended> {
         let step = FaultEvent::new(FaultStep::Split).with(field::REGION, region.id);
         self.begin(step.clone());
-        let (done, regions) = match self.shared.target.split(region.id).await {
+        let (done, regions) = match self.shared.target.operators()?.split(region.id).await {
             Ok(()) => match self.await_split(region.id).await {
                 Ok(regions) => (Ok(()), regions),
                 Err(ended) => (Err(ended), None),
@@ -217,7 +160,8 @@ impl Injection {
         let result = self.shared.until(timeout, poll).await;
         if !matches!(result, Ok(Some(_))) {
             for region in regions {
-                let withdrawn = self.shared.in_time(self.shared.target.withdraw_request(*region));
+                let withdrawn =
+                    self.shared.in_time(self.shared.target.operators()?.withdraw_request(*region));
                 if let Ok(Err(error)) = withdrawn.await {
                     tracing::debug!(region, %error, "the operator was not cancelled");
                 }
@@ -235,7 +179,7 @@ impl Injection {
         let step = || FaultEvent::new(FaultStep::MaxReplicas);
         let wanted = u64::from(to);
         self.begin(step().with(field::FROM, u64::from(from)).with(field::TO, wanted));
-        let settled = match shared.target.set_max_replicas(to).await {
+        let settled = match shared.target.operators()?.set_max_replicas(to).await {
             Ok(()) => self.await_replicas(to).await,
             Err(error) => Err(error.into()),
         };

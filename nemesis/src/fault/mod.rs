@@ -1,159 +1,171 @@
-//! Faults whose action, victim and size the user chooses: `ACTION@VICTIM[=SIZE]`.
+//! A fault as a value: an action with its size, a victim and a length.
 //!
-//! An aimed fault is a [`FaultKind`] with other victims. The kind says what the target needs, draws
-//! the sizes that were left open, and injects the fault. `actions` and `victims` are the two
-//! vocabularies, and `injection` replaces the kind's victims.
+//! Everything that the program knows about a fault follows from these. Its name is only a label,
+//! so `pause-leader` and `pause@leader` are scheduled, limited, injected and checked alike.
 
 mod scope;
-mod size;
+pub(crate) mod size;
+mod syntax;
 #[cfg(test)]
 mod tests;
-mod victims;
+pub(crate) mod verb;
+pub(crate) mod victims;
 
 pub use scope::Scope;
-pub use victims::Server;
+pub use verb::Verb;
+pub use victims::{Server, Who};
 
-use crate::{Action, FaultKind, Faults};
-use size::{ACTIONS, Reach, Size, Verb};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    str::FromStr,
-    sync::{Mutex, PoisonError},
-};
-use victims::Who;
+use crate::{Capability, Confirmation, Family, FaultSpec, VotersLost};
 
-/// The full form of [`Faults::DELETE_POD`].
-const DELETE_POD: &str = "delete-pod@store";
-
-/// The aimed faults of a schedule, by their index in it.
-pub type Aims = BTreeMap<usize, AimedFault>;
-
-/// An action with its victim and size.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AimedFault {
-    text: String,
-    verb: &'static Verb,
-    victim: Who,
+/// One fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Fault {
+    /// The name by which the user asked for it.
+    pub name: &'static str,
+    /// What happens, and how strongly.
+    pub action: Verb,
+    /// To whom it happens.
+    pub victim: Who,
     /// The other end, if the victim is a link.
-    peer: Option<Who>,
-    size: Option<Size>,
+    pub peer: Option<Who>,
+    /// The time until it is healed. It means nothing for a change that PD makes at its own pace.
+    pub length_ms: u64,
+    /// The victim in a stored plan's `what`, if the true one is stored in its `aims`.
+    pub(crate) stand_in: Option<Who>,
 }
 
-impl FromStr for AimedFault {
-    type Err = String;
+/// A fault at its place in a schedule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Scheduled {
+    /// Its start, since the start of the load.
+    pub begin_ms: u64,
+    /// The fault.
+    pub fault: Fault,
+    /// True if it may begin while earlier faults are active.
+    pub overlaps: bool,
+    /// True if the faults after it make sense only if it succeeds.
+    pub required: bool,
+    /// The seed for choosing its region and stores.
+    pub draw: u32,
+}
 
-    /// The error names what would work.
-    fn from_str(text: &str) -> Result<Self, String> {
-        let full = match text {
-            Faults::KILL_HOST => "kill@host",
-            Faults::KILL_ZONE => "kill@zone",
-            Faults::DELETE_POD => DELETE_POD,
-            other => other,
-        };
-        let (action, rest) = full.split_once('@').ok_or("expected ACTION@VICTIM[=SIZE]")?;
-        let verb = ACTIONS.iter().find(|it| it.name == action);
-        let verb = verb.ok_or_else(|| format!("the actions are {}", size::names(|_| true)))?;
-        let (victims, size) = split(rest, '=');
-        let (victim, peer) = split(victims, '/');
-        let (victim, peer): (Who, _) = (victim.parse()?, peer.map(str::parse).transpose()?);
-        if peer.is_some() && verb.reach != Reach::Links {
-            let fitting = size::names(|it| it.reach == Reach::Links);
-            return Err(format!("the actions on a link are {fitting}"));
-        }
-        if victim.is_pd() && verb.on_pd.is_none() {
-            let fitting = size::names(|it| it.on_pd.is_some());
-            return Err(format!("the actions on PD are {fitting}"));
-        }
-        let size = size.map(|it| verb.size(it)).transpose()?;
-        Ok(Self { text: text.into(), verb, victim, peer, size })
+impl Scheduled {
+    /// A fault that waits for the earlier ones, and that later ones do not need.
+    pub fn new(begin_ms: u64, fault: Fault, draw: u32) -> Self {
+        Self { begin_ms, fault, overlaps: false, required: false, draw }
     }
 }
 
-fn split(text: &str, separator: char) -> (&str, Option<&str>) {
-    text.split_once(separator).map_or((text, None), |(first, rest)| (first, Some(rest)))
-}
-
-impl AimedFault {
-    /// The forms of victims.
-    pub const VICTIMS: &str = "leader, follower, store, store-N, stores, pd, pd-leader, \
-         pd-follower, pd-N, host, host-ADDRESS, zone, zone-NAME, or a link A/B between two of them";
-
-    /// Each action, with examples of its sizes.
-    pub fn actions() -> impl Iterator<Item = (&'static str, &'static [&'static str])> {
-        ACTIONS.iter().map(|it| (it.name, it.sizes))
+impl Fault {
+    pub(crate) fn new(name: &'static str, action: Verb, victim: Who) -> Self {
+        Self { name, action, victim, peer: None, length_ms: 0, stand_in: None }
     }
 
-    /// The fault as the user wrote it.
-    pub fn text(&self) -> &str {
-        &self.text
+    /// Returns what a name stands for, without the length and sizes that a schedule draws.
+    pub fn named(name: &str) -> Option<Self> {
+        FaultSpec::named(name).map(|it| it.fault)
     }
 
-    /// Its name in a history. Those of `kill-host` and `kill-zone` are `kill-one`.
-    pub fn name(&self) -> &'static str {
-        // Released types have static names, and a run has only a few.
-        static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-        if !self.text.contains('@') {
-            return if self.deletes_pods() { DELETE_POD } else { self.kind().name() };
-        }
-        let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
-        let name = names.get(&*self.text).copied().unwrap_or_else(|| self.text.clone().leak());
-        names.insert(name);
-        name
+    /// Returns true if it has this action and this victim.
+    pub fn is(&self, action: Verb, victim: Who) -> bool {
+        (self.action, self.victim, self.peer) == (action, victim, None)
     }
 
-    /// The kind that injects it.
-    pub fn kind(&self) -> FaultKind {
-        let is_leader = self.victim == Who::Leader && self.peer.is_none();
-        match self.verb.on_pd.filter(|_| self.victim.is_pd()).unwrap_or(self.verb.on_stores) {
-            FaultKind::PauseOne if is_leader => FaultKind::PauseLeader,
-            FaultKind::PartitionOne if is_leader => FaultKind::PartitionLeader,
-            FaultKind::KillOne if self.victim == Who::Stores => FaultKind::KillAll,
-            kind => kind,
-        }
+    /// The victim, and the other end of a link.
+    pub fn ends(&self) -> impl Iterator<Item = Who> + use<> {
+        self.peer.into_iter().chain([self.victim])
     }
 
-    /// The kind that injects it into PD, if it can affect a member.
-    pub fn kind_on_pd(&self) -> Option<FaultKind> {
-        let mut ends = self.peer.iter().chain([&self.victim]);
-        self.verb.on_pd.filter(|_| ends.any(|it| it.is_pd() || it.is_domain()))
+    pub(crate) fn traits(&self) -> verb::Traits {
+        self.action.traits(self.victim.is_pd())
     }
 
-    /// Returns true if it ends its victims by deleting their pods.
-    pub fn deletes_pods(&self) -> bool {
-        self.verb.name == Faults::DELETE_POD
+    /// The part of the system that it is injected into.
+    pub fn family(&self) -> Family {
+        self.traits().family
     }
 
-    /// Returns true if it cuts clients off too.
-    pub fn cuts_clients(&self) -> bool {
-        self.verb.reach == Reach::Clients
+    /// Returns true if the target must have this capability.
+    pub fn requires(&self, capability: Capability) -> bool {
+        self.traits().requires.contains(&capability)
     }
 
-    /// The time that it adds to each disk operation.
-    pub fn disk_delay_ms(&self) -> Option<u64> {
-        match self.size {
-            Some(Size::Ms(ms)) if self.kind().hurts_disks() => Some(ms.unsigned_abs()),
-            _ => None,
+    /// The observation without which it does not count.
+    pub fn confirmed_by(&self) -> Confirmation {
+        self.traits().confirmed_by
+    }
+
+    /// The voters of a region that are unavailable at once. A host or zone is taken to have one.
+    pub fn voters_lost(&self) -> VotersLost {
+        let of_one = self.traits().voters_lost;
+        match (self.action, self.victim) {
+            _ if self.victim.is_pd() || self.peer.is_some() => VotersLost::None,
+            // An operation takes one store after the other.
+            _ if of_one != VotersLost::One || self.family() == Family::Operation => of_one,
+            (Verb::PowerFailure, Who::All) => VotersLost::AllAndPd,
+            (_, Who::All) => VotersLost::All,
+            (_, Who::Two | Who::TwoFollowers) => VotersLost::Two,
+            _ => of_one,
         }
     }
 
-    /// Gives an action of its kind the user's size.
-    #[must_use]
-    pub fn sized(&self, mut action: Action) -> Action {
-        match (&mut action, self.size) {
-            (Action::SlowDisk { times: own, .. }, Some(Size::Times(size)))
-            | (Action::CpuPressure { percent: own, .. }, Some(Size::Percent(size)))
-            | (Action::SlowNetwork { kib_per_s: own, .. }, Some(Size::KiB(size))) => *own = size,
-            (Action::SlowDisk { times, .. }, Some(Size::Ms(_))) => *times = 1,
-            (Action::DelayMessages { delay_ms_max, .. }, Some(Size::Ms(ms))) => {
-                *delay_ms_max = ms.unsigned_abs();
+    /// Returns true if it can impair a member of PD or its links.
+    pub fn impairs_pd(&self) -> bool {
+        self.action.works_on_pd() && self.ends().any(|it| it.is_pd() || it.is_domain())
+    }
+
+    /// Returns true if it may disturb the order of timestamps.
+    pub fn risks_timestamps(&self) -> bool {
+        self.impairs_pd()
+            || matches!(
+                self.action,
+                Verb::TransferPdLeader | Verb::ClockJump { .. } | Verb::PowerFailure
+            )
+    }
+
+    /// Returns true if its purpose is a failover, so that it must outlast an election.
+    pub fn deposes_leader(&self) -> bool {
+        matches!(self.action.stored_as(), Verb::Pause | Verb::Kill | Verb::Partition(None))
+            && self.ends().eq([Who::Leader])
+    }
+
+    /// The expected length. The time spent waiting for the cluster is a guess.
+    pub fn expected_ms(&self) -> u64 {
+        const CLUSTER_REACTS_MS: u64 = 1_000;
+        match self.action {
+            Verb::KillLeaderLast { alone_ms } => alone_ms + self.length_ms,
+            Verb::PauseOverlap { election_ms, serve_ms: step_ms }
+            | Verb::KillFollowers { election_ms, alone_ms: step_ms } => {
+                election_ms / 4 + step_ms + self.length_ms
             }
-            (Action::ClockJump { wall_offset_ms, .. }, Some(Size::Ms(ms))) => *wall_offset_ms = ms,
-            (
-                Action::LoseMessages { lost_per_mille, twice_per_mille, late_per_mille, .. },
-                Some(Size::Percent(percent)),
-            ) => (*lost_per_mille, *twice_per_mille, *late_per_mille) = (percent as u32 * 10, 0, 0),
-            _ => {}
+            Verb::MergeLagging => 3 * CLUSTER_REACTS_MS,
+            Verb::MergeRollback { election_ms } => CLUSTER_REACTS_MS + election_ms / 4,
+            _ if self.is_change_at_pd() => CLUSTER_REACTS_MS,
+            _ => self.length_ms,
         }
-        action
+    }
+
+    pub(crate) fn is_change_at_pd(&self) -> bool {
+        matches!(self.confirmed_by(), Confirmation::ChangeAtPd | Confirmation::Merge)
+    }
+
+    /// The fault with another length, if it has one.
+    #[must_use]
+    pub fn lasting(self, length_ms: u64) -> Self {
+        if self.is_change_at_pd() { self } else { Self { length_ms, ..self } }
+    }
+
+    /// The fault with no step longer than this. Its waits for the cluster stay as they are.
+    #[must_use]
+    pub fn no_longer_than(mut self, most_ms: u64) -> Self {
+        if let Verb::PauseOverlap { serve_ms: step_ms, .. }
+        | Verb::KillFollowers { alone_ms: step_ms, .. }
+        | Verb::KillLeaderLast { alone_ms: step_ms } = &mut self.action
+        {
+            *step_ms = most_ms.min(*step_ms);
+        }
+        self.lasting(most_ms.min(self.length_ms))
     }
 }

@@ -1,5 +1,5 @@
 use super::{victims::Roles, *};
-use crate::{NetworkPlace, Region};
+use crate::{AimedFault, Deck, Faults, NetworkPlace, Pace, Region};
 
 /// Three members and six stores in three zones.
 fn servers() -> Vec<Server> {
@@ -33,7 +33,7 @@ fn a_victim_stands_for_the_servers_that_have_its_role_or_name() {
         ("partition@store/leader", "store-1 | store-6"),
     ] {
         let names = |it: &[&Server]| it.iter().map(|it| it.place.to_string()).collect::<Vec<_>>();
-        let choices = aimed(text).choices(&all, Some(&roles));
+        let choices = Fault::named(text).expect(text).choices(&all, Some(&roles));
         let found: Vec<_> = choices.iter().map(|it| names(&it.0).join(" ")).collect();
         assert_eq!(found.join(" | "), expected, "{text}");
     }
@@ -85,5 +85,51 @@ fn every_example_of_a_size_changes_its_action() {
                 "{aim:?}"
             );
         }
+    }
+}
+
+fn dealt(name: &str) -> Vec<Scheduled> {
+    let pace = Pace {
+        replicas: 3,
+        pause_ms_max: 4_000,
+        all_clocks: true,
+        duration_ms: 30_000,
+        ..Pace::default()
+    };
+    Deck::parse(&[name]).expect(name).deal(&pace)
+}
+
+#[test]
+fn every_fault_is_the_same_after_it_was_stored() {
+    let mut specs = FaultSpec::all().to_vec();
+    for (action, _, sizes) in Verb::WORDS {
+        for victim in ["leader", "stores", "pd", "pd-leader", "zone-a", "leader/follower"] {
+            let sizes = sizes.iter().map(|it| format!("={it}")).chain([String::new()]);
+            specs.extend(
+                sizes.filter_map(|size| FaultSpec::named(&format!("{action}@{victim}{size}"))),
+            );
+        }
+    }
+    assert!(specs.len() > 150);
+    for spec in specs {
+        for it in dealt(spec.name) {
+            assert_eq!(Scheduled::of_stored(&it.stored(), &spec), it);
+            assert_eq!(it.fault.traits().requires, spec.requires, "{it:?}");
+        }
+    }
+}
+
+#[test]
+fn a_name_and_its_aimed_form_give_the_same_faults() {
+    let values =
+        |name| dealt(name).into_iter().map(|it| Fault { name: "", stand_in: None, ..it.fault });
+    for (name, aimed) in [
+        ("pause-leader", "pause@leader"),
+        ("partition-one", "partition@store"),
+        ("kill-all", "kill@stores"),
+        ("kill-pd-leader", "kill@pd-leader"),
+        ("kill-zone", "kill@zone"),
+    ] {
+        assert!(values(name).eq(values(aimed)), "{name}");
     }
 }

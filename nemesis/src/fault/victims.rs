@@ -1,8 +1,8 @@
 //! From the names of victims to servers. Pure.
 
-use super::{AimedFault, size::Reach};
-use crate::{NetworkPlace, Region, StoreId};
-use std::{collections::BTreeSet, str::FromStr};
+use super::Fault;
+use crate::{Family, NetworkPlace, Region, StoreId};
+use std::collections::BTreeSet;
 
 /// A store or PD member, with what victims are named by.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,70 +29,80 @@ impl Server {
         Self { place, number, host: None, zone: None }
     }
 
+    /// The members of a PD of this size, and these stores.
+    pub fn all(pds: u32, stores: impl IntoIterator<Item = StoreId>) -> Vec<Self> {
+        let member = |it| if pds > 1 { NetworkPlace::Member(it) } else { NetworkPlace::Pd };
+        let stores = stores.into_iter().map(NetworkPlace::Store);
+        (1..=pds.max(1)).map(member).chain(stores).map(Self::new).collect()
+    }
+
     /// Its id, if it is a store.
     pub fn store(&self) -> Option<StoreId> {
         if let NetworkPlace::Store(id) = self.place { Some(id) } else { None }
     }
 }
 
-/// A victim. Without a number or name, it is a voter of the fault's region, or its host or zone.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Who {
+/// A victim. Roles are those in the fault's region when the fault begins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Who {
+    /// The leader.
     Leader,
+    /// One follower.
     Follower,
-    Store(Option<u64>),
-    Stores,
+    /// One voter.
+    One,
+    /// Two voters.
+    Two,
+    /// Two followers.
+    TwoFollowers,
+    /// Every store.
+    All,
+    /// The store with this number.
+    Store(u64),
+    /// Every member of PD.
     Pd,
+    /// One member of PD.
+    AnyMember,
+    /// PD's leader.
     PdLeader,
+    /// One of PD's followers.
     PdFollower,
+    /// The member with this number.
     Member(u64),
-    Host(Option<String>),
-    Zone(Option<String>),
+    /// The servers on this host, or on that of a voter.
+    Host(Option<&'static str>),
+    /// The servers in this zone, or in that of a voter.
+    Zone(Option<&'static str>),
+    /// No server in particular: the action affects all alike, or its steps choose.
+    Cluster,
 }
 
 /// Servers that are hit together.
-pub(super) type Group<'a> = Vec<&'a Server>;
+pub(crate) type Group<'a> = Vec<&'a Server>;
 
 /// The roles when a fault begins.
-pub(super) struct Roles<'a> {
+pub(crate) struct Roles<'a> {
     pub region: &'a Region,
     pub pd_leader: Option<u64>,
 }
 
-impl FromStr for Who {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let unknown = || format!("the victims are {}", AimedFault::VICTIMS);
-        let number = |it: &str| it.parse().map_err(|_| unknown());
-        Ok(match super::split(text, '-') {
-            _ if !text.chars().all(|it| it.is_ascii_graphic()) => return Err(unknown()),
-            ("leader", None) => Self::Leader,
-            ("follower", None) => Self::Follower,
-            ("stores", None) => Self::Stores,
-            ("store", id) => Self::Store(id.map(number).transpose()?),
-            ("pd", None) => Self::Pd,
-            ("pd", Some("leader")) => Self::PdLeader,
-            ("pd", Some("follower")) => Self::PdFollower,
-            ("pd", Some(member)) => Self::Member(number(member)?),
-            ("host", name) => Self::Host(name.map(String::from)),
-            ("zone", name) => Self::Zone(name.map(String::from)),
-            _ => Self::Member(number(text.strip_prefix("pd").unwrap_or_default())?),
-        })
-    }
-}
-
 impl Who {
-    pub(super) fn is_pd(&self) -> bool {
-        matches!(self, Self::Pd | Self::PdLeader | Self::PdFollower | Self::Member(_))
+    /// Returns true for members of PD.
+    pub fn is_pd(self) -> bool {
+        matches!(
+            self,
+            Self::Pd | Self::AnyMember | Self::PdLeader | Self::PdFollower | Self::Member(_)
+        )
     }
 
-    pub(super) fn is_domain(&self) -> bool {
+    /// Returns true for a host or zone.
+    pub fn is_domain(self) -> bool {
         matches!(self, Self::Host(_) | Self::Zone(_))
     }
 
     /// The host or zone of a server, if this names one.
-    pub(super) fn domain_of(&self, server: &Server) -> Option<String> {
+    pub(crate) fn domain_of(&self, server: &Server) -> Option<String> {
         match self {
             Self::Host(_) => Some(format!("host {}", server.host.as_ref()?)),
             Self::Zone(_) => Some(format!("zone {}", server.zone.as_ref()?)),
@@ -107,18 +117,20 @@ impl Who {
             let has = |role: &dyn Fn(&Roles<'_>) -> bool| roles.is_none_or(role);
             let votes = it.store().is_some_and(|id| has(&|now| now.region.voters.contains(&id)));
             match self {
-                Self::Host(Some(name)) => it.host.as_ref() == Some(name),
+                Self::Host(Some(name)) => it.host.as_deref() == Some(*name),
                 Self::Zone(Some(name)) => it
                     .zone
                     .as_ref()
-                    .is_some_and(|zone| zone == name || zone.strip_prefix("zone-") == Some(name)),
+                    .is_some_and(|zone| zone == name || zone.strip_prefix("zone-") == Some(*name)),
                 _ if self.is_pd() == it.store().is_some() => false,
                 Self::Host(None) | Self::Zone(None) => votes && self.domain_of(it).is_some(),
-                Self::Stores | Self::Pd => true,
-                Self::Store(None) => votes,
-                Self::Store(Some(number)) | Self::Member(number) => it.number == *number,
+                Self::All | Self::Cluster | Self::Pd | Self::AnyMember => true,
+                Self::One | Self::Two => votes,
+                Self::Store(number) | Self::Member(number) => it.number == *number,
                 Self::Leader => has(&|now| now.region.leader == it.store()),
-                Self::Follower => votes && has(&|now| now.region.leader != it.store()),
+                Self::Follower | Self::TwoFollowers => {
+                    votes && has(&|now| now.region.leader != it.store())
+                }
                 Self::PdLeader => has(&|now| now.pd_leader == Some(it.number)),
                 Self::PdFollower => {
                     members > 1 && has(&|now| now.pd_leader.is_some_and(|its| its != it.number))
@@ -127,7 +139,7 @@ impl Who {
         };
         let group = |named: &Server| {
             let belongs = |it: &&Server| match self {
-                Self::Stores | Self::Pd => is_named(it),
+                Self::All | Self::Pd => is_named(it),
                 Self::Host(_) | Self::Zone(_) => self.domain_of(it) == self.domain_of(named),
                 _ => it.place == named.place,
             };
@@ -158,26 +170,25 @@ impl Who {
     }
 }
 
-impl AimedFault {
+impl Fault {
     /// Returns the most stores that it hits. The error says why these servers have no such victim.
     pub fn check(&self, all: &[Server]) -> Result<u32, String> {
-        let mut ends = self.peer.iter().chain([&self.victim]);
-        if let Some(absent) = ends.find(|it| it.groups(all, None).is_empty()) {
+        if let Some(absent) = self.ends().find(|it| it.groups(all, None).is_empty()) {
             return Err(absent.lacking(all));
         }
-        let is_loop = matches!(self.victim, Who::Leader | Who::PdLeader)
-            && self.peer.as_ref() == Some(&self.victim);
+        let is_loop =
+            matches!(self.victim, Who::Leader | Who::PdLeader) && self.peer == Some(self.victim);
         let stores = |group: Group<'_>| group.iter().filter_map(|it| it.store()).count() as u32;
         let most = self.choices(all, None).into_iter().map(|it| stores(it.0)).max();
-        let why = match self.verb.reach {
-            Reach::Servers => "the victim has no store",
-            _ => "a link needs other servers at the other end, as in store-1/stores",
+        let why = match self.family() {
+            Family::Network => "a link needs other servers at the other end, as in store-1/stores",
+            _ => "the victim has no store",
         };
         most.filter(|_| !is_loop).ok_or_else(|| why.into())
     }
 
     /// Each possible group of victims, with the servers at the other end of their links.
-    pub(super) fn choices<'a>(
+    pub(crate) fn choices<'a>(
         &self,
         all: &'a [Server],
         roles: Option<&Roles<'_>>,
@@ -186,10 +197,10 @@ impl AimedFault {
         let ends = ends.unwrap_or_else(|| vec![all.iter().collect()]);
         let mut choices = Vec::new();
         for mut victims in self.victim.groups(all, roles) {
-            victims.retain(|it| it.store().is_some() || self.verb.on_pd.is_some());
+            victims.retain(|it| it.store().is_some() || self.victim.is_pd() || self.impairs_pd());
             for mut others in ends.iter().filter(|_| !victims.is_empty()).cloned() {
                 others.retain(|it| !victims.contains(it));
-                if self.verb.reach == Reach::Servers || !others.is_empty() {
+                if self.family() != Family::Network || !others.is_empty() {
                     choices.push((victims.clone(), others));
                 }
             }

@@ -1,8 +1,8 @@
 //! The fault schedule: the kinds of faults, their times and lengths. Pure and seeded, so that a
 //! plan can be repeated.
 //!
-//! In: a [`ScheduleConfig`]. Out: [`PlannedFault`]s in the order of their beginnings; they are JSON
-//! in plan.json. Every schedule has this shape:
+//! In: a [`Deck`] and a [`Pace`]. Out: faults in the order of their beginnings.
+//! Every schedule has this shape:
 //! - only enabled kinds occur, and each occurs once before any occurs twice (a shuffled deck, dealt
 //!   again and again);
 //! - the first fault begins early and the last ends before the run does, so that load is seen
@@ -15,13 +15,7 @@ mod standard;
 
 pub use standard::standard_schedule;
 
-use crate::{
-    action::{Action, PlannedFault},
-    draw::Draw,
-    failpoint::Requests,
-    families::FaultKind,
-    faults::Faults,
-};
+use crate::{Deck, Fault, FaultSpec, Requests, Scheduled, Verb, draw::Draw};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -34,11 +28,10 @@ const STEP_MS_MIN: u64 = 100;
 /// The shortest length of a choreography's step when lengths are cut: clients must notice the step.
 const STEP_OF_CHOREOGRAPHY_MS_MIN: u64 = 1_000;
 
-/// The inputs that determine a schedule.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ScheduleConfig {
-    /// The enabled faults.
-    pub faults: Faults,
+/// What determines a schedule, besides its faults.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Pace {
     /// The number of replicas of a region when no fault is in force.
     pub replicas: u32,
     /// The average time from one fault's end to the next one's beginning, in milliseconds.
@@ -59,44 +52,61 @@ pub struct ScheduleConfig {
     pub seed: u64,
 }
 
-/// Draws the schedule that a configuration determines.
-pub fn schedule(config: &ScheduleConfig) -> Vec<PlannedFault> {
-    let mut dealer = Dealer {
-        config,
+impl Deck {
+    /// Draws a schedule.
+    pub fn deal(&self, config: &Pace) -> Vec<Scheduled> {
         // A stream of its own, so that the workload's draws from the same seed do not shift it.
-        random: {
-            let mut random = ChaCha8Rng::seed_from_u64(config.seed);
-            random.set_stream(1);
-            random
-        },
-        deck: Vec::new(),
-        replicas_raised: false,
-        turns: BTreeMap::new(),
-    };
-    dealer.deal()
+        let mut random = ChaCha8Rng::seed_from_u64(config.seed);
+        random.set_stream(1);
+        let (deck, turns) = Default::default();
+        Dealer {
+            faults: self,
+            cards: self.cards(),
+            config,
+            random,
+            deck,
+            replicas_raised: false,
+            turns,
+        }
+        .deal()
+    }
+
+    /// Faults with one basis share a card, and take its turns. Aimed faults add copies of it.
+    fn cards(&self) -> Vec<&[FaultSpec]> {
+        let mut cards: Vec<_> = self.specs.chunk_by(|a, b| a.basis() == b.basis()).collect();
+        for card in cards.clone() {
+            if card.iter().any(FaultSpec::is_aimed) || card.first() == card.last() {
+                cards.extend(vec![card; card.len() - 1]);
+            }
+        }
+        cards.retain(|it| Some(&it[0]) != self.raised_first());
+        cards
+    }
 }
 
 struct Dealer<'a> {
-    config: &'a ScheduleConfig,
+    faults: &'a Deck,
+    cards: Vec<&'a [FaultSpec]>,
+    config: &'a Pace,
     random: ChaCha8Rng,
-    deck: Vec<FaultKind>,
+    deck: Vec<&'a [FaultSpec]>,
     replicas_raised: bool,
-    /// The next [`Draw::turn`] of each kind.
-    turns: BTreeMap<FaultKind, u64>,
+    /// The number of times that each card was dealt, by its first name.
+    turns: BTreeMap<&'static str, usize>,
 }
 
 impl Dealer<'_> {
-    fn deal(&mut self) -> Vec<PlannedFault> {
+    fn deal(&mut self) -> Vec<Scheduled> {
         let config = self.config;
         let mut planned = Vec::new();
-        if config.faults.kinds.is_empty() {
+        if self.cards.is_empty() {
             return planned;
         }
-        let raised = config.faults.raises_replicas_first();
+        let raised = self.faults.raised_first().is_some();
         let mut begin_ms = (config.interval_ms / 2).min(config.duration_ms / 5);
         let end_ms_max = config.duration_ms - config.interval_ms.min(config.duration_ms / 5);
         if raised {
-            planned.push(self.replicas(begin_ms, config.replicas + 2, true));
+            planned.extend(self.replicas(begin_ms, config.replicas + 2, true));
             begin_ms += (self.config.interval_ms / 2).min(config.duration_ms / 10);
         }
         let share_ms = self.share_ms(begin_ms, end_ms_max);
@@ -105,12 +115,12 @@ impl Dealer<'_> {
             let first = planned.len() == usize::from(raised);
             let next = self.next(begin_ms, end_ms_max, first, share_ms);
             let Some(fault) = next else { break };
-            let expected_ms = fault.what.expected_ms();
-            planned.push(PlannedFault { overlaps, ..fault });
+            let expected_ms = fault.fault.expected_ms();
+            planned.push(Scheduled { overlaps, ..fault });
             if planned.len() > FAULTS_MAX {
                 break;
             }
-            overlaps = config.faults.overlap && self.random.random_bool(0.5);
+            overlaps = self.faults.overlap && self.random.random_bool(0.5);
             let gap_ms = self.between(config.interval_ms / 2, config.interval_ms * 3 / 2);
             let gap_ms = share_ms.map_or(gap_ms, |share_ms| gap_ms.min(share_ms / 4));
             let step_ms = if overlaps { gap_ms / 3 } else { expected_ms + gap_ms };
@@ -118,7 +128,7 @@ impl Dealer<'_> {
         }
         if raised || self.replicas_raised {
             let begin_ms = planned.last().map_or(0, |last| last.begin_ms).max(end_ms_max);
-            planned.push(self.replicas(begin_ms, config.replicas, false));
+            planned.extend(self.replicas(begin_ms, config.replicas, false));
         }
         planned
     }
@@ -126,8 +136,9 @@ impl Dealer<'_> {
     /// The time that each choreography may take, its gap included, so that every voter of a region
     /// can be hurt as a leader before the run ends. `None` if there are other faults too.
     fn share_ms(&self, begin_ms: u64, end_ms_max: u64) -> Option<u64> {
-        let faults = &self.config.faults;
-        let only = !faults.overlap && faults.kinds.iter().all(|kind| kind.is_choreography());
+        let faults = self.faults;
+        let only =
+            !faults.overlap && faults.specs.iter().all(|it| it.fault.action.is_choreography());
         only.then(|| end_ms_max.saturating_sub(begin_ms) / u64::from(self.config.replicas.max(1)))
     }
 
@@ -139,10 +150,14 @@ impl Dealer<'_> {
         end_ms_max: u64,
         first: bool,
         share_ms: Option<u64>,
-    ) -> Option<PlannedFault> {
-        let kind = self.draw_kind();
+    ) -> Option<Scheduled> {
+        if self.deck.is_empty() {
+            self.deck.clone_from(&self.cards);
+            self.deck.shuffle(&mut self.random);
+        }
+        let card = self.deck.pop()?;
         let length_ms = self.between(self.config.pause_ms_min, self.config.pause_ms_max);
-        let mut what = self.action(kind, length_ms);
+        let mut what = self.fault(card, length_ms);
         if begin_ms > end_ms_max && !first {
             return None;
         }
@@ -151,62 +166,35 @@ impl Dealer<'_> {
             what = what.no_longer_than((share_ms / 4).max(shortest_ms));
         }
         let room_ms = end_ms_max.saturating_sub(begin_ms);
-        let fixed_ms = what.with_length(0).expected_ms();
+        let fixed_ms = what.lasting(0).expected_ms();
         let can_be_cut = fixed_ms < what.expected_ms();
         let what = if what.expected_ms() <= room_ms {
             what
         } else if first {
-            what.with_length(room_ms.max(1).min(length_ms))
+            what.lasting(room_ms.max(1).min(length_ms))
         } else if can_be_cut && fixed_ms + self.config.pause_ms_min <= room_ms {
-            what.with_length(room_ms - fixed_ms)
+            what.lasting(room_ms - fixed_ms)
         } else {
             return None;
         };
-        if let Action::MaxReplicas { to } = what {
+        if let Verb::MaxReplicas { to } = what.action {
             self.replicas_raised = to != self.config.replicas;
         }
-        Some(PlannedFault {
-            begin_ms,
-            kind,
-            what,
-            overlaps: false,
-            required: false,
-            draw: self.random.random(),
-        })
+        Some(Scheduled::new(begin_ms, what, self.random.random()))
     }
 
-    fn draw_kind(&mut self) -> FaultKind {
-        if self.deck.is_empty() {
-            self.deck.clone_from(&self.config.faults.kinds);
-            if self.config.faults.raises_replicas_first() {
-                self.deck.retain(|kind| *kind != FaultKind::Replicas);
-            }
-            self.deck.shuffle(&mut self.random);
-        }
-        self.deck.pop().unwrap_or(FaultKind::PauseOne)
+    fn fault(&mut self, card: &[FaultSpec], length_ms: u64) -> Fault {
+        let dealt = self.turns.entry(card[0].name).or_default();
+        let (spec, turn) =
+            (&card[*dealt % card.len()], self.config.seed.wrapping_add(*dealt as u64));
+        *dealt += 1;
+        let (config, random) = (self.config, &mut self.random);
+        Draw { config, random, length_ms, turn, replicas_raised: self.replicas_raised }.fault(spec)
     }
 
-    fn action(&mut self, kind: FaultKind, length_ms: u64) -> Action {
-        let turn = self.turns.entry(kind).or_insert(self.config.seed);
-        let mut draw = Draw {
-            config: self.config,
-            random: &mut self.random,
-            length_ms,
-            turn: std::mem::replace(turn, turn.wrapping_add(1)),
-            replicas_raised: self.replicas_raised,
-        };
-        (kind.spec().draw)(&mut draw)
-    }
-
-    fn replicas(&mut self, begin_ms: u64, to: u32, required: bool) -> PlannedFault {
-        PlannedFault {
-            begin_ms,
-            kind: FaultKind::Replicas,
-            what: Action::MaxReplicas { to },
-            overlaps: false,
-            required,
-            draw: self.random.random(),
-        }
+    fn replicas(&mut self, begin_ms: u64, to: u32, required: bool) -> Option<Scheduled> {
+        let fault = Fault { action: Verb::MaxReplicas { to }, ..self.faults.replicas()?.fault };
+        Some(Scheduled { required, ..Scheduled::new(begin_ms, fault, self.random.random()) })
     }
 
     fn between(&mut self, low: u64, high: u64) -> u64 {

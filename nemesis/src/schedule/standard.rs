@@ -4,13 +4,8 @@
 //! a change of the region. Pauses and changes come from two shuffled decks, so every form occurs
 //! before any is repeated. Forms that the cluster is too small for are left out.
 
-use super::{FAULTS_MAX, STEP_MS_MIN, ScheduleConfig};
-use crate::{
-    action::{Action, PlannedFault, Whom},
-    capability::Possible,
-    draw::Draw,
-    families::FaultKind,
-};
+use super::{FAULTS_MAX, Pace, STEP_MS_MIN};
+use crate::{FaultSpec, Possible, Scheduled, Verb, Who, draw::Draw};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 
@@ -55,21 +50,22 @@ const PAUSES: [Pause; 15] = [
     Pause::HandOver,
 ];
 
-const CHANGES: [Option<FaultKind>; 5] = [
-    Some(FaultKind::MoveReplica),
-    Some(FaultKind::MoveReplica),
-    Some(FaultKind::MoveReplica),
-    Some(FaultKind::Replicas),
+const REPLICAS: Verb = Verb::MaxReplicas { to: 0 };
+const CHANGES: [Option<Verb>; 5] = [
+    Some(Verb::MoveReplica),
+    Some(Verb::MoveReplica),
+    Some(Verb::MoveReplica),
+    Some(REPLICAS),
     None,
 ];
 
-/// Draws the schedule; `config.faults` is not used. With `has_experiment`, its first pause leaves a
-/// majority, if the cluster has one to spare.
+/// Draws the schedule. With `has_experiment`, its first pause leaves a majority, if the cluster has
+/// one to spare.
 pub fn standard_schedule(
-    config: &ScheduleConfig,
+    config: &Pace,
     possible: &Possible,
     has_experiment: bool,
-) -> Vec<PlannedFault> {
+) -> Vec<Scheduled> {
     let mut random = ChaCha8Rng::seed_from_u64(config.seed);
     random.set_stream(1);
     let margin_ms = config.interval_ms.min(config.duration_ms / 5);
@@ -92,7 +88,7 @@ pub fn standard_schedule(
         let fitting = rounds.planned.len();
         let pause = deal(&mut pauses, &PAUSES, &mut rounds.random);
         let change = match pause {
-            Pause::NextLeader => Some(FaultKind::TransferLeader),
+            Pause::NextLeader => Some(Verb::TransferLeader),
             _ => deal(&mut changes, &CHANGES, &mut rounds.random),
         };
         rounds.round(change, pause);
@@ -104,7 +100,7 @@ pub fn standard_schedule(
     }
     if rounds.planned.is_empty() {
         rounds.at_ms = margin_ms / 2;
-        rounds.pause(Whom::One, config.pause_ms_min.min(config.duration_ms / 4).max(1), false);
+        rounds.pause(Who::One, config.pause_ms_min.min(config.duration_ms / 4).max(1), false);
     }
     rounds.planned
 }
@@ -118,31 +114,31 @@ fn deal<T: Copy>(deck: &mut Vec<T>, cards: &[T], random: &mut ChaCha8Rng) -> T {
 }
 
 struct Rounds<'a> {
-    config: &'a ScheduleConfig,
+    config: &'a Pace,
     possible: &'a Possible,
     random: ChaCha8Rng,
     /// The voters of a region after the faults so far.
     voters: u32,
     /// The start of the next fault.
     at_ms: u64,
-    planned: Vec<PlannedFault>,
+    planned: Vec<Scheduled>,
 }
 
 impl Rounds<'_> {
     /// Raises the replicas and pauses two followers. A smaller cluster loses one voter.
     fn experiment(&mut self) {
         let length_ms = self.config.pause_ms_max.min(self.config.duration_ms / 10).max(1);
-        if self.change(FaultKind::Replicas) {
+        if self.change(REPLICAS) {
             // The new replicas catch up meanwhile.
             self.at_ms += self.config.interval_ms.min(self.config.duration_ms / 10);
-            self.pause(Whom::TwoFollowers, length_ms, false);
+            self.pause(Who::TwoFollowers, length_ms, false);
         } else {
-            self.pause(Whom::One, length_ms, false);
+            self.pause(Who::One, length_ms, false);
         }
         self.at_ms += self.config.interval_ms / 2;
     }
 
-    fn round(&mut self, change: Option<FaultKind>, pause: Pause) {
+    fn round(&mut self, change: Option<Verb>, pause: Pause) {
         let (begin_ms, voters) = (self.at_ms, self.voters);
         let has_changed = change.is_some_and(|kind| self.change(kind));
         // These choose their leader, and that request to PD would replace the change.
@@ -151,31 +147,31 @@ impl Rounds<'_> {
         if overlaps {
             self.at_ms = begin_ms + self.between(0, DURING_MS_MAX);
         }
-        let ScheduleConfig { pause_ms_min: short_ms, pause_ms_max: long_ms, .. } = *self.config;
+        let Pace { pause_ms_min: short_ms, pause_ms_max: long_ms, .. } = *self.config;
         let any_ms = self.between(short_ms, long_ms);
         match pause {
-            Pause::NextLeader | Pause::Leader => self.pause(Whom::Leader, long_ms, overlaps),
+            Pause::NextLeader | Pause::Leader => self.pause(Who::Leader, long_ms, overlaps),
             Pause::LeaderUntilElection => {
                 // The longest pause is about twice the longest election timeout.
                 let length_ms = self.between(long_ms * 3 / 10, long_ms * 9 / 20).max(short_ms);
-                self.pause(Whom::Leader, length_ms, overlaps);
+                self.pause(Who::Leader, length_ms, overlaps);
             }
             Pause::LeaderBriefly => {
-                self.pause(Whom::Leader, short_ms + (any_ms - short_ms) / 10, overlaps);
+                self.pause(Who::Leader, short_ms + (any_ms - short_ms) / 10, overlaps);
             }
-            Pause::Two if voters > 1 => self.pause(Whom::Two, any_ms, overlaps),
-            Pause::TwoFollowers if voters > 2 => self.pause(Whom::TwoFollowers, any_ms, overlaps),
+            Pause::Two if voters > 1 => self.pause(Who::Two, any_ms, overlaps),
+            Pause::TwoFollowers if voters > 2 => self.pause(Who::TwoFollowers, any_ms, overlaps),
             Pause::Staggered if voters > 2 => {
-                self.pause(Whom::One, any_ms, overlaps);
+                self.pause(Who::One, any_ms, overlaps);
                 self.at_ms -= self.between(0, any_ms / 2);
-                self.pause(Whom::One, any_ms, true);
+                self.pause(Who::One, any_ms, true);
             }
             Pause::HandOver if voters > 2 => {
                 // The old leader stays alone for longer than an election timeout.
-                let what = self.action(FaultKind::PauseOverlap, any_ms.midpoint(long_ms));
-                self.add(FaultKind::PauseOverlap, what, false);
+                let action = Verb::PauseOverlap { election_ms: 0, serve_ms: 0 };
+                self.add((action, Who::Cluster), any_ms.midpoint(long_ms), false);
             }
-            _ => self.pause(Whom::One, any_ms, overlaps),
+            _ => self.pause(Who::One, any_ms, overlaps),
         }
     }
 
@@ -192,39 +188,33 @@ impl Rounds<'_> {
     }
 
     /// Adds a change of the region, and returns false if the cluster does not allow it.
-    fn change(&mut self, kind: FaultKind) -> bool {
-        let voters = if kind == FaultKind::Replicas { self.config.replicas } else { self.voters };
-        if kind.spec().fits(self.possible, voters).is_err() {
-            return false;
+    fn change(&mut self, action: Verb) -> bool {
+        let voters = if action == REPLICAS { self.config.replicas } else { self.voters };
+        let spec = FaultSpec::of(action, Who::Cluster);
+        let fits = spec.is_some_and(|it| it.fits(self.possible, voters).is_ok());
+        if fits {
+            self.add((action, Who::Cluster), 0, false);
         }
-        let what = self.action(kind, 0);
-        if let Action::MaxReplicas { to } = what {
-            self.voters = to;
-        }
-        self.add(kind, what, false);
-        true
+        fits
     }
 
-    fn pause(&mut self, whom: Whom, length_ms: u64, overlaps: bool) {
-        let kind = match whom {
-            Whom::Leader => FaultKind::PauseLeader,
-            Whom::TwoFollowers => FaultKind::PauseTwo,
-            Whom::Two => FaultKind::PauseTwoAny,
-            Whom::One | Whom::All => FaultKind::PauseOne,
-        };
-        self.add(kind, Action::Pause { whom, length_ms }, overlaps);
+    fn pause(&mut self, victim: Who, length_ms: u64, overlaps: bool) {
+        self.add((Verb::Pause, victim), length_ms, overlaps);
     }
 
-    fn action(&mut self, kind: FaultKind, length_ms: u64) -> Action {
+    fn add(&mut self, (action, victim): (Verb, Who), length_ms: u64, overlaps: bool) {
+        let spec = FaultSpec::of(action, victim).expect("the table names every standard fault");
         let (config, random) = (self.config, &mut self.random);
         let replicas_raised = self.voters != config.replicas;
-        (kind.spec().draw)(&mut Draw { config, random, length_ms, turn: 0, replicas_raised })
-    }
-
-    fn add(&mut self, kind: FaultKind, what: Action, overlaps: bool) {
-        let (begin_ms, draw) = (self.at_ms, self.random.random());
-        self.planned.push(PlannedFault { begin_ms, kind, what, overlaps, required: false, draw });
-        self.at_ms += what.expected_ms();
+        let fault = Draw { config, random, length_ms, turn: 0, replicas_raised }.fault(spec);
+        if let Verb::MaxReplicas { to } = fault.action {
+            self.voters = to;
+        }
+        self.planned.push(Scheduled {
+            overlaps,
+            ..Scheduled::new(self.at_ms, fault, self.random.random())
+        });
+        self.at_ms += fault.expected_ms();
     }
 
     fn between(&mut self, low: u64, high: u64) -> u64 {

@@ -1,7 +1,7 @@
 //! Properties of every schedule, tested with random configurations.
 
-use super::*;
-use crate::action::{DiskErrors, Whom};
+use super::STEP_MS_MIN;
+use crate::{Action, DiskErrors, FaultKind, Faults, PlannedFault, ScheduleConfig, Whom, schedule};
 use proptest::prelude::*;
 
 fn config(names: &[&str], duration_ms: u64, seed: u64) -> ScheduleConfig {

@@ -4,7 +4,7 @@
 //! specification. A read that fails took no effect, so its fate is never unknown.
 
 use judge::coverage::{CoverageCell, OperationFate, RegionState, VictimRole};
-use nemesis::{BendableClocks, Capability, FaultKind, Victim};
+use nemesis::{BendableClocks, Capability, Family, FaultSpec, Victim};
 use plan::{
     can_suffer,
     config::{OperationName, TargetConfig},
@@ -13,13 +13,13 @@ use plan::{
 /// The combinations that can exist on a target, by fault.
 pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
     // The operations of the table are single ones, which have no commit to abandon.
-    let meets = |kind: &FaultKind| !kind.requires(Capability::DirectTransactions);
-    let kinds = FaultKind::ALL.into_iter().filter(meets);
-    let kinds = kinds.filter(|kind| can_suffer(target, kind.name()).is_ok());
+    let meets = |kind: &&FaultSpec| !kind.fault.requires(Capability::DirectTransactions);
+    let kinds = FaultSpec::searchable().filter(meets);
+    let kinds = kinds.filter(|kind| can_suffer(target, kind.name).is_ok());
     // The wall clock of a real PD cannot be set.
     let has_pd_clock = target.offers().faults.clocks == BendableClocks::All;
-    let can_be = move |kind: FaultKind, victim: &VictimRole| {
-        has_pd_clock || !kind.hurts_clocks() || *victim != VictimRole::Pd
+    let can_be = move |kind: &FaultSpec, victim: &VictimRole| {
+        has_pd_clock || kind.family != Family::Clock || *victim != VictimRole::Pd
     };
     kinds.flat_map(move |kind| {
         let regions = RegionState::ALL.iter().filter(|state| **state != RegionState::NotKnown);
@@ -31,7 +31,7 @@ pub fn possible(target: &TargetConfig) -> impl Iterator<Item = CoverageCell> {
             let names = OperationName::ALL.into_iter().filter(|it| *it != OperationName::PutTtl);
             let met = names.flat_map(fates);
             met.map(move |(operation, fate)| CoverageCell {
-                fault: kind.name().to_owned(),
+                fault: kind.name.to_owned(),
                 victim,
                 region: *region,
                 operation: operation.name().to_owned(),
@@ -49,8 +49,8 @@ fn fates(operation: OperationName) -> impl Iterator<Item = (OperationName, Opera
 }
 
 /// The parts that a fault's victims can have in its region.
-fn victims(kind: FaultKind) -> impl Iterator<Item = VictimRole> {
-    kind.spec().victims.roles().iter().map(|role| match role {
+fn victims(kind: &FaultSpec) -> impl Iterator<Item = VictimRole> {
+    kind.victims.roles().iter().map(|role| match role {
         Victim::Leader => VictimRole::Leader,
         Victim::Follower => VictimRole::Follower,
         Victim::Both => VictimRole::Both,

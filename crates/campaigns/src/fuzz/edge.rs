@@ -10,7 +10,7 @@
 
 use histories::FaultStep;
 use judge::{coverage::LeaseSeen, faults_seen::FaultSeen};
-use nemesis::{Action, Whom};
+use nemesis::{Verb, Who};
 use plan::Plan;
 use rand::RngExt;
 
@@ -91,20 +91,21 @@ impl Edges {
         let (edge, name) =
             if is_lease { (self.lease, "a lease expiry") } else { (self.election, "an election") };
         let mut is_moved = false;
-        for fault in &mut plan.schedule {
-            match (&mut fault.what, is_lease) {
-                (Action::Pause { whom: Whom::Leader, length_ms: ms }, _)
-                | (
-                    Action::Pause { whom: Whom::TwoFollowers, length_ms: ms }
-                    | Action::KillFollowers { alone_ms: ms, .. }
-                    | Action::KillLeaderLast { alone_ms: ms, .. },
+        plan.edit_faults(|_, fault| {
+            match (&mut fault.action, fault.victim, is_lease) {
+                (Verb::Pause, Who::Leader, _) | (Verb::Pause, Who::TwoFollowers, true) => {
+                    fault.length_ms = edge.next_ms(random).min(most_ms)
+                }
+                (
+                    Verb::KillFollowers { alone_ms, .. } | Verb::KillLeaderLast { alone_ms },
+                    _,
                     true,
-                ) => *ms = edge.next_ms(random).min(most_ms),
-                (Action::PauseOverlap { serve_ms, .. }, false) => *serve_ms = 0,
-                _ => continue,
+                ) => *alone_ms = edge.next_ms(random).min(most_ms),
+                (Verb::PauseOverlap { serve_ms, .. }, _, false) => *serve_ms = 0,
+                _ => return,
             }
             is_moved = true;
-        }
+        });
         is_moved.then(|| {
             format!(
                 "its faults were timed to coincide with {name}, observed after {}",
@@ -118,6 +119,7 @@ impl Edges {
 mod tests {
     use super::*;
     use judge::faults_seen::{LeaderMove, StoreFaultStep};
+    use nemesis::Action;
     use plan::config::Config;
     use rand::SeedableRng;
     use rand_chacha::ChaCha8Rng;

@@ -7,7 +7,7 @@
 use super::space::{FuzzProfile, Range, Space};
 use crate::CampaignError;
 use cluster::{api_version::ApiVersion, read_mode::ReadMode};
-use nemesis::{Capability, FaultKind, Faults};
+use nemesis::{Capability, Deck, Family, FaultSpec, Server};
 use plan::{
     Plan, can_suffer,
     config::{
@@ -34,7 +34,7 @@ pub const STALENESS_MS_MIN: u32 = 500;
 pub fn plan(
     seed: u64,
     space: &Space,
-    chosen: Option<Vec<FaultKind>>,
+    chosen: Option<Vec<FaultSpec>>,
 ) -> Result<Plan, CampaignError> {
     let mut bytes = [0; 32];
     bytes[..8].copy_from_slice(&seed.to_le_bytes());
@@ -237,31 +237,34 @@ fn may_occur(space: &Space, name: &str) -> bool {
 }
 
 /// Returns the faults that plans are drawn from.
-pub fn offered(space: &Space) -> Vec<FaultKind> {
+pub fn offered(space: &Space) -> Vec<FaultSpec> {
     let allowed = &space.profile.faults;
     // Real disks are hurt only where somebody asks for it: that needs FUSE.
     let simulated = space.target.capabilities().virtual_time;
-    let is_offered = |kind: &FaultKind| {
+    let is_offered = |kind: &FaultSpec| {
         // The same goes for faults of real binaries only, which saved seeds do not know.
-        let is_opt_in = kind.hurts_disks() || kind.requires(Capability::Binaries);
-        simulated || !is_opt_in || allowed.iter().any(|it| it == kind.name())
+        let is_opt_in = kind.family == Family::Disk || kind.fault.requires(Capability::Binaries);
+        simulated || !is_opt_in || allowed.iter().any(|it| it == kind.name)
     };
     // Only transactions have phases between which a client can stop.
     let workloads = &space.profile.workloads;
     let transacts = !workloads.is_empty() && workloads.iter().all(|name| name.is_transactional())
         || space.profile.is_broad();
-    let kinds = FaultKind::ALL.into_iter();
-    let kinds = kinds.filter(|kind| transacts || !kind.requires(Capability::DirectTransactions));
-    kinds.filter(|kind| may_occur(space, kind.name()) && is_offered(kind)).collect()
+    let named = allowed.iter().filter_map(|it| FaultSpec::named(it));
+    let kinds = FaultSpec::searchable()
+        .copied()
+        .chain(named.filter(|it| it.is_aimed() || it.search.weight == 0));
+    let kinds =
+        kinds.filter(|kind| transacts || !kind.fault.requires(Capability::DirectTransactions));
+    kinds.filter(|kind| may_occur(space, kind.name) && is_offered(kind)).collect()
 }
 
 /// Draws the faults, their intervals and their lengths.
 fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
     let kinds = offered(space);
     // A fault that is drawn more often is in the deck more often.
-    let deck: Vec<FaultKind> = kinds
-        .iter()
-        .flat_map(|kind| std::iter::repeat_n(*kind, kind.spec().search.weight))
+    let deck: Vec<usize> = (0..kinds.len())
+        .flat_map(|at| std::iter::repeat_n(at, kinds[at].search.weight.max(1)))
         .collect();
     let some = if deck.is_empty() {
         Just(Vec::new()).boxed()
@@ -270,10 +273,10 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
         let one = vec(select(deck.clone()), 1);
         prop_oneof![1 => one, 1 => vec(select(deck), 2..=3)].boxed()
     };
-    let some = some.prop_map(|mut kinds| {
-        kinds.sort_unstable();
-        kinds.dedup();
-        kinds.into_iter().map(|kind| kind.name().to_owned()).collect::<Vec<_>>()
+    let some = some.prop_map(move |mut drawn| {
+        drawn.sort_unstable();
+        drawn.dedup();
+        drawn.into_iter().map(|at| kinds[at].name.to_owned()).collect::<Vec<_>>()
     });
     // All faults at once, overlapping, is a plan too.
     let mix = Just(vec!["mix".to_owned()]);
@@ -298,10 +301,10 @@ fn faults(space: &Space) -> impl Strategy<Value = NemesisConfig> + use<> {
 fn configurations(
     seed: u64,
     space: &Space,
-    chosen: Option<Vec<FaultKind>>,
+    chosen: Option<Vec<FaultSpec>>,
 ) -> impl Strategy<Value = Config> + use<> {
     let chosen: Option<Vec<String>> =
-        chosen.map(|kinds| kinds.iter().map(|kind| kind.name().to_owned()).collect());
+        chosen.map(|kinds| kinds.iter().map(|kind| kind.name.to_owned()).collect());
     let shape = ClusterShape { defects: space.defects.clone(), ..ClusterShape::default() };
     let (target, stores_max) = (space.target.clone(), space.profile.stores.1 as u32);
     let (named, is_broad) = (space.profile.faults.clone(), space.profile.is_broad());
@@ -340,17 +343,20 @@ fn configurations(
             nemesis.faults.clone_from(chosen);
         }
         let more = |name: &String| {
-            let kinds = Faults::parse(&[name]).map(|faults| faults.kinds).unwrap_or_default();
-            kinds.iter().map(|kind| kind.spec().topology.stores_beyond_three()).max().unwrap_or(0)
+            let kinds = Deck::parse(&[name]).unwrap_or_default().specs;
+            kinds.iter().map(|kind| kind.topology.stores_beyond_three()).max().unwrap_or(0)
         };
         let wanted = cluster.replicas + nemesis.faults.iter().map(more).sum::<u32>();
         cluster.stores = cluster.stores.max(wanted.min(stores_max));
         // Where several PDs cost nothing, their leader has others that can take over.
-        let needs_pds = |kind: &FaultKind| {
-            kind.needs_pds() && nemesis.faults.iter().any(|name| name == kind.name())
-        };
-        if target.capabilities().virtual_time && FaultKind::ALL.iter().any(needs_pds) {
+        let specs = nemesis.faults.iter().filter_map(|it| FaultSpec::named(it));
+        if target.capabilities().virtual_time && specs.clone().any(|it| it.topology.pds > 1) {
             cluster.pds = 3;
+        }
+        if !target.capabilities().shared {
+            specs
+                .filter(FaultSpec::is_aimed)
+                .for_each(|it| grow_for(&it, &mut cluster, stores_max));
         }
         cluster.enable_ttl = workload.has_ttl();
         nemesis.faults = those_that_fit(&nemesis.faults, &target, &cluster);
@@ -365,6 +371,15 @@ fn configurations(
             time_ms,
         }
     })
+}
+
+/// Adds the stores or PD members that an aimed fault names.
+fn grow_for(spec: &FaultSpec, cluster: &mut ClusterShape, stores_max: u32) {
+    let sizes = [cluster.pds, 3].map(|pds| (cluster.stores..=stores_max).map(move |it| (pds, it)));
+    let fits = |it: &(u32, u32)| spec.fault.check(&Server::all(it.0, 1..=it.1.into())).is_ok();
+    if let Some(size) = sizes.into_iter().flatten().find(fits) {
+        (cluster.pds, cluster.stores) = size;
+    }
 }
 
 /// Returns the faults that a cluster of this size can suffer in one run.
@@ -472,6 +487,18 @@ mod tests {
                     .iter()
                     .all(|(name, _)| { matches!(name, OperationName::Get | OperationName::Cas) })
             );
+        }
+    }
+
+    #[test]
+    fn an_aimed_fault_is_drawn_on_a_cluster_that_has_its_victim() {
+        for name in ["kill@leader", "pause@store-5", "kill@pd-follower"] {
+            let mut space = super::super::fixtures::simulated();
+            space.profile.faults = vec![name.into()];
+            for seed in 0..10 {
+                let plan = plan(seed, &space, None).expect(name);
+                assert_eq!((plan.check(), plan.faults()[0].fault.name), (Ok(()), name));
+            }
         }
     }
 }

@@ -16,7 +16,7 @@
 
 use super::{Space, generate, space::Range, turns::Turns};
 use crate::CampaignError;
-use nemesis::{Action, FAULTS_MAX, FaultKind, Layer, PlannedFault};
+use nemesis::{FAULTS_MAX, FaultSpec, Layer, Scheduled, Verb, Who};
 use plan::{
     Plan,
     config::{
@@ -51,16 +51,11 @@ enum Aim {
     Losses,
 }
 
-/// Returns a fault's layer, and its weight there.
-fn layer(kind: FaultKind) -> (Layer, u64) {
-    kind.spec().search.guided
-}
-
 /// The source of fresh plans.
 #[derive(Debug)]
 pub struct Rounds {
     /// The faults, by layer.
-    faults: [Turns<FaultKind>; 3],
+    faults: [Turns<FaultSpec>; 3],
     workloads: Turns<WorkloadName>,
     aims: Turns<Aim>,
     /// The modes of transactions that race: pessimistic ones mostly wait for each other.
@@ -73,8 +68,8 @@ impl Rounds {
     pub fn new(space: &Space, random: &mut ChaCha8Rng) -> Self {
         let offered = generate::offered(space);
         let faults = [Layer::Change, Layer::Outage, Layer::Ambient].map(|wanted| {
-            let kinds = offered.iter().filter(|kind| layer(**kind).0 == wanted);
-            Turns::new(kinds.map(|kind| (*kind, layer(*kind).1)), random)
+            let kinds = offered.iter().filter(|kind| kind.search.guided.0 == wanted);
+            Turns::new(kinds.map(|kind| (*kind, kind.search.guided.1)), random)
         });
         let workloads = generate::workload_names(space).into_iter().map(|name| (name, 1));
         Self {
@@ -114,16 +109,19 @@ impl Rounds {
             least_ms.midpoint(most_ms)
         };
         let mut plan = Plan::draw(config)?;
-        let mut at_ms = 0;
-        while at_ms < least_ms && plan.schedule.len() < FAULTS_MAX / 2 {
-            let round = self.round(&plan.config, space, aim, random);
+        let (mut at_ms, mut faults) = (0, Vec::new());
+        while at_ms < least_ms && faults.len() < FAULTS_MAX / 2 {
+            let mut round = self.round(&plan.config, space, aim, random);
             let end_ms = round.iter().map(|it| it.begin_ms + takes_ms(it)).max();
-            let moved = |it: PlannedFault| PlannedFault { begin_ms: at_ms + it.begin_ms, ..it };
-            plan.schedule.extend(round.into_iter().map(moved));
+            for it in &mut round {
+                it.begin_ms += at_ms;
+            }
+            faults.extend(round);
             at_ms += end_ms.unwrap_or(least_ms) + SERVE_MS;
         }
         plan.config.time_ms = at_ms.clamp(least_ms, most_ms);
-        plan.schedule.retain(|fault| fault.begin_ms < most_ms);
+        faults.retain(|fault| fault.begin_ms < most_ms);
+        plan.set_faults(&faults);
         plan.name_its_faults();
         Ok(plan)
     }
@@ -181,51 +179,47 @@ impl Rounds {
         space: &Space,
         aim: Aim,
         random: &mut ChaCha8Rng,
-    ) -> Vec<PlannedFault> {
+    ) -> Vec<Scheduled> {
         let (background, changes) = match aim {
-            Aim::Races => (FaultKind::DelayMessages, 12),
+            Aim::Races => (FaultSpec::of(Verb::Delay { ms: 0 }, Who::Cluster), 12),
             // Any replica answers a read of the past, and one that lags is put to the test.
             Aim::Losses if config.workload.transactions.read_staleness_ms > 0 => {
-                (FaultKind::PartitionOne, 4)
+                (FaultSpec::of(Verb::Partition(None), Who::One), 4)
             }
-            Aim::Losses => (FaultKind::AbandonTransaction, 4),
+            Aim::Losses => (FaultSpec::of(Verb::AbandonTransactions, Who::Cluster), 4),
         };
         let step_ms = space.profile.interval_ms.0.max(STEP_MS_MIN);
         let (offered, mut round) = (generate::offered(space), Vec::new());
-        if offered.contains(&background)
+        if let Some(background) = background.filter(|it| offered.contains(it))
             && let Some(mut fault) = drawn(background, config, space, random)
         {
             let (least_ms, most_ms) = space.profile.pause_ms;
-            if let Action::DelayMessages { length_ms, .. }
-            | Action::AbandonTransactions { length_ms } = &mut fault.what
-            {
-                *length_ms = ((changes + 1) * step_ms).clamp(least_ms, most_ms);
+            if background.search.guided.0 == Layer::Ambient {
+                fault.fault.length_ms = ((changes + 1) * step_ms).clamp(least_ms, most_ms);
             }
             round.push(fault);
         }
         for layer in (0..changes).map(|_| Layer::Change).chain([Layer::Outage, Layer::Ambient]) {
             // Few keys cannot be split again and again: their leader moves instead.
-            let transfer = FaultKind::TransferLeader;
-            if (aim, layer) == (Aim::Races, Layer::Change) && offered.contains(&transfer) {
+            let transfer = offered.iter().find(|it| it.fault.action == Verb::TransferLeader);
+            if (aim, layer) == (Aim::Races, Layer::Change)
+                && let Some(transfer) = transfer
+            {
                 round.extend(drawn(transfer, config, space, random));
                 continue;
             }
             let mut turns = self.faults[layer as usize].by_ref().take(TURNS_MAX);
-            round.extend(turns.find_map(|kind| drawn(kind, config, space, random)));
+            round.extend(turns.find_map(|kind| drawn(&kind, config, space, random)));
         }
         for (place, fault) in (0..).zip(&mut round) {
             (fault.begin_ms, fault.overlaps) = ((place + 1) * step_ms, place > 0);
         }
         // A merge needs no election, so two more of them fit into an outage's time.
-        if let Some(merge) = round.iter().find(|it| it.kind == FaultKind::MergeLagging).copied() {
+        if let Some(merge) = round.iter().find(|it| it.fault.action == Verb::MergeLagging).copied()
+        {
             for again in 1..=2 {
                 let begin_ms = merge.begin_ms + again * (step_ms + MERGE_MS);
-                round.push(PlannedFault {
-                    begin_ms,
-                    overlaps: false,
-                    draw: random.random(),
-                    ..merge
-                });
+                round.push(Scheduled::new(begin_ms, merge.fault, random.random()));
             }
         }
         round
@@ -233,8 +227,8 @@ impl Rounds {
 }
 
 /// Returns the time that a round leaves to a fault. A merge is over while the cluster serves.
-fn takes_ms(fault: &PlannedFault) -> u64 {
-    if fault.kind == FaultKind::MergeLagging { 0 } else { fault.what.expected_ms() }
+fn takes_ms(it: &Scheduled) -> u64 {
+    if it.fault.action == Verb::MergeLagging { 0 } else { it.fault.expected_ms() }
 }
 
 /// Returns the part of a range that is nearest to a wanted one.
@@ -244,16 +238,16 @@ fn within((least, most): Range, wanted: Range) -> Range {
 
 /// Draws one fault of a kind. Returns `None` if it does not fit the cluster or the clients.
 fn drawn(
-    kind: FaultKind,
+    kind: &FaultSpec,
     config: &Config,
     space: &Space,
     random: &mut ChaCha8Rng,
-) -> Option<PlannedFault> {
+) -> Option<Scheduled> {
     // A choreography waits for its election by itself.
-    let outlasts = layer(kind).0 == Layer::Outage && !kind.is_choreography();
+    let outlasts = kind.search.guided.0 == Layer::Outage && !kind.fault.action.is_choreography();
     let wanted = if outlasts { ELECTION_MS } else { SHORT_MS };
     let (pause_ms_min, pause_ms_max) = within(space.profile.pause_ms, wanted);
-    let faults = vec![kind.name().into()];
+    let faults = vec![kind.name.into()];
     let nemesis = NemesisConfig { faults, interval_ms: 0, pause_ms_min, pause_ms_max };
     // The run is long enough that the fault is not cut.
     let alone = Config {
@@ -262,5 +256,5 @@ fn drawn(
         time_ms: 10_000 + 2 * pause_ms_max,
         ..config.clone()
     };
-    Plan::draw(alone).ok()?.schedule.first().copied()
+    Plan::draw(alone).ok()?.faults().first().copied()
 }

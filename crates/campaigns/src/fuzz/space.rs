@@ -217,8 +217,12 @@ impl FuzzProfile {
         if self.odd_replicas().is_empty() {
             return Err("replicas: there is no odd number in the range".into());
         }
+        let mut largest = plan::config::Config { target: target.clone(), ..Default::default() };
+        (largest.cluster.stores, largest.cluster.pds) = (self.stores.1 as u32, 3);
         for name in self.faults.iter().filter(|name| *name != "none") {
-            can_suffer(target, name).map_err(|reason| format!("faults: {reason}"))?;
+            let aim =
+                |()| nemesis::FaultSpec::named(name).map_or(Ok(()), |it| largest.check_aim(&it, 0));
+            can_suffer(target, name).and_then(aim).map_err(|reason| format!("faults: {reason}"))?;
         }
         let any = |wanted: &[OperationName]| {
             self.operations.is_empty() || self.operations.iter().any(|it| wanted.contains(it))

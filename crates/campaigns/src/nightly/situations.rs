@@ -10,7 +10,7 @@ use super::{
     outcome::{NightRow, RunOutcome, StepReason},
 };
 use judge::coverage::Sometimes;
-use nemesis::FaultKind;
+use nemesis::{Fault, Verb, Who};
 use plan::{Plan, config::ClientName};
 use std::collections::BTreeSet;
 
@@ -48,17 +48,19 @@ fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
     // At a limited rate clients mostly wait, and a write in flight is luck.
     let is_busy = workload.rate.is_none();
     let has_logs = config.target.is_started_here();
-    let is_named = |kind: &FaultKind| config.nemesis.faults.iter().any(|name| name == kind.name());
-    FaultKind::ALL.into_iter().filter(is_named).filter_map(move |kind| match kind {
-        FaultKind::PauseLeader if is_busy => Some(Sometimes::WriteAtPausedLeader),
-        FaultKind::KillAll if is_busy => Some(Sometimes::WriteAtKilledLeader),
-        FaultKind::PauseOverlap => Some(Sometimes::OldLeaderAlone),
-        FaultKind::TransferLeader if shows_routes => Some(Sometimes::OldRoute),
-        FaultKind::Replicas | FaultKind::MoveReplica if has_logs => {
+    let named = config.nemesis.faults.iter().filter_map(|it| Fault::named(it));
+    named.filter_map(move |fault| match fault.action {
+        Verb::Pause if fault.victim == Who::Leader && is_busy => {
+            Some(Sometimes::WriteAtPausedLeader)
+        }
+        Verb::Kill if fault.victim == Who::All && is_busy => Some(Sometimes::WriteAtKilledLeader),
+        Verb::PauseOverlap { .. } => Some(Sometimes::OldLeaderAlone),
+        Verb::TransferLeader if shows_routes => Some(Sometimes::OldRoute),
+        Verb::MaxReplicas { .. } | Verb::MoveReplica if has_logs => {
             Some(Sometimes::SnapshotUnderLoad)
         }
-        FaultKind::Split => Some(Sometimes::SplitUnderLoad),
-        FaultKind::Merge => Some(Sometimes::MergeUnderLoad),
+        Verb::Split => Some(Sometimes::SplitUnderLoad),
+        Verb::Merge => Some(Sometimes::MergeUnderLoad),
         _ => None,
     })
 }

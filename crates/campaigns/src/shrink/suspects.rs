@@ -4,7 +4,7 @@
 //! takes seconds. They keep the faults' draws and all other fields of the plan. Pure.
 
 use super::clue::Clue;
-use nemesis::{Action, PlannedFault};
+use nemesis::{Scheduled, Verb};
 use plan::Plan;
 
 /// A plan with at most this many faults is small.
@@ -24,12 +24,12 @@ pub struct Suspects<'a> {
     plan: &'a Plan,
     clue: &'a Clue,
     /// The faults that had begun before the failure.
-    begun: &'a [PlannedFault],
+    begun: Vec<Scheduled>,
 }
 
 impl<'a> Suspects<'a> {
     pub fn new(plan: &'a Plan, clue: &'a Clue) -> Self {
-        let begun = &plan.schedule[..clue.lengths_ms.len().min(plan.schedule.len())];
+        let begun = plan.faults().into_iter().take(clue.lengths_ms.len()).collect();
         Self { plan, clue, begun }
     }
 
@@ -37,7 +37,7 @@ impl<'a> Suspects<'a> {
     pub fn cut(&self) -> Plan {
         let last_ms = self.begun.last().map_or(0, |it| it.begin_ms);
         let time_ms = last_ms.max(self.clue.at_ms.into()) + TAIL_MS;
-        self.derived(self.begun.to_vec(), time_ms)
+        self.derived(&self.begun, time_ms)
     }
 
     /// Returns short plans, the most promising first. All but the last have few faults.
@@ -47,8 +47,9 @@ impl<'a> Suspects<'a> {
         };
         let active = self.overlapping(last);
         let written = self.clue.after_write.filter(|it| *it < last);
-        let changes_members =
-            |it: &PlannedFault| matches!(it.what, Action::MaxReplicas { .. } | Action::MoveReplica);
+        let changes_members = |it: &Scheduled| {
+            matches!(it.fault.action, Verb::MaxReplicas { .. } | Verb::MoveReplica)
+        };
         let change = self.begun[..active[0]].iter().rposition(changes_members);
         let choices = [
             Some(self.with_replicas(active.clone())),
@@ -99,15 +100,16 @@ impl<'a> Suspects<'a> {
     /// Puts the change of replicas that was in force at the first fault before it.
     fn with_replicas(&self, mut faults: Vec<usize>) -> Vec<usize> {
         let before = &self.begun[..faults[0]];
-        let change = before.iter().rposition(|it| matches!(it.what, Action::MaxReplicas { .. }));
-        let usual = Action::MaxReplicas { to: self.plan.config.cluster.replicas };
-        faults.splice(0..0, change.filter(|it| before[*it].what != usual));
+        let change =
+            before.iter().rposition(|it| matches!(it.fault.action, Verb::MaxReplicas { .. }));
+        let usual = Verb::MaxReplicas { to: self.plan.config.cluster.replicas };
+        faults.splice(0..0, change.filter(|it| before[*it].fault.action != usual));
         faults
     }
 
     /// Returns a plan of only these faults. Neighbours keep their overlaps and short gaps.
     fn moved_to_start(&self, faults: &[usize]) -> Plan {
-        let (mut schedule, mut end_ms) = (Vec::<PlannedFault>::new(), 0);
+        let (mut schedule, mut end_ms) = (Vec::<Scheduled>::new(), 0);
         for (place, &index) in faults.iter().enumerate() {
             let mut fault = self.begun[index];
             let follows = place > 0 && faults[place - 1] + 1 == index;
@@ -122,18 +124,18 @@ impl<'a> Suspects<'a> {
             };
             // The nemesis waits for the faults before, and for clients to be served again.
             let earliest_ms = if fault.overlaps { 0 } else { end_ms + GAP_MS };
-            let length_ms = fault.what.expected_ms().max(self.clue.lengths_ms[index].into());
+            let length_ms = fault.fault.expected_ms().max(self.clue.lengths_ms[index].into());
             end_ms = end_ms.max(fault.begin_ms.max(earliest_ms) + length_ms);
             schedule.push(fault);
         }
-        self.derived(schedule, end_ms + QUIET_MS_MAX.min(self.clue.quiet_ms.into()) + TAIL_MS)
+        self.derived(&schedule, end_ms + QUIET_MS_MAX.min(self.clue.quiet_ms.into()) + TAIL_MS)
     }
 
-    fn derived(&self, schedule: Vec<PlannedFault>, time_ms: u64) -> Plan {
+    fn derived(&self, schedule: &[Scheduled], time_ms: u64) -> Plan {
         let mut plan = self.plan.clone();
         plan.config.time_ms = time_ms.next_multiple_of(500).min(plan.config.time_ms);
-        if schedule != plan.schedule {
-            plan.schedule = schedule;
+        if schedule != plan.faults() {
+            plan.set_faults(schedule);
             plan.name_its_faults();
         }
         plan
@@ -143,6 +145,7 @@ impl<'a> Suspects<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use nemesis::PlannedFault;
     use plan::config::Config;
 
     fn long_plan() -> Plan {

@@ -10,7 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The faults of all disks.
 #[derive(Debug, Default)]
 pub struct DiskFaults {
-    slowness: BTreeMap<NetworkNode, u64>,
+    /// The factor and the added microseconds of each slow disk.
+    slowness: BTreeMap<NetworkNode, (u64, u64)>,
     failing: BTreeSet<NetworkNode>,
     slow_writes: BTreeMap<NetworkNode, u64>,
     full: BTreeSet<NetworkNode>,
@@ -58,10 +59,10 @@ impl DiskFaults {
         self.hung_writes.get(&owner).copied().unwrap_or_default()
     }
 
-    /// Slows a disk by this factor from now on; 1 = as usual.
-    pub fn slow(&mut self, owner: NetworkNode, times: u64) {
-        if times > 1 {
-            self.slowness.insert(owner, times);
+    /// Slows a disk by a factor and a delay from now on.
+    pub fn slow(&mut self, owner: NetworkNode, times: u64, delay_us: u64) {
+        if times > 1 || delay_us > 0 {
+            self.slowness.insert(owner, (times, delay_us));
         } else {
             self.slowness.remove(&owner);
         }
@@ -92,9 +93,9 @@ impl DiskFaults {
         if self.failing.remove(&owner) {
             return None;
         }
-        let Some(times) = self.slowness.get(&owner) else { return Some(usual_us) };
+        let Some((times, delay_us)) = self.slowness.get(&owner) else { return Some(usual_us) };
         *self.slow_writes.entry(owner).or_default() += 1;
-        Some(usual_us * times)
+        Some(usual_us * times + delay_us)
     }
 
     /// The number of writes that a disk has ever done while it was slow.
@@ -125,10 +126,10 @@ mod tests {
     fn a_disk_fails_once_and_is_slow_until_it_is_not() {
         let mut faults = DiskFaults::default();
         faults.fail(Store(1));
-        faults.slow(Store(2), 10);
+        faults.slow(Store(2), 10, 0);
         assert_eq!((faults.write(Store(1), 5), faults.write(Store(1), 5)), (None, Some(5)));
         assert_eq!((faults.write(Store(2), 5), faults.slow_writes(Store(2))), (Some(50), 1));
-        faults.slow(Store(2), 1);
+        faults.slow(Store(2), 1, 0);
         faults.fail(Store(2));
         faults.spare(Store(2));
         assert_eq!((faults.write(Store(2), 5), faults.slow_writes(Store(2))), (Some(5), 1));

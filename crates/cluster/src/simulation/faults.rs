@@ -90,9 +90,27 @@ impl Simulation {
         self.change(|world| world.network.weather = weather);
     }
 
+    /// Gives these links, and no others, conditions of their own.
+    pub fn set_link_conditions(
+        &self,
+        conditions: impl IntoIterator<Item = ((NetworkNode, NetworkNode), NetworkCondition)>,
+    ) {
+        self.world().network.conditions = conditions.into_iter().collect();
+    }
+
+    /// What these links have carried under conditions of their own.
+    pub fn link_counts(&self, links: &[(NetworkNode, NetworkNode)]) -> MessageCounts {
+        self.world().network.counts_of(links)
+    }
+
     /// Slows a disk by this factor from now on; 1 = as usual.
     pub fn slow_disk(&self, owner: NetworkNode, times: u64) {
-        self.change(|world| world.disk_faults.slow(owner, times));
+        self.slow_disk_with_delay(owner, times, 0);
+    }
+
+    /// Like [`Self::slow_disk`], and adds a time to each write.
+    pub fn slow_disk_with_delay(&self, owner: NetworkNode, times: u64, delay_us: u64) {
+        self.change(|world| world.disk_faults.slow(owner, times, delay_us));
     }
 
     /// The number of writes that a disk has ever done while it was slow.

@@ -79,11 +79,16 @@ pub struct MessageCounts {
     pub crowded_out: u64,
 }
 
+type Way = (NetworkNode, NetworkNode);
+
 /// The network's state.
 #[derive(Debug)]
 pub struct SimulatedNetwork {
     pub weather: NetworkCondition,
     pub counts: MessageCounts,
+    /// The ways that have a condition of their own, and what they have carried under one.
+    pub conditions: BTreeMap<Way, NetworkCondition>,
+    counts_of_ways: BTreeMap<Way, MessageCounts>,
     /// The number of cuts on each way: cuts of several partitions add up.
     cuts: BTreeMap<(NetworkNode, NetworkNode), u32>,
     /// The number of messages that cuts have ever stopped, on each way.
@@ -104,9 +109,37 @@ impl SimulatedNetwork {
         Self {
             weather: NetworkCondition::FAIR,
             counts: MessageCounts::default(),
+            conditions: BTreeMap::new(),
+            counts_of_ways: BTreeMap::new(),
             cuts: BTreeMap::new(),
             dropped: BTreeMap::new(),
             free_at_us: BTreeMap::new(),
+        }
+    }
+
+    fn weather_of(&self, way: Way) -> NetworkCondition {
+        self.conditions.get(&way).copied().unwrap_or(self.weather)
+    }
+
+    fn count(&mut self, way: Way, add: impl Fn(&mut MessageCounts)) {
+        add(&mut self.counts);
+        if self.conditions.contains_key(&way) {
+            add(self.counts_of_ways.entry(way).or_default());
+        }
+    }
+
+    /// Sums up what these ways have carried under a condition of their own.
+    pub fn counts_of(&self, ways: &[Way]) -> MessageCounts {
+        let sum = |field: fn(&MessageCounts) -> u64| {
+            ways.iter().filter_map(|it| self.counts_of_ways.get(it)).map(field).sum()
+        };
+        MessageCounts {
+            sent: sum(|it| it.sent),
+            lost: sum(|it| it.lost),
+            twice: sum(|it| it.twice),
+            late: sum(|it| it.late),
+            slowed_bytes: sum(|it| it.slowed_bytes),
+            crowded_out: sum(|it| it.crowded_out),
         }
     }
 
@@ -147,39 +180,43 @@ impl SimulatedNetwork {
         now_us: u64,
         bytes: u64,
     ) -> Option<u64> {
-        let Some(rate) = self.weather.bytes_per_s else { return Some(0) };
+        let Some(rate) = self.weather_of(way).bytes_per_s else { return Some(0) };
         let free_at_us = self.free_at_us.entry(way).or_default();
         let begins_us = now_us.max(*free_at_us);
         if begins_us - now_us > WAIT_US_MAX {
-            self.counts.crowded_out += 1;
+            self.count(way, |it| it.crowded_out += 1);
             return None;
         }
         *free_at_us = begins_us + bytes * 1_000_000 / rate.max(1);
         let waits_us = *free_at_us - now_us;
         if waits_us >= NOTICED_US {
-            self.counts.slowed_bytes += bytes;
+            self.count(way, |it| it.slowed_bytes += bytes);
         }
         Some(waits_us)
     }
 
     /// Draws the arrivals of a message between stores, microseconds from now: none, one or two
     /// copies.
-    pub fn deliveries(&mut self, random: &mut ChaCha8Rng) -> impl Iterator<Item = u64> + use<> {
-        let weather = self.weather;
+    pub fn deliveries(
+        &mut self,
+        way: Way,
+        random: &mut ChaCha8Rng,
+    ) -> impl Iterator<Item = u64> + use<> {
+        let weather = self.weather_of(way);
         let mut in_a_thousand = |count: u32| count > 0 && random.random_range(0..1_000) < count;
-        let counts = &mut self.counts;
-        counts.sent += 1;
+
+        self.count(way, |it| it.sent += 1);
         let copies = if in_a_thousand(weather.lost_per_mille) {
-            counts.lost += 1;
+            self.count(way, |it| it.lost += 1);
             0
         } else if in_a_thousand(weather.twice_per_mille) {
-            counts.twice += 1;
+            self.count(way, |it| it.twice += 1);
             2
         } else {
             1
         };
         let late_us_max = if in_a_thousand(weather.late_per_mille) {
-            counts.late += copies as u64;
+            self.count(way, |it| it.late += copies as u64);
             weather.late_us_max
         } else {
             0
@@ -192,8 +229,11 @@ impl SimulatedNetwork {
     }
 
     /// Draws the delay of a call or its answer, which its connection neither loses nor repeats.
-    pub fn call_delay_us(&self, random: &mut ChaCha8Rng) -> u64 {
-        let NetworkCondition { delay_us_min, delay_us_max, .. } = self.weather;
+    pub fn call_delay_us(&mut self, way: Way, random: &mut ChaCha8Rng) -> u64 {
+        if self.conditions.contains_key(&way) {
+            self.counts_of_ways.entry(way).or_default().sent += 1;
+        }
+        let NetworkCondition { delay_us_min, delay_us_max, .. } = self.weather_of(way);
         random.random_range(delay_us_min..=delay_us_max)
     }
 }
@@ -212,5 +252,20 @@ mod tests {
         assert_eq!(network.queue(way, 0, 100), Some(10_000));
         assert_eq!(network.queue(way, 1_000_000, 100), Some(1_000));
         assert_eq!(network.counts.slowed_bytes, 100);
+    }
+
+    #[test]
+    fn a_way_with_its_own_condition_leaves_the_way_back_alone() {
+        let (mut network, mut random) =
+            (SimulatedNetwork::new(), rand::SeedableRng::seed_from_u64(1));
+        let (one, two) = (NetworkNode::Store(1), NetworkNode::Store(2));
+        network.conditions.insert(
+            (one, two),
+            NetworkCondition { lost_per_mille: 1_000, ..NetworkCondition::FAIR },
+        );
+        for (way, arrived, lost) in [((one, two), 0, 1), ((two, one), 1, 0)] {
+            assert_eq!(network.deliveries(way, &mut random).count(), arrived);
+            assert_eq!(network.counts_of(&[way]).lost, lost);
+        }
     }
 }

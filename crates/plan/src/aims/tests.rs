@@ -1,5 +1,6 @@
 use super::*;
 use crate::config::{AttachConfig, TargetConfig, TopologySource};
+use nemesis::{AimedFault, FaultKind};
 use serde_json::json;
 
 fn on(target: TargetConfig, faults: &str) -> Plan {
@@ -71,8 +72,7 @@ fn an_aim_that_the_target_cannot_have_is_rejected_with_advice() {
         (embedded("kill-zone"), "--zones 3"),
         (embedded("pause@pd-follower"), "--pd 3"),
         (embedded("isolate@leader"), "use partition"),
-        (embedded("mix,kill@leader"), "list the faults"),
-        (on(TargetConfig::Simulated, "kill@leader"), "named faults"),
+        (on(TargetConfig::Simulated, "loss@pd"), "between stores"),
         (drawn("slow-disk@leader=5ms"), "such as 10x"),
         (Plan { zones: 3, ..drawn("kill-zone") }, "--target binaries"),
     ] {
@@ -80,4 +80,27 @@ fn an_aim_that_the_target_cannot_have_is_rejected_with_advice() {
         assert!(error.contains(advice), "{error}");
     }
     assert_eq!(Plan { zones: 3, ..embedded("kill@zone-c") }.check(), Ok(()));
+}
+
+#[test]
+fn an_aimed_fault_joins_a_mix_and_a_simulation() {
+    let plan = stored(&on(TargetConfig::Simulated, "mix,kill@leader"));
+    assert_eq!(first_kills(&plan), "kill@leader,one,kill@leader");
+}
+
+#[test]
+fn the_size_in_the_schedule_counts_and_a_name_with_another_gets_a_warning() {
+    for (name, field, expected) in [
+        ("delay@leader=50ms", "delay_ms_max", Verb::Delay { ms: 7 }),
+        ("slow-disk@leader=50ms", "times", Verb::SlowDisk { times: 7 }),
+    ] {
+        let drawn = on(TargetConfig::Embedded, name);
+        assert_eq!(drawn.warnings().expect("fits"), [""; 0]);
+        let mut file = json!(drawn);
+        file["schedule"][1]["what"][field] = json!(7);
+        let plan = Plan::parse(file.to_string().as_bytes()).expect("a plan");
+        assert!(plan.faults()[1].fault.is(expected, Who::Leader), "{name}");
+        assert_eq!(plan.faults()[0], drawn.faults()[0]);
+        assert!(plan.warnings().expect("fits")[0].starts_with("schedule[1]"));
+    }
 }

@@ -1,5 +1,5 @@
 use super::*;
-use nemesis::{PlannedFault, Whom};
+use nemesis::{Action, FaultKind, PlannedFault, Whom};
 
 fn drawn(seed: u64, stores: u32, time_ms: u64) -> Plan {
     let mut config = Config { seed, time_ms, ..Config::default() };

@@ -9,7 +9,7 @@
 use cluster::simulation::{
     MessageCounts, NetworkCondition, NetworkNode, SimulatedProcessState, Simulation,
 };
-use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
+use nemesis::{ClockError, Disturbance, NetworkPlace, Scope, StoreId, clock_off};
 use std::collections::BTreeMap;
 
 /// The longest delay of a message divided by the shortest.
@@ -20,15 +20,20 @@ const PERIOD_US: u64 = 100_000;
 /// The time for which a store waits for memory, microseconds.
 const FOR_MEMORY_US: u64 = 300_000;
 
-/// The disturbances in force, by fault.
+type Link = (NetworkNode, NetworkNode);
+
+/// The disturbances in force, by fault and victim.
 #[derive(Debug, Default)]
 pub struct Disturbances {
-    in_force: BTreeMap<usize, InForce>,
+    in_force: BTreeMap<(usize, usize), InForce>,
 }
 
 #[derive(Debug)]
 struct InForce {
     what: Disturbance,
+    /// The links that it affects; empty if it affects all alike, or none.
+    links: Vec<Link>,
+    disk_delay_ms: Option<u64>,
     /// The count of `met` before this disturbance began.
     met_before: u64,
     counts_before: MessageCounts,
@@ -37,19 +42,33 @@ struct InForce {
 
 impl Disturbances {
     /// Begins a fault's disturbance.
-    pub fn begin(&mut self, simulation: &Simulation, fault: usize, what: Disturbance) {
-        let it = InForce {
-            met_before: met(simulation, &what),
-            counts_before: simulation.message_counts(),
-            clock_before_ms: clock_ms(simulation, &what),
-            what,
-        };
+    pub fn begin(
+        &mut self,
+        simulation: &Simulation,
+        fault: usize,
+        what: &Disturbance,
+        scope: Option<&Scope>,
+    ) {
+        let moved = scope.iter().flat_map(|it| &it.victims).map(|it| what.at(*it));
+        for (victim, what) in
+            [what.clone()].into_iter().chain(moved.filter(|it| it != what)).enumerate()
+        {
+            let links = links(simulation, &what, scope);
+            let it = InForce {
+                met_before: met(simulation, &what, &links),
+                counts_before: counts(simulation, &links),
+                clock_before_ms: clock_ms(simulation, &what),
+                disk_delay_ms: scope.and_then(|it| it.disk_delay_ms),
+                links,
+                what,
+            };
+            self.begin_one(simulation, (fault, victim), it);
+        }
+    }
+
+    fn begin_one(&mut self, simulation: &Simulation, key: (usize, usize), it: InForce) {
         match &it.what {
-            Disturbance::Cut(ways) => {
-                for (from, to) in nodes(simulation, ways) {
-                    simulation.cut(from, to);
-                }
-            }
+            Disturbance::Cut(_) => it.links.iter().for_each(|it| simulation.cut(it.0, it.1)),
             Disturbance::Frozen { store } => simulation.pause(&[*store]),
             Disturbance::PdPaused(place) => simulation.pause_or_kill_pd(member(*place), false),
             Disturbance::PdKilled(place) => simulation.pause_or_kill_pd(member(*place), true),
@@ -57,7 +76,7 @@ impl Disturbances {
             _ => {}
         }
         let what = it.what.clone();
-        self.in_force.insert(fault, it);
+        self.in_force.insert(key, it);
         self.set_clock(simulation, &what);
         self.apply(simulation);
     }
@@ -76,16 +95,18 @@ impl Disturbances {
         }
     }
 
-    /// Ends a fault's disturbance. Returns its effect in words.
+    /// Ends a fault's disturbance. Returns its effect in words, if each victim saw one.
     pub fn end(&mut self, simulation: &Simulation, fault: usize) -> Option<String> {
-        let it = self.in_force.remove(&fault)?;
+        let keys: Vec<_> = self.in_force.keys().copied().filter(|it| it.0 == fault).collect();
+        let effects: Vec<_> = keys.into_iter().map(|it| self.end_one(simulation, it)).collect();
+        effects.into_iter().reduce(|all, it| Some(format!("{}; {}", all?, it?)))?
+    }
+
+    fn end_one(&mut self, simulation: &Simulation, key: (usize, usize)) -> Option<String> {
+        let it = self.in_force.remove(&key)?;
         let touched = it.touched(simulation);
         match &it.what {
-            Disturbance::Cut(ways) => {
-                for (from, to) in nodes(simulation, ways) {
-                    simulation.undo_cut(from, to);
-                }
-            }
+            Disturbance::Cut(_) => it.links.iter().for_each(|it| simulation.undo_cut(it.0, it.1)),
             Disturbance::SlowDisk { place, .. } => simulation.slow_disk(node(*place), 1),
             Disturbance::Frozen { store } => simulation.resume(&[*store]),
             Disturbance::CpuPressure { store, .. } | Disturbance::MemoryPressure { store } => {
@@ -128,34 +149,21 @@ impl Disturbances {
 
     /// Sets weather, disks and clocks to the sum of the disturbances in force.
     fn apply(&self, simulation: &Simulation) {
-        let mut weather = NetworkCondition::FAIR;
-        let mut slowness: BTreeMap<NetworkNode, u64> = BTreeMap::new();
+        let (mut weather, mut of_links) = (NetworkCondition::FAIR, BTreeMap::new());
+        self.in_force
+            .values()
+            .filter(|it| it.links.is_empty())
+            .for_each(|it| it.worsen(&mut weather));
+        let mut slowness: BTreeMap<NetworkNode, (u64, u64)> = BTreeMap::new();
         let mut turns: BTreeMap<StoreId, u64> = BTreeMap::new();
-        for InForce { what, .. } in self.in_force.values() {
-            match *what {
-                Disturbance::Delay { ms_max } => {
-                    weather.delay_us_max = weather.delay_us_max.max(ms_max * 1_000);
-                    let shortest_us = ms_max * 1_000 / DELAY_SPREAD;
-                    weather.delay_us_min = weather.delay_us_min.max(shortest_us);
-                }
-                Disturbance::Lose {
-                    lost_per_mille,
-                    twice_per_mille,
-                    late_per_mille,
-                    late_ms_max,
-                } => {
-                    weather.lost_per_mille = weather.lost_per_mille.max(lost_per_mille);
-                    weather.twice_per_mille = weather.twice_per_mille.max(twice_per_mille);
-                    weather.late_per_mille = weather.late_per_mille.max(late_per_mille);
-                    weather.late_us_max = weather.late_us_max.max(late_ms_max * 1_000);
-                }
-                Disturbance::SlowNetwork { kib_per_s } => {
-                    let rate = kib_per_s << 10;
-                    weather.bytes_per_s = Some(weather.bytes_per_s.map_or(rate, |it| it.min(rate)));
-                }
+        for it in self.in_force.values() {
+            for link in &it.links {
+                it.worsen(of_links.entry(*link).or_insert(weather));
+            }
+            match it.what {
                 Disturbance::SlowDisk { place, times } => {
                     let slowest = slowness.entry(node(place)).or_default();
-                    *slowest = (*slowest).max(times);
+                    *slowest = (slowest.0.max(times), slowest.1.max(it.disk_delay_ms.unwrap_or(0)));
                 }
                 Disturbance::CpuPressure { store, percent } => {
                     let every_us = PERIOD_US / 100 * (100 - percent.min(99));
@@ -171,8 +179,9 @@ impl Disturbances {
             }
         }
         simulation.set_network_condition(weather);
-        for (owner, times) in slowness {
-            simulation.slow_disk(owner, times);
+        simulation.set_link_conditions(of_links);
+        for (owner, (times, delay_ms)) in slowness {
+            simulation.slow_disk_with_delay(owner, times, delay_ms * 1_000);
         }
         for (store, every_us) in turns {
             simulation.starve(store, every_us);
@@ -194,11 +203,15 @@ fn member(place: NetworkPlace) -> u32 {
     if let NetworkPlace::Member(member) = place { member } else { 1 }
 }
 
-/// The ways between nodes that are cut. In a partition, PD is all its members.
-fn nodes(
-    simulation: &Simulation,
-    ways: &[(NetworkPlace, NetworkPlace)],
-) -> Vec<(NetworkNode, NetworkNode)> {
+/// The links that a partition cuts, or that an aimed fault's victims send on. PD is all members.
+fn links(simulation: &Simulation, what: &Disturbance, scope: Option<&Scope>) -> Vec<Link> {
+    let ways: Vec<_> = match (what, scope) {
+        (Disturbance::Cut(ways), _) => ways.clone(),
+        (_, Some(Scope { victims, others, .. })) => {
+            victims.iter().flat_map(|from| others.iter().map(|to| (*from, *to))).collect()
+        }
+        _ => Vec::new(),
+    };
     let of = |place| match place {
         NetworkPlace::Pd => (1..=simulation.pds()).map(NetworkNode::Pd).collect(),
         other => vec![node(other)],
@@ -207,15 +220,30 @@ fn nodes(
         let (from, to) = (of(*from), of(*to));
         from.into_iter().flat_map(move |a| to.clone().into_iter().map(move |b| (a, b)))
     };
-    ways.iter().flat_map(between).collect()
+    let mut links: Vec<Link> = ways.iter().flat_map(between).collect();
+    for victim in scope.iter().filter(|it| it.reaches_clients).flat_map(|it| &it.victims) {
+        for clients in [NetworkNode::Clients, NetworkNode::OneClient] {
+            links.push((node(*victim), clients));
+            links.extend(matches!(what, Disturbance::Cut(_)).then(|| (clients, node(*victim))));
+        }
+    }
+    links
+}
+
+fn counts(simulation: &Simulation, links: &[Link]) -> MessageCounts {
+    if links.is_empty() { simulation.message_counts() } else { simulation.link_counts(links) }
 }
 
 /// The number of events so far that such a disturbance affects; 0 where they are not counted.
-fn met(simulation: &Simulation, what: &Disturbance) -> u64 {
-    let counts = simulation.message_counts();
+fn met(simulation: &Simulation, what: &Disturbance, links: &[Link]) -> u64 {
+    let counts = counts(simulation, links);
     match what {
-        Disturbance::Cut(ways) => simulation.dropped(&nodes(simulation, ways)),
+        Disturbance::Cut(_) => simulation.dropped(links),
         Disturbance::Delay { .. } => counts.sent,
+        // A healthy network delivers a few messages late too.
+        Disturbance::Lose { late_per_mille: 0, .. } if !links.is_empty() => {
+            counts.lost + counts.twice
+        }
         Disturbance::Lose { .. } => counts.lost + counts.twice + counts.late,
         Disturbance::SlowNetwork { .. } => counts.slowed_bytes,
         Disturbance::SlowDisk { place, .. } => simulation.slow_writes(node(*place)),
@@ -247,17 +275,43 @@ fn clock_ms(simulation: &Simulation, what: &Disturbance) -> i64 {
 }
 
 impl InForce {
+    /// An aimed delay is exact.
+    fn shortest(&self, delay: u64) -> u64 {
+        if self.links.is_empty() { delay / DELAY_SPREAD } else { delay }
+    }
+
+    fn worsen(&self, weather: &mut NetworkCondition) {
+        match self.what {
+            Disturbance::Delay { ms_max } => {
+                weather.delay_us_max = weather.delay_us_max.max(ms_max * 1_000);
+                let shortest_us = self.shortest(ms_max * 1_000);
+                weather.delay_us_min = weather.delay_us_min.max(shortest_us);
+            }
+            Disturbance::Lose { lost_per_mille, twice_per_mille, late_per_mille, late_ms_max } => {
+                weather.lost_per_mille = weather.lost_per_mille.max(lost_per_mille);
+                weather.twice_per_mille = weather.twice_per_mille.max(twice_per_mille);
+                weather.late_per_mille = weather.late_per_mille.max(late_per_mille);
+                weather.late_us_max = weather.late_us_max.max(late_ms_max * 1_000);
+            }
+            Disturbance::SlowNetwork { kib_per_s } => {
+                let rate = kib_per_s << 10;
+                weather.bytes_per_s = Some(weather.bytes_per_s.map_or(rate, |it| it.min(rate)));
+            }
+            _ => {}
+        }
+    }
+
     /// The effect so far in words, or `None` if there was none.
     fn touched(&self, simulation: &Simulation) -> Option<String> {
-        let met = met(simulation, &self.what).saturating_sub(self.met_before);
+        let met = met(simulation, &self.what, &self.links).saturating_sub(self.met_before);
         let description = match &self.what {
             Disturbance::Cut(_) => format!("{} cut off", counted(met, "message", "was", "were")),
             Disturbance::Delay { ms_max } => {
                 let messages = counted(met, "message", "took", "took");
-                format!("{messages} {} to {ms_max} ms", ms_max / DELAY_SPREAD)
+                format!("{messages} {} to {ms_max} ms", self.shortest(*ms_max))
             }
             Disturbance::Lose { .. } => {
-                let (now, before) = (simulation.message_counts(), self.counts_before);
+                let (now, before) = (counts(simulation, &self.links), self.counts_before);
                 format!(
                     "of {} messages, {} were lost, {} duplicated, {} delayed",
                     now.sent - before.sent,
@@ -268,7 +322,7 @@ impl InForce {
             }
             Disturbance::SlowNetwork { kib_per_s } => {
                 let crowded =
-                    simulation.message_counts().crowded_out - self.counts_before.crowded_out;
+                    counts(simulation, &self.links).crowded_out - self.counts_before.crowded_out;
                 let lost = match crowded {
                     0 => String::new(),
                     _ => {
@@ -278,7 +332,11 @@ impl InForce {
                 format!("{met} bytes waited 10 ms or longer at {kib_per_s} KiB/s at most{lost}")
             }
             Disturbance::SlowDisk { times, .. } => {
-                format!("{} {times} times as long", counted(met, "write", "took", "took"))
+                let writes = counted(met, "write", "took", "took");
+                match self.disk_delay_ms {
+                    Some(ms) => format!("{writes} {ms} ms longer"),
+                    None => format!("{writes} {times} times as long"),
+                }
             }
             Disturbance::HungDisk { place } => {
                 let waited = counted(met, "write", "waited", "waited");

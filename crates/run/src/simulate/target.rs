@@ -18,7 +18,8 @@ use cluster::{
 use histories::Key;
 use nemesis::{
     Capabilities, DiskErrors, Disturbance, FailingOperation, Pds, Pending, ProcessState, Region,
-    RegionId, SeenProcess, Store, StoreId, Target, TargetError,
+    RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
+    abilities::{self, Cluster, Kills, Operators, Pauses},
 };
 use plan::config::{AtomicMode, Config, TargetConfig};
 use std::{
@@ -89,6 +90,33 @@ impl SimulatedTarget {
         self.disturbances.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn end_by_disk_errors(
+        &self,
+        stores: Vec<StoreId>,
+        errors: DiskErrors,
+    ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
+        Box::pin(async move {
+            for store in &stores {
+                match errors.operation {
+                    FailingOperation::Read => self.simulation.fail_reads(*store),
+                    // Each write is synced, and the first error ends the store.
+                    FailingOperation::Write | FailingOperation::Sync => {
+                        self.simulation.fail_disk(NetworkNode::Store(*store));
+                    }
+                }
+            }
+            for _ in 0..DISK_FAILS_WITHIN.div_duration_f64(LOOK_EVERY) as u64 {
+                if self.seen(&stores).iter().all(|seen| seen.state == ProcessState::Gone) {
+                    break;
+                }
+                sleep(LOOK_EVERY).await;
+            }
+            let seen = self.seen(&stores);
+            let ended = seen.iter().filter(|seen| seen.state == ProcessState::Gone).count();
+            Ok((seen, errors.describe(ended as u64)))
+        })
+    }
+
     fn seen(&self, stores: &[StoreId]) -> Vec<SeenProcess> {
         let states = self.simulation.stores();
         let state = |id: StoreId| states.iter().find(|(other, _)| *other == id);
@@ -140,7 +168,7 @@ fn obeyed<'a>(order: impl Future<Output = Result<(), String>> + Send + 'a) -> Pe
     Box::pin(async { order.await.map_err(TargetError::Failed) })
 }
 
-impl Target for SimulatedTarget {
+impl Cluster for SimulatedTarget {
     fn capabilities(&self) -> Capabilities {
         TargetConfig::Simulated.offers().faults
     }
@@ -160,6 +188,39 @@ impl Target for SimulatedTarget {
         at_once(Ok(known.iter().filter(|it| overlaps(it)).map(region).collect()))
     }
 
+    fn pds(&self) -> Pending<'_, Pds> {
+        let (count, leader) = (self.simulation.pds(), self.simulation.pd_leader());
+        at_once(Ok(Pds { count, leader: if count == 1 { Some(1) } else { leader } }))
+    }
+
+    fn servers(&self) -> Pending<'_, Vec<Server>> {
+        let stores = self.simulation.stores().into_iter().map(|it| it.0);
+        at_once(Ok(Server::all(self.simulation.pds(), stores)))
+    }
+
+    fn resume_all_now(&self) {
+        let all: Vec<StoreId> = self.simulation.stores().into_iter().map(|(id, _)| id).collect();
+        self.simulation.resume(&all);
+    }
+
+    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
+        Ok(self)
+    }
+
+    fn kills(&self) -> Result<&dyn Kills, TargetError> {
+        Ok(self)
+    }
+
+    fn operators(&self) -> Result<&dyn Operators, TargetError> {
+        Ok(self)
+    }
+
+    fn disturbances(&self) -> Result<&dyn abilities::Disturbances, TargetError> {
+        Ok(self)
+    }
+}
+
+impl Pauses for SimulatedTarget {
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.simulation.pause(&stores);
         at_once(Ok(self.seen(&stores)))
@@ -169,10 +230,25 @@ impl Target for SimulatedTarget {
         self.simulation.resume(&stores);
         at_once(Ok(self.seen(&stores)))
     }
+}
 
+impl Kills for SimulatedTarget {
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.simulation.kill(&stores);
         at_once(Ok(self.seen(&stores)))
+    }
+
+    fn end_by(
+        &self,
+        action: Verb,
+        stores: Vec<StoreId>,
+    ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
+        match action {
+            Verb::DiskError(errors) => self.end_by_disk_errors(stores, errors),
+            // A simulated kill takes what was not synced anyway.
+            Verb::PowerFailure => Box::pin(async { Ok((self.kill(stores).await?, None)) }),
+            _ => at_once(Err(TargetError::Unsupported("end stores in this way"))),
+        }
     }
 
     fn start(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
@@ -183,21 +259,15 @@ impl Target for SimulatedTarget {
         self.simulation.start(&stores);
         at_once(Ok(self.seen(&stores)))
     }
+}
 
+impl Operators for SimulatedTarget {
     fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()> {
         obeyed(self.simulation.transfer_leader(region, to))
     }
 
     fn move_replica(&self, region: RegionId, from: StoreId, to: StoreId) -> Pending<'_, ()> {
         obeyed(self.simulation.move_replica(region, from, to))
-    }
-
-    fn max_replicas(&self) -> Pending<'_, u32> {
-        at_once(Ok(self.simulation.max_replicas()))
-    }
-
-    fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
-        obeyed(self.simulation.set_max_replicas(replicas))
     }
 
     fn split(&self, region: RegionId) -> Pending<'_, ()> {
@@ -230,9 +300,12 @@ impl Target for SimulatedTarget {
         })
     }
 
-    fn pds(&self) -> Pending<'_, Pds> {
-        let (count, leader) = (self.simulation.pds(), self.simulation.pd_leader());
-        at_once(Ok(Pds { count, leader: if count == 1 { Some(1) } else { leader } }))
+    fn max_replicas(&self) -> Pending<'_, u32> {
+        at_once(Ok(self.simulation.max_replicas()))
+    }
+
+    fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
+        obeyed(self.simulation.set_max_replicas(replicas))
     }
 
     fn transfer_pd_leader(&self) -> Pending<'_, Option<String>> {
@@ -250,44 +323,15 @@ impl Target for SimulatedTarget {
             Ok(moved.ok().map(|()| format!("pd{to} leads PD instead of pd{leader}")))
         })
     }
+}
 
-    fn fail_disks(
-        &self,
-        stores: Vec<StoreId>,
-        errors: DiskErrors,
-    ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async move {
-            for store in &stores {
-                match errors.operation {
-                    FailingOperation::Read => self.simulation.fail_reads(*store),
-                    // Each write is synced, and the first error ends the store.
-                    FailingOperation::Write | FailingOperation::Sync => {
-                        self.simulation.fail_disk(NetworkNode::Store(*store));
-                    }
-                }
-            }
-            for _ in 0..DISK_FAILS_WITHIN.div_duration_f64(LOOK_EVERY) as u64 {
-                if self.seen(&stores).iter().all(|seen| seen.state == ProcessState::Gone) {
-                    break;
-                }
-                sleep(LOOK_EVERY).await;
-            }
-            let seen = self.seen(&stores);
-            let ended = seen.iter().filter(|seen| seen.state == ProcessState::Gone).count();
-            Ok((seen, errors.describe(ended as u64)))
-        })
-    }
-
-    /// A simulated kill takes what was not synced anyway.
-    fn cut_power(&self, stores: Vec<StoreId>) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        self.simulation.kill(&stores);
-        at_once(Ok((self.seen(&stores), None)))
-    }
-
-    fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
+impl abilities::Disturbances for SimulatedTarget {
+    fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
         match what {
             Disturbance::AbandonTransactions => self.abandoning.begin(fault),
-            of_cluster => self.disturbances().begin(&self.simulation, fault, of_cluster),
+            of_cluster => {
+                self.disturbances().begin(&self.simulation, fault, &of_cluster, scope.as_ref())
+            }
         }
         at_once(Ok(()))
     }
@@ -297,11 +341,6 @@ impl Target for SimulatedTarget {
             return at_once(Ok(self.abandoning.end(fault)));
         }
         at_once(Ok(self.disturbances().end(&self.simulation, fault)))
-    }
-
-    fn resume_all_now(&self) {
-        let all: Vec<StoreId> = self.simulation.stores().into_iter().map(|(id, _)| id).collect();
-        self.simulation.resume(&all);
     }
 }
 

@@ -30,10 +30,14 @@ pub fn gap_before(plan: &Plan, place: usize) -> Option<PlanTree> {
 
 /// Shortens the fault at a place.
 pub fn length_of(plan: &Plan, place: usize) -> Option<PlanTree> {
-    let what = plan.schedule.get(place)?.what;
+    let what = plan.faults().get(place)?.fault;
     let with = |most_ms: u64| {
         let mut simpler = plan.clone();
-        simpler.schedule[place].what = what.no_longer_than(most_ms);
+        simpler.edit_faults(|index, fault| {
+            if index == place {
+                *fault = what.no_longer_than(most_ms);
+            }
+        });
         simpler
     };
     let shorter = MOST_MS.into_iter().filter(|most_ms| what.no_longer_than(*most_ms) != what);

@@ -168,7 +168,8 @@ impl World {
         self.next_call += 1;
         let id = self.next_call;
         self.calls.insert(id, (from, answer));
-        let at_us = now_us.max(self.now_us) + self.network.call_delay_us(&mut self.random);
+        let way = (from, to);
+        let at_us = now_us.max(self.now_us) + self.network.call_delay_us(way, &mut self.random);
         if self.network.carries(from, to) {
             self.queue.plan(at_us, Event::Called { to, id, call });
         }

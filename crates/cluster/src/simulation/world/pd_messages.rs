@@ -37,7 +37,8 @@ impl World {
         let state = self.stores.get(&to).map_or(SimulatedProcessState::Dead, |store| store.state);
         let now_us = self.now_us;
         if state == SimulatedProcessState::Dead && reachable {
-            let at_us = now_us + self.network.call_delay_us(&mut self.random);
+            let way = (NetworkNode::Store(to), NetworkNode::Store(from));
+            let at_us = now_us + self.network.call_delay_us(way, &mut self.random);
             let input = Box::new(Input::Unreachable { store_id: to });
             self.queue
                 .plan(at_us, Event::Arrived { from: NetworkNode::Store(to), store: from, input });
@@ -60,7 +61,7 @@ impl World {
         let bytes = message.encoded_len() + snapshot.as_ref().map_or(0, Vec::len);
         let way = (NetworkNode::Store(from), NetworkNode::Store(to));
         let Some(wait_us) = self.network.queue(way, now_us, bytes as u64) else { return };
-        for delay_us in self.network.deliveries(&mut self.random) {
+        for delay_us in self.network.deliveries(way, &mut self.random) {
             let (message, snapshot) = (message.clone(), snapshot.clone());
             let input = Box::new(Input::Raft { message, snapshot });
             let event = Event::Arrived { from: NetworkNode::Store(from), store: to, input };
@@ -90,7 +91,8 @@ impl World {
     pub(super) fn answer(&mut self, id: u64, from: NetworkNode, answer: CallResult) {
         let Some((caller, _)) = self.calls.get(&id) else { return };
         if self.network.carries(from, *caller) {
-            let at_us = self.now_us + self.network.call_delay_us(&mut self.random);
+            let way = (from, *caller);
+            let at_us = self.now_us + self.network.call_delay_us(way, &mut self.random);
             self.queue.plan(at_us, Event::Answered { id, answer });
         }
     }
@@ -101,7 +103,8 @@ impl World {
         let question = if is_question { self.await_answer(store) } else { 0 };
         let member = self.store(store).pd;
         if self.network.carries(NetworkNode::Store(store), NetworkNode::Pd(member)) {
-            let at_us = self.now_us + self.network.call_delay_us(&mut self.random);
+            let way = (NetworkNode::Store(store), NetworkNode::Pd(member));
+            let at_us = self.now_us + self.network.call_delay_us(way, &mut self.random);
             let input = PdInput::FromStore { store, message: Box::new(message), question };
             self.queue.plan(at_us, Event::ForPd { member, input });
         }

@@ -167,7 +167,8 @@ impl World {
     }
 
     pub(super) fn arrive_from_pd(&mut self, member: u32, store: u64, input: Input) {
-        let at_us = self.now_us + self.network.call_delay_us(&mut self.random);
+        let way = (NetworkNode::Pd(member), NetworkNode::Store(store));
+        let at_us = self.now_us + self.network.call_delay_us(way, &mut self.random);
         let (from, input) = (NetworkNode::Pd(member), Box::new(input));
         self.queue.plan(at_us, Event::Arrived { from, store, input });
     }
@@ -250,7 +251,8 @@ impl World {
             && self.store(store).pd == member
             && self.network.carries(NetworkNode::Pd(member), NetworkNode::Store(store))
         {
-            let after_us = self.network.call_delay_us(&mut self.random);
+            let way = (NetworkNode::Pd(member), NetworkNode::Store(store));
+            let after_us = self.network.call_delay_us(way, &mut self.random);
             self.plan_for_pds(after_us, PdEvent::Refused { store, member });
         }
     }
@@ -409,7 +411,8 @@ impl World {
 
     fn send_to_member(&mut self, from: u32, to: u32, message: PeerMessage) {
         if self.network.carries(NetworkNode::Pd(from), NetworkNode::Pd(to)) {
-            let after_us = self.network.call_delay_us(&mut self.random);
+            let way = (NetworkNode::Pd(from), NetworkNode::Pd(to));
+            let after_us = self.network.call_delay_us(way, &mut self.random);
             self.plan_for_pds(after_us, PdEvent::Received { from, to, message: Box::new(message) });
         }
     }

@@ -1,0 +1,262 @@
+//! The actions of faults, with their sizes, and what each needs and does whatever its victim is.
+
+use super::size::Size;
+use crate::{
+    Capability, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape, VotersLost,
+};
+
+/// An action with its size. The last five are sequences of steps, in which `election_ms` is the
+/// longest wait for a new leader.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the table of names and the plan's schema describe them")]
+pub enum Verb {
+    Pause,
+    Kill,
+    DeletePod,
+    Freeze,
+    CpuPressure {
+        percent: u64,
+    },
+    MemoryPressure,
+    /// Without a shape, it cuts the victims off from the other servers.
+    Partition(Option<Shape>),
+    /// Cuts the victims off from clients too.
+    Isolate,
+    Delay {
+        ms: u64,
+    },
+    /// The shares are per thousand messages.
+    Loss {
+        lost: u32,
+        twice: u32,
+        late: u32,
+        late_ms_max: u64,
+    },
+    SlowNetwork {
+        kib_per_s: u64,
+    },
+    SlowDisk {
+        times: u64,
+    },
+    DiskDelay {
+        ms: u64,
+    },
+    HungDisk,
+    DiskFull {
+        almost: bool,
+    },
+    DiskError(DiskErrors),
+    PowerFailure,
+    FlipBit,
+    ClockJump {
+        ms: i64,
+    },
+    ClockSkew {
+        drift_ppm: i32,
+        wall_offset_ms: i64,
+    },
+    AbandonTransactions,
+    Failpoint {
+        point: Failpoint,
+        delay_ms: Option<u64>,
+    },
+    Operate(Operation),
+    TransferPdLeader,
+    TransferLeader,
+    MoveReplica,
+    MaxReplicas {
+        to: u32,
+    },
+    Split,
+    Merge,
+    MergeLagging,
+    MergeRollback {
+        election_ms: u64,
+    },
+    PauseOverlap {
+        election_ms: u64,
+        serve_ms: u64,
+    },
+    KillFollowers {
+        alone_ms: u64,
+        election_ms: u64,
+    },
+    KillLeaderLast {
+        alone_ms: u64,
+    },
+}
+
+pub(crate) struct Traits {
+    pub family: Family,
+    pub requires: &'static [Capability],
+    /// The voters that it takes out of service if it has one victim.
+    pub voters_lost: VotersLost,
+    pub confirmed_by: Confirmation,
+}
+
+impl Verb {
+    pub(crate) const NO_LOSS: Self = Self::Loss { lost: 0, twice: 0, late: 0, late_ms_max: 0 };
+    pub(crate) const NO_SKEW: Self = Self::ClockSkew { drift_ppm: 0, wall_offset_ms: 0 };
+
+    /// The actions of `ACTION@VICTIM[=SIZE]`, with an example of each kind of size that they take.
+    pub const WORDS: &[(&str, Self, &[&str])] = &[
+        ("pause", Self::Pause, &[]),
+        ("kill", Self::Kill, &[]),
+        ("restart", Self::Operate(Operation::Restart), &[]),
+        ("freeze", Self::Freeze, &[]),
+        ("cpu-pressure", Self::CpuPressure { percent: 0 }, &["10%"]),
+        ("memory-pressure", Self::MemoryPressure, &[]),
+        ("partition", Self::Partition(None), &[]),
+        ("isolate", Self::Isolate, &[]),
+        ("delay", Self::Delay { ms: 0 }, &["50ms"]),
+        ("loss", Self::NO_LOSS, &["5%"]),
+        ("slow-network", Self::SlowNetwork { kib_per_s: 0 }, &["64KiB"]),
+        ("slow-disk", Self::SlowDisk { times: 0 }, &["50ms", "10x"]),
+        ("hung-disk", Self::HungDisk, &[]),
+        ("disk-full", Self::DiskFull { almost: false }, &[]),
+        ("disk-error", Self::DiskError(DiskErrors::ALL[0]), &[]),
+        ("power-failure", Self::PowerFailure, &[]),
+        ("flip-bit", Self::FlipBit, &[]),
+        ("clock-jump", Self::ClockJump { ms: 0 }, &["-5s"]),
+        ("clock-skew", Self::NO_SKEW, &[]),
+        ("delete-pod", Self::DeletePod, &[]),
+    ];
+
+    /// The action under which plans and histories store it. Their lists of actions are released
+    /// and cannot grow, so a newer action is stored as the nearest of those, with its own name.
+    #[must_use]
+    pub fn stored_as(self) -> Self {
+        match self {
+            Self::DeletePod => Self::Kill,
+            Self::Isolate => Self::Partition(None),
+            Self::DiskDelay { .. } => Self::SlowDisk { times: 1 },
+            released => released,
+        }
+    }
+
+    pub(crate) fn with_size(self, size: Option<Size>) -> Self {
+        match (self, size) {
+            (Self::CpuPressure { .. }, Some(Size::Percent(percent))) => {
+                Self::CpuPressure { percent }
+            }
+            (Self::Delay { .. }, Some(Size::Ms(ms))) => Self::Delay { ms: ms as u64 },
+            (Self::Loss { late_ms_max, .. }, Some(Size::Percent(percent))) => {
+                Self::Loss { lost: percent as u32 * 10, twice: 0, late: 0, late_ms_max }
+            }
+            (Self::SlowNetwork { .. }, Some(Size::KiB(kib_per_s))) => {
+                Self::SlowNetwork { kib_per_s }
+            }
+            (Self::SlowDisk { .. }, Some(Size::Times(times))) => Self::SlowDisk { times },
+            (Self::SlowDisk { .. }, Some(Size::Ms(ms))) => Self::DiskDelay { ms: ms as u64 },
+            (Self::ClockJump { .. }, Some(Size::Ms(ms))) => Self::ClockJump { ms },
+            _ => self,
+        }
+    }
+
+    /// Returns true if its victim can be a link between servers.
+    pub(crate) fn works_on_links(self) -> bool {
+        self.traits(false).family == Family::Network && self != Self::Isolate
+    }
+
+    /// Returns true if it can be aimed at PD on every target that has it.
+    pub(crate) fn works_on_pd(self) -> bool {
+        let it = self.stored_as();
+        it.works_on_links()
+            || matches!(it, Self::Pause | Self::Kill | Self::SlowDisk { .. } | Self::HungDisk)
+    }
+
+    /// Returns true if it transfers leadership itself, so that each store is hit as a leader.
+    pub fn is_choreography(self) -> bool {
+        matches!(
+            self,
+            Self::PauseOverlap { .. } | Self::KillFollowers { .. } | Self::KillLeaderLast { .. }
+        )
+    }
+
+    /// Returns true if it is healed and injected again when it misses its moment.
+    pub fn is_repeated(self) -> bool {
+        matches!(
+            self,
+            Self::PauseOverlap { .. }
+                | Self::KillFollowers { .. }
+                | Self::MergeLagging
+                | Self::MergeRollback { .. }
+        )
+    }
+
+    pub(crate) fn traits(self, on_pd: bool) -> Traits {
+        use Capability as C;
+        use Confirmation::{ChangeAtPd, Measured, Merge, ProcessState};
+        use Family::{Client, Clock, Disk, Network, Pd, Process, Region};
+        use VotersLost::{All, AllButOne, None as Zero, One};
+        let held_back = Measured("bytes or connections held back");
+        let (family, requires, voters_lost, confirmed_by): (_, &'static [C], _, _) = match self {
+            Self::Pause | Self::Kill | Self::DeletePod if on_pd => {
+                (Pd, &[C::PdProcess], Zero, ProcessState)
+            }
+            Self::Pause => (Process, &[C::Pause], One, ProcessState),
+            Self::Kill | Self::DeletePod => (Process, &[C::Kill], One, ProcessState),
+            Self::Freeze => (Process, &[C::Freezer], One, Measured("the cgroup's state")),
+            Self::CpuPressure { .. } => {
+                (Process, &[C::Cpu], Zero, Measured("time slices withheld"))
+            }
+            Self::MemoryPressure => {
+                (Process, &[C::Memory], One, Measured("allocations that hit the limit"))
+            }
+            Self::Partition(Some(Shape::Client)) => (Client, &[C::ClientProxy], Zero, held_back),
+            Self::Partition(None | Some(Shape::OneWay)) | Self::Isolate => {
+                (Network, &[C::Network], One, held_back)
+            }
+            Self::Partition(_) => (Network, &[C::Network], Zero, held_back),
+            Self::Delay { .. } => {
+                (Network, &[C::Network, C::Delays], Zero, Measured("messages delayed"))
+            }
+            Self::Loss { .. } => {
+                (Network, &[C::Network], Zero, Measured("messages dropped, duplicated or delayed"))
+            }
+            Self::SlowNetwork { .. } => {
+                (Network, &[C::Network], Zero, Measured("bytes delayed by 10 ms or more"))
+            }
+            Self::SlowDisk { .. } | Self::DiskDelay { .. } => (
+                Disk,
+                if on_pd { &[C::Fuse] } else { &[C::SlowDisks] },
+                Zero,
+                Measured("I/O delayed"),
+            ),
+            Self::HungDisk => (Disk, &[C::Fuse], One, Measured("I/O blocked")),
+            Self::DiskFull { .. } => (
+                Disk,
+                &[C::FullDisks],
+                One,
+                Measured("ENOSPC, or the store's log of its disk usage"),
+            ),
+            Self::DiskError(_) | Self::PowerFailure => (Disk, &[C::Fuse], One, ProcessState),
+            Self::FlipBit => {
+                (Disk, &[C::Fuse], One, Measured("a read that returned the flipped bit"))
+            }
+            Self::ClockJump { .. } | Self::ClockSkew { .. } => {
+                (Clock, &[C::Clocks], Zero, Measured("the process's clock reading"))
+            }
+            Self::AbandonTransactions => {
+                (Client, &[C::DirectTransactions], Zero, Measured("commits abandoned"))
+            }
+            Self::Failpoint { .. } => {
+                (Process, &[C::Binaries, C::Failpoints], One, Confirmation::Failpoint)
+            }
+            Self::Operate(operation) => return operation.traits(),
+            Self::TransferPdLeader => (Pd, &[C::PdLeadership], Zero, ChangeAtPd),
+            Self::TransferLeader | Self::MoveReplica | Self::Split => {
+                (Region, &[C::Operators], Zero, ChangeAtPd)
+            }
+            Self::MaxReplicas { .. } => (Region, &[C::MaxReplicas], Zero, ChangeAtPd),
+            Self::Merge => (Region, &[C::Operators], Zero, Merge),
+            Self::MergeLagging => (Region, &[C::Operators, C::Kill], One, Merge),
+            Self::MergeRollback { .. } => (Region, &[C::Operators, C::Pause], One, Merge),
+            Self::PauseOverlap { .. } => (Process, &[C::Pause], AllButOne, ProcessState),
+            Self::KillFollowers { .. } => (Process, &[C::Pause, C::Kill], All, ProcessState),
+            Self::KillLeaderLast { .. } => (Process, &[C::Kill], All, ProcessState),
+        };
+        Traits { family, requires, voters_lost, confirmed_by }
+    }
+}
