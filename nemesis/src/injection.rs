@@ -223,6 +223,10 @@ impl Injection {
         self.before.iter().filter_map(|it| it.leader).any(|leader| stores.contains(&leader))
     }
 
+    pub(crate) fn taken_as(&self, how: Down) -> Vec<StoreId> {
+        self.taken.iter().filter(|it| it.1 == how).map(|it| it.0).collect()
+    }
+
     /// Heals stores that this fault took.
     pub(crate) async fn heal(&mut self, how: Down, stores: &[StoreId]) -> Result<(), Ended> {
         if stores.is_empty() {
@@ -323,13 +327,10 @@ impl Injection {
             self.record.error.get_or_insert(error);
         }
         for how in Down::ALL {
-            let of = self.taken.iter().filter(|(_, down)| *down == how);
-            let stores: Vec<_> = of.map(|(store, _)| *store).collect();
+            let stores = self.taken_as(how);
             if self.record.begun_ns.is_none() {
                 self.shared.give_back(&stores);
-            } else if !stores.is_empty()
-                && let Err(Ended::Error(error)) = self.heal(how, &stores).await
-            {
+            } else if let Err(Ended::Error(error)) = self.heal(how, &stores).await {
                 // The stores stay in the shared field, which tries again at the end.
                 self.record.error.get_or_insert(error);
             }

@@ -16,6 +16,7 @@ use crate::{
     shared_state::{Down, SharedState},
     target::{Region, RegionId, StoreId},
 };
+use futures::future::BoxFuture;
 use histories::{FaultEvent, FaultStep, What, fault::field};
 use std::time::Duration;
 
@@ -44,22 +45,7 @@ const NO_OTHER_LEADER: Try = Try::Missed("no other leader acknowledged writes in
 impl Injection {
     /// Pauses a leader until another one is elected, then pauses the others and resumes the first
     /// alone.
-    pub(crate) async fn pause_overlap(
-        &mut self,
-        wait_ms_max: u64,
-        serve_ms: u64,
-        length_ms: u64,
-    ) -> Result<(), Ended> {
-        for tries_left in (0..TRIES_MAX).rev() {
-            let tried = self.try_to_overlap(wait_ms_max, serve_ms, length_ms).await?;
-            if self.is_over(tried, tries_left).await? {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    async fn try_to_overlap(
+    pub(crate) async fn try_to_overlap(
         &mut self,
         wait_ms_max: u64,
         serve_ms: u64,
@@ -89,22 +75,7 @@ impl Injection {
     /// Kills a leader's followers, so that nobody gets the writes it takes from then on. Once it
     /// has taken some, it is paused, and the others are started and elect another leader. Then the
     /// first leader is resumed and learns that it is deposed.
-    pub(crate) async fn kill_followers(
-        &mut self,
-        alone_ms: u64,
-        wait_ms_max: u64,
-        length_ms: u64,
-    ) -> Result<(), Ended> {
-        for tries_left in (0..TRIES_MAX).rev() {
-            let tried = self.try_to_kill_followers(alone_ms, wait_ms_max, length_ms).await?;
-            if self.is_over(tried, tries_left).await? {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    async fn try_to_kill_followers(
+    pub(crate) async fn try_to_kill_followers(
         &mut self,
         alone_ms: u64,
         wait_ms_max: u64,
@@ -155,22 +126,23 @@ impl Injection {
         self.hold(length_ms).await
     }
 
-    /// Returns true if no further try is needed. After a miss it heals and lets clients work for a
-    /// moment.
-    pub(crate) async fn is_over(&mut self, tried: Try, tries_left: u32) -> Result<bool, Ended> {
-        let Try::Missed(reason) = tried else { return Ok(true) };
-        if tries_left == 0 {
-            return Err(Ended::Error(reason.into()));
-        }
-        for how in [Down::Killed, Down::Paused] {
-            let of = self.taken.iter().filter(|(_, down)| *down == how);
-            let stores: Vec<StoreId> = of.map(|(store, _)| *store).collect();
-            if !stores.is_empty() {
-                self.heal(how, &stores).await?;
+    /// Tries a sequence until its precondition is met. After a miss it heals, and lets clients work.
+    pub(crate) async fn until_met(
+        &mut self,
+        one_try: impl Fn(&mut Self) -> BoxFuture<'_, Result<Try, Ended>>,
+    ) -> Result<(), Ended> {
+        for tries_left in (0..TRIES_MAX).rev() {
+            match one_try(self).await? {
+                Try::Met => break,
+                Try::Missed(reason) if tries_left == 0 => return Err(Ended::Error(reason.into())),
+                Try::Missed(_) => {}
             }
+            for how in [Down::Killed, Down::Paused] {
+                self.heal(how, &self.taken_as(how)).await?;
+            }
+            self.hold(BETWEEN_TRIES_MS).await?;
         }
-        self.hold(BETWEEN_TRIES_MS).await?;
-        Ok(false)
+        Ok(())
     }
 
     /// Takes those of the given stores that no other fault has.
@@ -247,13 +219,9 @@ impl Injection {
         old: &Region,
         patience: Duration,
     ) -> Result<Option<Region>, Ended> {
-        let shared = &self.shared;
-        let elected = || async move {
-            let regions = shared.target.regions().await.ok()?;
-            let now = regions.into_iter().find(|region| region.id == old.id)?;
-            (now.leader.is_some() && now.leader != old.leader).then_some(now)
-        };
-        Ok(shared.until(patience, elected).await?)
+        let elected =
+            || self.region_if(old.id, |it| it.leader.is_some() && it.leader != old.leader);
+        Ok(self.shared.until(patience, elected).await?)
     }
 
     /// Waits until enough writes were acknowledged to show that every region serves. Returns false

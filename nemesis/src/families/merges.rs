@@ -20,8 +20,6 @@ use std::time::Duration;
 const ASK_AGAIN_MS: u64 = 500;
 /// The longest time that a merge may take: PD may have to move the source's replicas first.
 pub(crate) const MERGE_PATIENCE: Duration = Duration::from_secs(20);
-/// The number of tries for a merge that something has to meet.
-const TRIES_MAX: u32 = 3;
 /// The longest time for which PD may refuse a merge.
 const AGREES_WITHIN: Duration = Duration::from_secs(5);
 /// The longest wait for writes that a store misses.
@@ -40,17 +38,7 @@ impl Injection {
 
     /// Kills a follower's store, merges two regions without it, starts it again, and lets it lead
     /// the result: it knows the source's last writes only from the merge.
-    pub(crate) async fn merge_lagging(&mut self) -> Result<(), Ended> {
-        for tries_left in (0..TRIES_MAX).rev() {
-            let tried = self.try_to_merge_lagging().await?;
-            if self.is_over(tried, tries_left).await? {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    async fn try_to_merge_lagging(&mut self) -> Result<Try, Ended> {
+    pub(crate) async fn try_to_merge_lagging(&mut self) -> Result<Try, Ended> {
         let (source, target) = self.neighbours_with_two_leaders().await?;
         let follows = |store: &&StoreId| {
             target.voters.contains(store)
@@ -78,17 +66,10 @@ impl Injection {
 
     /// Stops the leader of a target, begins the merge, and has the target split before it can take
     /// the source in. So the source has to go on alone.
-    pub(crate) async fn merge_rollback(&mut self, election_wait_ms_max: u64) -> Result<(), Ended> {
-        for tries_left in (0..TRIES_MAX).rev() {
-            let tried = self.try_to_roll_back(election_wait_ms_max).await?;
-            if self.is_over(tried, tries_left).await? {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    async fn try_to_roll_back(&mut self, election_wait_ms_max: u64) -> Result<Try, Ended> {
+    pub(crate) async fn try_to_roll_back(
+        &mut self,
+        election_wait_ms_max: u64,
+    ) -> Result<Try, Ended> {
         let (source, target) = self.neighbours_with_two_leaders().await?;
         if target.leader == source.leader {
             return Ok(Try::Missed("one store leads both regions"));

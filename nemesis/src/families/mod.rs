@@ -16,6 +16,7 @@ use crate::{
     injection::{Ended, Injection},
     shared_state::Down,
 };
+use futures::FutureExt;
 
 impl Injection {
     /// Injects the fault and holds it for its length.
@@ -26,11 +27,15 @@ impl Injection {
         }
         match action {
             Verb::PauseOverlap { election_ms, serve_ms } => {
-                self.pause_overlap(election_ms, serve_ms, length_ms).await
+                self.until_met(|it| it.try_to_overlap(election_ms, serve_ms, length_ms).boxed())
+                    .await
             }
             Verb::KillLeaderLast { alone_ms } => self.kill_leader_last(alone_ms, length_ms).await,
             Verb::KillFollowers { alone_ms, election_ms } => {
-                self.kill_followers(alone_ms, election_ms, length_ms).await
+                self.until_met(|it| {
+                    it.try_to_kill_followers(alone_ms, election_ms, length_ms).boxed()
+                })
+                .await
             }
             Verb::Failpoint { point, delay_ms } => self.failpoint(point, delay_ms, length_ms).await,
             Verb::TransferLeader => self.transfer_leader().await,
@@ -38,8 +43,10 @@ impl Injection {
             Verb::MaxReplicas { to } => self.max_replicas(to).await,
             Verb::Split => self.split().await,
             Verb::Merge => self.merge().await,
-            Verb::MergeLagging => self.merge_lagging().await,
-            Verb::MergeRollback { election_ms } => self.merge_rollback(election_ms).await,
+            Verb::MergeLagging => self.until_met(|it| it.try_to_merge_lagging().boxed()).await,
+            Verb::MergeRollback { election_ms } => {
+                self.until_met(|it| it.try_to_roll_back(election_ms).boxed()).await
+            }
             Verb::TransferPdLeader => self.transfer_pd_leader().await,
             Verb::Operate(operation) => self.operate(operation, length_ms).await,
             _ => {

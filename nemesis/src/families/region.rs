@@ -80,6 +80,15 @@ impl Injection {
         moved.map(|_| ())
     }
 
+    /// Returns a region as PD reports it now, if it passes a test.
+    pub(super) async fn region_if(
+        &self,
+        id: RegionId,
+        test: impl Fn(&Region) -> bool,
+    ) -> Option<Region> {
+        self.shared.target.regions().await.ok()?.into_iter().find(|it| it.id == id).filter(test)
+    }
+
     /// Waits until the replica has moved. Returns false if it did not move in time.
     async fn await_replica(
         &self,
@@ -87,23 +96,15 @@ impl Injection {
         from: StoreId,
         to: StoreId,
     ) -> Result<bool, Ended> {
-        let shared = &self.shared;
-        let there = || async move {
-            let regions = shared.target.regions().await.ok()?;
-            let now = regions.iter().find(|it| it.id == region)?;
-            (now.voters.contains(&to) && !now.voters.contains(&from)).then_some(())
+        let there = || {
+            self.region_if(region, move |it| it.voters.contains(&to) && !it.voters.contains(&from))
         };
         Ok(self.await_operator(&[region], MOVE_PATIENCE, there).await?.is_some())
     }
 
     /// Waits until that store leads the region. Returns false if it did not in time.
     pub(crate) async fn await_leader(&self, region: RegionId, to: StoreId) -> Result<bool, Ended> {
-        let shared = &self.shared;
-        let there = || async move {
-            let regions = shared.target.regions().await.ok()?;
-            let now = regions.iter().find(|it| it.id == region)?;
-            (now.leader == Some(to)).then_some(())
-        };
+        let there = || self.region_if(region, move |it| it.leader == Some(to));
         Ok(self.await_operator(&[region], TRANSFER_PATIENCE, there).await?.is_some())
     }
 
