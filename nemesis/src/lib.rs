@@ -44,10 +44,11 @@ mod stored;
 mod table;
 mod target;
 
-pub use action::{Action, DiskErrors, FailingOperation, PlannedFault, Shape, Whom};
+pub use action::{DiskErrors, FailingOperation, Shape};
 pub use capability::{Capability, DisksToHurt, Possible};
 pub use compat::{
-    AimedFault, Aims, FailureDomain, Faults, ScheduleConfig, Target, run, run_within, schedule,
+    Action, AimedFault, Aims, FailureDomain, Faults, PlannedFault, ScheduleConfig, Target, Whom,
+    run, run_within, schedule,
 };
 #[expect(deprecated, reason = "exported for programs of earlier releases")]
 pub use compat::{Place, Role};
