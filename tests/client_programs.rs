@@ -101,8 +101,8 @@ fn a_client_that_reports_a_failure_for_a_success_is_caught() {
 #[ignore = "long: runs real clusters"]
 fn a_program_that_ends_or_hangs_or_talks_leaves_its_operations_unknown() {
     let place = Place::new();
-    // Each process carries out some operations, and ends.
-    let program = format!("sh -c '{BINARY} internal-client | sed -u 40q'");
+    // Each process ends after a few operations, so that some end during a write.
+    let program = format!("sh -c '{BINARY} internal-client | sed -u 10q'");
     let (code, said) = run(&place, &program, "");
     assert_eq!(code, Some(0), "{said}");
     assert!(place.judgement().operations().values().any(|counts| counts.info > 0), "{said}");
