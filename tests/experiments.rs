@@ -24,8 +24,8 @@ fn combinations_that_cannot_work_are_rejected_with_those_that_can() {
         ("test --nemesis mix --p99-max 1s", "kill@leader"),
         ("test --throughput-min 0.8", "80%"),
         ("test --p99-max 200", "200ms"),
-        ("simulate --nemesis kill@leader", "simulation"),
-        ("fuzz --nemesis kill@leader", "victims"),
+        ("simulate --nemesis loss@pd", "simulation"),
+        ("fuzz --nemesis kill@store-99", "store-1"),
     ] {
         let (code, said) = place.run(flags);
         assert!(code == Some(64) && said.contains(advice), "{flags}: {said}");

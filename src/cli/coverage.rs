@@ -2,7 +2,7 @@
 
 use crate::failure::Exit;
 use clap::Args;
-use nemesis::FaultKind;
+use nemesis::FaultSpec;
 use std::path::PathBuf;
 
 use super::suggested::Suggested;
@@ -26,5 +26,5 @@ pub struct CoverageArgs {
 }
 
 fn fault_names() -> Vec<&'static str> {
-    FaultKind::ALL.iter().map(|kind| kind.name()).collect()
+    FaultSpec::searchable().map(|it| it.name).collect()
 }

@@ -5,7 +5,7 @@ use clap::{
     Command, Error,
     error::{ContextKind, ErrorKind},
 };
-use nemesis::Faults;
+use nemesis::Deck;
 
 /// Adds the aliases of flags to a command and to those below it. They are hidden, because a visible
 /// one would also read its environment variable, which a user may have set for another command.
@@ -23,7 +23,7 @@ pub fn with_aliases(command: Command) -> Command {
 
 /// Returns our name of a fault: `mix` for `all`, and `kill@leader` for `kill-leader`.
 pub fn fault_name(name: &str) -> String {
-    let is_known = |name: &String| Faults::parse(&[name]).is_ok();
+    let is_known = |name: &String| Deck::parse(&[name]).is_ok();
     let own = if name == "all" { "mix" } else { name }.to_owned();
     let aimed = name.match_indices('-').map(|(at, _)| [&name[..at], &name[at + 1..]].join("@"));
     std::iter::once(own.clone()).chain(aimed).find(is_known).unwrap_or(own)

@@ -33,7 +33,7 @@ impl TypedValueParser for Suggested {
 
 /// Returns the parser of faults' names, which resolves their aliases.
 pub fn fault_parser() -> impl TypedValueParser<Value = String> {
-    Suggested(nemesis::Faults::known_names).map(|name| super::equivalents::fault_name(&name))
+    Suggested(nemesis::Deck::known_names).map(|name| super::equivalents::fault_name(&name))
 }
 
 /// Returns the names of the embedded cluster's defects.

@@ -20,7 +20,10 @@ use crate::{
 };
 use client::{Answer, Cause, Operation, RawKv, RequestOutcome, TikvClientOptions};
 use cluster::api_version::ApiVersion;
-use nemesis::{ProcessState, Region, StoreId, Target};
+use nemesis::{
+    ProcessState, Region, StoreId,
+    abilities::{Cluster, Kills, Operators, Pauses},
+};
 use plan::{
     Plan,
     config::{AtomicMode, ClientName, Config, TargetConfig, WorkloadName},
@@ -272,7 +275,7 @@ async fn ask(client: &dyn RawKv, request: &Operation) -> Result<Answer, String> 
 }
 
 async fn led(target: &UnderTest) -> Tried<(Region, StoreId)> {
-    let regions = Target::regions(target).await?;
+    let regions = Cluster::regions(target).await?;
     let region = regions.into_iter().next().ok_or("PD has no region for the keys")?;
     let leader = region.leader.ok_or_else(|| format!("region {} has no leader", region.id))?;
     Ok((region, leader))

@@ -16,8 +16,14 @@ impl Assessment {
         let mut run = Circumstances::default();
         run.versions =
             self.versions().iter().map(|it| (it.component.clone(), it.version.clone())).collect();
-        run.faults =
-            self.faults().iter().map(|it| (it.seen.name.clone(), it.seen.begin_ns)).collect();
+        // The registry knows a power failure that reaches PD by this name, also if it was aimed.
+        let name = |it: &crate::faults_seen::FaultSeen| match it.requested() {
+            Some(fault) if fault.is(plan::Verb::PowerFailure, plan::Who::All) => {
+                "power-failure".into()
+            }
+            _ => it.name.clone(),
+        };
+        run.faults = self.faults().iter().map(|it| (name(&it.seen), it.seen.begin_ns)).collect();
         run
     }
 }

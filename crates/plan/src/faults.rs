@@ -7,7 +7,6 @@ use crate::{
         OperationWeights, TargetConfig, TransactionMode, WorkloadConfig,
     },
     scenario::{ScenarioConfig, ScenarioName},
-    standard,
 };
 use nemesis::{
     BendableClocks, Capabilities, Capability, Deck, DisksToHurt, FAULTS_MAX, Family, Fault,
@@ -20,7 +19,7 @@ impl Plan {
     pub fn redrawn(&self, config: Config) -> Result<Self, PlanError> {
         let is_standard = self.is_standard_test() && config.allows_standard_test();
         let names = config.nemesis.faults.clone();
-        let config = if is_standard { standard::without_faults(config) } else { config };
+        let config = if is_standard { without_faults(config) } else { config };
         let Self { tool_version, config, schedule, aims, .. } =
             Self::draw_with(config, self.clock_drift_percent)?;
         let (scenario, branch) = (None, None);
@@ -185,7 +184,7 @@ fn possible_in<S: AsRef<str>>(
     let network = network && shape.network != NetworkMode::Direct;
     let delays = shape.network != NetworkMode::Namespaces;
     // A file system costs throughput and needs FUSE, so `mix` alone does not ask for it.
-    let is_requested = || simulated || target.has_topology() || names_disk_faults(names);
+    let is_requested = || simulated || target.capabilities().inventory || names_disk_faults(names);
     let disks = match shape.disk_faults {
         _ if !disks => DisksToHurt::Untouched,
         DiskMode::Auto if !is_requested() => DisksToHurt::Untouched,
@@ -333,11 +332,11 @@ fn require_places(
     may_have_zones: bool,
 ) -> Result<(), FaultsError> {
     let what = match spec.fault.victim {
-        _ if spec.fault.action == Verb::DeletePod && !target.has_pods() => {
+        _ if spec.fault.action == Verb::DeletePod && !target.capabilities().pods => {
             "delete pods, which needs --kubernetes"
         }
         Who::Zone(_) if may_have_zones => return Ok(()),
-        victim if victim.is_domain() && !spec.is_aimed() && !target.has_topology() => {
+        victim if victim.is_domain() && !spec.is_aimed() && !target.capabilities().inventory => {
             "kill hosts or zones, which needs --tiup-cluster or --topology"
         }
         _ => return Ok(()),
@@ -370,8 +369,13 @@ pub(crate) fn fit<S: AsRef<str>>(
         )));
     }
     faults.specs.iter().try_for_each(|it| require_places(it, target, target.is_started_here()))?;
-    if target.has_topology() {
+    if target.capabilities().inventory {
         faults.require(allow_on_hosts)?;
     }
     Ok(faults.fit(possible)?)
+}
+
+pub(crate) fn without_faults(mut config: Config) -> Config {
+    config.nemesis.faults.clear();
+    config
 }

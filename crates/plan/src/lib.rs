@@ -43,7 +43,7 @@ pub use faults::{
 };
 pub use kind::Interleave;
 pub use liveness::LivenessConfig;
-pub use nemesis::{Confirmation, FaultKind};
+pub use nemesis::{Confirmation, Family, Fault, FaultKind, Verb, Who};
 pub use request::Request;
 
 use crate::{
@@ -236,9 +236,7 @@ impl Plan {
                 return Ok(true);
             }
             let drawn = self.redrawn(self.config.clone())?;
-            Ok(drawn.schedule != self.schedule
-                || drawn.aims() != self.aims()
-                || stress::is_edited(&self.config)?)
+            Ok(drawn.faults() != self.faults() || stress::is_edited(&self.config)?)
         };
         let kind = self.kind();
         if (kind.lists_episodes)(self)

@@ -2,7 +2,7 @@
 
 use crate::{Plan, PlanError, config::Config};
 use histories::Key;
-use nemesis::Faults;
+use nemesis::{Deck, FaultSpec, Verb};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -64,7 +64,7 @@ impl Plan {
 
     /// Returns true if a store is lost for good before the scheduled faults.
     pub fn loses_store(&self) -> bool {
-        self.config.nemesis.faults.iter().any(|name| name == Faults::LOSE_STORE)
+        self.config.nemesis.faults.iter().any(|name| name == Deck::LOSE_STORE)
     }
 
     /// The first keys of the idle regions, and the key after the last one.
@@ -128,9 +128,11 @@ impl Plan {
                 "nemesis lose-store needs at least 3 replicas and a spare store: raise --stores"
             }
             () if self.loses_store()
-                && self.schedule.iter().any(|it| {
-                    it.kind.spec().topology.stores_beyond_three() + 4 > cluster.stores
-                        || it.kind == nemesis::FaultKind::Replicas
+                && self.has_fault(|it| {
+                    let spare =
+                        FaultSpec::named(it.name).map(|it| it.topology.stores_beyond_three());
+                    spare.unwrap_or(0) + 4 > cluster.stores
+                        || matches!(it.action, Verb::MaxReplicas { .. })
                             && cluster.replicas + 3 > cluster.stores
                 }) =>
             {

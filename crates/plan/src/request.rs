@@ -22,7 +22,7 @@ use crate::{
     read_paths::ReadPath,
     scenario::ScenarioConfig,
 };
-use nemesis::Faults;
+use nemesis::Deck;
 use script::TransactionOption;
 use std::{collections::BTreeSet, path::Path};
 
@@ -64,7 +64,7 @@ impl Request {
     /// Completes and checks a configuration that has the values for which a request has no field.
     pub fn config(&self, mut config: Config) -> Result<Config, PlanError> {
         // Before a name is derived from them, which would be rejected instead.
-        Faults::parse(&config.nemesis.faults)?;
+        Deck::parse(&config.nemesis.faults)?;
         self.set_defaults(&mut config);
         (self.kind().defaults)(&mut config);
         self.set_given(&mut config)?;

@@ -6,7 +6,7 @@
 use crate::{
     Plan, PlanError,
     config::{ClientName, Config, WorkloadName},
-    faults::{pace, possible},
+    faults::{pace, possible, without_faults},
 };
 use nemesis::{Deck, Fault, Verb, Who};
 use schemars::JsonSchema;
@@ -113,11 +113,6 @@ impl Plan {
             first.filter(|_| has_experiment).map(|it| it.draw);
         self.set_drawn_faults(&faults)
     }
-}
-
-pub(crate) fn without_faults(mut config: Config) -> Config {
-    config.nemesis.faults.clear();
-    config
 }
 
 #[cfg(test)]

@@ -149,7 +149,7 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
 /// answers of deposed leaders.
 pub fn never_led(judged: &Assessment) -> Option<String> {
     let matters =
-        |fault: &FaultJudged| fault.seen.kind().is_some_and(plan::FaultKind::is_choreography);
+        |fault: &FaultJudged| fault.seen.requested().is_some_and(|it| it.action.is_choreography());
     judged.faults().iter().any(matters).then(|| judged.leaders().describe()).flatten()
 }
 

@@ -6,7 +6,7 @@ use crate::{
 };
 use checker::Validity;
 use judge::{Assessment, promises::PAUSED_COUNT};
-use plan::FaultKind;
+use plan::{Fault, Verb, Who};
 
 /// Returns the counts of the keys after healing, and during a pause if the run has those.
 pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {
@@ -32,18 +32,19 @@ pub(crate) fn key_counts(judged: &Assessment) -> Option<EndingRow> {
 
 /// Names the parts of the standard test that a passing run with `pause-two` lacks.
 pub(crate) fn limits(judged: &Assessment) -> Option<EndingRow> {
-    use FaultKind::{MoveReplica, PauseTwo, Replicas};
+    let is_pair = |it: Fault| it.is(Verb::Pause, Who::TwoFollowers);
+    let is_change = |it: Fault| matches!(it.action, Verb::MaxReplicas { .. } | Verb::MoveReplica);
     let faults = || judged.confirmed_faults().map(|it| &it.seen);
-    let pairs = || faults().filter(|it| it.kind() == Some(PauseTwo));
+    let pairs = || faults().filter(|it| it.requested().is_some_and(is_pair));
     let is_requested =
-        judged.details.requested_faults.iter().any(|it| it.trim() == PauseTwo.name());
+        judged.details.requested_faults.iter().any(|it| Fault::named(it).is_some_and(is_pair));
     if !is_requested || judged.validity() != Validity::Valid {
         return None;
     }
     let parts = [
         ("service with two stores paused", pairs().any(|it| it.leaves_majority() != Some(false))),
         ("a paused leader", faults().any(|it| it.hit_leader)),
-        ("replica changes", faults().any(|it| matches!(it.kind(), Some(Replicas | MoveReplica)))),
+        ("replica changes", faults().any(|it| it.requested().is_some_and(is_change))),
     ];
     let lacking: Vec<String> = parts.iter().filter(|it| !it.1).map(|it| it.0.into()).collect();
     let text = format!(

@@ -10,7 +10,7 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, RegionChange, StoreRole},
 };
-use nemesis::{Observer, Target};
+use nemesis::{Observer, abilities::Cluster};
 use std::{
     collections::BTreeMap,
     sync::{Mutex, PoisonError},
@@ -81,7 +81,7 @@ impl LeadersWatched {
     }
 
     /// Looks for moved leaders until the future is dropped.
-    pub async fn watch(&self, target: &dyn Target, observer: &dyn Observer) {
+    pub async fn watch(&self, target: &dyn Cluster, observer: &dyn Observer) {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
             self.lock().retain(|it| it.over.is_none_or(|at| at.elapsed() < AFTERMATH));

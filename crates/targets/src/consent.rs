@@ -11,7 +11,7 @@ use crate::{
     impact::{Impact, replica_change},
     running::RunningCluster,
 };
-use nemesis::{FaultKind, Server};
+use nemesis::{Capability, Family, Fault, Server};
 use plan::{
     Plan, PlanError,
     config::{AttachConfig, TargetConfig},
@@ -52,10 +52,10 @@ pub fn obtain_with_risks(
         impact.add(&part, &servers);
         risks.extend(risks_of(&part));
     }
-    impact.kinds.extend(plan.scenario.as_ref().map(|_| FaultKind::PauseOne));
+    impact.faults.extend(Fault::named("pause@store").filter(|_| plan.scenario.is_some()));
     hosts::reject_outage(attach, impact.limits.fault_ms)?;
     sentences(plan, attach, &impact).iter().for_each(terminal::result);
-    hosts::consent(attach, &Vec::from_iter(impact.kinds))?.iter().for_each(terminal::result);
+    hosts::consent(attach, &impact.faults)?.iter().for_each(terminal::result);
     risks.iter().for_each(terminal::result);
     if !attach.allow_faults {
         if !risks.is_empty() {
@@ -71,16 +71,17 @@ pub fn obtain_with_risks(
 
 /// Returns the cluster's servers, and rejects an aimed fault whose victim is not among them.
 fn victims(plan: &Plan, attach: &AttachConfig) -> Result<Vec<Server>, UnderTestError> {
-    let aims = plan.aims();
+    let aims =
+        plan.faults().into_iter().map(|it| it.fault).filter(Fault::has_aim).collect::<Vec<_>>();
     if aims.is_empty() {
         return Ok(Vec::new());
     }
     let security = super::security(&plan.config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
     let servers = runtime.block_on(RunningCluster::find(attach, security.as_ref()))?.victims();
-    for aim in aims.values() {
+    for aim in aims {
         aim.check(&servers).map_err(|why| {
-            PlanError::Config(format!("nemesis {} cannot be used here: {why}", aim.text()))
+            PlanError::Config(format!("nemesis {} cannot be used here: {why}", aim.name))
         })?;
     }
     Ok(servers)
@@ -104,7 +105,7 @@ pub fn ask_for_check_of(plan: &Plan, transactions: bool) -> Result<(), UnderTest
         lines.extend(replica_change(replicas, replicas + 2));
     }
     lines.extend(kill_commands(attach));
-    lines.extend(hosts::consent(attach, &[FaultKind::KillOne])?);
+    lines.extend(hosts::consent(attach, Fault::named("kill@store").as_slice())?);
     lines.extend(lasting_effects(attach, transactions, true));
     lines.iter().for_each(terminal::result);
     if attach.allow_faults { Ok(()) } else { typed() }
@@ -162,7 +163,7 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     } else {
         said.extend(impact.sentences(plan));
     }
-    if impact.kinds.iter().any(|kind| kind.kills()) {
+    if impact.faults.iter().any(|it| it.requires(Capability::Kill)) {
         said.extend(kill_commands(attach));
     }
     if plan.confines_change_feed() {
@@ -179,7 +180,8 @@ fn sentences(plan: &Plan, attach: &AttachConfig, impact: &Impact) -> Vec<String>
     let transactions = config.workload.name.is_transactional();
     said.extend(lasting_effects(attach, transactions, plan.is_destructive()));
     let cuts_stores = config.target.offers().faults.network;
-    if impact.kinds.iter().any(|kind| kind.hurts_disks() || cuts_stores && kind.hurts_network()) {
+    let has = |family| impact.faults.iter().any(|it| it.family() == family);
+    if has(Family::Disk) || cuts_stores && has(Family::Network) {
         said.push(
             "lasting effect: PD may keep leaders off a slow store, by default for 30 minutes"
                 .into(),

@@ -56,7 +56,7 @@ impl RunningCluster {
             Self::Listed(hosts) => {
                 hosts.restrict(&config.target, &mut config.nemesis.faults)?;
                 config.cluster.pds = hosts.members().count() as u32;
-                Ok(hosts.allows(nemesis::FaultKind::PauseOne.name()).err())
+                Ok(hosts.why_no_pauses())
             }
             Self::ByPorts(cluster) => Ok(cluster.unknown.first().cloned()),
         }

@@ -16,7 +16,7 @@ use super::{
 use crate::{CampaignError, parts::delete_keys};
 use checker::Validity;
 use judge::RunVerdict;
-use nemesis::Action;
+use nemesis::Verb;
 use plan::{
     Plan, Unstored,
     config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
@@ -253,8 +253,8 @@ async fn one(
         && cluster.target.lost_processes().is_empty();
     // A disk that lost power, or that hung, may show it later.
     let hurts_disks = matches!(cluster.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
-    let alters_cluster = plan.schedule.iter().any(
-        |fault| matches!(fault.what, Action::Operate { operation, .. } if operation.is_lasting()),
+    let alters_cluster = plan.has_fault(
+        |fault| matches!(fault.action, Verb::Operate(operation) if operation.is_lasting()),
     );
     if is_whole
         && !hurts_disks

@@ -195,7 +195,7 @@ impl Guide {
             return generate::plan(seed, space, None);
         }
         if space.target.is_ours() {
-            if generate::offered(space).iter().any(|kind| kind.hurts_network()) {
+            if generate::offered(space).iter().any(|it| it.family == nemesis::Family::Network) {
                 plan.config.cluster.network = NetworkMode::Proxy;
             }
             self.cluster = Some(plan.config.cluster.clone());
@@ -228,26 +228,28 @@ impl Guide {
             return Ok(Some(child));
         }
         (child.config.seed, child.branch) = (seed, None);
+        let mut faults = child.faults();
         match random.random_range(0..4) {
             0 => {}
             1 => {
                 let from_ms = random.random_range(0..child.config.time_ms);
-                child.schedule.retain(|fault| fault.begin_ms < from_ms);
-                let rest = other.schedule.iter().filter(|fault| fault.begin_ms >= from_ms);
-                child.schedule.extend(rest.copied());
+                faults.retain(|fault| fault.begin_ms < from_ms);
+                let rest = other.faults().into_iter().filter(|fault| fault.begin_ms >= from_ms);
+                faults.extend(rest);
                 child.config.time_ms = child.config.time_ms.max(other.config.time_ms);
             }
             2 => child.config.workload = generate::plan(seed, space, None)?.config.workload,
             _ => {
-                if let Some(place) = child.schedule.len().checked_sub(1) {
-                    let mut again = child.schedule[random.random_range(0..=place)];
+                if let Some(place) = faults.len().checked_sub(1) {
+                    let mut again = faults[random.random_range(0..=place)];
                     again.begin_ms = random.random_range(0..child.config.time_ms);
                     (again.overlaps, again.draw) = (true, random.random());
-                    child.schedule.push(again);
-                    child.schedule.sort_by_key(|fault| fault.begin_ms);
+                    faults.push(again);
+                    faults.sort_by_key(|fault| fault.begin_ms);
                 }
             }
         }
+        child.set_faults(&faults);
         child.name_its_faults();
         Ok(child.check().is_ok().then_some(child))
     }

@@ -124,8 +124,8 @@ pub struct NightSettings {
 impl Default for NightSettings {
     fn default() -> Self {
         let owned = |values: &[&str]| values.iter().map(|value| (*value).to_owned()).collect();
-        let alone = plan::FaultKind::by_family().into_iter().filter(|it| it.spec().search.nightly);
-        let alone: Vec<&str> = alone.map(plan::FaultKind::name).collect();
+        let alone = nemesis::FaultSpec::by_family().into_iter().filter(|it| it.search.nightly);
+        let alone: Vec<&str> = alone.map(|it| it.name).collect();
         Self {
             budget: Span { ms: 3_600_000 },
             time: Span { ms: 20_000 },

@@ -101,9 +101,9 @@ fn print_beginning(plan: &Plan, journal: &ShrinkJournal, file: &Path, deadline: 
     let mut first = None;
     if let Some(clue) = journal.clue() {
         let seconds = f64::from(clue.at_ms) / 1e3;
-        let begun = plan.schedule.iter().take(clue.lengths_ms.len()).enumerate().next_back();
+        let begun = plan.faults().into_iter().take(clue.lengths_ms.len()).enumerate().next_back();
         let when = if clue.quiet_ms == 0 { "during" } else { "after" };
-        let fault = begun.map(|(at, it)| format!(", {when} fault {at} ({})", it.kind.name()));
+        let fault = begun.map(|(at, it)| format!(", {when} fault {at} ({})", it.fault.name));
         print(&format!(
             "it first failed {seconds:.1} s into the plan{}",
             fault.unwrap_or_default()

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use client::ApiVersion;
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
-use nemesis::Target;
+use nemesis::abilities::Kills;
 use plan::Plan;
 use proto::keys::{KeyMode, physical_ms};
 use std::{

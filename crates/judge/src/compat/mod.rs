@@ -179,3 +179,11 @@ impl anomalies::Anomalies {
         findings::Failure::of(&kinds.chain(crashes).collect::<Vec<_>>())
     }
 }
+
+impl crate::faults_seen::FaultSeen {
+    /// Returns the kind under which a plan stores the fault. Foreign histories may have none.
+    #[deprecated(note = "use `requested`")]
+    pub fn kind(&self) -> Option<plan::FaultKind> {
+        plan::FaultKind::named(&self.name)
+    }
+}

@@ -7,7 +7,7 @@ use crate::{
     counted,
     scenario::ScenarioConfig,
 };
-use nemesis::Faults;
+use nemesis::Deck;
 
 /// Concurrent clients under scheduled faults. The other kinds say how they differ from it.
 pub const SCHEDULE: Kind = Kind {
@@ -51,7 +51,7 @@ pub const SCENARIO: Kind = Kind {
 
 fn describe(plan: &Plan) -> String {
     let kinds: Vec<&str> =
-        plan.planned().into_keys().filter(|it| *it != Faults::LOSE_STORE).collect();
+        plan.planned().into_keys().filter(|it| *it != Deck::LOSE_STORE).collect();
     let faults = match &plan.scenario {
         Some(scenario) => format!("scenario {}", scenario.name.name()),
         None if kinds.is_empty() => "no faults".into(),

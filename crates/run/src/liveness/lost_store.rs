@@ -7,7 +7,7 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, StoreRole, StoreSaid},
 };
-use nemesis::{Faults, Observer, Target, TargetError};
+use nemesis::{Deck, Observer, TargetError, abilities::Cluster};
 use std::time::Duration;
 use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 
@@ -39,11 +39,11 @@ impl Monitor<'_, UnderTest> {
         let victim = StoreSaid { role: Some(StoreRole::Leader), ..StoreSaid::id(store) };
         let begun = step
             .clone()
-            .with(field::NAME, Faults::LOSE_STORE.to_owned())
+            .with(field::NAME, Deck::LOSE_STORE.to_owned())
             .with(field::REGION, region.id);
         let begun =
             begun.with(field::STORES, vec![victim]).with(field::VOTERS, region.voters.clone());
-        observer.in_force(&[Faults::LOSE_STORE]);
+        observer.in_force(&[Deck::LOSE_STORE]);
         observer.record(What::FaultInvoke(begun.with(field::LEADER, store)));
         let lost = self.cluster.lose_store(store).await;
         let state = lost.is_ok().then_some(ProcessWord::Gone);

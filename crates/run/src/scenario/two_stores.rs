@@ -3,7 +3,7 @@
 //! a new one can be put.
 
 use super::script::{Script, ScriptEnd, described, pid};
-use nemesis::{Region, Store, Target};
+use nemesis::{Region, Store, abilities::Operators};
 use plan::scenario::ScenarioConfig;
 use tokio::time::Instant;
 

@@ -5,7 +5,7 @@ use super::{
     inventory_of,
 };
 use crate::{UnderTestError, host_shell::LEASE};
-use nemesis::{Capability, FaultKind};
+use nemesis::{Capability, Family, Fault, Verb};
 use plan::config::AttachConfig;
 
 /// What works on one host.
@@ -61,29 +61,26 @@ pub fn reject_outage(attach: &AttachConfig, length_ms: u64) -> Result<(), UnderT
     inventory.reject_outage(length_ms).map_err(UnderTestError::Unsuited)
 }
 
-/// The hosts of a target, and what faults of these kinds do there.
-pub fn consent(attach: &AttachConfig, kinds: &[FaultKind]) -> Result<Vec<String>, UnderTestError> {
+/// The hosts of a target, and what these faults do there.
+pub fn consent(attach: &AttachConfig, faults: &[Fault]) -> Result<Vec<String>, UnderTestError> {
     let Some(inventory) = inventory_of(attach)? else { return Ok(Vec::new()) };
     let mut lines = inventory.describe();
-    let has = |is_it: fn(FaultKind) -> bool| kinds.iter().any(|kind| is_it(*kind));
+    let has = |is_it: fn(&Fault) -> bool| faults.iter().any(is_it);
     let effects = [
         (
-            has(|it| {
-                it.requires(Capability::Pause)
-                    || matches!(it, FaultKind::PausePd | FaultKind::PausePdLeader)
-            }),
+            has(|it| it.action == Verb::Pause || it.requires(Capability::Pause)),
             "will pause servers with SIGSTOP",
         ),
         (
-            has(|it| it.kills() || matches!(it, FaultKind::KillPd | FaultKind::KillPdLeader)),
+            has(|it| it.action.stored_as() == Verb::Kill || it.requires(Capability::Kill)),
             inventory.describe_kills(),
         ),
         (
-            has(FaultKind::hurts_network),
+            has(|it| it.family() == Family::Network),
             "will drop packets between the servers' ports, in nftables tables of its own",
         ),
         (
-            has(FaultKind::hurts_disks),
+            has(|it| it.family() == Family::Disk),
             "will throttle servers' I/O, which can stall other programs on the same file system",
         ),
     ];

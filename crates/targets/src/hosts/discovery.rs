@@ -10,7 +10,7 @@ use super::{
 };
 use crate::UnderTestError;
 use client::{PdHttp, Security};
-use nemesis::{Capability, FaultKind, Faults, NetworkPlace, Victim};
+use nemesis::{Capability, Deck, Family, FaultSpec, NetworkPlace, Verb, Who};
 use plan::config::{AttachConfig, TargetConfig};
 use std::{
     collections::BTreeMap,
@@ -125,25 +125,15 @@ impl Hosts {
     ) -> Result<(), UnderTestError> {
         let is_mix = faults.iter().any(|name| name == "mix");
         let mut excluded: Vec<(String, Vec<&str>)> = Vec::new();
-        for aim in faults.iter().filter_map(|it| it.parse::<nemesis::AimedFault>().ok()) {
-            let mut kinds = aim.kind_on_pd().into_iter().chain([aim.kind()]);
-            let name =
-                |it: FaultKind| if aim.deletes_pods() { Faults::DELETE_POD } else { it.name() };
-            kinds.try_for_each(|it| self.allows(name(it))).map_err(|why| {
-                UnderTestError::NoMeans(format!(
-                    "nemesis {} cannot be used here: {why}",
-                    aim.text()
-                ))
+        let given: Vec<_> = faults.iter().filter_map(|it| FaultSpec::named(it)).collect();
+        for spec in &given {
+            self.allows(spec).map_err(|why| {
+                UnderTestError::NoMeans(format!("nemesis {} cannot be used here: {why}", spec.name))
             })?;
         }
-        for name in Faults::known_names() {
-            let Err(why) = self.allows(name) else { continue };
-            if faults.iter().any(|it| it == name) {
-                return Err(UnderTestError::NoMeans(format!(
-                    "nemesis {name} cannot be used here: {why}"
-                )));
-            }
-            let exclusion = Faults::exclusion(name);
+        for spec in FaultSpec::all() {
+            let Err(why) = self.allows(spec) else { continue };
+            let (name, exclusion) = (spec.name, Deck::exclusion(spec.name));
             if is_mix && !faults.contains(&exclusion) && plan::can_suffer(target, name).is_ok() {
                 faults.push(exclusion);
                 match excluded.iter_mut().find(|(reason, _)| *reason == why) {
@@ -153,16 +143,17 @@ impl Hosts {
             }
         }
         // It is a form of kill-one that needs no privileges.
-        if excluded.iter().any(|(_, names)| names.contains(&FaultKind::KillOne.name()))
-            && !faults.contains(&Faults::exclusion(Faults::DELETE_POD))
-            && plan::can_suffer(target, Faults::DELETE_POD).is_ok()
+        if let Some(deletion) = FaultSpec::of(Verb::DeletePod, Who::One)
+            && excluded.iter().any(|(_, names)| names.contains(&deletion.basis().name))
+            && !faults.contains(&Deck::exclusion(deletion.name))
+            && plan::can_suffer(target, deletion.name).is_ok()
         {
-            faults.push(Faults::DELETE_POD.into());
+            faults.push(deletion.name.into());
         }
         for (why, names) in excluded {
             terminal::note(format_args!("note: mix leaves out {}: {why}", names.join(", ")));
         }
-        if faults.iter().any(|it| it == Faults::KILL_ZONE) {
+        if given.iter().any(|it| it.fault.is(Verb::Kill, Who::Zone(None))) {
             for host in self.by_host().iter().filter(|it| it.iter().all(|it| it.zone.is_none())) {
                 terminal::note(format_args!(
                     "note: kill-zone spares PD on {}: give its zone under config.labels",
@@ -173,35 +164,33 @@ impl Hosts {
         Ok(())
     }
 
+    /// Says why not every store can be paused.
+    pub fn why_no_pauses(&self) -> Option<String> {
+        self.allows(FaultSpec::of(Verb::Pause, Who::One)?).err()
+    }
+
     /// Fails with the reason if a server lacks what a fault needs.
-    pub fn allows(&self, fault: &str) -> Result<(), String> {
-        let require = |ability, of_stores: bool, of_pd: bool| {
-            let is_victim = |it: &&Server| if it.store().is_some() { of_stores } else { of_pd };
-            self.servers.iter().filter(is_victim).try_for_each(|it| it.require(ability))
-        };
-        if fault == Faults::KILL_ZONE && !self.has_zones() {
+    fn allows(&self, spec: &FaultSpec) -> Result<(), String> {
+        let fault = spec.fault;
+        if fault.victim == Who::Zone(None) && !spec.is_aimed() && !self.has_zones() {
             return Err(format!(
                 "not every store has one of the labels {}, in PD or under config.server.labels, \
                  and none of PD's location-labels divides the stores",
                 ZONE_LABELS.join(", ")
             ));
         }
-        if [Faults::KILL_HOST, Faults::KILL_ZONE].contains(&fault) {
-            return require(Ability::Kill, true, true);
-        }
-        if fault == Faults::DELETE_POD {
-            return require(Ability::DeletePod, true, true);
-        }
-        let Some(kind) = FaultKind::named(fault) else { return Ok(()) };
-        let of_pd = kind.spec().victims.roles().contains(&Victim::Pd);
-        match kind {
-            FaultKind::KillPd | FaultKind::KillPdLeader => require(Ability::Kill, false, true),
-            _ if kind.requires(Capability::Kill) => require(Ability::Kill, true, false),
-            FaultKind::PausePd | FaultKind::PausePdLeader => require(Ability::Pause, false, true),
-            _ if kind.requires(Capability::Pause) => require(Ability::Pause, true, false),
-            _ if kind.hurts_network() => require(Ability::Network, true, true),
-            _ if kind.hurts_disks() => require(Ability::Disk, !of_pd, of_pd),
-            _ => Ok(()),
-        }
+        let victims = (!fault.victim.is_pd(), fault.impairs_pd());
+        let (ability, (of_stores, of_pd)) = match fault.action {
+            Verb::DeletePod => (Ability::DeletePod, (true, true)),
+            it if it == Verb::Kill || fault.requires(Capability::Kill) => (Ability::Kill, victims),
+            it if it == Verb::Pause || fault.requires(Capability::Pause) => {
+                (Ability::Pause, victims)
+            }
+            _ if spec.family == Family::Network => (Ability::Network, (true, true)),
+            _ if spec.family == Family::Disk => (Ability::Disk, victims),
+            _ => return Ok(()),
+        };
+        let is_victim = |it: &&Server| if it.store().is_some() { of_stores } else { of_pd };
+        self.servers.iter().filter(is_victim).try_for_each(|it| it.require(ability))
     }
 }

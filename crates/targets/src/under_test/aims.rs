@@ -110,7 +110,7 @@ impl UnderTest {
         lock(&self.disturbances.victims).insert(fault, scope.victims.clone());
         // The first victim waits for PD's turn on behalf of all.
         for (number, place) in (fault..).step_by(NEXT_VICTIM).zip(&scope.victims) {
-            if scope.deletes_pods {
+            if scope.action == Some(nemesis::Verb::DeletePod) {
                 self.take_pd_down(number, *place, Control::DeletePod).await?;
             } else {
                 self.begin_disturbance(number, what.at(*place)).await?;

@@ -60,8 +60,7 @@ impl UnderTest {
         plan: &'a Plan,
     ) -> BoxFuture<'a, Result<(), UnderTestError>> {
         async move {
-            let is_scheduled =
-                plan.schedule.iter().any(|it| it.kind.requires(Capability::Failpoints));
+            let is_scheduled = plan.has_fault(|it| it.requires(Capability::Failpoints));
             let first = lock(&self.places).keys().next().copied();
             let is_needed = is_scheduled || !plan.config.target.failpoints().is_empty();
             let Some(store) = first.filter(|_| is_needed) else { return Ok(()) };

@@ -13,8 +13,9 @@ use crate::{
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
 use nemesis::{
-    Capabilities, DiskErrors, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity,
-    Region, RegionId, Scope, SeenProcess, Server, Store, StoreId, Target, TargetError,
+    Capabilities, Disturbance, NetworkPlace, Operation, Pds, Pending, ProcessIdentity, Region,
+    RegionId, Scope, SeenProcess, Server, Store, StoreId, TargetError, Verb,
+    abilities::{Cluster, Disturbances, Kills, Maintenance, Operators, Pauses},
 };
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -65,7 +66,7 @@ impl UnderTest {
     }
 }
 
-impl Target for UnderTest {
+impl Cluster for UnderTest {
     fn capabilities(&self) -> Capabilities {
         self.offers.faults
     }
@@ -102,6 +103,48 @@ impl Target for UnderTest {
         })
     }
 
+    fn pds(&self) -> Pending<'_, Pds> {
+        Box::pin(async {
+            let count = lock(&self.own.pds).len() as u32;
+            if count < 2 {
+                return Ok(Pds { count: 1, leader: Some(1) });
+            }
+            let leader = self.pd.pd_leader().await.map_err(failed)?;
+            let leads = |member: &u32| leader == Some(self.machines.member_name(*member));
+            Ok(Pds { count, leader: (1..=count).find(leads) })
+        })
+    }
+
+    fn servers(&self) -> Pending<'_, Vec<Server>> {
+        Box::pin(async { Ok(lock(&self.servers).clone()) })
+    }
+
+    fn resume_all_now(&self) {
+        self.machines.undo_now();
+    }
+
+    fn pauses(&self) -> Result<&dyn Pauses, TargetError> {
+        Ok(self)
+    }
+
+    fn kills(&self) -> Result<&dyn Kills, TargetError> {
+        Ok(self)
+    }
+
+    fn operators(&self) -> Result<&dyn Operators, TargetError> {
+        Ok(self)
+    }
+
+    fn disturbances(&self) -> Result<&dyn Disturbances, TargetError> {
+        Ok(self)
+    }
+
+    fn maintenance(&self) -> Result<&dyn Maintenance, TargetError> {
+        Ok(self)
+    }
+}
+
+impl Pauses for UnderTest {
     fn pause(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Pause, stores)
     }
@@ -109,43 +152,42 @@ impl Target for UnderTest {
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Resume, stores)
     }
+}
 
-    fn servers(&self) -> Pending<'_, Vec<Server>> {
-        Box::pin(async { Ok(lock(&self.servers).clone()) })
-    }
-
+impl Kills for UnderTest {
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Kill, stores)
     }
 
-    fn delete_pods(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
-        self.control(Control::DeletePod, stores)
-    }
-
-    fn cut_power(&self, stores: Vec<StoreId>) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
-        Box::pin(async move {
-            let before = self.processes(&stores)?;
-            // PD loses its power with the last store.
-            let all = stores.len() == lock(&self.places).len();
-            let _turn = if all { Some(self.disturbances.turn().await?) } else { None };
-            let killed = stores.clone();
-            let lost = disks::describe(&self.on_local(move |it| it.cut_power(&killed)).await?);
-            Ok((seen(stores, before), lost))
-        })
-    }
-
-    fn fail_disks(
+    fn end_by(
         &self,
+        action: Verb,
         stores: Vec<StoreId>,
-        errors: DiskErrors,
     ) -> Pending<'_, (Vec<SeenProcess>, Option<String>)> {
         Box::pin(async move {
+            if action == Verb::DeletePod {
+                return Ok((self.control(Control::DeletePod, stores).await?, None));
+            }
             let before = self.processes(&stores)?;
-            // A store that has to read its data is started anew.
-            let _pd_runs = self.disturbances.with_pd().await?;
-            let failing = stores.clone();
-            let failed = self.on_local(move |it| it.fail_disks(&failing, errors)).await?;
-            Ok((seen(stores, before), errors.describe(failed)))
+            match action {
+                Verb::PowerFailure => {
+                    // PD loses its power with the last store.
+                    let all = stores.len() == lock(&self.places).len();
+                    let _turn = if all { Some(self.disturbances.turn().await?) } else { None };
+                    let killed = stores.clone();
+                    let lost =
+                        disks::describe(&self.on_local(move |it| it.cut_power(&killed)).await?);
+                    Ok((seen(stores, before), lost))
+                }
+                Verb::DiskError(errors) => {
+                    // A store that has to read its data is started anew.
+                    let _pd_runs = self.disturbances.with_pd().await?;
+                    let failing = stores.clone();
+                    let failed = self.on_local(move |it| it.fail_disks(&failing, errors)).await?;
+                    Ok((seen(stores, before), errors.describe(failed)))
+                }
+                _ => Err(TargetError::Unsupported("end stores in this way")),
+            }
         })
     }
 
@@ -155,44 +197,15 @@ impl Target for UnderTest {
             self.control(Control::Start, stores).await
         })
     }
+}
 
+impl Operators for UnderTest {
     fn transfer_leader(&self, region: RegionId, to: StoreId) -> Pending<'_, ()> {
         Box::pin(until_accepted(move || self.pd.transfer_leader(region, to)))
     }
 
     fn move_replica(&self, region: RegionId, from: StoreId, to: StoreId) -> Pending<'_, ()> {
         Box::pin(until_accepted(move || self.pd.transfer_peer(region, from, to)))
-    }
-
-    fn remove_replica(&self, region: RegionId, from: StoreId) -> Pending<'_, ()> {
-        Box::pin(until_accepted(move || self.pd.remove_peer(region, from)))
-    }
-
-    fn merge(&self, source: RegionId, target: RegionId) -> Pending<'_, ()> {
-        // The caller retries the merge.
-        Box::pin(async move { self.pd.merge_regions(source, target).await.map_err(failed) })
-    }
-
-    fn withdraw_request(&self, region: RegionId) -> Pending<'_, ()> {
-        if self.keeps_operators.load(Ordering::Relaxed) {
-            return Box::pin(async { Ok(()) });
-        }
-        Box::pin(async move { self.pd.cancel_admin_operator(region).await.map_err(failed) })
-    }
-
-    fn cancel_operator(&self, region: RegionId) -> Pending<'_, ()> {
-        Box::pin(async move { self.pd.cancel_operator(region).await.map_err(failed) })
-    }
-
-    fn max_replicas(&self) -> Pending<'_, u32> {
-        Box::pin(async { Ok(self.pd.max_replicas().await.map_err(failed)? as u32) })
-    }
-
-    fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
-        Box::pin(async move {
-            self.change_undo(|undo| undo.leaves_replicas = false).map_err(failed)?;
-            self.pd.set_max_replicas(replicas.into()).await.map_err(failed)
-        })
     }
 
     fn split(&self, region: RegionId) -> Pending<'_, ()> {
@@ -207,15 +220,30 @@ impl Target for UnderTest {
         })
     }
 
-    fn pds(&self) -> Pending<'_, Pds> {
-        Box::pin(async {
-            let count = lock(&self.own.pds).len() as u32;
-            if count < 2 {
-                return Ok(Pds { count: 1, leader: Some(1) });
-            }
-            let leader = self.pd.pd_leader().await.map_err(failed)?;
-            let leads = |member: &u32| leader == Some(self.machines.member_name(*member));
-            Ok(Pds { count, leader: (1..=count).find(leads) })
+    fn merge(&self, source: RegionId, target: RegionId) -> Pending<'_, ()> {
+        // The caller retries the merge.
+        Box::pin(async move { self.pd.merge_regions(source, target).await.map_err(failed) })
+    }
+
+    fn cancel_operator(&self, region: RegionId) -> Pending<'_, ()> {
+        Box::pin(async move { self.pd.cancel_operator(region).await.map_err(failed) })
+    }
+
+    fn withdraw_request(&self, region: RegionId) -> Pending<'_, ()> {
+        if self.keeps_operators.load(Ordering::Relaxed) {
+            return Box::pin(async { Ok(()) });
+        }
+        Box::pin(async move { self.pd.cancel_admin_operator(region).await.map_err(failed) })
+    }
+
+    fn max_replicas(&self) -> Pending<'_, u32> {
+        Box::pin(async { Ok(self.pd.max_replicas().await.map_err(failed)? as u32) })
+    }
+
+    fn set_max_replicas(&self, replicas: u32) -> Pending<'_, ()> {
+        Box::pin(async move {
+            self.change_undo(|undo| undo.leaves_replicas = false).map_err(failed)?;
+            self.pd.set_max_replicas(replicas.into()).await.map_err(failed)
         })
     }
 
@@ -235,33 +263,36 @@ impl Target for UnderTest {
             Ok(moved.ok().map(|()| format!("{to} leads PD instead of {from}")))
         })
     }
+}
 
-    fn disturb(&self, fault: usize, what: Disturbance) -> Pending<'_, ()> {
-        Box::pin(self.begin_disturbance(fault, what))
-    }
-
-    fn disturb_within(&self, fault: usize, what: Disturbance, scope: Scope) -> Pending<'_, ()> {
-        Box::pin(self.begin_aimed(fault, what, scope))
+impl Disturbances for UnderTest {
+    fn disturb(&self, fault: usize, what: Disturbance, scope: Option<Scope>) -> Pending<'_, ()> {
+        match scope {
+            Some(scope) => Box::pin(self.begin_aimed(fault, what, scope)),
+            None => Box::pin(self.begin_disturbance(fault, what)),
+        }
     }
 
     fn hits_shared_disk(&self, what: &Disturbance) -> bool {
         self.machines.hits_shared_disk(what)
     }
 
+    fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
+        Box::pin(self.end_aimed(fault))
+    }
+}
+
+impl Maintenance for UnderTest {
     fn may_operate(&self, operation: Operation, store: Option<StoreId>) -> Pending<'_, ()> {
         Box::pin(self.check_operation(operation, store))
     }
 
+    fn remove_replica(&self, region: RegionId, from: StoreId) -> Pending<'_, ()> {
+        Box::pin(until_accepted(move || self.pd.remove_peer(region, from)))
+    }
+
     fn has_taken_effect(&self, fault: usize) -> Pending<'_, bool> {
         Box::pin(async move { Ok(self.is_failpoint_hit(fault) == Some(true)) })
-    }
-
-    fn end_disturbance(&self, fault: usize) -> Pending<'_, Option<String>> {
-        Box::pin(self.end_aimed(fault))
-    }
-
-    fn resume_all_now(&self) {
-        self.machines.undo_now();
     }
 }
 

@@ -1,7 +1,7 @@
 //! The cluster under test, as seen by a run and its nemesis: PD's view of it, and its processes.
 //!
 //! In: a started cluster and the range of the workload's keys. Out: an [`ObservedCluster`], and (in
-//! `faults`) a [`nemesis::Target`]. Everything is bounded in time. It knows
+//! `faults`) the [`nemesis::abilities`]. Everything is bounded in time. It knows
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`deployment`).
 

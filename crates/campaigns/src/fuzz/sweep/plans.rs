@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{CampaignError, fuzz::Space};
 use cluster::profile::Profile;
-use nemesis::{Action, Capability, Failpoint, FaultKind, Faults, PlannedFault, Shape, Whom};
+use nemesis::{Deck, Failpoint, FaultSpec, Scheduled, Verb, Who};
 use plan::{
     Plan, PlanError, Request, can_suffer,
     config::{
@@ -100,14 +100,14 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
         return Probe { name: "random", ..like.clone() };
     }
     let (shape, workload) = (shape(setup, &like.load, space), workload(&like.load, space));
-    let fits = |kind: &FaultKind| {
-        fits_cluster(&space.target, &shape, &[kind.name()]).is_ok()
-            && fits_clients(kind.name(), &workload, &space.target)
+    let fits = |kind: &&FaultSpec| {
+        fits_cluster(&space.target, &shape, &[kind.name]).is_ok()
+            && fits_clients(kind.name, &workload, &space.target)
     };
-    let kinds: Vec<FaultKind> = FaultKind::ALL.into_iter().filter(fits).collect();
+    let kinds: Vec<_> = FaultSpec::searchable().filter(fits).collect();
     let mut names: Vec<&str> = (0..random.random_range(1..=3))
-        .filter_map(|_| kinds.choose_weighted(random, |it| it.spec().search.weight.max(1)).ok())
-        .map(|kind| kind.name())
+        .filter_map(|_| kinds.choose_weighted(random, |it| it.search.weight.max(1)).ok())
+        .map(|kind| kind.name)
         .collect();
     names.sort_unstable();
     names.dedup();
@@ -232,7 +232,7 @@ impl Step {
             load.workload.is_transactional() || config.cluster.api_version == ApiVersion::V2;
         if self.setup.invites_stalls {
             it.liveness.keep_operators = true;
-            let loses_store = config.nemesis.faults.iter().any(|it| it == Faults::LOSE_STORE);
+            let loses_store = config.nemesis.faults.iter().any(|it| it == Deck::LOSE_STORE);
             it.liveness.idle_regions = if loses_store { 0 } else { IDLE_REGIONS };
         }
         // The probes' writes would bring the followers' commit index up to date.
@@ -262,14 +262,17 @@ impl Step {
                 plan.read_paths.clear();
             }
         }
-        let faults = plan.schedule.iter_mut().filter(|it| it.kind.requires(Capability::Failpoints));
-        for (fault, chosen) in faults.zip(self.probe.points.iter().cycle()) {
-            let (name, ms) = chosen.split_once('=').unwrap_or((chosen, ""));
-            if let Action::Failpoint { point, whom, delay_ms, .. } = &mut fault.what {
+        let (mut faults, mut points) = (plan.faults(), self.probe.points.iter().cycle());
+        for Scheduled { fault, .. } in &mut faults {
+            if let Verb::Failpoint { point, delay_ms } = &mut fault.action
+                && let Some(chosen) = points.next()
+            {
+                let (name, ms) = chosen.split_once('=').unwrap_or((chosen, ""));
                 *point = Failpoint::try_from(name.to_owned()).map_err(CampaignError::Unexpected)?;
-                (*whom, *delay_ms) = (Whom::One, ms.parse().ok());
+                (fault.victim, *delay_ms) = (Who::One, ms.parse().ok());
             }
         }
+        plan.set_faults(&faults);
         if self.probe.isolates {
             isolate_leaders(&mut plan);
         }
@@ -281,19 +284,15 @@ impl Step {
 /// split or merge that it has begun. The moment is drawn, because it depends on the machine.
 fn isolate_leaders(plan: &mut Plan) {
     let mut random = ChaCha8Rng::seed_from_u64(plan.config.seed);
-    let with_partition = |fault: PlannedFault| {
-        let after_ms_max = if fault.kind == FaultKind::TransferLeader { 40 } else { 300 };
-        let partition = PlannedFault {
-            begin_ms: fault.begin_ms + random.random_range(2..=after_ms_max),
-            kind: FaultKind::PartitionLeader,
-            what: Action::Partition { shape: Shape::Leader, length_ms: PAUSE_MS.0 },
-            overlaps: true,
-            required: false,
-            draw: random.random(),
-        };
-        [fault, partition]
+    let spec = FaultSpec::of(Verb::Partition(None), Who::Leader).expect("a named fault");
+    let with_partition = |it: Scheduled| {
+        let after_ms_max = if it.fault.action == Verb::TransferLeader { 40 } else { 300 };
+        let begin_ms = it.begin_ms + random.random_range(2..=after_ms_max);
+        let mut cut = Scheduled::new(begin_ms, spec.fault.lasting(PAUSE_MS.0), random.random());
+        cut.overlaps = true;
+        [it, cut]
     };
-    plan.schedule = plan.schedule.iter().copied().flat_map(with_partition).collect();
+    plan.set_faults(&plan.faults().into_iter().flat_map(with_partition).collect::<Vec<_>>());
     plan.name_its_faults();
 }
 

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{attempts::Attempt, fuzz::Space};
 use checker::Validity;
-use nemesis::FaultKind;
+use nemesis::FaultSpec;
 use plan::{Plan, can_suffer};
 use report::{Form, wrapped};
 use run_directory::{shown_path, write_whole};
@@ -140,7 +140,7 @@ impl Summary {
         for (reason, names) in &self.skipped {
             add(&format!("skipped ({reason})"), names.iter().copied().collect());
         }
-        let unseen = FaultKind::ALL.into_iter().map(FaultKind::name).filter(|name| {
+        let unseen = FaultSpec::searchable().map(|it| it.name).filter(|name| {
             can_suffer(&space.target, name).is_ok() && !self.faults.contains_key(*name)
         });
         add("faults not tried or not confirmed", unseen.collect());
@@ -150,8 +150,8 @@ impl Summary {
     fn faults_by_family(&self) -> String {
         let mut families: BTreeMap<String, u64> = BTreeMap::new();
         for (name, count) in &self.faults {
-            if let Some(kind) = FaultKind::named(name) {
-                *families.entry(kind.spec().family.name().to_lowercase()).or_default() += count;
+            if let Some(kind) = FaultSpec::named(name) {
+                *families.entry(kind.family.name().to_lowercase()).or_default() += count;
             }
         }
         listed(families.iter().map(|(family, count)| format!("{family} ×{count}")))

@@ -19,7 +19,7 @@ mod times;
 use cluster::read_mode::ReadMode;
 use episode_search::Shrinker;
 use in_turn::InTurn;
-use nemesis::Action;
+use nemesis::Verb;
 use plan::{
     Plan,
     config::{ApiVersion, Config, Distribution, OperationWeights, TransactionConfig},
@@ -226,11 +226,11 @@ fn with_replicas(plan: &Plan, replicas: u32) -> Plan {
     let mut simpler = plan.clone();
     let fewer = simpler.config.cluster.replicas - replicas;
     simpler.config.cluster.replicas = replicas;
-    for fault in &mut simpler.schedule {
-        if let Action::MaxReplicas { to } = &mut fault.what {
+    simpler.edit_faults(|_, fault| {
+        if let Verb::MaxReplicas { to } = &mut fault.action {
             *to = to.saturating_sub(fewer).max(1);
         }
-    }
+    });
     simpler
 }
 

@@ -36,8 +36,8 @@ impl WithoutFaults {
         self.without
     }
 
-    fn left(&self) -> Vec<nemesis::PlannedFault> {
-        let mut left = self.plan.schedule.clone();
+    fn left(&self) -> Vec<nemesis::Scheduled> {
+        let mut left = self.plan.faults();
         if self.without {
             left.drain(self.at..(self.at + self.length).min(left.len()));
         }
@@ -50,14 +50,14 @@ impl ValueTree for WithoutFaults {
 
     fn current(&self) -> Plan {
         let mut plan = self.plan.clone();
-        plan.schedule = self.left();
+        plan.set_faults(&self.left());
         plan.name_its_faults();
         plan
     }
 
     fn simplify(&mut self) -> bool {
         // Faults that were left out stay out; the next ones have moved to their place.
-        self.plan.schedule = self.left();
+        self.plan.set_faults(&self.left());
         self.next()
     }
 

@@ -121,10 +121,6 @@ impl TargetConfig {
     pub fn has_topology(&self) -> bool {
         self.capabilities().inventory
     }
-
-    pub(crate) fn has_pods(&self) -> bool {
-        self.capabilities().pods
-    }
 }
 
 /// The hosts of an attached cluster in a file.

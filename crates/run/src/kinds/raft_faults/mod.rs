@@ -17,7 +17,7 @@ use crate::{RunError, session::Session, workers::Workers};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS};
-use nemesis::{Observer, Target};
+use nemesis::{Observer, abilities::Kills};
 use plan::raft::{PROMPT_STALE_CHECK, RaftFaults};
 use raft_faults::{Proxy, Search, Traffic};
 use range::Range;

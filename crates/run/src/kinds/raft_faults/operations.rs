@@ -4,7 +4,7 @@
 use super::range::Range;
 use client::pd_http::{PdHttpError, PdRegion};
 use histories::Key;
-use nemesis::Target;
+use nemesis::abilities::Operators;
 use plan::raft::RaftStep;
 use raft_faults::Cast;
 use std::time::Duration;

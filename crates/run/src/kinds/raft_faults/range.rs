@@ -6,7 +6,7 @@ use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use judge::{observers::ObserverFindingKind, raft_episodes::RaftEpisode};
-use nemesis::Target;
+use nemesis::abilities::Kills;
 use plan::{config::DiskMode, raft::RaftStep};
 use raft_faults::Cast;
 use std::{sync::Arc, time::Duration};
@@ -160,7 +160,7 @@ impl<'a> Range<'a> {
             let _unheld = holds.exclude(store).await;
             ("stops", target.stop_gracefully(store).await)
         } else if session.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
-            ("power failures", target.cut_power(vec![store]).await.map(drop))
+            ("power failures", target.end_by(nemesis::Verb::PowerFailure, vec![store]).await.map(drop))
         } else {
             ("kills", target.kill(vec![store]).await.map(drop))
         };

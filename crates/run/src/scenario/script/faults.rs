@@ -8,7 +8,11 @@ use histories::{
     FaultEvent, FaultStep,
     fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured},
 };
-use nemesis::{ProcessState, Region, StepRequest, Store, StoreId, Target, region_change};
+use nemesis::{
+    ProcessState, Region, StepRequest, Store, StoreId,
+    abilities::{Cluster, Operators, Pauses},
+    region_change,
+};
 use std::{sync::Arc, time::Duration};
 use targets::observed_cluster::ObservedCluster;
 use tokio::time::Instant;

@@ -17,7 +17,7 @@ use histories::{
     fault::field::{self, WindowNs},
 };
 use judge::key_count::KeyCounts;
-use nemesis::{Observer, Region, SharedState, Store, Target, TargetError};
+use nemesis::{Observer, Region, SharedState, Store, TargetError, abilities::Cluster};
 use plan::{key_range::CountedRange, scenario::ScenarioConfig};
 use std::{
     collections::BTreeMap,
@@ -89,7 +89,7 @@ impl From<TargetError> for ScriptEnd {
 impl Script {
     /// A script before its first step.
     pub fn new(config: ScenarioConfig, parts: ScriptParts) -> Self {
-        let faults = SharedState::new(
+        let faults = SharedState::on(
             parts.target.clone(),
             parts.observer.clone(),
             parts.stop_signal.clone(),

@@ -5,7 +5,7 @@ use crate::{
     under_test::{UnderTest, faults::failed},
 };
 use client::{DirectOptions, direct::Connection};
-use nemesis::{RegionId, StoreId, Target, TargetError};
+use nemesis::{RegionId, StoreId, TargetError, abilities::Cluster};
 use proto::debugpb::{
     BottommostLevelCompaction, CompactRequest, Db, GetRegionPropertiesRequest,
     debug_client::DebugClient,
