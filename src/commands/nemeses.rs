@@ -240,14 +240,14 @@ mod tests {
             (FaultKind::Freeze, &embedded, "cgroup", "scope"),
             (FaultKind::Freeze, &simulated, "yes", "yes"),
         ] {
-            let found = [User::Root, User::Other].map(|user| rights(kind, target, user));
+            let found = [User::Root, User::Other].map(|user| rights(kind.spec(), target, user));
             assert_eq!(found, [root, other], "{}", kind.name());
         }
     }
 
     #[test]
     fn each_fault_says_where_it_works() {
-        let said = |kind| offered(kind, &targets());
+        let said = |kind: FaultKind| offered(kind.spec(), &targets());
         assert_eq!(said(FaultKind::PauseTwo), "every target");
         assert_eq!(
             said(FaultKind::KillOne),

@@ -94,7 +94,7 @@ impl Edges {
         plan.edit_faults(|_, fault| {
             match (&mut fault.action, fault.victim, is_lease) {
                 (Verb::Pause, Who::Leader, _) | (Verb::Pause, Who::TwoFollowers, true) => {
-                    fault.length_ms = edge.next_ms(random).min(most_ms)
+                    fault.length_ms = edge.next_ms(random).min(most_ms);
                 }
                 (
                     Verb::KillFollowers { alone_ms, .. } | Verb::KillLeaderLast { alone_ms },

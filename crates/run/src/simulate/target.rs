@@ -330,7 +330,7 @@ impl abilities::Disturbances for SimulatedTarget {
         match what {
             Disturbance::AbandonTransactions => self.abandoning.begin(fault),
             of_cluster => {
-                self.disturbances().begin(&self.simulation, fault, &of_cluster, scope.as_ref())
+                self.disturbances().begin(&self.simulation, fault, &of_cluster, scope.as_ref());
             }
         }
         at_once(Ok(()))

@@ -160,7 +160,10 @@ impl<'a> Range<'a> {
             let _unheld = holds.exclude(store).await;
             ("stops", target.stop_gracefully(store).await)
         } else if session.stage.plan.config.cluster.disk_faults == DiskMode::Fuse {
-            ("power failures", target.end_by(nemesis::Verb::PowerFailure, vec![store]).await.map(drop))
+            (
+                "power failures",
+                target.end_by(nemesis::Verb::PowerFailure, vec![store]).await.map(drop),
+            )
         } else {
             ("kills", target.kill(vec![store]).await.map(drop))
         };
