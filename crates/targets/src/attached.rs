@@ -17,8 +17,8 @@ pub use ssh::SshStores;
 use crate::{
     UnderTestError,
     attached_logs::AttachedLog,
-    deployment::{Deployment, EndedProcess, Parts, Remote, Restarts, StorePlace},
-    host_shell::{Leased, Leases},
+    deployment::{Deployment, EndedProcess, Restarts, StorePlace},
+    leases::{Leased, Leases},
     listening,
     locks::lock,
     state::OwnRecord,
@@ -30,7 +30,7 @@ use plan::config::{Access, AttachConfig};
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{IpAddr, ToSocketAddrs, UdpSocket},
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::Duration,
 };
 
@@ -121,13 +121,14 @@ impl AttachedCluster {
         self.ssh.check(id).or_else(|| Some(self.stores.get(&id)?.process.as_ref()?.state()))
     }
 
-    /// Begins a run, whose changes go into this record.
-    pub fn join(mut self, record: Arc<OwnRecord>) -> Result<Parts, UnderTestError> {
+    /// Begins a run, whose changes go into this record. Returns the stores behind ssh, if any.
+    pub fn join(
+        &mut self,
+        record: Arc<OwnRecord>,
+    ) -> Result<Option<Arc<SshStores>>, UnderTestError> {
         self.leases = Some(Leases::begin(self.ssh.clone(), Arc::clone(&record))?);
         self.record = Some(record);
-        let remote = (!self.ssh.hosts().is_empty()).then(|| Remote::Ssh(Arc::clone(&self.ssh)));
-        let cluster = Arc::new(Mutex::new(self));
-        Ok(Parts { deployment: cluster.clone(), restarts: Some(cluster), local: None, remote })
+        Ok((!self.ssh.hosts().is_empty()).then(|| Arc::clone(&self.ssh)))
     }
 }
 

@@ -6,10 +6,7 @@
 
 use crate::{
     UnderTestError,
-    attached::SshStores,
     exits::{IncarnationLog, ProcessExit},
-    local_cluster::LocalCluster,
-    machines::Machines,
 };
 use histories::{
     FaultEvent, FaultStep,
@@ -21,7 +18,6 @@ use std::{
     fmt,
     net::SocketAddr,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex},
 };
 
 /// The address and the process of a store.
@@ -75,37 +71,6 @@ pub(crate) trait Restarts: Deployment {
 
     /// Starts killed stores again: same address, same data. Stores that run are left as they are.
     fn start_stores(&mut self, stores: &[StoreId]) -> Result<(), UnderTestError>;
-}
-
-/// One cluster, by what it can do. The first three share one lock.
-#[derive(Debug)]
-pub(crate) struct Parts {
-    pub deployment: Arc<Mutex<dyn Deployment>>,
-    pub restarts: Option<Arc<Mutex<dyn Restarts>>>,
-    /// PD's processes, disks, clocks, the network and membership, if the tester started it.
-    pub local: Option<Arc<Mutex<LocalCluster>>>,
-    pub remote: Option<Remote>,
-}
-
-/// The servers that faults reach through a shell.
-#[derive(Debug)]
-pub(crate) enum Remote {
-    /// All of them.
-    Listed(Arc<dyn Machines>),
-    /// Some stores, for pauses.
-    Ssh(Arc<SshStores>),
-}
-
-impl Parts {
-    pub fn of(cluster: impl Deployment + 'static) -> Self {
-        let deployment = Arc::new(Mutex::new(cluster));
-        Self { deployment, restarts: None, local: None, remote: None }
-    }
-
-    pub fn local(cluster: LocalCluster) -> Self {
-        let it = Arc::new(Mutex::new(cluster));
-        Self { deployment: it.clone(), restarts: Some(it.clone()), local: Some(it), remote: None }
-    }
 }
 
 /// A process that ended though nobody here killed it.

@@ -3,9 +3,10 @@
 use crate::{
     UnderTestError,
     attached::AttachedCluster,
-    deployment::{Deployment, Parts, Remote},
+    deployment::Deployment,
     hosts::{HostCluster, Hosts},
     machines::Machines,
+    parts::{Parts, Remote},
     state::OwnRecord,
 };
 use client::Security;
@@ -70,7 +71,7 @@ impl RunningCluster {
                 let cluster = HostCluster::begin(Arc::clone(&hosts), record)?;
                 Ok(Parts { remote: Some(Remote::Listed(hosts)), ..Parts::of(cluster) })
             }
-            Self::ByPorts(cluster) => cluster.join(record),
+            Self::ByPorts(cluster) => Parts::attached(*cluster, record),
         }
     }
 }

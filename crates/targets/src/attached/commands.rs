@@ -6,7 +6,7 @@ use crate::{
     UnderTestError,
     deployment::Restarts,
     host_shell::SERVES_WITHIN,
-    hosts::in_parallel,
+    host_shell::in_parallel,
     user_commands::{self, KilledStore},
 };
 use nemesis::{ProcessState, StoreId};

@@ -2,8 +2,8 @@
 
 use super::ssh::{SshStore, SshStores};
 use crate::{
-    host_shell::Leased,
-    hosts::in_parallel,
+    host_shell::in_parallel,
+    leases::Leased,
     locks::lock,
     machines::{Control, Machines, Observed},
 };

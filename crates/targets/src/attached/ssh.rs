@@ -6,7 +6,8 @@
 
 use super::{addresses, host_and_port};
 use crate::{
-    host_shell::{Leased, Login, Process, Shell, Transport, new_run},
+    host_shell::{Login, Process, Shell, Transport, new_run},
+    leases::Leased,
     locks::lock,
 };
 use nemesis::{ProcessState, StoreId, shell};

@@ -81,7 +81,10 @@ impl Bed {
         let record = OwnRecord::of_run(self.directory.path()).expect("a record");
         let paused =
             PausedProcesses::create(&self.directory.path().join("journal")).expect("a journal");
-        let own = Arc::new(OwnProcesses::new(cluster.join(record).expect("joined"), paused));
+        let own = Arc::new(OwnProcesses::new(
+            crate::parts::Parts::attached(cluster, record).expect("joined"),
+            paused,
+        ));
         (SshMachines { stores, here: own.clone() }, own)
     }
 

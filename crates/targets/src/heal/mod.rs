@@ -11,7 +11,7 @@ mod by_hand;
 use crate::{
     UnderTestError, groups,
     host_shell::RecordedHost,
-    hosts::in_parallel,
+    host_shell::in_parallel,
     small_disks,
     state::{LeftRecord, Started, StateDirectory, TesterRecord, warn_of_unreadable},
     undo::Undo,

@@ -8,10 +8,9 @@
 mod agent_tests;
 #[cfg(test)]
 mod disk_tests;
-mod leases;
+
 mod recorded;
 
-pub use leases::{Leased, Leases};
 pub use nemesis::shell::{LEASE, new_run, script};
 pub use recorded::{RecordedHost, SERVES_WITHIN};
 
@@ -232,6 +231,15 @@ impl Shell {
         let (host, run) = ("here".into(), new_run());
         Self::new(Login { host, transport: Transport::Local, sudo: false, run }).expect("a shell")
     }
+}
+
+/// Does something for each item at the same time.
+pub(crate) fn in_parallel<T: Sync, R: Send>(items: &[T], act: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = items.iter().map(|item| scope.spawn(|| act(item))).collect();
+        let results = threads.into_iter().map(std::thread::ScopedJoinHandle::join);
+        results.map(|it| it.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+    })
 }
 
 #[cfg(test)]

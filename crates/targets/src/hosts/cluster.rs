@@ -4,7 +4,8 @@ use super::{Hosts, server::Server};
 use crate::{
     UnderTestError,
     deployment::{Deployment, EndedProcess, StorePlace},
-    host_shell::{Leased, Leases, Shell},
+    host_shell::Shell,
+    leases::{Leased, Leases},
     state::OwnRecord,
 };
 use nemesis::{ProcessIdentity, ProcessState, StoreId};

@@ -2,7 +2,7 @@
 
 use super::{Hosts, faults::Active, in_parallel, server::Server};
 use crate::{
-    host_shell::Leased,
+    leases::Leased,
     locks::lock,
     machines::{Control, Machines, Observed},
 };

@@ -38,6 +38,7 @@ pub(crate) use servers::Hosts;
 
 #[expect(deprecated, reason = "their released path")]
 pub use crate::compat::{apply_topology, use_topology};
+use crate::host_shell::in_parallel;
 use crate::kubernetes::Cluster;
 use inventory::Inventory;
 use plan::config::{Access, AttachConfig};
@@ -86,13 +87,4 @@ fn inventory_of(attach: &AttachConfig) -> Result<Option<Box<dyn Inventory>>, Top
 #[doc(hidden)]
 pub fn is_topology(text: &[u8]) -> bool {
     Topology::parse(text, std::path::Path::new("/nonexistent")).is_ok()
-}
-
-/// Does something for each item at the same time.
-pub(crate) fn in_parallel<T: Sync, R: Send>(items: &[T], act: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    std::thread::scope(|scope| {
-        let threads: Vec<_> = items.iter().map(|item| scope.spawn(|| act(item))).collect();
-        let results = threads.into_iter().map(std::thread::ScopedJoinHandle::join);
-        results.map(|it| it.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
-    })
 }

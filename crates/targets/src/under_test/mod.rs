@@ -17,8 +17,9 @@ pub(crate) mod own_processes;
 mod progress;
 
 use super::{
-    deployment::{EndedProcess, Parts, Remote, StorePlace},
+    deployment::{EndedProcess, StorePlace},
     local_cluster::LocalCluster,
+    parts::{Parts, Remote},
     playground::Playground,
     undo::Undo,
     wholeness,

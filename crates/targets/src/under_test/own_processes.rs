@@ -1,9 +1,10 @@
 //! [`Machines`] for processes that the tester signals itself, with a journal of pauses.
 
 use crate::{
-    deployment::{Deployment, Parts, StorePlace},
+    deployment::{Deployment, StorePlace},
     locks::lock,
     machines::{Control, Machines, Observed},
+    parts::Parts,
 };
 use nemesis::{NetworkPlace, PausedProcesses, ProcessIdentity, ProcessState, Signalled, StoreId};
 use std::{

@@ -1,8 +1,11 @@
 //! A run's hold on its hosts: records them for `heal`, renews their leases, and undoes their faults
 //! when it is dropped.
 
-use super::{RecordedHost, Shell};
-use crate::{UnderTestError, hosts::in_parallel, state::OwnRecord};
+use crate::{
+    UnderTestError,
+    host_shell::{RecordedHost, Shell, in_parallel},
+    state::OwnRecord,
+};
 use std::{
     collections::BTreeMap,
     sync::{
