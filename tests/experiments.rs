@@ -63,6 +63,18 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
     assert_eq!(place.servers(), Vec::<String>::new());
 }
 
+#[test]
+fn a_simulation_injects_aimed_faults_and_names_those_that_did_not_fit() {
+    let place = Place::new();
+    let (code, said) = place.run("simulate --nemesis kill@follower,kill@pd,kill@store-1 --time 6 --rate 40 --keys 9 --seed 1");
+    assert_eq!(
+        (code, &verdict(&place)["faults"][0]["confirmed"]),
+        (Some(0), &json!(true)),
+        "{said}"
+    );
+    assert!(said.contains("no room for kill@store-1"), "{said}");
+}
+
 /// Each action with a victim, and words of its effect. The rows of a group share a run.
 const ACTIONS: [(&str, &[(&str, &str)]); 4] = [
     (

@@ -100,7 +100,9 @@ impl Injection {
         is_of_pd: bool,
         mut pick: impl FnMut(&SharedState, &[Region], Pds, &mut ChaCha8Rng) -> Option<T>,
     ) -> Result<T, Ended> {
-        let deadline = Instant::now() + CHOICE_PATIENCE;
+        // A real PD's election can take that long by itself.
+        let awaits_election = is_of_pd && !self.shared.target.capabilities().simulated;
+        let deadline = Instant::now() + CHOICE_PATIENCE * if awaits_election { 2 } else { 1 };
         loop {
             let pds = if is_of_pd {
                 self.shared.in_time(self.shared.target.pds()).await?

@@ -77,6 +77,9 @@ fn is_simulated(plan: &Plan) -> bool {
 /// Writes the history of a run in virtual time. Returns the faults that could not be healed, in
 /// sentences.
 fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> {
+    for warning in plan.aim_warnings() {
+        terminal::note(format_args!("note: {warning}"));
+    }
     let listener = SignalListener::start()?;
     Ok(simulate::record(plan, files, &listener.interrupt())?)
 }

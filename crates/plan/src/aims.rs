@@ -81,6 +81,24 @@ impl Plan {
         servers(&self.config.cluster, self.zones)
     }
 
+    /// Warnings of aimed faults that the schedule lacks, or has in another size.
+    pub fn aim_warnings(&self) -> Vec<String> {
+        let faults = self.faults();
+        let warning = |spec: FaultSpec| {
+            let name = spec.name;
+            let mut own = faults.iter().enumerate().filter(|it| it.1.fault.name == name).peekable();
+            if own.peek().is_some() {
+                let (at, _) = own.find(|(_, it)| spec.sized(it.fault) != it.fault)?;
+                Some(format!("schedule[{at}].what overrides the size in the name {name}"))
+            } else if self.aims.iter().any(|it| it.fault == name) {
+                Some(format!("no fault has a draw that aims lists for {name}, so it is not tested"))
+            } else {
+                Some(format!("--time leaves no room for {name}, so it is not tested"))
+            }
+        };
+        self.named_faults().into_iter().filter(FaultSpec::is_aimed).filter_map(warning).collect()
+    }
+
     /// What the configured names stand for.
     pub(crate) fn named_faults(&self) -> Vec<FaultSpec> {
         parsed(&self.config.nemesis.faults, &self.config.target).unwrap_or_default().specs

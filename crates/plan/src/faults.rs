@@ -46,22 +46,13 @@ impl Plan {
 
     /// Warnings for the user before the start, in sentences.
     pub fn warnings(&self) -> Result<Vec<String>, PlanError> {
-        let (deck, faults) = (self.configured_faults()?, self.faults());
+        let deck = self.configured_faults()?;
         let mut warnings = if self.is_standard_test() {
             Vec::new()
         } else {
             deck.warnings(&possible(&self.config))
         };
-        for spec in deck.specs.iter().filter(|it| it.is_aimed()) {
-            let name = spec.name;
-            let mut own = faults.iter().enumerate().filter(|it| it.1.fault.name == name).peekable();
-            if own.peek().is_none() {
-                warnings.push(format!("--time leaves no room for {name}, so it is not tested"));
-            }
-            if let Some((at, _)) = own.find(|(_, it)| spec.sized(it.fault) != it.fault) {
-                warnings.push(format!("schedule[{at}].what overrides the size in the name {name}"));
-            }
-        }
+        warnings.extend(self.aim_warnings());
         if self.config.target.capabilities().build_lacks_failpoints() {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }

@@ -89,6 +89,7 @@ impl Request {
         }
         (self.kind().adopt)(&mut plan);
         self.set_options(&mut plan);
+        // These schedules depend on the options.
         if plan.is_standard_test() {
             plan = plan.redrawn(plan.config.clone())?;
         } else if plan.liveness.has_service_bounds() {

@@ -161,7 +161,8 @@ impl Who {
         let names = Vec::from_iter(all.iter().filter_map(name).collect::<BTreeSet<_>>());
         match self {
             Self::Zone(_) if names.is_empty() => {
-                "the cluster has no zones: use --zones 3, or --topology with zone labels".into()
+                "the cluster has no zones: use test --zones 3, or --topology with zone labels"
+                    .into()
             }
             _ if names.is_empty() => "this victim needs --tiup-cluster or --topology".into(),
             _ if self.is_pd() && names.len() == 1 => "PD has only one member: use --pd 3".into(),

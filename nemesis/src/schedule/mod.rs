@@ -154,6 +154,8 @@ impl Dealer<'_> {
         if self.deck.is_empty() {
             self.deck.clone_from(&self.cards);
             self.deck.shuffle(&mut self.random);
+            // A mix has more faults than most runs have time for, so aimed ones are dealt first.
+            self.deck.sort_by_key(|it| self.faults.overlap && it.iter().any(FaultSpec::is_aimed));
         }
         let card = self.deck.pop()?;
         let length_ms = self.between(self.config.pause_ms_min, self.config.pause_ms_max);

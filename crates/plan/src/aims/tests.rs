@@ -85,6 +85,7 @@ fn an_aim_that_the_target_cannot_have_is_rejected_with_advice() {
 #[test]
 fn an_aimed_fault_joins_a_mix_and_a_simulation() {
     let plan = stored(&on(TargetConfig::Simulated, "mix,kill@leader"));
+    assert_eq!(plan.faults()[0].fault.name, "kill@leader");
     assert_eq!(first_kills(&plan), "kill@leader,one,kill@leader");
 }
 
@@ -103,4 +104,12 @@ fn the_size_in_the_schedule_counts_and_a_name_with_another_gets_a_warning() {
         assert_eq!(plan.faults()[0], drawn.faults()[0]);
         assert!(plan.warnings().expect("fits")[0].starts_with("schedule[1]"));
     }
+}
+
+#[test]
+fn an_aim_that_an_edit_has_detached_gets_a_warning() {
+    let mut plan = drawn("kill@leader");
+    plan.schedule.truncate(1);
+    plan.schedule[0].draw ^= 1;
+    assert!(stored(&plan).aim_warnings()[0].starts_with("no fault has a draw"));
 }
