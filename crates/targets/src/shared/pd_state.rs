@@ -111,6 +111,8 @@ fn settings(page: &Value) -> Entries {
 fn scheduler_settings(mut all: Schedulers) -> Entries {
     for config in all.values_mut().filter_map(Value::as_object_mut) {
         config.retain(|name, _| !schedulers::EVICTED.contains(&name.as_str()));
+        // A new leader reports fallbacks for these until its hot-region scheduler has run once.
+        config.retain(|name, _| !name.ends_with("-priorities"));
     }
     all
 }
@@ -157,11 +159,15 @@ mod tests {
 
     #[tokio::test]
     async fn another_leader_a_restored_rule_and_an_old_eviction_are_no_changes() {
+        let both = json!(["evict-slow-store-scheduler", "balance-hot-region-scheduler"]);
+        let reads = |first| json!({"read-priorities": [first]});
         let evicts = json!({"evict-stores": [2]});
         let pages = [
             ("config", json!({"name": "pd1"}), json!({"name": "pd2"})),
             ("config/rules", json!([{"id": "a"}]), json!([{"id": "a", "version": 2}])),
             (SLOW, evicts.clone(), evicts),
+            ("schedulers", both.clone(), both),
+            ("scheduler-config/balance-hot-region-scheduler/list", reads("byte"), reads("cpu")),
         ];
         assert_eq!(changes(&pages).await, [""; 0]);
     }
