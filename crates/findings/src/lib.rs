@@ -10,9 +10,11 @@ mod kind;
 pub mod known;
 #[cfg(test)]
 mod properties;
+mod requested;
 mod verdict;
 
 pub use failure::Failure;
 pub use finding::{Coverage, Finding, Subject};
 pub use kind::{Kind, Severity};
+pub use requested::{Requested, Status, Topic};
 pub use verdict::{RunVerdict, Standing, bugs, known_names, ranked, standing, verdict};
