@@ -8,7 +8,7 @@ use crate::{
     traffic::Traffic,
 };
 use checker::Validity;
-use findings::{Coverage, Finding, Kind};
+use findings::{Coverage, Finding, Kind, Requested};
 use histories::{EventRef, Header};
 use std::collections::BTreeMap;
 
@@ -89,11 +89,13 @@ pub(crate) struct Facts<'a> {
 pub(crate) struct Outcome {
     pub findings: Vec<Finding>,
     pub covered: BTreeMap<String, u64>,
+    /// The results of the requests that this check follows.
+    pub results: Vec<Requested>,
 }
 
 impl Outcome {
     pub fn of(findings: impl IntoIterator<Item = Finding>) -> Self {
-        Self { findings: findings.into_iter().collect(), covered: BTreeMap::new() }
+        Self { findings: findings.into_iter().collect(), ..Self::default() }
     }
 
     /// Notes how many things of one kind were checked.
@@ -131,7 +133,8 @@ pub(crate) fn conclude(
     };
     for check in checks {
         let (name, obliged) = (check.name(), check.obliged(facts.header));
-        let Outcome { mut findings, covered } = check.finish(facts, &mut details);
+        let Outcome { mut findings, covered, results } = check.finish(facts, &mut details);
+        details.requests.extend(results);
         let is_silent = findings.iter().all(|it| it.severity == findings::Severity::Leak);
         if let Some(evidence) = obliged.filter(|_| is_silent && !facts.is_unhealthy())
             && covered.values().all(|count| *count == 0)

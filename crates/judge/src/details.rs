@@ -4,7 +4,7 @@ use crate::{
     Assessment, AuxiliaryKeys, checks::operations, interleavings::Interleavings, key_kind::KeyKind,
     observers::ObserverReport, traffic::OutcomeCounts,
 };
-use findings::{Coverage, Finding, Kind, RunVerdict, Severity};
+use findings::{Coverage, Finding, Kind, Requested, RunVerdict, Severity};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +19,9 @@ pub struct Details {
     /// What each check was obliged to see, and what it covered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<Coverage>,
+    /// Everything that the run was asked to test, each with its result.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requests: Vec<Requested>,
     /// Those of the run's operations that loaded the keys, by kind.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub load: BTreeMap<String, OutcomeCounts>,

@@ -105,7 +105,7 @@ impl ObserverReport {
             };
             Some(finding.at(it.at_ns).shown_by(it.evidence.clone()))
         });
-        Outcome { findings: findings.collect(), covered: self.counts.clone() }
+        Outcome { covered: self.counts.clone(), ..Outcome::of(findings) }
     }
 }
 
