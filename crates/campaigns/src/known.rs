@@ -1,6 +1,10 @@
 //! The issues that users declare in the settings of a nightly run. They join the registry of known
 //! bugs, and are matched in the same way.
 
+mod reproducers;
+
+pub use reproducers::Reproducer;
+
 use checker::FindingKind;
 use findings::{
     Finding, Kind, Severity,

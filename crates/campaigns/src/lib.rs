@@ -32,3 +32,4 @@ pub mod when;
 
 pub use command_end::{CommandEnd, ExitCodes};
 pub use error::CampaignError;
+pub use known::Reproducer;

@@ -11,6 +11,20 @@ use histories::Header;
 const MERGING_CLIENTS_MIN: u64 = 64;
 
 impl Assessment {
+    /// The assessment in which the findings of these registered bugs count as new.
+    #[must_use]
+    pub fn with_fixed(mut self, fixed: &[String]) -> Self {
+        let is_fixed = |bug: &Option<String>| bug.as_ref().is_some_and(|it| fixed.contains(it));
+        if !self.findings().iter().any(|it| is_fixed(&it.known)) {
+            return self;
+        }
+        known::withdraw(&mut self.details.findings, fixed);
+        for report in self.details.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
+            report.known.take_if(|bug| fixed.contains(bug));
+        }
+        self.concluded()
+    }
+
     /// What matchers need to know of this run, except for its client.
     pub fn circumstances(&self) -> Circumstances {
         let mut run = Circumstances::default();

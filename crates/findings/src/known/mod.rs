@@ -71,6 +71,25 @@ pub fn mark(findings: &mut [Finding], bugs: &[KnownBug<'_>], run: &Circumstances
     }
 }
 
+/// Makes the findings of bugs that are declared fixed count as new. Each keeps its bug as its cause.
+pub fn withdraw(findings: &mut [Finding], fixed: &[String]) {
+    for finding in findings {
+        if let Some(bug) = finding.known.take_if(|bug| fixed.contains(bug)) {
+            finding.note(&format!("this is {bug}, which was declared fixed"));
+            finding.cause = Some(bug);
+        }
+    }
+}
+
+impl Finding {
+    /// Adds the reason why a bug does not excuse it, once.
+    fn note(&mut self, reason: &str) {
+        if !self.sentence.contains(reason) {
+            self.sentence = format!("{} ({reason})", self.sentence);
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -91,6 +110,20 @@ mod tests {
             mark(&mut findings, &[], &Circumstances::default());
             assert_eq!(findings[0].known.as_deref(), expected);
         }
+    }
+
+    #[test]
+    fn a_bug_that_is_declared_fixed_excuses_nothing() {
+        let of = |bug: &str| Finding {
+            known: Some(bug.into()),
+            ..Finding::new(Kind::Crash, "", "oops")
+        };
+        let mut findings = [of("a"), of("b")];
+        withdraw(&mut findings, &["a".into()]);
+        assert!(findings[0].is_new_failure());
+        assert_eq!(findings[0].cause.as_deref(), Some("a"));
+        assert_eq!(findings[0].sentence, "oops (this is a, which was declared fixed)");
+        assert_eq!(findings[1], of("b"));
     }
 
     #[test]

@@ -1,0 +1,83 @@
+//! The run that shows each registered bug. The plans of `docs/plans` are compiled in, so that a
+//! search can test a fix without a checkout.
+
+use findings::known;
+
+/// A run that shows a bug on a build that has it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reproducer {
+    /// The text of a `plan.json`.
+    Plan(&'static str),
+    /// A probe of the sweep. It depends on timing, so one run may miss the bug.
+    Probe(&'static str),
+    /// The flags of a `test`, without those of the target.
+    Flags(&'static str),
+}
+
+macro_rules! plans {
+    ($($name:literal,)*) => {
+        &[$(($name, include_str!(concat!("../../../../docs/plans/", $name, ".json")))),*]
+    };
+}
+
+const PLANS: &[(&str, &str)] = plans![
+    "cached-weak-read",
+    "early-log-checkpoint",
+    "feed-lock-panic",
+    "feed-overlapped-rollback",
+    "flashback-lock-panic",
+    "flashback-stays-closed",
+    "flashback-tears-commit",
+    "flushed-lock-over-write",
+    "flushed-lock-panic",
+    "foreign-rollback",
+    "lookup-lock-panic",
+    "memory-lock-after-gc",
+    "overlapped-rollback",
+    "pd-power-failure",
+    "prewrite-after-commit",
+    "prewrite-after-rollback",
+    "reflushed-value",
+    "repeated-shared-lock",
+    "restored-gc-fence",
+    "reverse-check-ts",
+    "scan-mvcc-panic",
+    "shared-lock-on-primary",
+    "shared-locks-panic",
+    "unchecked-async-commit",
+    "value-after-rollback",
+];
+
+impl Reproducer {
+    /// Returns the reproducer of a registered bug. Every bug that can excuse a finding has one.
+    pub fn of(bug: &str) -> Option<Self> {
+        let plan = |file| PLANS.iter().find(|it| it.0 == file).map(|it| Self::Plan(it.1));
+        let bug = known::named(bug)?;
+        match bug.name {
+            "merged-gets" => Some(Self::Probe("batched-async-reads")),
+            "follower-read-index-panic" => Some(Self::Probe("raw-follower-reads")),
+            "entry-cache-warm-up-panic" => Some(Self::Probe("raft-faults")),
+            "pd-leveldb-manifest" => plan("pd-power-failure"),
+            name => plan(name).or(bug.shown_by.map(Self::Flags)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_bug_that_can_excuse_a_finding_has_a_reproducer() {
+        for known::KnownBug { name, matcher, .. } in known::REGISTRY {
+            let has_text = matcher.crash.or(matcher.stall).is_some();
+            let can_excuse = matcher.traced || has_text || !matcher.kinds.is_empty();
+            assert_eq!(Reproducer::of(name).is_some(), can_excuse, "{name}");
+            if let Some(Reproducer::Probe(probe)) = Reproducer::of(name) {
+                assert!(crate::fuzz::probe_names().any(|it| it == probe), "{name}");
+            }
+        }
+        assert_eq!(Reproducer::of("pd-power-failure"), None);
+    }
+}
