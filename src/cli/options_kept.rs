@@ -288,3 +288,79 @@ fn an_option_of_a_target_reaches_the_probes_or_is_reported() {
         }
     }
 }
+
+/// The options that need no entry in the list of requests, with the reason.
+const WITHOUT_REQUEST: &[(&str, &str)] = &[
+    (
+        "they say how to reach or start the cluster, and the run fails if that does not work",
+        "--target --tikv-server --pd-server --pd-port --store-port --ca --cert --key --ssh \
+         --ssh-command --topology --kill-command --start-command --network --disk-faults",
+    ),
+    (
+        "they shape the cluster, which must be complete before the run begins",
+        "--stores --replicas --pd --profile --defect",
+    ),
+    (
+        "they size the workload, whose operations have entries",
+        "--keys --distribution --value-bytes --concurrency --idle-clients --rate --op-timeout \
+         --max-txn-length",
+    ),
+    (
+        "they size the faults, which have entries",
+        "--time --seed --nemesis-interval --fault-length --pause-ms-min --pause-ms-max \
+         --clock-drift --keep-operators",
+    ),
+    ("the liveness checks add their own entries", "--liveness"),
+    ("they say where things are kept", "--name --prefix --keep-keys"),
+];
+
+#[test]
+fn every_option_changes_the_list_of_requests_or_is_declared_to_need_no_entry() {
+    let (samples, _dir) = samples();
+    let mut exempt: BTreeSet<&str> =
+        WITHOUT_REQUEST.iter().flat_map(|it| it.1.split(' ')).collect();
+    // The others are declared not to be about what a run does.
+    for Sample { flag, with, without, .. } in samples.iter().filter(|it| it.kept == InFile) {
+        let [with, without] =
+            [with, without].map(|it| judge::requests::of_plan(&plan_of_test(it, 1)));
+        assert!(exempt.remove(flag) || with != without, "{flag} has no result");
+    }
+    assert_eq!(exempt, BTreeSet::new());
+}
+
+#[test]
+fn what_cannot_be_tested_gets_a_warning_and_an_entry() {
+    let plan = |flags: &str| plan_of_test(&shlex::split(flags).expect("closed quotes"), 1);
+    let upgrade = &*format!("{REAL} --nemesis rolling-upgrade");
+    // A request, the flags with which it cannot be tested, and those with which it can.
+    for (request, futile, useful) in [
+        ("--upgrade-to /bin/true", REAL, upgrade),
+        ("--clock-drift 3", "", "--nemesis clock-skew"),
+        ("--disk-faults fuse", "", "--nemesis slow-disk"),
+        ("--nemesis-interval 7", "--nemesis none", ""),
+        ("--fault-length 7s", "--raft-faults", ""),
+        ("--keep-operators", "--nemesis none", ""),
+        ("--failover-max 1", "--nemesis none", "--nemesis kill@leader --fault-length 9"),
+        ("--failover-max 90", "", "--nemesis kill@leader --fault-length 120 --time 600"),
+        ("--keys 5", "--interleave", ""),
+        ("--rate 5", "--interleave", ""),
+        ("--failpoint a=sleep(1)", INTERLEAVED, REAL),
+        ("--max-txn-length 9", BANK, "--workload append"),
+        ("--region-max-keys 500", "--keys 50", ""),
+    ] {
+        let (flag, moot) = (flag_of(request), plan(&format!("{request} {futile}")));
+        assert!(moot.request_warnings().concat().starts_with(flag), "{request}");
+        let asks = judge::requests::of_plan(&moot);
+        assert!(asks.iter().any(|it| it.name.starts_with(flag) && !it.required), "{request}");
+        for flags in [futile, &format!("{request} {useful}")] {
+            assert_eq!(plan(flags).request_warnings(), [""; 0], "{flags}");
+        }
+    }
+    let faults = "--nemesis kill-one,pause@leader,partition-one --fault-length 5";
+    let required =
+        |plan: &Plan| judge::requests::of_plan(plan).iter().filter(|it| it.required).count();
+    let (short, mut edited) = (plan(&format!("{faults} --time 8")), plan(faults));
+    assert_eq!((short.request_warnings().len(), required(&short)), (2, 3));
+    edited.set_faults(&edited.faults()[..1]);
+    assert_eq!((edited.request_warnings().len(), required(&edited)), (0, 1));
+}

@@ -1,7 +1,10 @@
 //! The flags of `plan` and its subcommands.
 
 use super::TestArgs;
-use crate::failure::{Exit, Failure};
+use crate::{
+    commands::run_steps::warn_of_requests,
+    failure::{Exit, Failure},
+};
 use clap::{Args, Subcommand};
 use plan::Plan;
 use std::path::PathBuf;
@@ -34,11 +37,16 @@ impl PlanArgs {
     /// Runs the command: prints a file's contents, or one sentence.
     pub fn run(&self) -> Result<Exit, Failure> {
         let printed = match &self.command {
-            PlanCommand::Draw(test) => test.plan(surveyed(test.config()?)?)?.to_json()?,
+            PlanCommand::Draw(test) => {
+                let plan = test.plan(surveyed(test.config()?)?)?;
+                warn_of_requests(&plan);
+                plan.to_json()?
+            }
             PlanCommand::Schema => Plan::json_schema()?.into_bytes(),
             PlanCommand::Check { plan } => {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
+                warn_of_requests(&read);
                 terminal::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }

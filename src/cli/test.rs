@@ -256,7 +256,7 @@ impl TestArgs {
         (it.change_feed, it.boundary_values) = (self.change_feed, self.boundary_values);
         it.txn_options.clone_from(&self.transactions.txn_options);
         it.read_paths.clone_from(&self.transactions.read_paths);
-        it.liveness = self.liveness.config();
+        (it.liveness, it.strict) = (self.liveness.config(), true);
         if !it.read_paths.is_empty() && self.rotate_keys.is_some() {
             return Err(Failure::usage("--read-paths cannot be combined with --rotate-keys"));
         }

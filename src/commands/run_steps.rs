@@ -43,11 +43,19 @@ pub fn create_directory(
 /// Runs the plan and writes its history. Returns the target's troubles, and the live page.
 pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPage), Failure> {
     terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
+    warn_of_requests(plan);
     let mut page = EndedPage::default();
     let recorded =
         if is_simulated(plan) { simulated(plan, files) } else { real(plan, files, &mut page) };
     let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
     Ok((troubles, page))
+}
+
+/// Prints what the plan asks for and cannot test.
+pub fn warn_of_requests(plan: &Plan) {
+    for warning in plan.request_warnings() {
+        terminal::note(format_args!("warning: {warning}"));
+    }
 }
 
 /// Announces the judging. A signal quits the process for as long as the returned value lives.
@@ -77,9 +85,6 @@ fn is_simulated(plan: &Plan) -> bool {
 /// Writes the history of a run in virtual time. Returns the faults that could not be healed, in
 /// sentences.
 fn simulated(plan: &Plan, files: &RunDirectory) -> Result<Vec<String>, Failure> {
-    for warning in plan.aim_warnings() {
-        terminal::note(format_args!("note: {warning}"));
-    }
     let listener = SignalListener::start()?;
     Ok(simulate::record(plan, files, &listener.interrupt())?)
 }

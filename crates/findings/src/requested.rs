@@ -57,3 +57,27 @@ impl Requested {
         Self { topic, name: name.into(), result, detail: detail.into() }
     }
 }
+
+impl Topic {
+    /// Its name for people.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Fault => "fault",
+            Self::Operation => "operation",
+            Self::ReadPath => "read path",
+            Self::Bound => "bound",
+            Self::Setting => "setting",
+        }
+    }
+}
+
+impl Status {
+    /// Its name for people.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Failed => "failed",
+            Self::NotTested => "not tested",
+            Self::Passed => "passed",
+        }
+    }
+}

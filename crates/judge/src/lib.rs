@@ -52,6 +52,7 @@ pub mod progress;
 pub mod raft_episodes;
 mod reading;
 pub mod recovery;
+pub mod requests;
 pub mod servers;
 pub mod shards;
 mod stale_or_lost;

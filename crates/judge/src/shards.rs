@@ -47,6 +47,7 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
     let verdicts = shards.iter_mut().map(|it| std::mem::take(it.checked_mut())).collect();
     let checked = Verdict::of_shards(verdicts, options);
     let findings = findings(&shards, &checked);
+    let requests = crate::requests::of_shards(shards.iter().flat_map(|it| &it.details.requests));
     let auxiliary_keys =
         shards.iter().filter_map(|it| it.details.auxiliary_keys).reduce(AuxiliaryKeys::and);
     // Only a shard with an anomaly has traced it to episodes.
@@ -56,7 +57,8 @@ fn put_together(mut shards: Vec<Assessment>, options: &Options) -> Result<Assess
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
     let mut details = traced.unwrap_or_else(|| std::mem::take(&mut whole.details));
-    (details.findings, details.auxiliary_keys) = (findings, auxiliary_keys);
+    (details.findings, details.auxiliary_keys, details.requests) =
+        (findings, auxiliary_keys, requests);
     for absent in whole.shard().all().filter(|shard| !given.contains(shard)) {
         let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
         let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));

@@ -81,8 +81,8 @@ impl Plan {
         servers(&self.config.cluster, self.zones)
     }
 
-    /// Warnings of aimed faults that the schedule lacks, or has in another size.
-    pub fn aim_warnings(&self) -> Vec<String> {
+    /// Warnings of aimed faults that an edit of the schedule has lost or resized.
+    pub(crate) fn aim_warnings(&self) -> Vec<String> {
         let faults = self.faults();
         let warning = |spec: FaultSpec| {
             let name = spec.name;
@@ -93,7 +93,7 @@ impl Plan {
             } else if self.aims.iter().any(|it| it.fault == name) {
                 Some(format!("no fault has a draw that aims lists for {name}, so it is not tested"))
             } else {
-                Some(format!("--time leaves no room for {name}, so it is not tested"))
+                None
             }
         };
         self.named_faults().into_iter().filter(FaultSpec::is_aimed).filter_map(warning).collect()

@@ -52,7 +52,7 @@ impl Plan {
         } else {
             deck.warnings(&possible(&self.config))
         };
-        warnings.extend(self.aim_warnings());
+
         if self.config.target.capabilities().build_lacks_failpoints() {
             warnings.push("this tikv-server has no failpoints, so mix skips that fault".into());
         }

@@ -24,6 +24,7 @@ pub mod key_range;
 pub mod kind;
 mod limits;
 mod liveness;
+mod moot;
 pub mod numbered;
 pub mod raft;
 pub mod read_paths;
@@ -118,6 +119,10 @@ pub struct Plan {
     /// The liveness checks.
     #[serde(default, skip_serializing_if = "liveness::is_default")]
     pub liveness: LivenessConfig,
+    /// True if the run is unknown unless each named fault, operation and read path takes effect.
+    /// Flags give such plans. A search draws its own names, and does not need each in every run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub strict: bool,
     /// The choices for this execution, which are never in a file.
     #[serde(skip)]
     pub execution: Execution,
@@ -177,6 +182,7 @@ impl Plan {
             txn_options: BTreeSet::new(),
             read_paths: BTreeSet::new(),
             liveness: LivenessConfig::default(),
+            strict: false,
             execution: Execution::default(),
         };
         plan.deal_faults()?;

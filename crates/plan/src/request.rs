@@ -34,6 +34,7 @@ const SIMULATED_RATE: u64 = 200;
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 #[expect(missing_docs, reason = "they are the flags of the same names")]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Request {
     pub kind: Option<&'static Kind>,
     pub scenario: Option<ScenarioConfig>,
@@ -58,6 +59,8 @@ pub struct Request {
     pub boundary_values: bool,
     pub liveness: LivenessConfig,
     pub execution: Execution,
+    /// See [`Plan::strict`].
+    pub strict: bool,
 }
 
 impl Request {
@@ -174,7 +177,7 @@ impl Request {
         plan.read_paths =
             chosen(&self.read_paths, (ReadPath::ALL, ReadPath::name), plan.all_read_paths());
         (plan.change_feed, plan.boundary_values) = (self.change_feed, self.boundary_values);
-        (plan.zones, plan.execution) = (self.zones, self.execution);
+        (plan.zones, plan.execution, plan.strict) = (self.zones, self.execution, self.strict);
         plan.liveness = self.liveness.clone();
     }
 }

@@ -5,7 +5,7 @@ use script::TransactionOption;
 
 impl Plan {
     /// The options that its target and its kind of run can have.
-    pub(crate) fn all_txn_options(&self) -> impl Iterator<Item = TransactionOption> {
+    pub fn all_txn_options(&self) -> impl Iterator<Item = TransactionOption> {
         TransactionOption::ALL.iter().copied().filter(|it| self.txn_obstacle(*it).is_none())
     }
 

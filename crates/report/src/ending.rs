@@ -10,7 +10,7 @@ use super::{
     frame::{self, EndingRow, Form, JOINT, Tone, cut, lines},
     interleavings, internals,
     larger_budget::budget_flags,
-    progress, tested, transactions,
+    progress, requests, tested, transactions,
 };
 use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
@@ -149,6 +149,7 @@ fn rows(judged: &Assessment, around: &RunContext, room: Rooms, extent: Extent) -
         );
         rows.extend(reasons(judged, "also"));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
+        rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
         return rows;
     }
@@ -218,8 +219,9 @@ fn measurements(judged: &Assessment, columns: usize, extent: Extent) -> Vec<Endi
     let mut rows = Vec::new();
     if judged.details.unscheduled_faults().is_none() {
         rows.extend(labelled("faults", faults::lines(judged, columns, extent)));
-        rows.extend(faults::untested(judged).map(|it| EndingRow::prose("untested", it)));
     }
+    // A page has a table of all requests.
+    rows.extend(requests::rows(judged, if columns == 0 { Extent::Brief } else { extent }));
     rows.extend(judged.details.liveness.iter().flat_map(|it| progress::rows(it, judged, extent)));
     rows.extend(labelled("modes", judged.modes().iter().map(mode).collect()));
     rows.extend(tested::clients(judged, extent));
@@ -324,6 +326,9 @@ fn unknown(judged: &Assessment) -> String {
         let operations = counted(tested::operations(judged), "operation");
         return format!("{}; no violation in {operations}", interrupted.sentence);
     }
+    if let Some((headline, _)) = requests::shortfall(&judged.details) {
+        return headline;
+    }
     let keys = judged.keys_judged();
     if let Some(parts) = judged.parts() {
         let unknown = parts.unknown;
@@ -381,6 +386,9 @@ fn is_near_linear(judged: &Assessment) -> bool {
 fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
     if interruption(&judged.details).is_some() {
         return Some("let the run finish".to_owned());
+    }
+    if let Some((_, remedy)) = requests::shortfall(&judged.details) {
+        return Some(remedy.to_owned());
     }
     let run = around.run.as_deref();
     let logs = run

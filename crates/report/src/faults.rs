@@ -138,7 +138,9 @@ pub(crate) fn untested(judged: &Assessment) -> Option<String> {
     if never.len() > ROWS_MAX {
         never.splice(ROWS_MAX.., ["…"]);
     }
-    parts.extend((!never.is_empty()).then(|| format!("never took effect: {}", never.join(", "))));
+    // Verdicts of earlier releases have no list of requests that names them.
+    let are_named = never.is_empty() || !judged.details.requests.is_empty();
+    parts.extend((!are_named).then(|| format!("never took effect: {}", never.join(", "))));
     // Stores that never led weaken a good verdict only.
     let stores = never_led(judged).filter(|_| judged.validity() == Validity::Valid);
     parts.extend(stores.map(|stores| format!("as leader: {stores}")));

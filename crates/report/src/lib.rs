@@ -25,6 +25,7 @@ mod larger_budget;
 mod observers;
 mod pauses;
 mod progress;
+mod requests;
 mod service;
 mod stored_text;
 mod tested;

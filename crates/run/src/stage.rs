@@ -138,6 +138,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let recording = Recording::new(Clock::start(), recorder.handle());
         let workers = self.workers(&recording, libraries);
         let unhealed = course(&workers, &recorder).await?;
+        recording.nemesis_all(transaction_features::option_events(self.plan, &workers.libraries));
         let effects = self.mode_effects(&workers.libraries);
         recording
             .nemesis_all(effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()));

@@ -1,11 +1,11 @@
 //! Maps a plan's features of transactions to the direct client's, and their effects to the history.
 
-use crate::known_crashes;
+use crate::{known_crashes, workers::Libraries};
 use client::{
     direct::{TransactionEffect, TransactionFeatures},
     pd_http::ServerBuild,
 };
-use histories::fault::ModeEffect;
+use histories::{What, fault::ModeEffect};
 use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
@@ -75,6 +75,21 @@ pub(crate) fn effects(
         });
     }
     effects
+}
+
+/// Returns the events that count the uses of each option that the plan asks for.
+pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
+    let (mut options, it) = (plan.txn_options.clone(), &plan.config.workload.transactions);
+    options.extend(it.async_commit.then_some(TransactionOption::AsyncCommit));
+    options.extend(it.one_pc.then_some(TransactionOption::OnePc));
+    if options.is_empty() || !plan.kind().runs_workload() {
+        return Vec::new();
+    }
+    let count = |option: TransactionOption| {
+        let all = libraries.idle.iter().chain(&libraries.lone).chain([&libraries.busy]);
+        (option.name(), all.map(|it| it.transaction_effects(TransactionEffect::Used(option))).sum())
+    };
+    judge::requests::option_events(&options.into_iter().map(count).collect()).into()
 }
 
 pub(crate) fn support(builds: &[ServerBuild]) -> Support {

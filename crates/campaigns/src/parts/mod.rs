@@ -81,7 +81,7 @@ pub fn plans(plan: &Plan, part_ms: u64) -> impl Iterator<Item = Result<Plan, pla
     let count = count(plan, part_ms);
     // Each part would copy the whole schedule.
     let mut plan = plan.clone();
-    plan.schedule = Vec::new();
+    (plan.schedule, plan.strict) = (Vec::new(), false);
     (1..=count).map(move |number| {
         let mut config = plan.config.clone();
         config.time_ms /= count;
@@ -171,6 +171,7 @@ impl Parts<'_> {
         interrupt: &Interrupt,
     ) -> Result<Tally, CampaignError> {
         let mut tally = Tally::default();
+        tally.merged.require(judge::requests::of_plan(self.plan));
         self.append(&serde_json::json!({
             "format": "jepsen-tikv parts", "version": 1, "part-ms": self.part_ms
         }))?;

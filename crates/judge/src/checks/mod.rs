@@ -44,5 +44,7 @@ pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
         Box::new(end::EndCheck::default()),
         // It needs to know whether the history is whole.
         Box::new(FeedCheck::of(header, history)),
+        // It reads the results of all others.
+        Box::new(crate::requests::RequestCheck::default()),
     ]
 }

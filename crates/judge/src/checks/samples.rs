@@ -182,6 +182,7 @@ pub(crate) fn all() -> &'static [Sample] {
     &ALL
 }
 
+#[expect(clippy::too_many_lines, reason = "it is a table")]
 fn made() -> Vec<Sample> {
     let sample = |check, header, evidence: &[&[Value]], violation| Sample {
         check,
@@ -217,6 +218,12 @@ fn made() -> Vec<Sample> {
         sample("processes", no_header(), &[], exit(900, "crash", "an assertion failed")),
         // `endless_calls::tests` has its violations.
         sample("client-calls", no_header(), &[], none()),
+        sample(
+            "requests",
+            json!({ "requests": [{ "topic": "setting", "name": "x", "shown-by": { "option": "x" } }] }),
+            &[&nemesis(30, "txn-options-used", json!({ "x": 1 }))],
+            none(),
+        ),
         scenario(),
         sample(
             "recovery",

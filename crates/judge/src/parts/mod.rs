@@ -16,6 +16,7 @@ use crate::{
     ended_early::{EndedEarly, Why},
     ended_processes::EndedByItself,
     modes,
+    requests::{self, Ask},
 };
 use checker::Validity;
 use serde::{Deserialize, Serialize};
@@ -57,9 +58,15 @@ pub struct Merged {
     worked_ms: u64,
     /// The early end, if the parts did not last as planned.
     early: Option<EndedEarly>,
+    asks: Vec<Ask>,
 }
 
 impl Merged {
+    /// Sets the requests of the whole run. It is enough if one part tests each.
+    pub fn require(&mut self, asks: Vec<Ask>) {
+        self.asks = asks;
+    }
+
     /// Notes an interrupt, perhaps before the end of all parts, which should take `of_ms`.
     pub fn interrupted(&mut self, of_ms: u64) {
         let (after_ms, why) = (self.worked_ms, Why::Interrupted);
@@ -145,6 +152,8 @@ impl Merged {
             // The last part's own finding has only that part's times.
             self.details.findings.retain(|it| it.kind != interrupted.kind);
             self.details.findings.push(interrupted);
+        } else if self.parts.invalid == 0 {
+            self.details.findings.extend(requests::unmet(&self.asks, &self.details.requests));
         }
         let judgement = Judgement {
             parts: Some(self.parts),

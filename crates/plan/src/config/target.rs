@@ -380,7 +380,7 @@ impl TargetConfig {
     }
 
     /// Returns the size above which TiKV splits a region, if the plan sets it.
-    pub(super) fn region_split_size(&self) -> Option<&str> {
+    pub fn region_split_size(&self) -> Option<&str> {
         match self {
             Self::Binaries(it) => it.region_split_size.as_deref(),
             Self::Playground(it) => it.region_split_size.as_deref(),

@@ -49,6 +49,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
             (violations::html(page))
             (transactions::html(page.judged, page.facts))
             (tried(page))
+            (crate::requests::html(&page.judged.details))
             h2 id="over-time" { "Over time" }
             p.dim {
                 "Pink bands: active faults. Red lines: violations, if any."

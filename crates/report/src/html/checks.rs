@@ -50,6 +50,7 @@ fn requirement(it: &Coverage) -> String {
         "read-paths" => "Each read path returns the data that was committed at its timestamp.",
         "liveness" => "Regions with a majority fail over and recover within their bounds.",
         "change-feed" => "The change feed delivers every committed change, and no other.",
+        "requests" => "Each fault, operation and read path that was named takes effect.",
         "end" => "The run is not interrupted, and its history is complete.",
         _ => {
             return it

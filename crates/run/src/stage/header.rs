@@ -2,7 +2,7 @@
 
 use super::{ClusterUnderTest, Stage};
 use histories::{Header, jsonl::Text};
-use judge::promises;
+use judge::{promises, requests};
 use plan::{Plan, key_range::CountedRange};
 use workload::Workload;
 
@@ -113,6 +113,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             let range = serde_json::json!(self.counted_range());
             header.fields.insert(promises::PAUSED_COUNT.into(), range);
         }
+        header
+            .fields
+            .insert(requests::REQUESTS.into(), serde_json::json!(requests::of_plan(self.plan)));
         let builds = self.cluster.server_builds();
         if !builds.is_empty() {
             header.fields.insert("versions".into(), serde_json::json!(builds));

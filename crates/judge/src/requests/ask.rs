@@ -1,0 +1,100 @@
+//! [`Ask`]: one request, as a history's header stores it.
+
+use crate::faults_seen::FaultSeen;
+use findings::{Requested, Topic};
+use histories::{FaultEvent, Header, What};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The name of the header's field, and of the check.
+pub const REQUESTS: &str = "requests";
+/// The event that counts the uses of each option of transactions.
+pub(super) const OPTIONS_USED: &str = "txn-options-used";
+/// More requests than any plan has.
+const ASKS_MAX: usize = 2_000;
+
+/// One thing that a run is asked to test.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Ask {
+    /// Its kind.
+    pub topic: Topic,
+    /// Its name, which is unique within the topic.
+    pub name: String,
+    /// True if the run cannot pass without it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub required: bool,
+    pub(super) shown_by: Evidence,
+}
+
+/// What shows that a request took effect.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Evidence {
+    /// A confirmed fault that the history calls so.
+    Fault(String),
+    /// A confirmed fault with one of these indexes, where two requests have one name in the history.
+    Faults(Vec<u64>),
+    /// A successful operation of the workload with the request's name.
+    Operation,
+    /// Every mode effect whose name is this, or begins with this word.
+    Mode(String),
+    /// A request to a store with this option of transactions.
+    Option(String),
+    /// This count of TiKV's internal work.
+    Activity(String),
+    /// This kind of event in episodes.
+    Episodes(String),
+    /// The evidence that this check covered.
+    Check(String),
+    /// Any success, because the setting applies to all operations.
+    Traffic,
+    /// The result that another check gives under the request's name.
+    Answer,
+    /// Nothing can, for this reason.
+    Nothing(String),
+}
+
+impl Ask {
+    pub(super) fn new(topic: Topic, name: impl Into<String>, shown_by: Evidence) -> Self {
+        Self { topic, name: name.into(), required: false, shown_by }
+    }
+
+    pub(super) fn required_if(self, required: bool) -> Self {
+        Self { required, ..self }
+    }
+
+    pub(super) fn is_answered_by(&self, result: &Requested) -> bool {
+        (self.topic, &self.name) == (result.topic, &result.name)
+    }
+
+    pub(super) fn is_of(&self, fault: &FaultSeen) -> bool {
+        match &self.shown_by {
+            Evidence::Fault(name) => *name == fault.name,
+            Evidence::Faults(indexes) => indexes.binary_search(&fault.fault).is_ok(),
+            _ => false,
+        }
+    }
+
+    /// Reads the list. Earlier releases recorded only which faults were named and planned.
+    pub(super) fn of_header(header: &Header) -> Result<Vec<Self>, String> {
+        let Some(listed) = header.fields.get(REQUESTS) else {
+            let named = header.fields.get("nemesis").and_then(|it| it.as_array());
+            let planned = header.fields.get("planned").and_then(|it| it.as_object());
+            let ask = |name: &String| {
+                Self::new(Topic::Fault, name, Evidence::Fault(name.clone()))
+                    .required_if(named.is_some_and(|all| all.iter().any(|it| it == name)))
+            };
+            return Ok(planned.iter().flat_map(|it| it.keys()).take(ASKS_MAX).map(ask).collect());
+        };
+        let all = Vec::<Self>::deserialize(listed).map_err(|error| error.to_string())?;
+        if all.len() > ASKS_MAX { Err(format!("there are more than {ASKS_MAX}")) } else { Ok(all) }
+    }
+}
+
+/// The events that record how many requests used each option of transactions.
+pub fn option_events(counts: &BTreeMap<&str, u64>) -> [What; 2] {
+    let event = |value| FaultEvent::read(OPTIONS_USED.to_owned(), value);
+    [What::FaultInvoke(event(json!({}))), What::FaultComplete(event(json!(counts)))]
+}

@@ -1,0 +1,190 @@
+//! Gives each request its result.
+
+use super::{
+    ask::{Ask, Evidence, OPTIONS_USED, REQUESTS},
+    blame::Blame,
+    operations::{Count, Operations},
+};
+use crate::{
+    Assessment, Details,
+    check::{Check, Facts, Outcome, announced, missing, vacuous},
+    ended_processes::quoted,
+    faults_seen::FaultSeen,
+    promises::END_CHECK,
+};
+use findings::{Finding, Kind, Requested, Severity, Status};
+use histories::{EventRef, Header, WhatRef};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The figure of a request that took effect, or the reason why it did not.
+type Effect = Result<String, String>;
+
+const UNRECORDED: &str = "the history has no evidence of it";
+
+/// The last check, since it reads the results of the others.
+#[derive(Debug, Default)]
+pub(crate) struct RequestCheck {
+    operations: Operations,
+    options: BTreeMap<String, u64>,
+}
+
+impl Check for RequestCheck {
+    fn name(&self) -> &'static str {
+        REQUESTS
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, REQUESTS, "the effect of what was requested")
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        self.operations.observe(event);
+        if let WhatRef::FaultComplete(it) = event.what
+            && it.step.name() == OPTIONS_USED
+        {
+            self.options = BTreeMap::deserialize(it.value())
+                .map_err(|error| format!("event {}: {OPTIONS_USED}: {error}", event.index))?;
+        }
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
+        let mut asks = match Ask::of_header(facts.header) {
+            Ok(asks) => asks,
+            Err(why) => {
+                let why = quoted(&why);
+                return Outcome::of([missing(format!("the header's requests are invalid: {why}"))]);
+            }
+        };
+        // Only the tester's own histories have a workload that was asked for.
+        if facts.header.fields.contains_key("concurrency") {
+            asks.extend(self.operations.asks());
+        }
+        let (mut results, blame) = (details.requests.clone(), Blame::of(facts.measured, details));
+        for ask in &mut asks {
+            ask.name = quoted(&ask.name);
+            if let Some(at) = results.iter().position(|it| ask.is_answered_by(it)) {
+                // A bound that cannot be exceeded has not passed, whatever was measured.
+                let is_moot = matches!(ask.shown_by, Evidence::Nothing(_));
+                if !is_moot || results[at].result == Status::Failed {
+                    continue;
+                }
+                results.remove(at);
+            }
+            let (status, detail) = match self.effect(ask, facts.measured, details) {
+                Ok(figure) if blame.falls_on(ask) => (Status::Failed, figure),
+                Ok(figure) => (Status::Passed, figure),
+                Err(why) => (Status::NotTested, why),
+            };
+            results.push(Requested::new(ask.topic, &ask.name, status, quoted(&detail)));
+        }
+        results.sort_by_key(|it| it.topic);
+        let tested = results.iter().filter(|it| it.result != Status::NotTested).count();
+        details.requests = results;
+        // A run that was cut short or broke down cannot pass, and has a better reason.
+        let explains = |it: &Finding| it.check == END_CHECK || it.kind == Kind::Crash;
+        let is_explained = facts.measured.ended_early().is_some()
+            || facts.is_unhealthy()
+            || details.findings.iter().any(explains);
+        let mut unmet = unmet(&asks, &details.requests);
+        unmet.retain(|it| {
+            !is_explained && details.findings.iter().all(|own| own.detail() != it.detail())
+        });
+        Outcome::of(unmet).covering(REQUESTS, tested as u64)
+    }
+}
+
+/// Returns a finding for each required request that was not tested.
+pub(crate) fn unmet(asks: &[Ask], results: &[Requested]) -> Vec<Finding> {
+    let untested = results.iter().filter(|it| it.result == Status::NotTested);
+    let unmet = untested.filter(|it| asks.iter().any(|ask| ask.required && ask.is_answered_by(it)));
+    let finding = |it: &Requested| {
+        let sentence = format!("{} was not tested: {}", it.name, it.detail);
+        let mut finding = vacuous(sentence).distinguished_by(&it.name);
+        finding.check = REQUESTS.into();
+        finding
+    };
+    unmet.map(finding).collect()
+}
+
+impl RequestCheck {
+    fn effect(&self, ask: &Ask, run: &Assessment, details: &Details) -> Effect {
+        let episodes = details.interleavings.as_ref().map(|it| &it.totals);
+        let of = |counts: Option<&BTreeMap<String, u64>>, name: &str| {
+            let count = counts.ok_or(UNRECORDED)?.get(name).copied().unwrap_or(0);
+            seen(count, format!("{name}: {count}"), format!("there were no {name}"))
+        };
+        match (&ask.shown_by, episodes) {
+            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run, details),
+            (Evidence::Operation, _) => match self.operations.of(&ask.name) {
+                Count { all: 0, .. } => Err("none was completed".into()),
+                Count { ok, all } => {
+                    seen(ok, format!("{ok} of {all} succeeded"), format!("none of {all} succeeded"))
+                }
+            },
+            (Evidence::Mode(name), _) => {
+                let (name, modes) = (quoted(name), run.modes().iter());
+                let own =
+                    modes.filter(|it| it.name == name || it.name.split(' ').next() == Some(&name));
+                took_effect(own.map(|it| it.times).min().ok_or(UNRECORDED)?)
+            }
+            (Evidence::Option(name), Some(totals)) if totals.untested.contains(name) => {
+                Err("the stores or the client lack it".into())
+            }
+            (Evidence::Option(_) | Evidence::Traffic, Some(totals)) => {
+                let count = totals.episodes;
+                seen(count, format!("enabled; episodes: {count}"), "no episode was checked")
+            }
+            (Evidence::Option(name), None) => {
+                took_effect(self.options.get(name).copied().ok_or(UNRECORDED)?)
+            }
+            (Evidence::Traffic, None) => {
+                let ok = self.operations.successes();
+                seen(ok, format!("enabled; successful operations: {ok}"), "no operation succeeded")
+            }
+            (Evidence::Activity(name), _) => of(run.server_activity().map(|it| &it.counts), name),
+            (Evidence::Episodes(name), _) => of(episodes.map(|it| &it.events), name),
+            (Evidence::Check(name), _) => of_check(name, details),
+            (Evidence::Answer, _) => Err(UNRECORDED.into()),
+            (Evidence::Nothing(why), _) => Err(why.clone()),
+        }
+    }
+}
+
+fn seen(count: u64, figure: String, otherwise: impl Into<String>) -> Effect {
+    if count > 0 { Ok(figure) } else { Err(otherwise.into()) }
+}
+
+fn took_effect(times: u64) -> Effect {
+    let figure = if times == 1 { "once".to_owned() } else { format!("{times} times") };
+    seen(times, format!("took effect {figure}"), "it never took effect")
+}
+
+fn of_faults(ask: &Ask, run: &Assessment, details: &Details) -> Effect {
+    let own: Vec<&FaultSeen> =
+        run.faults().iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
+    let first = own.first().ok_or("it was never injected")?;
+    let lacks_election = details.liveness.as_ref().is_some_and(|it| it.is_vacuous);
+    match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
+        (0, all) => {
+            let error = own.iter().find_map(|it| it.errors.first());
+            let error = error.map(|it| format!(" ({it:.150})")).unwrap_or_default();
+            Err(format!("0 of {all} took effect{error}"))
+        }
+        _ if lacks_election && first.requested().is_some_and(|it| it.deposes_leader()) => {
+            Err("it caused no election".into())
+        }
+        (confirmed, all) => Ok(format!("{confirmed} of {all} took effect")),
+    }
+}
+
+fn of_check(name: &str, details: &Details) -> Effect {
+    let worst = details.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
+    if let Some(gap) = worst.filter(|it| it.severity == Severity::Undecided) {
+        return Err(gap.sentence.clone());
+    }
+    let covered = details.checks.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
+    let (what, count) = covered.max_by_key(|it| it.1).ok_or(UNRECORDED)?;
+    seen(*count, format!("{what}: {count}"), UNRECORDED)
+}

@@ -1,0 +1,91 @@
+//! Counts the workload's operations by the kinds that a client can get wrong separately.
+//!
+//! The load and the final reads do not count, since they would hide a kind that always fails.
+
+use super::ask::{Ask, Evidence};
+use findings::Topic;
+use histories::{
+    EventRef, FaultStep, Operation, OperationRef, OutcomeRef, WhatRef,
+    transaction::{Mode, Step},
+};
+
+/// A kind that nobody named is required if it failed at least this often, and if the other
+/// operations' failures make that less likely than [`BY_CHANCE`].
+const ATTEMPTS_MIN: u64 = 10;
+const BY_CHANCE: f64 = 1e-6;
+
+/// The completed operations of one kind.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Count {
+    pub ok: u64,
+    pub all: u64,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Operations {
+    kinds: Vec<(&'static str, Count)>,
+    /// `None` until the workload begins.
+    is_working: Option<bool>,
+}
+
+impl Operations {
+    pub fn observe(&mut self, event: EventRef<'_>) {
+        match event.what {
+            WhatRef::FaultInvoke(it) if it.step == FaultStep::ClientsWork => {
+                if self.is_working.is_none() {
+                    self.kinds.clear();
+                }
+                self.is_working = Some(true);
+            }
+            WhatRef::FaultComplete(it) if it.step == FaultStep::ClientsWork => {
+                self.is_working = Some(false);
+            }
+            WhatRef::Complete(operation, outcome) if self.is_working != Some(false) => {
+                let name = kind(operation);
+                let at = self.kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
+                    self.kinds.push((name, Count::default()));
+                    self.kinds.len() - 1
+                });
+                self.kinds[at].1.all += 1;
+                self.kinds[at].1.ok += u64::from(matches!(outcome, OutcomeRef::Ok(_)));
+            }
+            _ => {}
+        }
+    }
+
+    pub fn of(&self, kind: &str) -> Count {
+        self.kinds.iter().find(|it| it.0 == kind).map(|it| it.1).unwrap_or_default()
+    }
+
+    pub fn successes(&self) -> u64 {
+        self.kinds.iter().map(|it| it.1.ok).sum()
+    }
+
+    /// Returns a request for each kind that the workload sent.
+    pub fn asks(&self) -> Vec<Ask> {
+        let working = self.kinds.iter().filter(|it| it.1.ok > 0).map(|it| it.1.all).sum::<u64>();
+        let failing = 1.0 - self.successes() as f64 / working.max(1) as f64;
+        let ask = |(name, count): &(&str, Count)| {
+            Ask::new(Topic::Operation, *name, Evidence::Operation).required_if(
+                count.all >= ATTEMPTS_MIN && failing.powf(count.all as f64) < BY_CHANCE,
+            )
+        };
+        let mut all: Vec<Ask> = self.kinds.iter().map(ask).collect();
+        all.sort_by(|a, b| a.name.cmp(&b.name));
+        all
+    }
+}
+
+fn kind(operation: OperationRef<'_>) -> &'static str {
+    match operation {
+        OperationRef::Other(Operation::Put { ttl_s: Some(_), .. }) => "put-ttl",
+        OperationRef::Other(Operation::Scan { reverse: true, .. }) => "reverse scan",
+        OperationRef::Other(Operation::Transaction(it)) => match it.mode {
+            Mode::Stale(_) => "stale read-only txn",
+            _ if !it.steps.iter().any(Step::is_write) => "read-only txn",
+            Mode::Optimistic | Mode::Latest => "optimistic txn",
+            Mode::Pessimistic => "pessimistic txn",
+        },
+        other => other.name(),
+    }
+}

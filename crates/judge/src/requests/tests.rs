@@ -1,0 +1,129 @@
+//! Each kind of evidence, when it is there, missing or accompanied by a failure.
+
+use super::{Ask, ask::Evidence};
+use crate::{
+    Assessment, RunVerdict,
+    checks::samples::{Run, exit, nemesis, traffic},
+    parts::Merged,
+};
+use findings::{
+    Status::{self, Failed, NotTested, Passed},
+    Topic,
+};
+use serde_json::{Value, json};
+
+fn fault(index: u64, name: &str, state: &str) -> Vec<Value> {
+    let value = json!({ "fault": index, "name": name, "stores": [{ "id": 1, "state": state }] });
+    [nemesis(10 + index * 10, "pause", value.clone()), nemesis(15 + index * 10, "resume", value)]
+        .concat()
+}
+
+fn operations(f: &str, end: &str, count: u64) -> Vec<Value> {
+    let event = |number: u64, kind| {
+        let value = if f == "put" { json!("v") } else { Value::Null };
+        json!({ "time": 3_000_000_000_u64, "process": 1, "type": kind, "f": f, "key": format!("{f}{number}"), "value": value })
+    };
+    (0..count).flat_map(|it| [event(it, "invoke"), event(it, end)]).collect()
+}
+
+fn assess(asks: &[Ask], events: &[Value]) -> Assessment {
+    let mut asks = asks.to_vec();
+    asks.push(Ask::new(Topic::Setting, "--client direct", Evidence::Traffic));
+    Run::new(json!({ "requests": asks }), &[&traffic()]).with(events).assess()
+}
+
+fn status(run: &Assessment, name: &str) -> Status {
+    run.details.requests.iter().find(|it| it.name == name).expect(name).result
+}
+
+fn named(name: &str) -> Ask {
+    Ask::new(Topic::Fault, name, Evidence::Fault(name.into())).required_if(true)
+}
+
+#[test]
+fn a_required_request_passes_only_with_its_evidence() {
+    let counted = |f, value: fn(u64) -> Value| [1, 0].map(|it| nemesis(9, f, value(it)));
+    let setting = |shown_by| Ask::new(Topic::Setting, "--x", shown_by);
+    let faults = ["stopped", "running"].map(|it| fault(0, "pause-one", it));
+    let cases = [
+        (named("pause-one"), faults.clone()),
+        (Ask::new(Topic::Fault, "kill-host", Evidence::Faults(vec![0])), faults),
+        (
+            Ask::new(Topic::Operation, "delete", Evidence::Operation),
+            ["ok", "fail"].map(|it| operations("delete", it, 1)),
+        ),
+        (
+            setting(Evidence::Option("x".into())),
+            counted("txn-options-used", |it| json!({ "x": it })),
+        ),
+        (
+            setting(Evidence::Mode("--x".into())),
+            counted("mode-effect", |it| json!({ "name": "--x (y)", "times": it })),
+        ),
+        (
+            setting(Evidence::Activity("x".into())),
+            counted("server-activity", |it| json!({ "activity": { "counts": { "x": it } } })),
+        ),
+    ];
+    for (ask, [effective, futile]) in cases {
+        let result = |required, events: &[Value]| {
+            let run = assess(&[ask.clone().required_if(required)], events);
+            (status(&run, &ask.name), run.verdict())
+        };
+        assert_eq!(result(true, &effective), (Passed, RunVerdict::Valid), "{ask:?}");
+        assert_eq!(result(true, &futile), (NotTested, RunVerdict::Unknown), "{ask:?}");
+        assert_eq!(result(true, &[]), (NotTested, RunVerdict::Unknown), "{ask:?}");
+        assert_eq!(result(false, &[]), (NotTested, RunVerdict::Valid), "{ask:?}");
+    }
+}
+
+#[test]
+fn a_failure_counts_against_the_fault_before_it() {
+    let faults = (0..).zip(["a", "b", "c"]).flat_map(|(at, name)| fault(at, name, "stopped"));
+    let events: Vec<Value> = faults.chain(exit(27, "crash", "boom")).collect();
+    let run = assess(&["a", "b", "c"].map(named), &events);
+    let results = ["a", "b", "c", "--client direct"].map(|it| status(&run, it));
+    assert_eq!(results, [Passed, Failed, Passed, Failed]);
+}
+
+#[test]
+fn an_unnamed_operation_that_always_fails_is_not_hidden_by_the_load() {
+    let verdict = |failures| {
+        let work = nemesis(2, "clients-work", json!({}));
+        let sent = [operations("get", "ok", 20), operations("put", "fail", failures)].concat();
+        let run = Run::new(json!({ "concurrency": 1 }), &[&traffic(), &work[..1], &sent]).assess();
+        assert_eq!([status(&run, "get"), status(&run, "put")], [Passed, NotTested]);
+        run.verdict()
+    };
+    assert_eq!([verdict(2), verdict(20)], [RunVerdict::Valid, RunVerdict::Unknown]);
+}
+
+#[test]
+fn an_earlier_releases_header_requires_the_faults_that_it_names() {
+    for (names, expected) in [(["a", "b"], true), (["a", "mix"], false)] {
+        let header = json!({ "nemesis": names, "planned": { "a": 1, "b": 1 } });
+        let run = Run::new(header, &[&traffic(), &fault(0, "a", "stopped")]).assess();
+        assert_eq!([status(&run, "a"), status(&run, "b")], [Passed, NotTested]);
+        assert_eq!(run.findings().iter().any(|it| it.detail() == Some("b")), expected);
+    }
+}
+
+#[test]
+fn an_unreadable_list_is_missing_evidence() {
+    let run = Run::new(json!({ "requests": [{ "name": "a" }] }), &[&traffic()]).assess();
+    assert!(run.has(findings::Kind::MissingEvidence));
+}
+
+#[test]
+fn a_long_run_needs_each_request_in_one_of_its_parts() {
+    let verdict = |names: [&str; 2]| {
+        let mut merged = Merged::default();
+        merged.require(["a", "b"].map(named).into());
+        for (number, name) in (1..).zip(names) {
+            let asks = ["a", "b"].map(|it| named(it).required_if(false));
+            merged.add_part(number, &assess(&asks, &fault(0, name, "stopped")), 1.0, 1_000);
+        }
+        merged.assessment().verdict()
+    };
+    assert_eq!([["a", "b"], ["a", "a"]].map(verdict), [RunVerdict::Valid, RunVerdict::Unknown]);
+}
