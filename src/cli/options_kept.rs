@@ -335,7 +335,6 @@ fn what_cannot_be_tested_gets_a_warning_and_an_entry() {
     // A request, the flags with which it cannot be tested, and those with which it can.
     for (request, futile, useful) in [
         ("--upgrade-to /bin/true", REAL, upgrade),
-        ("--clock-drift 3", "", "--nemesis clock-skew"),
         ("--disk-faults fuse", "", "--nemesis slow-disk"),
         ("--nemesis-interval 7", "--nemesis none", ""),
         ("--fault-length 7s", "--raft-faults", ""),

@@ -1,10 +1,7 @@
 //! The flags of `plan` and its subcommands.
 
 use super::TestArgs;
-use crate::{
-    commands::run_steps::warn_of_requests,
-    failure::{Exit, Failure},
-};
+use crate::failure::{Exit, Failure};
 use clap::{Args, Subcommand};
 use plan::Plan;
 use std::path::PathBuf;
@@ -39,14 +36,14 @@ impl PlanArgs {
         let printed = match &self.command {
             PlanCommand::Draw(test) => {
                 let plan = test.plan(surveyed(test.config()?)?)?;
-                warn_of_requests(&plan);
+                plan.warn_of_requests();
                 plan.to_json()?
             }
             PlanCommand::Schema => Plan::json_schema()?.into_bytes(),
             PlanCommand::Check { plan } => {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
-                warn_of_requests(&read);
+                read.warn_of_requests();
                 terminal::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }

@@ -43,19 +43,12 @@ pub fn create_directory(
 /// Runs the plan and writes its history. Returns the target's troubles, and the live page.
 pub fn record(plan: &Plan, files: &RunDirectory) -> Result<(Vec<String>, EndedPage), Failure> {
     terminal::note(format_args!("seed {}, run directory {}", plan.config.seed, shown(files)));
-    warn_of_requests(plan);
+    plan.warn_of_requests();
     let mut page = EndedPage::default();
     let recorded =
         if is_simulated(plan) { simulated(plan, files) } else { real(plan, files, &mut page) };
     let troubles = recorded.map_err(|failure| page.failed(failure.explained(files), files))?;
     Ok((troubles, page))
-}
-
-/// Prints what the plan asks for and cannot test.
-pub fn warn_of_requests(plan: &Plan) {
-    for warning in plan.request_warnings() {
-        terminal::note(format_args!("warning: {warning}"));
-    }
 }
 
 /// Announces the judging. A signal quits the process for as long as the returned value lives.

@@ -3,7 +3,7 @@
 //! The whole flow: flags → configuration → plan.json → history.jsonl → verdict.json → what a person
 //! reads. Each stage gets the values and files of the one before, and asks nobody else.
 
-use super::run_steps::{begin_judging, create_directory, record, repeated_by, warn_of_requests};
+use super::run_steps::{begin_judging, create_directory, record, repeated_by};
 use crate::{
     cli::{TestArgs, watching},
     failure::{Exit, Failure, ending},
@@ -25,7 +25,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
         let plan = pace::before_consent(&args.plan(surveyed(config)?)?)?;
         let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms))?;
         reject_bad_settings(&plan.started())?;
-        warn_of_requests(&plan);
+        plan.warn_of_requests();
         let free = RunOptions::of(&plan).settings.free;
         return ending(parts::test(&plan, part_ms, &args.runs_dir, free));
     }

@@ -67,6 +67,13 @@ impl Plan {
         warnings
     }
 
+    /// Prints those warnings.
+    pub fn warn_of_requests(&self) {
+        for warning in self.request_warnings() {
+            terminal::note(format_args!("warning: {warning}"));
+        }
+    }
+
     fn moot_for_faults(&self) -> Vec<(&'static str, String)> {
         let Config { target, cluster, nemesis, .. } = &self.config;
         let (usual, faults) = (FaultTimes::of_profile(cluster.profile), self.faults());
@@ -84,7 +91,7 @@ impl Plan {
                 "--clock-drift",
                 self.clock_drift_percent.is_some()
                     && !self.has_fault(|it| matches!(it.action, Verb::ClockSkew { .. })),
-                "no clock drifts without --nemesis clock-skew",
+                "no clock-skew is scheduled",
             ),
             ("--kill-command", can_kill && lacks(Capability::Kill), "no fault kills a store"),
             (

@@ -73,6 +73,11 @@ pub async fn paced(
     if let Some(warning) = warning(&paced, &timing) {
         progress.line(&warning);
     }
+    // Longer faults may leave no room for one that had fitted.
+    let printed = plan.request_warnings();
+    for warning in paced.request_warnings().iter().filter(|it| !printed.contains(it)) {
+        progress.line(&format!("warning: {warning}"));
+    }
     Ok((paced != *plan).then_some(paced))
 }
 

@@ -57,7 +57,9 @@ fn faults(plan: &Plan) -> Vec<Ask> {
         let alike = (0..).zip(&schedule).filter(|it| it.1.fault.recorded_name() == recorded);
         let (own, namesakes): (Vec<_>, Vec<_>) = alike.partition(|it| it.1.fault.name == spec.name);
         let why = is_named.then(|| plan.why_unscheduled(&spec)).flatten();
-        let required = is_named && (why.is_some() || !own.is_empty());
+        // The name of the standard test stands for all its pauses, of which the last may be dropped.
+        let is_due = |begin_ms| !plan.is_standard_test() || begin_ms < plan.config.time_ms / 2;
+        let required = is_named && (why.is_some() || own.iter().any(|it| is_due(it.1.begin_ms)));
         let shown_by = if own.is_empty() {
             Evidence::Nothing(why.unwrap_or_else(|| "not in the schedule".into()))
         } else {
