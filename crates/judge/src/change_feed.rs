@@ -72,7 +72,7 @@ impl Check for FeedCheck {
         };
         let gap = gap.filter(|_| !facts.is_unhealthy());
         report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
-        let mut outcome = report.outcome(facts);
+        let mut outcome = report.outcome(facts, u64::MAX);
         outcome.findings.extend(gap);
         details.change_feed = Some(report);
         outcome
@@ -106,7 +106,7 @@ fn reported(checked: Checked, may_be_cut: bool) -> (ObserverReport, Option<Findi
     let report = ObserverReport {
         counts: counts.into_iter().map(|(name, n)| (name.to_owned(), n)).collect(),
         findings: violations.into_iter().map(finding).collect(),
-        vacuous: None,
+        ..ObserverReport::default()
     };
     (report, incomplete.map(missing).or(nothing))
 }

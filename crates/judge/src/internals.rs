@@ -5,13 +5,14 @@
 //! was not compared makes it unknown at best. The counts decide nothing.
 
 use crate::{
-    check::{Facts, OfFacts, Outcome, announced, missing},
+    Details,
+    check::{Check, Facts, Outcome, announced, missing},
     compat,
     ended_processes::quoted,
 };
 use findings::{Finding, Kind};
 use histories::{
-    EventRef, FaultStep,
+    EventRef, FaultStep, Header,
     fault::{ReplicaComparison, ServerActivity, field},
 };
 
@@ -44,11 +45,36 @@ impl InternalsFinder {
     }
 }
 
-pub(crate) const CHECK: OfFacts = OfFacts {
-    name: "replicas",
-    obliged: |header| announced(header, "replica-comparison", "the comparison of replicas"),
-    outcome,
-};
+pub(crate) const CHECK: ReplicaCheck = ReplicaCheck { is_damaged: false };
+
+/// The check of the comparison of replicas.
+pub(crate) struct ReplicaCheck {
+    is_damaged: bool,
+}
+
+impl Check for ReplicaCheck {
+    fn name(&self) -> &'static str {
+        "replicas"
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, "replica-comparison", "the comparison of replicas")
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        let seen = event.observed(&FaultStep::ReplicaComparison);
+        self.is_damaged |= seen.is_some_and(|it| it.get(field::COMPARISON).is_none());
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>, _: &mut Details) -> Outcome {
+        let mut outcome = outcome(facts);
+        outcome
+            .findings
+            .extend(self.is_damaged.then(|| missing("a comparison of replicas is malformed")));
+        outcome
+    }
+}
 
 fn outcome(facts: &Facts<'_>) -> Outcome {
     let Some(comparison) = facts.measured.replica_comparison() else { return Outcome::default() };

@@ -3,6 +3,12 @@
 //! An observer that the history's header announces ends with one nemesis event of its name, whose
 //! value is an [`ObserverReport`]. Without that event the run is unknown at best.
 
+mod read_paths;
+#[cfg(test)]
+mod tests;
+
+pub use read_paths::{PathEnd, PathReport};
+
 #[expect(deprecated, reason = "their released paths")]
 pub use crate::compat::{FEED_NOT_CHECKED, violations};
 
@@ -35,6 +41,9 @@ pub struct ObserverReport {
     /// The reason why it tested too little, if it did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub vacuous: Option<String>,
+    /// How each read path ended, by its name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub paths: BTreeMap<String, PathReport>,
 }
 
 /// One finding of an observer.
@@ -90,16 +99,24 @@ impl ObserverReport {
     }
 
     /// Removes the stalls that an exit explains, and returns the other findings and the counts.
-    pub(crate) fn outcome(&mut self, facts: &Facts<'_>) -> Outcome {
-        let has_exit = !facts.measured.ended_by_themselves().is_empty();
-        self.findings.retain(|it| {
-            it.kind != ObserverFindingKind::Stall
-                || !it.at_ns.map_or(has_exit, |at_ns| facts.exit_explains(at_ns, &[]))
+    /// `recorded_ns` is the time of the report.
+    pub(crate) fn outcome(&mut self, facts: &Facts<'_>, recorded_ns: u64) -> Outcome {
+        self.findings.retain_mut(|it| {
+            it.at_ns = it.at_ns.or_else(|| crate::compat::time_in_sentence(&it.sentence));
+            let follows_exit = |at_ns| facts.exits().any(|exit| exit.covers(at_ns) == Some(true));
+            it.kind != ObserverFindingKind::Stall || !it.at_ns.is_some_and(follows_exit)
         });
+        let has_exit =
+            facts.measured.ended_by_themselves().iter().any(|it| it.at_ns <= recorded_ns)
+                || facts.exits().any(|it| it.covers(recorded_ns) == Some(true));
         let findings = self.findings.iter().filter_map(|it| {
             let (name, sentence) = (&it.name, it.sentence.clone());
             let finding = match it.kind {
                 ObserverFindingKind::Context => return None,
+                ObserverFindingKind::Stall if it.at_ns.is_none() && has_exit => {
+                    let sentence = format!("{sentence}, but a server may have exited before that");
+                    stall(Kind::DoubtfulStall, name, sentence)
+                }
                 ObserverFindingKind::Stall => stall(Kind::Stall, name, sentence),
                 ObserverFindingKind::Violation => violation(name, sentence),
             };
@@ -139,7 +156,9 @@ pub(crate) struct ReportFinder {
     words: [&'static str; 2],
     place: fn(&mut Details) -> &mut Option<ObserverReport>,
     is_expected: bool,
-    report: Option<ObserverReport>,
+    /// The report, with its time.
+    report: Option<(ObserverReport, u64)>,
+    reads: Option<read_paths::Reads>,
 }
 
 impl ReportFinder {
@@ -150,6 +169,7 @@ impl ReportFinder {
             place: |details| &mut details.raft_faults,
             is_expected: header.fields.contains_key(RAFT_FAULTS),
             report: None,
+            reads: None,
         }
     }
 
@@ -160,6 +180,7 @@ impl ReportFinder {
             place: |details| &mut details.read_paths,
             is_expected: header.fields.contains_key(READ_PATHS),
             report: None,
+            reads: Some(read_paths::Reads::default()),
         }
     }
 }
@@ -178,28 +199,32 @@ impl Check for ReportFinder {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what)
+        self.reads.iter_mut().for_each(|it| it.observe(event));
+        if let WhatRef::FaultComplete(it) = event.what
             && it.step.name() == self.name
         {
             let report = ObserverReport::deserialize(it.value())
                 .map_err(|error| format!("event {}: {}: {error}", event.index, self.name))?;
-            self.report = Some(report);
+            self.report = Some((report, event.time_ns));
         }
         Ok(())
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
-        if !self.is_expected {
+        if !self.is_expected && self.report.is_none() {
             return Outcome::default();
         }
-        let Some(report) = self.report else {
+        let Some((report, recorded_ns)) = self.report else {
             let why = self.words[1];
             (self.place)(details).get_or_insert_default().vacuous = Some(why.into());
             return Outcome::of([missing(why)]);
         };
         let report = (self.place)(details).insert(report);
-        let mut outcome = report.outcome(facts);
-        outcome.findings.extend(report.vacuous.iter().map(vacuous));
+        let mut outcome = report.outcome(facts, recorded_ns);
+        match self.reads {
+            Some(reads) => reads.check((report, recorded_ns), facts, &mut outcome),
+            None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),
+        }
         outcome
     }
 }

@@ -11,7 +11,7 @@ use crate::{
 };
 use findings::{Finding, Kind, Subject};
 use histories::{EventRef, Header};
-use liveness::{Checker, Violation};
+use liveness::{Absence, Checker, Context, Violation};
 
 /// The name of the check, and the header field that announces it.
 pub const LIVENESS: &str = "liveness";
@@ -34,34 +34,19 @@ impl Check for LivenessCheck {
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>, details: &mut Details) -> Outcome {
-        let Some(mut liveness) = self.0.finish() else { return Outcome::default() };
-        // The history does not say when a process was paused from outside.
-        let has_hung = facts.measured.not_whole().is_some_and(|it| !it.paused.is_empty());
-        liveness
-            .violations
-            .retain(|it| !has_hung && !facts.exit_explains(exceeded_ns(it), &it.voters));
-        if liveness.service_bounds.is_some() {
-            // A bound is about one fault, so another fault's effect cannot stand in for it.
-            let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
-            for (name, count) in planned.into_iter().flatten() {
-                let seen = facts.measured.confirmed_faults().filter(|it| it.seen.name == *name);
-                if Some(seen.count() as u64) < count.as_u64() {
-                    liveness.gaps.push(format!(
-                        "the service bounds were not checked: {name} did not take effect as planned"
-                    ));
-                }
-            }
-            for it in liveness.violations.iter_mut().filter(|it| it.check.is_of_service()) {
-                if facts.measured.confirmed_faults().all(|fault| fault.seen.begin_ns != it.begin_ns)
-                {
-                    it.doubt.get_or_insert("the fault did not take effect as planned".into());
-                }
-            }
-        }
+        let unusable = self.0.unusable_evidence().map(missing);
+        let Some((liveness, results)) = self.0.finish_in(&context(facts)) else {
+            return Outcome::of(unusable);
+        };
         let mut findings: Vec<Finding> = liveness.violations.iter().map(finding).collect();
         findings.extend(liveness.no_failover.iter().filter(|_| liveness.is_vacuous).map(vacuous));
-        findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(missing));
-        let outcome = Outcome::of(findings)
+        let gap = |gap: &String| match results.iter().find(|it| gap.starts_with(&it.name)) {
+            Some(bound) => missing(gap).distinguished_by(&bound.name),
+            None => missing(gap),
+        };
+        findings.extend(liveness.gaps.iter().filter(|_| !facts.is_unhealthy()).map(gap));
+        findings.extend(unusable);
+        let outcome = Outcome { results, ..Outcome::of(findings) }
             .covering("regions served", liveness.served_regions)
             .covering("checks after healing", liveness.passed.len() as u64)
             .covering("failovers", liveness.failover().map_or(0, |it| it.count));
@@ -70,10 +55,19 @@ impl Check for LivenessCheck {
     }
 }
 
-fn exceeded_ns(violation: &Violation) -> u64 {
-    // The service can miss its bound at any time up to its recovery.
-    let ms = if violation.check.is_of_service() { violation.length_ms } else { violation.bound.ms };
-    violation.begin_ns.saturating_add(ms.saturating_mul(1_000_000))
+fn context(facts: &Facts<'_>) -> Context {
+    let (mut context, measured) = (Context::default(), facts.measured);
+    let stopped = measured.not_whole().into_iter().flat_map(|it| &it.paused);
+    context.absences = facts.exits().chain(stopped.map(|it| Absence::stopped(it))).collect();
+    context.confirmed_ns = Some(measured.confirmed_faults().map(|it| it.seen.begin_ns).collect());
+    let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
+    for (name, count) in planned.into_iter().flatten() {
+        let seen = measured.confirmed_faults().filter(|it| it.seen.name == *name);
+        if Some(seen.count() as u64) < count.as_u64() {
+            context.ineffective.push(name.clone());
+        }
+    }
+    context
 }
 
 fn finding(it: &Violation) -> Finding {
@@ -83,7 +77,7 @@ fn finding(it: &Violation) -> Finding {
     };
     stall(kind, it.check.name(), sentence)
         .about(it.region.map(Subject::Region))
-        .at(Some(exceeded_ns(it)))
+        .at(Some(it.exceeded_ns()))
         .shown_by(it.reports.clone())
 }
 

@@ -125,6 +125,7 @@ pub fn assess_assuming(
     measured.set_checked(judging.shard, checked);
     explain_each_kind(path, judging, assumptions, measured.checked_mut());
     measured.set_places(places_of(measured.checked(), &positions));
+    measured.set_transaction_evidence(evidence(path, judging, measured.checked()));
     let assessment = check::conclude(checks, &header, &traffic, measured);
     let mut assessment = explained((path, judging, assumptions), assessment, (&header, assumed))?;
     for explanation in explanations {
@@ -139,7 +140,6 @@ fn explained(
     mut assessment: Assessment,
     (header, assumed): (&Header, Assumed),
 ) -> Result<Assessment, JudgeError> {
-    assessment.set_transaction_evidence(evidence(path, judging, assessment.checked()));
     if let Some(ambiguity) = assumptions::ambiguity(&assumed, assessment.checked()) {
         return Err(JudgeError::MalformedHistory(format!("{}: {ambiguity}", path.display())));
     }

@@ -1,18 +1,21 @@
 //! Collects the observations and faults of a history, and compares them with the bounds.
 
+mod stalls;
+
 use crate::{
+    bound_results::{Trials, recovery},
+    context::{Context, Excuses},
     eviction::Eviction,
     fault_times::fault_times,
     gaps::Results,
     impairments::{Impairment, Impairments},
     observation::{Degraded, Observation, Outage, Setup, Wait},
-    outages::{Stretch, stretches},
     pd::Issued,
     result::{FaultTimes, Liveness, Violation},
     service::{self, Series, faults::Periods},
-    starvation::Stall,
-    timing::{Bound, Check, seconds},
+    timing::{Check, seconds},
 };
+use findings::Requested;
 use histories::{EventRef, Process, WhatRef};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,12 +45,16 @@ pub struct Checker {
     series: Series,
     periods: Periods,
     issued: Issued,
+    /// True if an observation came before any setup.
+    has_orphans: bool,
+    end_ns: u64,
 }
 
 impl Checker {
     /// Takes one event. The error says why it is malformed.
     pub fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.results.observe(event);
+        self.end_ns = self.end_ns.max(event.time_ns);
         match (event.process, event.what) {
             (Process::Nemesis, WhatRef::FaultInvoke(step)) if self.setup.is_some() => {
                 let watches_pd = self.setup.as_ref().is_some_and(|it| it.pd_members.is_some());
@@ -56,7 +63,10 @@ impl Checker {
             }
             (Process::Nemesis, WhatRef::FaultComplete(step)) => {
                 let malformed = |error| format!("event {}: liveness: {error}", event.index);
-                match Observation::read(step).transpose().map_err(malformed)? {
+                let seen = Observation::read(step).transpose().map_err(malformed)?;
+                self.has_orphans |=
+                    self.setup.is_none() && !matches!(seen, None | Some(Observation::Setup(_)));
+                match seen {
                     Some(Observation::Setup(setup)) => self.setup = Some(setup),
                     Some(Observation::Outage(outage)) => self.outages.push(*outage),
                     Some(Observation::Degraded(degraded)) => self.degraded.push(degraded),
@@ -78,63 +88,81 @@ impl Checker {
         Ok(())
     }
 
+    /// Says which evidence is malformed or lacks its setup, and so cannot be checked.
+    pub fn unusable_evidence(&self) -> Option<&'static str> {
+        let is_malformed =
+            |it: &Outage| it.voters.iter().all(BTreeSet::is_empty) || it.end_ns <= it.begin_ns;
+        let needs_timestamps = self.impairments.all.iter().any(Impairment::hits_members);
+        if self.has_orphans {
+            Some("the history has observations of liveness without their setup")
+        } else if self.issued.is_damaged {
+            Some("a record of PD's timestamps is malformed")
+        } else if needs_timestamps && !self.issued.reaches(0) {
+            Some("the history has no timestamps to show PD's failover")
+        } else {
+            self.outages
+                .iter()
+                .any(is_malformed)
+                .then_some("an outage lacks its voters or its times")
+        }
+    }
+
     /// Returns `None` if the run made no observations.
-    pub fn finish(mut self) -> Option<Liveness> {
+    pub fn finish(self) -> Option<Liveness> {
+        self.finish_in(&Context::default()).map(|it| it.0)
+    }
+
+    /// Like [`Self::finish`], with what other checks know. Also returns the result of each bound.
+    pub fn finish_in(mut self, context: &Context) -> Option<(Liveness, Vec<Requested>)> {
         self.impairments.close();
-        let setup = self.setup.as_ref()?;
+        let stop = self.results.unchecked.extract_if(.., |it| it.check.is_of_service()).last();
+        let (setup, impairments) = (self.setup.as_ref()?, &self.impairments);
         let (periods, bounds) = (self.periods.in_order(), setup.service_bounds);
-        let of_bounds = bounds.map(|it| service::bounds::check(&self.series, &periods, it));
-        let (mut violations, mut gaps) = of_bounds.unwrap_or_default();
-        violations.extend(self.issued.violations(&self.impairments, &self.series, setup));
-        let mut abandoned = Vec::new();
-        for outage in &self.outages {
-            let all = stretches(outage, &self.impairments, setup).into_iter();
-            let late = all.filter(|it| it.length_ms() > it.bound.ms);
-            let before = violations.len();
-            violations.extend(late.map(|it| self.of_outage(outage, it, setup)));
-            if outage.leader_after.is_none() {
-                abandoned.push((outage.region, violations.len() > before));
-            }
-        }
-        violations.extend(
-            self.waits.iter().filter_map(|(wait, at_ns)| self.of_wait(wait, *at_ns, setup)),
-        );
-        for it in violations.iter_mut().filter(|it| it.bound.derivation.contains('+')) {
-            let assumed = || "the servers' timers are not known".to_owned();
-            it.doubt = it.doubt.take().or(setup.timing.is_assumed.then(assumed));
-        }
-        violations.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
-        let mut counts = BTreeMap::<Check, usize>::new();
-        violations.retain(|it| {
-            let count = counts.entry(it.check).or_default();
-            *count += 1;
-            *count <= VIOLATIONS_PER_CHECK_MAX
-        });
-        let mut faults = fault_times(&self.impairments, &self.outages, &self.degraded, &self.waits);
+        let stopped_for = stop.as_ref().map(|it| &*it.cause);
+        let check =
+            |it| service::results::check((&self.series, &periods), it, context, stopped_for);
+        let of_service = bounds.map(check).unwrap_or_default();
+
+        let stalls = self.stalls(&Excuses { absences: &context.absences, impairments, setup });
+        let trials = Trials { all: &stalls.trials, impairments, setup, end_ns: self.end_ns };
+        let violations = first_of_each(stalls.violations().chain(&of_service.violations));
+        let gaps = self.results.gaps(setup, &self.waits, &stalls.abandoned);
+        let is_checked = gaps.is_empty()
+            && stalls.abandoned.is_empty()
+            && self.waits.iter().all(|it| it.0.missing.is_none());
+
+        let mut faults = fault_times(impairments, &self.outages, &self.degraded, &self.waits);
+        trials.note_bounds(&mut faults);
         let unrecovered = self.faults_of_evicted_stores();
         for it in faults.iter_mut().filter(|it| unrecovered.contains(&it.fault)) {
             it.recovery_ms = None;
         }
-        let no_failover = self.no_failover(&faults, setup).filter(|_| violations.is_empty());
-        let are_all_of_leaders = self.impairments.names.values().all(|it| deposes_leader(it));
-        let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
-        gaps.extend(self.results.gaps(setup, &self.waits, &abandoned));
-        Some(Liveness {
+        let is_in_time =
+            violations.is_empty() && !stalls.trials.iter().any(|it| it.stretch.is_late());
+        let no_failover = self.no_failover(&faults, setup).filter(|_| is_in_time);
+        let mut results = trials.results(&self.outages, no_failover.as_deref());
+        let are_all_of_leaders = impairments.names.values().all(|it| deposes_leader(it));
+        let derived = |check| setup.timing.bound(check, false);
+        let liveness = Liveness {
             timing: setup.timing.clone(),
-            failover_bound: own.unwrap_or_else(|| setup.timing.bound(Check::Failover, false)),
-            recovery_bound: setup.timing.bound(Check::Replicas, false),
+            failover_bound: setup.own_failover_bound().unwrap_or_else(|| derived(Check::Failover)),
+            recovery_bound: derived(Check::Replicas),
             served_regions: self.results.served.unwrap_or_default(),
             passed: self.passed(),
             is_vacuous: no_failover.is_some() && setup.chose_lengths && are_all_of_leaders,
             faults,
             violations,
             no_failover,
-            gaps,
+            gaps: [of_service.gaps, gaps].concat(),
             service: service::faults::measured(&self.series, &periods, bounds.unwrap_or_default()),
             service_bounds: bounds,
+            service_limits: of_service.limits,
             skipped: self.results.skipped,
             evictions: self.evictions,
-        })
+        };
+        results.extend(recovery(&liveness, &stalls.of_recovery(), is_checked));
+        results.extend(of_service.results);
+        Some((liveness, results))
     }
 
     /// The checks whose waits all passed, each with their total time.
@@ -156,67 +184,6 @@ impl Checker {
         let stores: BTreeSet<u64> = self.evictions.iter().map(|it| it.store).collect();
         let all = self.impairments.all.iter();
         all.filter(|it| stores.iter().any(|id| it.affects(*id))).filter_map(|it| it.fault).collect()
-    }
-
-    fn of_outage(&self, outage: &Outage, stretch: Stretch, setup: &Setup) -> Violation {
-        let length_ms = stretch.length_ms();
-        let Stretch { check, window, bound } = stretch;
-        let although = match check {
-            Check::Failover => "a majority of its voters was up",
-            Check::Isolation => "its leader and a majority were unaffected",
-            _ => "no fault took its leader or its majority",
-        };
-        let responses =
-            outage.responses.iter().map(|(store, said)| format!("store-{store}: {said}"));
-        let active = self.impairments.during((window.0, window.0));
-        // A leader that hangs must be replaced, whatever the check that applied without it.
-        let bound_ms = bound.ms.max(setup.timing.bound(Check::Service, false).ms);
-        let voters: BTreeSet<u64> = outage.voters.iter().flatten().copied().collect();
-        let stall = Stall { window, bound_ms, outage: Some(outage) };
-        Violation {
-            check,
-            region: Some(outage.region),
-            voters: voters.into_iter().collect(),
-            begin_ns: window.0,
-            length_ms,
-            sentence: format!(
-                "region {} did not serve for {}, although {although}",
-                outage.region,
-                seconds(length_ms)
-            ),
-            bound,
-            faults: active.map(|it| self.impairments.describe(it)).collect(),
-            reports: std::iter::once(format!("PD: {}", outage.pd)).chain(responses).collect(),
-            doubt: stall.doubt(&outage.conditions, &self.impairments),
-        }
-    }
-
-    fn of_wait(&self, wait: &Wait, at_ns: u64, setup: &Setup) -> Option<Violation> {
-        let (missing, bound) = (wait.missing.as_ref()?, setup.timing.bound(wait.check, false));
-        let begin_ns = at_ns.saturating_sub(wait.stalled_ms.saturating_mul(NS_PER_MS));
-        let is_of_loss = |it: &&Impairment| self.impairments.name(it) == Some(LOSE_STORE);
-        let (lost, others): (Vec<_>, Vec<_>) =
-            self.impairments.during((begin_ns, at_ns)).partition(is_of_loss);
-        let doubt = match others.first() {
-            Some(it) => Some(format!("{} was not healed", self.impairments.describe(it))),
-            None if wait.stalled_ms <= bound.ms => {
-                Some("the cluster was still making progress".into())
-            }
-            None => Stall { window: (begin_ns, at_ns), bound_ms: bound.ms, outage: None }
-                .doubt(&wait.conditions, &self.impairments),
-        };
-        Some(Violation {
-            check: wait.check,
-            region: None,
-            voters: Vec::new(),
-            begin_ns,
-            length_ms: wait.stalled_ms,
-            sentence: format!("after {} without progress, {missing}", seconds(wait.stalled_ms)),
-            bound,
-            faults: lost.into_iter().map(|it| self.impairments.describe(it)).collect(),
-            reports: Vec::new(),
-            doubt,
-        })
     }
 
     fn no_failover(&self, faults: &[FaultTimes], setup: &Setup) -> Option<String> {
@@ -252,4 +219,16 @@ impl Checker {
             )
         })
     }
+}
+
+/// The first few violations of each check, those beyond doubt first.
+fn first_of_each<'a>(all: impl Iterator<Item = &'a Violation>) -> Vec<Violation> {
+    let (mut all, mut counts) = (all.cloned().collect::<Vec<_>>(), BTreeMap::<Check, usize>::new());
+    all.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
+    all.retain(|it| {
+        let count = counts.entry(it.check).or_default();
+        *count += 1;
+        *count <= VIOLATIONS_PER_CHECK_MAX
+    });
+    all
 }

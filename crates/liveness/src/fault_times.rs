@@ -52,6 +52,8 @@ pub(crate) fn fault_times(
         fault,
         name: impairments.name(own[0]).unwrap_or_default().to_owned(),
         begin_ns: own[0].begin_ns,
+        failover_bound_ms: None,
+        is_unbounded: false,
         failover_ms: own.iter().filter_map(|it| timeline.failover_ms(it)).max(),
         recovery_ms: own.iter().map(|it| it.end_ns).max().and_then(|it| timeline.recovery_ms(it)),
     });

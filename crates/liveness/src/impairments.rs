@@ -28,6 +28,10 @@ pub(crate) struct Impairment {
     pub(crate) effect: Effect,
     /// The members of PD that are down.
     pub(crate) members: BTreeSet<u32>,
+    /// The members that work badly, as with a hung disk.
+    pub(crate) slow_members: BTreeSet<u32>,
+    /// The store that led the fault's region when it began.
+    pub(crate) leader: Option<u64>,
     pub(crate) begin_ns: u64,
     /// `u64::MAX` if it was never healed.
     pub(crate) end_ns: u64,
@@ -46,6 +50,10 @@ pub(crate) struct Impairments {
 }
 
 impl Impairment {
+    pub(crate) fn hits_members(&self) -> bool {
+        !self.members.is_empty() || !self.slow_members.is_empty()
+    }
+
     pub(crate) fn affects(&self, store: u64) -> bool {
         match &self.effect {
             Effect::Down(stores) | Effect::Degraded(stores) => stores.contains(&store),
@@ -64,6 +72,8 @@ impl Impairments {
         let is_link = step.value()["scope"]["link"].is_array();
         let down = with_members(step).filter(|_| watches_pd && !is_link);
         let (cut_off, members) = down.unwrap_or_default();
+        let is_confined = watches_pd && !is_link && step.get(field::SHARED_DISK) != Some(true);
+        let slow_members = named_members(step).filter(|_| is_confined && members.is_empty());
         let effects = match step.step {
             _ if !members.is_empty() => vec![Effect::Down(cut_off)],
             _ if step.step.kind() == StepKind::Disturbs && step.get(field::MEMBER).is_some() => {
@@ -91,6 +101,8 @@ impl Impairments {
                 fault,
                 effect,
                 members: members.clone(),
+                slow_members: slow_members.clone().unwrap_or_default(),
+                leader: step.get(field::LEADER),
                 begin_ns: at_ns,
                 end_ns: u64::MAX,
                 is_of_process,
@@ -164,13 +176,15 @@ impl Impairments {
     }
 }
 
+fn named_members(step: &FaultEvent) -> Option<BTreeSet<u32>> {
+    step.get(field::MEMBER)?.split(", ").map(|it| it.strip_prefix("pd")?.parse().ok()).collect()
+}
+
 /// The stores and members that a step takes down, if it is of some of PD's members. Of a partition
 /// into two sides, that is the side with fewer members.
 fn with_members(step: &FaultEvent) -> Option<(BTreeSet<u64>, BTreeSet<u32>)> {
     if matches!(step.step, FaultStep::PausePd | FaultStep::KillPd) {
-        let names = step.get(field::MEMBER)?;
-        let members = names.split(", ").map(|it| it.strip_prefix("pd")?.parse().ok());
-        return Some((BTreeSet::new(), members.collect::<Option<_>>()?));
+        return Some((BTreeSet::new(), named_members(step)?));
     }
     let cuts = step.get(field::CUTS).filter(|_| step.step == FaultStep::StartPartition)?;
     let Cut(one, other) = *cuts.first()?;

@@ -5,11 +5,14 @@
 //! `impairments` says which stores were affected when, `outages` how long a region had to serve and
 //! did not, and `timing` derives the bounds. `starvation` says when an exceeded bound proves
 //! nothing, and `gaps` which checks have no result. `pd` checks PD's failover, and `service` the
-//! user's bounds on throughput and latency.
+//! user's bounds on throughput and latency. `context` says which stalls an exit explains, and
+//! `bound_results` whether each bound passed, failed or was not tested.
 //!
 //! This crate has no socket, clock or file.
 
+mod bound_results;
 mod checker;
+mod context;
 mod eviction;
 mod fault_span;
 mod fault_times;
@@ -22,14 +25,16 @@ mod pd;
 mod result;
 mod service;
 mod starvation;
+mod stretch;
 #[cfg(test)]
 mod tests;
 mod timing;
 
 pub use checker::Checker;
+pub use context::{Absence, Context};
 pub use eviction::Eviction;
 pub use fault_span::FaultSpan;
 pub use observation::{Conditions, Degraded, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread, Violation};
-pub use service::{FaultService, Level, Sample, Series, ServiceBounds};
+pub use service::{FaultService, Level, Relapses, Sample, Series, ServiceBounds, ServiceLimit};
 pub use timing::{Bound, Check, Timing, seconds};

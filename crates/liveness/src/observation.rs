@@ -3,7 +3,7 @@
 use crate::{
     eviction::Eviction,
     service::{Sample, ServiceBounds},
-    timing::{Check, Timing},
+    timing::{Bound, Check, Timing},
 };
 use histories::{FaultEvent, What};
 use serde::{Deserialize, Serialize};
@@ -13,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The name of the events.
 const STEP: &str = "liveness";
 const CONTROL_MS_MAX: u64 = 1_000;
+pub(crate) const FAILOVER_MAX: &str = "--failover-max";
 
 /// An observation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -180,6 +181,10 @@ impl Setup {
             service_bounds: None,
         }
     }
+
+    pub(crate) fn own_failover_bound(&self) -> Option<Bound> {
+        self.failover_max_ms.map(|ms| Bound { ms, derivation: FAILOVER_MAX.into() })
+    }
 }
 
 impl Unchecked {
@@ -200,4 +205,9 @@ impl Wait {
 impl Conditions {
     /// A control request is slow if it takes longer than this.
     pub const CONTROL_MS_MAX: u64 = CONTROL_MS_MAX;
+
+    /// Says what the tester's machine lacked, if it was starved.
+    pub fn starvation(&self) -> Option<String> {
+        crate::starvation::starved(self)
+    }
 }

@@ -6,23 +6,10 @@
 use crate::{
     impairments::{Effect, Impairment, Impairments},
     observation::{Outage, Setup},
+    stretch::{Failover, Stretch},
     timing::{Bound, Check},
 };
 use std::collections::BTreeSet;
-
-/// A time in which a region had to serve and did not.
-#[derive(Debug)]
-pub(crate) struct Stretch {
-    pub(crate) check: Check,
-    pub(crate) window: (u64, u64),
-    pub(crate) bound: Bound,
-}
-
-impl Stretch {
-    pub(crate) fn length_ms(&self) -> u64 {
-        (self.window.1 - self.window.0) / 1_000_000
-    }
-}
 
 pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setup) -> Vec<Stretch> {
     let window = (outage.begin_ns, outage.end_ns);
@@ -46,11 +33,16 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
         let is_calm = first_end_ns.is_none_or(|it| it > from);
         let has_fault = impairments.during((from, from)).next().is_some();
         let obliged = obligation(outage, &active, is_calm && has_fault, setup);
-        stretches.extend(obliged.map(|(check, bound)| Stretch {
-            check,
-            window: (from, to),
-            bound,
-        }));
+        let Some((check, bound)) = obliged else { continue };
+        let leaders = outage.leaders.iter().chain(&outage.leader_before);
+        let hit = active.iter().rfind(|it| leaders.clone().any(|store| it.affects(*store)));
+        let failover = hit.map(|it| Failover {
+            fault: it.fault,
+            healed_ns: it.end_ns,
+            is_complete: outage.leader_after.is_some_and(|store| !it.affects(store)),
+        });
+        let stretch = Stretch { check, window: (from, to), bound, failover };
+        stretch.add_to(&mut stretches, &active, setup.failover_max_ms.is_some());
     }
     stretches
 }
@@ -87,25 +79,26 @@ fn obligation(
     let is_ready = |it: &u64| !is_impaired(it) && !outage.pending.contains(it);
     let needs_snapshot = !has_majority(&is_ready) || !has_sites(&is_ready);
     let derived = |check| setup.timing.bound(check, needs_snapshot);
-    let own = setup.failover_max_ms.map(|ms| Bound { ms, derivation: "--failover-max".into() });
+    let own = setup.own_failover_bound().map(|bound| (Check::Failover, bound));
     let mut leaders = outage.leaders.iter().chain(&outage.leader_before);
     let is_down = |store: &u64| {
         active.iter().any(|it| matches!(it.effect, Effect::Down(_)) && it.affects(*store))
     };
     let has_bad_leader = leaders.clone().any(|it| is_impaired(it) && !is_down(it));
-    if active.iter().any(|it| !it.members.is_empty()) {
+    if !crate::pd::has_majority(active, setup) {
+        None
+    } else if has_bad_leader || own.is_some() && leaders.clone().any(is_down) {
+        own
+    } else if active.iter().any(|it| !it.members.is_empty()) {
         // Stores and probes may need addresses or timestamps from PD's next leader.
         let (mut bound, of_pd) =
             (derived(Check::Service), setup.timing.bound(Check::PdFailover, false));
         bound.ms += of_pd.ms;
         bound.derivation =
             format!("{} PD failover + {}", crate::seconds(of_pd.ms), bound.derivation);
-        (crate::pd::has_majority(active, setup) && !has_bad_leader)
-            .then_some((Check::Service, bound))
-    } else if has_bad_leader {
-        own.map(|bound| (Check::Failover, bound))
+        Some((Check::Service, bound))
     } else if leaders.any(is_down) {
-        Some((Check::Failover, own.unwrap_or_else(|| derived(Check::Failover))))
+        Some((Check::Failover, derived(Check::Failover)))
     } else if is_isolated && !outage.is_merging && outage.leader_before.is_some() {
         Some((Check::Isolation, derived(Check::Isolation)))
     } else {

@@ -3,7 +3,7 @@
 use crate::{
     eviction::Eviction,
     observation::Unchecked,
-    service::{FaultService, ServiceBounds},
+    service::{FaultService, ServiceBounds, ServiceLimit},
     timing::{Bound, Check, Timing, seconds},
 };
 use serde::{Deserialize, Serialize};
@@ -49,6 +49,9 @@ pub struct Liveness {
     /// The user's bounds on them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_bounds: Option<ServiceBounds>,
+    /// The baseline, the deadlines and the missed windows of each of those bounds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub service_limits: Vec<ServiceLimit>,
 }
 
 /// How the cluster dealt with one fault.
@@ -65,6 +68,12 @@ pub struct FaultTimes {
     /// The longest time until another store served a region whose leader it took down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failover_ms: Option<u64>,
+    /// The bound that applied to its failover. It is longer than usual if PD lost a member too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_bound_ms: Option<u64>,
+    /// True if no bound applied to its failover, as for a leader with a hung disk.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unbounded: bool,
     /// The time from its healing until all regions served and PD showed all replicas healthy;
     /// `None` if another fault intervened, or if PD still evicts its store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -130,6 +139,11 @@ impl Liveness {
         Spread::of(self.faults.iter().filter_map(|it| it.failover_ms))
     }
 
+    /// The bound that applied to a fault's failover, if any did.
+    pub fn failover_bound_ms(&self, fault: &FaultTimes) -> Option<u64> {
+        (!fault.is_unbounded).then_some(fault.failover_bound_ms.unwrap_or(self.failover_bound.ms))
+    }
+
     /// The times to full recovery.
     pub fn recovery(&self) -> Option<Spread> {
         Spread::of(self.faults.iter().filter_map(|it| it.recovery_ms))
@@ -137,6 +151,13 @@ impl Liveness {
 }
 
 impl Violation {
+    /// The time by which its bound was exceeded.
+    pub fn exceeded_ns(&self) -> u64 {
+        // The service can miss its bound at any time up to its recovery.
+        let ms = if self.check.is_of_service() { self.length_ms } else { self.bound.ms };
+        self.begin_ns.saturating_add(ms.saturating_mul(1_000_000))
+    }
+
     /// The violation in one sentence, with its bound.
     pub fn describe(&self) -> String {
         if self.check.is_of_service() {

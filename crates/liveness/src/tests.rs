@@ -1,3 +1,5 @@
+mod absences;
+mod bounds;
 mod deployments;
 mod evidence;
 mod indexes;
@@ -58,7 +60,11 @@ impl History {
         self.seen(to, &Observation::Outage(Box::new(outage)))
     }
 
-    fn checked(mut self) -> Liveness {
+    fn checked(self) -> Liveness {
+        self.checker().finish().unwrap()
+    }
+
+    fn checker(mut self) -> Checker {
         self.0.sort_by_key(|(at_s, _)| *at_s);
         let mut checker = Checker::default();
         for (index, (at_s, what)) in (0..).zip(self.0) {
@@ -66,7 +72,7 @@ impl History {
             let event = Event { index, time_ns, process, what, error: None, attempts: Vec::new() };
             checker.observe(event.borrowed()).unwrap();
         }
-        checker.finish().unwrap()
+        checker
     }
 
     /// The checks that are violated beyond doubt.

@@ -35,7 +35,7 @@ fn an_exit_explains_only_the_stalls_that_follow_it() {
     }
     assert_eq!(kinds(&stalled.clone().with(&elsewhere)), [Kind::Crash, Kind::Stall]);
     let paused = nemesis(310, "not-whole", json!({ "missing": "a store", "stopped": ["store-2"] }));
-    assert_eq!(kinds(&stalled.with(&paused)), [Kind::Unhealthy]);
+    assert_eq!(kinds(&stalled.with(&paused)), [Kind::Stall, Kind::Unhealthy]);
 }
 
 #[test]
@@ -273,16 +273,6 @@ fn only_checks_that_were_obliged_or_covered_something_are_listed() {
     let listed: Vec<&str> = assessed.details.checks.iter().map(|it| &*it.check).collect();
     assert_eq!(listed, ["operations", "traffic"]);
     assert_eq!(assessed.details.checks[0].covered["operations"], 1);
-}
-
-#[test]
-fn a_stall_without_a_time_is_explained_by_any_exit() {
-    let stall = json!({ "kind": "stall", "name": "no leader", "sentence": "" });
-    let report = json!({ "counts": { "messages": 1 }, "findings": [stall] });
-    let mut run = Run::default().with(&traffic()).with(&nemesis(500, "raft-faults", report));
-    run.header.insert("raft-faults".into(), true.into());
-    assert_eq!(kinds(&run), [Kind::Stall]);
-    assert_eq!(kinds(&run.with(&samples::exit(900, "machine", ""))), [Kind::Exit]);
 }
 
 /// A transaction commits `a` at 11, and then a subscription resolves this timestamp so many times.

@@ -1,4 +1,4 @@
-//! Processes that exited, a cluster that stayed unhealthy, and the stalls that an exit explains.
+//! Processes that exited, a cluster that stayed unhealthy, and when each process was absent.
 
 use crate::{
     Assessment,
@@ -7,6 +7,7 @@ use crate::{
     ended_processes::EndedByItself,
 };
 use findings::{Finding, Kind, Subject};
+use liveness::Absence;
 
 const SECOND_NS: u64 = 1_000_000_000;
 /// A server that panics stops working long before it exits, while it writes its backtrace.
@@ -51,18 +52,19 @@ fn of_crash(crash: &ServerCrash) -> Finding {
 }
 
 impl Facts<'_> {
-    /// Returns true if a process was gone when a bound was exceeded at `at_ns`. That exit is a
-    /// finding of its own, and the stall proves nothing more. A later exit explains nothing, nor
-    /// does that of a store other than the stalled region's `voters`, if these are known.
-    pub(crate) fn exit_explains(&self, at_ns: u64, voters: &[u64]) -> bool {
+    /// When each process that exited was gone. An exit is a finding of its own, and a stall that
+    /// it explains proves nothing more.
+    pub(crate) fn exits(&self) -> impl Iterator<Item = Absence> {
         let gone_for_ns = if self.restarts_stores { RESTART_TAKES_NS } else { u64::MAX };
-        let was_gone = |exit: &EndedByItself| {
+        self.measured.ended_by_themselves().iter().map(move |exit: &EndedByItself| {
             let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
-            let (from_ns, to_ns) =
-                (exit.at_ns.saturating_sub(lag_ns), exit.at_ns.saturating_add(gone_for_ns));
-            (from_ns..=to_ns).contains(&at_ns)
-                && exit.store.is_none_or(|store| voters.is_empty() || voters.contains(&store))
-        };
-        self.measured.ended_by_themselves().iter().any(was_gone)
+            let since_ns = (exit.at_ns.saturating_sub(lag_ns), exit.at_ns);
+            Absence::exited(
+                &exit.process,
+                exit.store,
+                since_ns,
+                exit.at_ns.saturating_add(gone_for_ns),
+            )
+        })
     }
 }

@@ -10,7 +10,9 @@ mod old_verdicts;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use old_verdicts::{had_nothing_to_compare, restored};
+pub(crate) use old_verdicts::{
+    clients_of_paths, had_nothing_to_compare, restored, time_in_sentence,
+};
 
 use crate::{
     Assessment, Details, JudgeError, Judgement, Judging, assess, assess_file, assess_run,

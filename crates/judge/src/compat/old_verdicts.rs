@@ -133,6 +133,22 @@ fn trace_only_crash(findings: &mut [Finding]) {
     }
 }
 
+/// The time of an observer's finding without `at-ns`, whose sentence begins with `at 12.3 s, `.
+pub(crate) fn time_in_sentence(sentence: &str) -> Option<u64> {
+    let seconds: f64 = sentence.strip_prefix("at ")?.split_once(" s, ")?.0.parse().ok()?;
+    Some((seconds * 1e9) as u64)
+}
+
+/// Reads `client 1 used backup, client 2 used coprocessor` in a report that has no `paths`.
+pub(crate) fn clients_of_paths(
+    sentence: &str,
+) -> impl Iterator<Item = (&str, histories::ClientId)> {
+    sentence.split(", ").filter_map(|it| {
+        let (client, path) = it.strip_prefix("client ")?.split_once(" used ")?;
+        Some((path, client.parse().ok()?))
+    })
+}
+
 /// Returns true for a run with one replica of each region. Earlier releases recorded a comparison
 /// of it, which skipped every region.
 pub(crate) fn had_nothing_to_compare(header: &Header, comparison: &ReplicaComparison) -> bool {

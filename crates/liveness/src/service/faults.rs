@@ -1,10 +1,10 @@
 //! Measures the service before, during and after each fault, and the time until it was back.
 
 use super::{
-    ServiceBounds,
+    Relapses, ServiceBounds,
     series::{Level, Series, start_ns},
 };
-use crate::{FaultSpan, checker::NS_PER_MS};
+use crate::{Check, FaultSpan, checker::NS_PER_MS};
 use histories::{FaultEvent, fault::field};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};
@@ -37,6 +37,12 @@ pub struct FaultService {
     pub throughput_back_ms: Option<u64>,
     /// The same for p99.
     pub p99_back_ms: Option<u64>,
+    /// The first recovery of throughput, if it did not last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub throughput_relapses: Option<Relapses>,
+    /// The same for p99.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub p99_relapses: Option<Relapses>,
     /// Each store's peak of resident memory before, during and after it.
     pub memory_mib: BTreeMap<u64, [Option<u64>; 3]>,
 }
@@ -89,6 +95,35 @@ pub(super) enum Goal {
 }
 
 impl Goal {
+    pub(super) fn check(self) -> Check {
+        match self {
+            Self::PerSecond(_) => Check::Throughput,
+            Self::P99Us(_) => Check::Latency,
+        }
+    }
+
+    /// Orders windows of equal length, the worst last.
+    pub(super) fn badness(self, level: Level) -> u64 {
+        match self {
+            Self::PerSecond(_) => u64::MAX - level.successes,
+            Self::P99Us(_) => level.p99_us,
+        }
+    }
+
+    /// The end of the time whose misses cannot be due to an event at `at_ns`. A request that was due
+    /// later may still have been in flight then, and within its bound.
+    pub(super) fn unaffected_until(self, at_ns: u64) -> u64 {
+        match self {
+            Self::PerSecond(_) => at_ns,
+            Self::P99Us(most) => at_ns.saturating_sub(most.saturating_mul(1_000)),
+        }
+    }
+
+    /// The slices that count for a fault.
+    pub(super) fn slices(self, series: &Series, fault: &Period) -> Range<u32> {
+        series.within((fault.begin_ns, self.unaffected_until(fault.next_ns)))
+    }
+
     pub(super) fn is_missed(self, level: Level) -> bool {
         match self {
             Self::PerSecond(least) => level.per_s() < least,
@@ -117,9 +152,9 @@ impl Goal {
 }
 
 /// The slices before the first fault, without the warm-up if that leaves any.
-pub(super) fn baseline(series: &Series, first: &Period) -> Range<u32> {
-    let warm = series.within((series.covered().0.saturating_add(WARM_UP_NS), first.begin_ns));
-    if warm.is_empty() { series.within((0, first.begin_ns)) } else { warm }
+pub(super) fn baseline(series: &Series, first_ns: u64) -> Range<u32> {
+    let warm = series.within((series.covered().0.saturating_add(WARM_UP_NS), first_ns));
+    if warm.is_empty() { series.within((0, first_ns)) } else { warm }
 }
 
 /// The goals of throughput and of latency.
@@ -137,17 +172,20 @@ pub(crate) fn measured(
     bounds: ServiceBounds,
 ) -> Vec<FaultService> {
     let Some(first) = all.first() else { return Vec::new() };
-    let initial = series.level(baseline(series, first));
+    let initial = series.level(baseline(series, first.begin_ns));
     // A run without bounds may begin its first fault at once.
     let usual =
         if initial.successes > 0 { initial } else { series.level(series.within((0, u64::MAX))) };
     let measure = |it: &Period| {
-        let slices = Some(series.within((it.begin_ns, it.next_ns))).filter(|it| !it.is_empty())?;
+        if series.within((it.begin_ns, it.next_ns)).is_empty() {
+            return None;
+        }
         let end_ns = it.end_ns.min(it.next_ns);
         let active = (it.span.active().0, it.span.active().1.min(it.next_ns));
         let phases = [(it.calm_ns, it.begin_ns), active, (end_ns, it.next_ns)];
         let [before, during, after] = phases.map(|phase| series.level(series.within(phase)));
         let [throughput_back_ms, p99_back_ms] = goals(usual, bounds).map(|goal| {
+            let slices = Some(goal.slices(series, it)).filter(|it| !it.is_empty())?;
             let mut back = goal.met_from(series, slices.clone())?;
             // An outage that is shorter than a window can vanish in the window's average.
             if back == slices.start && during.length_ms > 0 && goal.is_missed(during) {
@@ -158,6 +196,8 @@ pub(crate) fn measured(
             let ms = start_ns(back).saturating_sub(it.begin_ns) / NS_PER_MS;
             Some(if back == slices.start { 0 } else { ms })
         });
+        let [throughput_relapses, p99_relapses] =
+            goals(usual, bounds).map(|goal| Relapses::of(series, goal, it));
         let mut memory_mib = BTreeMap::<_, [_; 3]>::new();
         for (at, phase) in phases.into_iter().enumerate() {
             for (store, seen) in series.memory_mib(phase) {
@@ -174,6 +214,8 @@ pub(crate) fn measured(
             after,
             throughput_back_ms,
             p99_back_ms,
+            throughput_relapses,
+            p99_relapses,
             memory_mib,
         })
     };

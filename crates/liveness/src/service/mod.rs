@@ -1,14 +1,18 @@
 //! Throughput, latency and memory around each fault, and the user's bounds on them.
 //!
 //! `sample` is what a run records, `series` adds the samples up, `faults` measures each fault, and
-//! `bounds` decides.
+//! `bounds` compares it with a bound. `results` gives each bound its result.
 
 pub(crate) mod bounds;
 pub(crate) mod faults;
+mod relapses;
+pub(crate) mod results;
 mod sample;
 pub(crate) mod series;
 
 pub use bounds::ServiceBounds;
 pub use faults::FaultService;
+pub use relapses::Relapses;
+pub use results::ServiceLimit;
 pub use sample::Sample;
 pub use series::{Level, Series};

@@ -41,6 +41,8 @@ pub struct Series {
     slices: BTreeMap<u32, Slice>,
     /// The samples up to the first gap, without their slices.
     samples: Vec<Sample>,
+    /// True if samples after a gap were left out.
+    pub(crate) has_gap: bool,
 }
 
 impl Series {
@@ -53,10 +55,12 @@ impl Series {
         }
     }
 
-    pub(crate) fn add(&mut self, mut sample: Sample) {
+    /// Takes the next sample.
+    pub fn add(&mut self, mut sample: Sample) {
         let (from, to) = sample.window_ns;
         let follows = self.samples.last().is_none_or(|last| last.window_ns.1 == from);
         if !follows || to.checked_sub(from).is_none_or(|it| it > SAMPLE_NS_MAX) {
+            self.has_gap |= to > self.covered().1;
             return;
         }
         for (at, count) in std::mem::take(&mut sample.successes) {

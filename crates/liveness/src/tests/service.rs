@@ -8,14 +8,18 @@ use serde_json::{Value, json};
 const MS: u64 = 1_000_000;
 /// Successes, their latency in milliseconds, and CPU pressure in one second.
 type Second = (u64, u64, u64);
-const USUAL: Second = (100, 5, 10);
+pub(super) const USUAL: Second = (100, 5, 10);
 
-fn bounds(percent: Option<u64>, p99_max_ms: Option<u64>, recovery_s: Option<u64>) -> ServiceBounds {
+pub(super) fn bounds(
+    percent: Option<u64>,
+    p99_max_ms: Option<u64>,
+    recovery_s: Option<u64>,
+) -> ServiceBounds {
     let recovery_max_ms = recovery_s.map(|it| it * 1_000);
     ServiceBounds { throughput_min_percent: percent, p99_max_ms, recovery_max_ms }
 }
 
-fn sampled(history: History, seconds: impl Iterator<Item = (u64, Second)>) -> History {
+pub(super) fn sampled(history: History, seconds: impl Iterator<Item = (u64, Second)>) -> History {
     seconds.fold(history, |history, (at_s, (count, latency_ms, cpu))| {
         let mut it =
             Sample { window_ns: (at_s * SECOND, (at_s + 1) * SECOND), ..Sample::default() };

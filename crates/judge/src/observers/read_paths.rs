@@ -1,0 +1,184 @@
+//! Gives each read path of a concurrent run its result. A path that served must serve after healing.
+
+use super::ObserverReport;
+use crate::{
+    check::{Facts, Outcome, missing, vacuous},
+    compat::clients_of_paths,
+    progress::stall,
+};
+use findings::{Kind, Requested, Status, Topic};
+use histories::{
+    ClientId, EventRef, Operation, OperationRef, OutcomeRef, Process, StepKind, WhatRef,
+};
+use liveness::seconds;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
+const SILENT_MS_MAX: u64 = 30_000;
+
+/// How one read path ended.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct PathReport {
+    /// The client that used it.
+    pub client: Option<ClientId>,
+    /// The result of its reads after healing.
+    pub end: PathEnd,
+}
+
+/// The result of a path's reads after healing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
+#[non_exhaustive]
+pub enum PathEnd {
+    /// None was made, because the path had never served or the cluster was unhealthy.
+    #[default]
+    NotRead,
+    /// The build lacks the path, which these versions introduced.
+    Needs(String),
+    /// It served.
+    Served,
+    /// It kept failing on a healthy cluster.
+    Failed {
+        /// For how long it was tried.
+        tried_ms: u64,
+        /// The last error.
+        error: String,
+        /// Why that may not be the cluster's fault.
+        doubt: Option<String>,
+    },
+}
+
+impl PathReport {
+    /// The report of a path.
+    pub fn new(client: Option<ClientId>, end: PathEnd) -> Self {
+        Self { client, end }
+    }
+
+    /// The name of the finding that a path returned wrong rows.
+    pub fn wrong_rows(path: &str) -> String {
+        format!("wrong rows from {path}")
+    }
+}
+
+/// When each client's last transaction succeeded, and when faults were healed.
+#[derive(Debug, Default)]
+pub(super) struct Reads {
+    served_ns: BTreeMap<ClientId, u64>,
+    healed_ns: Vec<u64>,
+}
+
+impl Reads {
+    pub(super) fn observe(&mut self, event: EventRef<'_>) {
+        match (event.process, event.what) {
+            (
+                Process::Client(id),
+                WhatRef::Complete(
+                    OperationRef::Other(Operation::Transaction(_)),
+                    OutcomeRef::Ok(_),
+                ),
+            ) => {
+                self.served_ns.insert(id, event.time_ns);
+            }
+            (_, WhatRef::FaultComplete(it))
+                if matches!(it.step.kind(), StepKind::Heals | StepKind::Restores) =>
+            {
+                self.healed_ns.push(event.time_ns);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds each path's result, and a finding for each that stopped serving.
+    pub(super) fn check(
+        &self,
+        (report, at_ns): (&ObserverReport, u64),
+        facts: &Facts<'_>,
+        outcome: &mut Outcome,
+    ) {
+        let mut own_reason = report.vacuous.clone();
+        let has_exit = facts.exits().any(|it| it.covers(at_ns) == Some(true));
+        for (path, PathReport { client, end }) in self.paths(report, at_ns) {
+            let reads = report.counts.get(&path).copied().unwrap_or(0);
+            let sentence = |detail: &str| format!("--read-paths {path} {detail}");
+            let (status, detail, finding) = match end {
+                PathEnd::Needs(versions) => {
+                    (Status::NotTested, format!("needs TiKV {versions}"), None)
+                }
+                _ if reads == 0 => {
+                    let detail = "served no read";
+                    let why = own_reason.take().unwrap_or_else(|| sentence(detail));
+                    (Status::NotTested, detail.into(), Some(vacuous(why)))
+                }
+                PathEnd::Served => (
+                    Status::Passed,
+                    format!("{reads} read{}", if reads == 1 { "" } else { "s" }),
+                    None,
+                ),
+                PathEnd::Failed { tried_ms, error, doubt } if !has_exit => {
+                    let failed =
+                        format!("served no read for {} after healing ({error})", seconds(tried_ms));
+                    let (status, kind, detail) = match doubt {
+                        None => (Status::Failed, Kind::Stall, failed),
+                        Some(it) => {
+                            (Status::NotTested, Kind::DoubtfulStall, format!("{failed}, but {it}"))
+                        }
+                    };
+                    let finding = stall(kind, &path, sentence(&detail)).at(Some(at_ns));
+                    (status, detail, Some(finding))
+                }
+                PathEnd::Failed { .. } | PathEnd::NotRead => {
+                    let detail = "was not seen to serve after healing";
+                    let is_explained = has_exit || facts.is_unhealthy();
+                    (
+                        Status::NotTested,
+                        detail.into(),
+                        (!is_explained).then(|| missing(sentence(detail))),
+                    )
+                }
+            };
+            outcome.findings.extend(finding.map(|it| it.distinguished_by(&path)));
+            let wrong = wrong_read(report, &path, client, facts).map(|it| (Status::Failed, it));
+            let (status, detail) = wrong.unwrap_or((status, detail));
+            outcome.results.push(Requested::new(Topic::ReadPath, path, status, detail));
+        }
+        outcome.findings.extend(own_reason.map(vacuous));
+    }
+
+    /// The paths of a report. If an earlier release wrote it, the history shows how they ended.
+    fn paths(&self, report: &ObserverReport, at_ns: u64) -> BTreeMap<String, PathReport> {
+        let clients: BTreeMap<_, _> =
+            report.findings.iter().flat_map(|it| clients_of_paths(&it.sentence)).collect();
+        let has_stopped = |served_ns: &u64| {
+            let since_ns = self.healed_ns.iter().find(|it| *it > served_ns).unwrap_or(served_ns);
+            at_ns.saturating_sub(*since_ns) / 1_000_000 > SILENT_MS_MAX
+        };
+        let mut paths = report.paths.clone();
+        for path in report.counts.keys() {
+            let client = clients.get(&**path).copied();
+            let is_silent = client.and_then(|it| self.served_ns.get(&it)).is_some_and(has_stopped);
+            let end = if is_silent || !report.paths.is_empty() {
+                PathEnd::NotRead
+            } else {
+                PathEnd::Served
+            };
+            paths.entry(path.clone()).or_insert(PathReport { client, end });
+        }
+        paths
+    }
+}
+
+fn wrong_read(
+    report: &ObserverReport,
+    path: &str,
+    client: Option<ClientId>,
+    facts: &Facts<'_>,
+) -> Option<String> {
+    let own = report.findings.iter().find(|it| it.name == PathReport::wrong_rows(path));
+    let mut involved = facts.measured.transaction_evidence().iter().flat_map(|it| &it.transactions);
+    let anomalous = involved.find(|it| Some(i128::from(it.client)) == client.map(i128::from));
+    own.map(|it| it.sentence.clone())
+        .or_else(|| Some(format!("its read at event {} is part of an anomaly", anomalous?.event)))
+}

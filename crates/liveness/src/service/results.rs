@@ -1,0 +1,162 @@
+//! Gives each of the user's bounds on the service its own result.
+//!
+//! Throughput and latency are checked apart, so a bad baseline of one leaves the other tested.
+
+use super::{
+    bounds::{Experiment, ServiceBounds, times},
+    faults::{Goal, Period, WINDOW},
+    series::{Level, Series, start_ns},
+};
+use crate::{
+    bound_results::{ABSENT, of_violations, result},
+    checker::NS_PER_MS,
+    context::Context,
+    result::Violation,
+    timing::{Check, seconds},
+};
+use findings::{Requested, Status};
+use serde::{Deserialize, Serialize};
+
+/// A bound on throughput or latency, as a chart draws it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct ServiceLimit {
+    /// [`Check::Throughput`] or [`Check::Latency`].
+    pub check: Check,
+    /// The service before the first fault.
+    pub baseline: Level,
+    /// For each fault, the time from which the bound applied under `--recovery-max`.
+    pub deadlines_ns: Vec<u64>,
+    /// The windows that missed the bound, joined where they overlap.
+    pub missed_ns: Vec<(u64, u64)>,
+}
+
+/// What the check of the bounds found.
+#[derive(Default)]
+pub(crate) struct Checked {
+    pub violations: Vec<Violation>,
+    pub gaps: Vec<String>,
+    pub results: Vec<Requested>,
+    pub limits: Vec<ServiceLimit>,
+}
+
+/// The check of one goal under all faults.
+struct OfGoal<'a> {
+    violations: Vec<Violation>,
+    /// Why it was not tested, or not under every fault.
+    flaw: Option<String>,
+    /// The worst window, and the longest time until the goal stayed met, each with its fault.
+    worst: Option<(Level, &'a str)>,
+    slowest: Option<(u64, &'a str)>,
+    limit: ServiceLimit,
+}
+
+/// `stopped_for` is the flaw of the baseline at which the run ended early.
+pub(crate) fn check(
+    (series, faults): (&Series, &[Period]),
+    bounds: ServiceBounds,
+    context: &Context,
+    stopped_for: Option<&str>,
+) -> Checked {
+    let it = Experiment::new(series, bounds, faults.first().map_or(u64::MAX, |it| it.begin_ns));
+    let (mut checked, mut recoveries) = (Checked::default(), Vec::new());
+    for goal in it.goals() {
+        let mut own = of_goal(&it, goal, faults, context);
+        own.flaw = stopped_for.map(str::to_owned).or(own.flaw);
+        let (flag, limit) = match goal {
+            Goal::PerSecond(_) => {
+                ("--throughput-min", bounds.throughput_min_percent.map(|it| format!("{it} %")))
+            }
+            Goal::P99Us(_) => ("--p99-max", bounds.p99_max_ms.map(|it| format!("{it} ms"))),
+        };
+        let name = if limit.is_some() { flag } else { "--recovery-max" };
+        checked.gaps.extend(own.flaw.iter().map(|why| format!("{name} was not tested: {why}")));
+        let unmet =
+            of_violations(own.violations.iter()).or(own.flaw.map(|why| (Status::NotTested, why)));
+        let decided = |worst: String, fault: &str, limit: String| match &unmet {
+            Some((Status::Failed, why)) => (Status::Failed, format!("{why}; limit {limit}")),
+            Some(untested) => untested.clone(),
+            None => (Status::Passed, format!("worst {worst} under {fault}, limit {limit}")),
+        };
+        let (worst, fault) = own.worst.unwrap_or_default();
+        let found = limit.map(|limit| decided(it.figure(goal, worst), fault, limit));
+        checked.results.extend(found.map(|it| result(flag, it)));
+        let (ms, fault) = own.slowest.unwrap_or_default();
+        let worst = format!("{} for {}", seconds(ms), goal.check().name());
+        recoveries.extend(
+            bounds.recovery_max_ms.map(|limit| (ms, decided(worst, fault, seconds(limit)))),
+        );
+        checked.violations.append(&mut own.violations);
+        checked.limits.push(own.limit);
+    }
+    let recovery = recoveries.into_iter().max_by_key(|(ms, (status, _))| {
+        (*status == Status::Failed, *status == Status::Passed, *ms)
+    });
+    checked.results.extend(recovery.map(|it| result("--recovery-max", it.1)));
+    checked
+}
+
+fn of_goal<'a>(
+    it: &Experiment<'_>,
+    goal: Goal,
+    faults: &'a [Period],
+    context: &Context,
+) -> OfGoal<'a> {
+    let deadlines = faults.iter().filter_map(|fault| it.bounds.deadline_ns(fault));
+    let limit = ServiceLimit {
+        check: goal.check(),
+        baseline: it.usual,
+        deadlines_ns: deadlines.collect(),
+        missed_ns: Vec::new(),
+    };
+    let flaw =
+        if faults.is_empty() { Some("no fault began".into()) } else { it.flaw_of_baseline(goal) };
+    let mut own = OfGoal { violations: Vec::new(), flaw, worst: None, slowest: None, limit };
+    if own.flaw.is_some() {
+        return own;
+    }
+    // A bound is about each fault, so another fault's effect cannot stand in for one.
+    own.flaw = context.ineffective.first().map(|it| format!("{it} did not take effect as planned"));
+    for fault in faults {
+        if !it.has_watched(fault, goal) {
+            own.flaw.get_or_insert(format!("{} was watched for too short a time", fault.name));
+        }
+        if it.due(fault, goal).len() >= WINDOW as usize {
+            own.add(it, goal, fault, context);
+        }
+    }
+    own
+}
+
+impl<'a> OfGoal<'a> {
+    fn add(&mut self, it: &Experiment<'_>, goal: Goal, fault: &'a Period, context: &Context) {
+        let (all, due) = (goal.slices(it.series, fault), it.due(fault, goal));
+        let levels = (due.start..=due.end - WINDOW).map(|at| it.series.level(at..at + WINDOW));
+        let levels = levels.map(|level| (level, &*fault.name)).chain(self.worst);
+        self.worst = levels.max_by_key(|it| goal.badness(it.0));
+        let back = goal.met_from(it.series, all.clone());
+        let back_ms = back.map(|at| (start_ns(at) - start_ns(all.start)) / NS_PER_MS);
+        self.slowest = self.slowest.max(back_ms.map(|ms| (ms, &*fault.name)));
+        let Some((mut violation, missed)) = it.violation(fault, goal) else { return };
+        for (from, to) in missed.iter().map(times) {
+            match self.limit.missed_ns.last_mut() {
+                Some(last) if last.1 >= from => last.1 = to,
+                _ => self.limit.missed_ns.push((from, to)),
+            }
+        }
+        if context.confirmed_ns.as_ref().is_some_and(|it| !it.contains(&fault.begin_ns)) {
+            violation.doubt.get_or_insert("the fault did not take effect as planned".into());
+        }
+        // The loss of any server can cost throughput, but only from then on.
+        let (missed_ns, lasts) = (times(&missed[0]).1, back.is_none() && fault.next_ns == u64::MAX);
+        if context.absences.iter().any(|it| it.covers(missed_ns).unwrap_or(lasts)) {
+            self.flaw.get_or_insert(ABSENT.into());
+            return;
+        }
+        if context.absences.iter().any(|it| it.covers(missed_ns).is_none()) {
+            violation.doubt.get_or_insert(crate::context::MAYBE_STOPPED.into());
+        }
+        self.violations.push(violation);
+    }
+}
