@@ -171,6 +171,36 @@ fn a_live_run_meets_its_service_bound_with_a_majority_and_misses_it_without() {
     assert_eq!(missed["violations"][0]["check"], "throughput", "{missed}");
 }
 
+fn result_of(place: &Place, bound: &str) -> findings::Status {
+    place.judgement().details.requests.iter().find(|it| it.name == bound).expect(bound).result
+}
+
+#[test]
+#[ignore = "long: measures a baseline"]
+fn a_live_run_with_several_faults_has_a_result_for_each_bound() {
+    let place = Place::new();
+    let test = "test --nemesis kill@leader,pause@leader --p99-max 2s --throughput-min 30% \
+                --recovery-max 10s --failover-max 10s --fault-length 6s --stores 3 --keys 20 \
+                --rate 40 --concurrency 4 --time 54 --seed 1";
+    place.expect(test, 0);
+    for bound in ["--p99-max", "--throughput-min", "--recovery-max", "--failover-max"] {
+        assert_eq!(result_of(&place, bound), findings::Status::Passed, "{bound}");
+    }
+    assert_eq!(verdict(&place)["liveness"]["service"].as_array().map(Vec::len), Some(2));
+}
+
+#[test]
+#[ignore = "long: measures a baseline"]
+fn a_live_run_ends_before_its_first_fault_if_the_baseline_voids_every_bound() {
+    let place = Place::new();
+    // Noise may use up half of the allowed loss, which leaves none here.
+    let test = "test --nemesis kill@leader --throughput-min 100% --nemesis-interval 15 --stores 3 \
+                --keys 20 --rate 21 --concurrency 4 --time 90 --seed 1";
+    place.expect(test, 2);
+    assert_eq!(result_of(&place, "--throughput-min"), findings::Status::NotTested);
+    assert!(place.judgement().faults().is_empty());
+}
+
 /// Both runs killed the leader. In one, followers waited 13 s before an election.
 #[test]
 fn each_bound_passes_on_an_ordinary_cluster_and_fails_on_a_slow_one() {

@@ -157,6 +157,7 @@ fn correct_rows_are_valid_also_behind_a_lock() {
     let holds = |it: &Assessment| is_tested(it) && mock.unlocked.load(Relaxed) > 0;
     let report = run((&place, &front), "coprocessor", holds, 0);
     assert!(report.counts["coprocessor"] >= mock.altered.load(Relaxed), "{report:?}");
+    assert_eq!(report.paths["coprocessor"].end, judge::observers::PathEnd::Served);
 }
 
 #[test]

@@ -47,7 +47,8 @@ async fn drive<'a>(
         let is_whole = session.settle(worked.counted, (monitor, serves)).await;
         Ok((worked.unhealed, is_whole))
     };
-    let unhealed = observers.follow(observed.boxed()).await?;
+    let mut unhealed = observers.follow(observed.boxed()).await?;
+    unhealed.extend(observers.left_behind());
     let _listeners = observers.finish().await?;
     session.note_ended();
     Ok(unhealed)
@@ -83,15 +84,14 @@ async fn work(
     let phase = Phase { session, monitor: observers.monitor(), events, stop: &stop };
     recording.emit(RunEvent::Work(true));
     let (over, is_over) = oneshot::channel();
-    let (mut worked, clients, (), ended, hits, left) = tokio::join!(
+    let (worked, clients, (), ended, hits, _) = tokio::join!(
         activity.faults(&phase).inspect(|_| _ = over.send(())),
         activity.clients(&phase),
         stage.collect_garbage(recording, &stop),
-        until_over(session, (began, time), is_over, looking.as_ref(), &stopper),
+        until_over(session, observers, (began, time), is_over, looking.as_ref(), &stopper),
         stage.cluster.keep_failpoints(config.target.failpoints(), &stop),
         join_all(readers),
     );
-    worked.unhealed.extend(left.into_iter().flatten());
     clients?;
     session.recording.nemesis_all(hits.iter().flat_map(ModeEffect::events));
     recording.emit(RunEvent::Work(false));
@@ -104,6 +104,7 @@ async fn work(
 /// Stops clients and faults at the end of the time or the script, a violation, a signal or an error.
 async fn until_over(
     session: &Session<'_>,
+    observers: &Observers<'_>,
     (began, time): (Instant, Option<Duration>),
     faults_ended: oneshot::Receiver<()>,
     looking: Option<&FailFast>,
@@ -115,6 +116,10 @@ async fn until_over(
             session.announce(&format!("found a violation ({said}): ending the run early"));
             session.lines(began);
             Ok(Ending::Early(Why::BrokenPromise))
+        }
+        Some(flaw) = observers.futile(session.stage.plan) => {
+            session.announce(&format!("ending the run early, because no bound can be tested: {flaw}"));
+            Ok(Ending::InTime)
         }
         Ok(()) = faults_ended, if time.is_none() => {
             session.lines(began);

@@ -60,6 +60,8 @@ pub(crate) struct Monitor<'a, C> {
     serial: AtomicU64,
     machine: Machine,
     activity: watch::Sender<Activity>,
+    /// The samples so far, while the run waits to check its baseline.
+    baseline: Mutex<Option<::liveness::Series>>,
 }
 
 /// Passes the nemesis's events on, and tells the monitor of them.
@@ -91,6 +93,7 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
             serial: AtomicU64::new(1),
             machine: Machine::new(!config.target.capabilities().virtual_time),
             activity: watch::Sender::default(),
+            baseline: Mutex::default(),
         };
         monitor.record(&Observation::Setup(setup));
         monitor
@@ -115,6 +118,12 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
         let observe =
             async { Ok(futures::future::join(self.probe_regions(), self.time_repairs()).await.0) };
         futures::try_join!(work, observe)
+    }
+
+    /// Says why a stall from this time until now would prove nothing.
+    pub(crate) fn doubt_since(&self, begin_ns: u64) -> Option<String> {
+        let assumed = self.timing().is_assumed.then(|| "the servers' timers are not known".into());
+        self.machine.since(begin_ns).starvation().or(assumed)
     }
 
     fn record(&self, observation: &Observation) {

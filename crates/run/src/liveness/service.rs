@@ -1,7 +1,8 @@
 //! Records the clients' throughput and latency, and the stores' memory, once a second.
 
 use super::{Monitor, locked};
-use ::liveness::{Observation, Sample};
+use ::liveness::{Check, Observation, Sample, Series};
+use plan::Plan;
 use std::time::Duration;
 use targets::{observe::Processes, under_test::UnderTest};
 use tokio::{sync::watch, time::sleep};
@@ -9,6 +10,9 @@ use tokio::{sync::watch, time::sleep};
 const SAMPLE_EVERY: Duration = Duration::from_secs(1);
 /// The memory of an attached store costs it a page of metrics.
 const ASK_EVERY: Duration = Duration::from_secs(10);
+
+/// The baseline is checked this long before the first fault.
+const BEFORE_FAULT_MS: u64 = 200;
 
 impl Monitor<'_, UnderTest> {
     /// Samples until the clients are told to stop, and adds their last requests.
@@ -36,6 +40,23 @@ impl Monitor<'_, UnderTest> {
         *self.recording.service() = None;
     }
 
+    /// Waits until just before the first fault. If the baseline lets no bound be tested, and the
+    /// plan asks for no other check, it records and returns the reason.
+    pub(crate) async fn useless_baseline(&self, plan: &Plan) -> Option<String> {
+        let asks_more = plan.liveness.failover_max_ms.is_some()
+            || plan.change_feed
+            || plan.loses_store()
+            || !plan.read_paths.is_empty();
+        let bounds = locked(&self.setup).service_bounds.filter(|_| !asks_more)?;
+        let first_ms = plan.faults().first()?.begin_ms;
+        *locked(&self.baseline) = Some(Series::default());
+        sleep(Duration::from_millis(first_ms.saturating_sub(BEFORE_FAULT_MS))).await;
+        let series = locked(&self.baseline).take()?;
+        let flaw = bounds.untestable(&series).filter(|_| self.activity.borrow().hurts == 0)?;
+        self.record_unchecked(Check::Throughput, flaw.clone());
+        Some(flaw)
+    }
+
     fn record_sample(&self, until_ns: u64) {
         let mut next = Sample::default();
         next.window_ns.0 = until_ns;
@@ -43,6 +64,7 @@ impl Monitor<'_, UnderTest> {
         (sample.window_ns.1, sample.conditions) =
             (until_ns, self.machine.since(sample.window_ns.0));
         sample.conditions.slow_controls.clear();
+        locked(&self.baseline).iter_mut().for_each(|it| it.add(sample.clone()));
         self.record(&Observation::Service(Box::new(sample)));
     }
 

@@ -24,8 +24,8 @@ use targets::under_test::UnderTest;
 use tokio::sync::watch;
 
 type Step<'a, T = ()> = BoxFuture<'a, Result<T, RunError>>;
-/// Runs alongside the workload's clients, and ends with what it could not undo.
-type Client<'a> = BoxFuture<'a, Vec<String>>;
+/// Runs alongside the workload's clients.
+type Client<'a> = BoxFuture<'a, ()>;
 
 /// The steps of an observer, in their order. After an error or a second signal it is only dropped,
 /// which must end its tasks.
@@ -47,6 +47,11 @@ trait Observer<'a>: Send + Sync {
 
     /// The background work stands still, and is dropped next.
     fn stop(&self) {}
+
+    /// What it changed in the cluster and could not undo, in sentences.
+    fn left_behind(&self) -> Vec<String> {
+        Vec::new()
+    }
 
     /// Completes its evidence.
     fn finish(self: Box<Self>) -> Step<'a> {
@@ -80,15 +85,16 @@ impl<'a> Observers<'a> {
         let liveness = liveness::Liveness::begin(session).await;
         let feed = change_feed::Subscribers::begin(session).await?;
         let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
+        let paths = path_readers::ReadPaths::new(session, monitor.clone());
         // Every later step has this order. Locks must expire by themselves before the feed resolves
         // them, and replicas are compared after the last write.
         Ok(Self { all: Vec::new(), monitor, listeners }
             .with(Some(samples))
             .with(liveness)
             .with(feed)
+            .with(Some(paths))
             .with(inspection)
-            .with(Some(timestamps))
-            .with(Some(path_readers::ReadPaths(session))))
+            .with(Some(timestamps)))
     }
 
     fn with(mut self, observer: Option<impl Observer<'a> + 'a>) -> Self {
@@ -126,6 +132,16 @@ impl<'a> Observers<'a> {
             result = settled => result,
             _ = background => unreachable!("it runs until it is dropped"),
         }
+    }
+
+    /// Returns the reason once it is clear that the run can test none of its bounds.
+    pub async fn futile(&self, plan: &plan::Plan) -> Option<String> {
+        self.monitor()?.useless_baseline(plan).await
+    }
+
+    /// What the observers could not undo, once they have settled.
+    pub fn left_behind(&self) -> Vec<String> {
+        self.all.iter().flat_map(|it| it.left_behind()).collect()
     }
 
     /// Completes the evidence. Returns the listeners, which hear events for as long as they live.

@@ -1,9 +1,10 @@
 //! One client that reads the workload's table through one path, again and again.
 
-use super::{Tally, servers::Cluster};
+use super::{servers::Cluster, tally::Tally};
 use crate::recording::Client;
 use client::{Cause, ClientError, Reply, RequestOutcome};
 use histories::{Answer, Committed, Operation, Seen};
+use judge::observers::PathEnd;
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 use read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
@@ -16,7 +17,7 @@ const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_se
 const READS_PER_LOAD: u64 = 15;
 /// These promise less than a snapshot of values.
 const WEAKER: [ReadOption; 2] = [ReadOption::KeysOnly, ReadOption::ReadCommitted];
-/// PD may still be restarting when the clients stop.
+/// PD may still be restarting if the cluster is unhealthy.
 const CLOSE_WITHIN: Duration = Duration::from_secs(30);
 
 pub(super) struct PathClient {
@@ -25,6 +26,10 @@ pub(super) struct PathClient {
     pub(super) table: Table,
     /// Empty for diagnostics, which return no rows.
     pub(super) vias: Vec<Via>,
+    /// The kinds of read that have succeeded.
+    pub(super) served: Vec<Option<Via>>,
+    /// True if the last failure was no response of a server.
+    pub(super) was_unavailable: bool,
     pub(super) rng: ChaCha8Rng,
     pub(super) tally: Tally,
     /// The timestamp of its last read, on which an incremental backup builds.
@@ -34,33 +39,69 @@ pub(super) struct PathClient {
 impl PathClient {
     /// Blocks until the clients stop. `read` is the transaction that reads every key.
     pub(super) fn run(
-        mut self,
-        mut client: Client,
+        &mut self,
+        client: &mut Client,
         read: &Operation,
         stop: &watch::Receiver<bool>,
-    ) -> Tally {
+    ) {
         self.tally.client = client.id();
-        let is_wanted = || stop.has_changed().is_ok();
-        for turn in (0..u64::MAX).take_while(|_| is_wanted() && !*stop.borrow()) {
+        for turn in (0..u64::MAX).take_while(|_| stop.has_changed().is_ok() && !*stop.borrow()) {
             let began = Instant::now();
             self.cluster.renew_deadline();
             if self.tally.path == ReadPath::MemoryEngine && turn % READS_PER_LOAD == 0 {
                 // Only reads from memory count, so a load may fail.
                 let _ = self.reader.load_into_memory(&mut self.cluster);
             }
-            if let Some(via) = self.vias.choose(&mut self.rng).copied() {
-                client.read_blocking(read.clone(), || self.reply(via));
-            } else if let Err(error) = read_paths::inspect(&mut self.cluster, &self.table, 1) {
-                self.failed(None, &error);
-            } else {
-                self.tally.reads += 1;
+            let via = self.vias.choose(&mut self.rng).copied();
+            if self.attempt(client, read, via) && !self.served.contains(&via) {
+                self.served.push(via);
             }
             let rest = if self.vias.is_empty() { REST.1 } else { began.elapsed() * 2 };
             std::thread::sleep(rest.clamp(REST.0, REST.1));
         }
+    }
+
+    /// Repeats each kind of read that has served until it serves again, for at most `bound`.
+    pub(super) fn read_again(
+        &mut self,
+        client: &mut Client,
+        read: &Operation,
+        bound: Duration,
+    ) -> PathEnd {
+        // A restore takes longer as the log grows.
+        self.cluster.within = bound / 2;
+        for via in self.served.clone() {
+            let began = Instant::now();
+            loop {
+                self.cluster.renew_deadline();
+                if self.attempt(client, read, via) {
+                    break;
+                }
+                if self.cluster.is_abandoned()
+                    || self.cluster.has_lost_server()
+                    || self.tally.first_flaw.is_some()
+                {
+                    return PathEnd::NotRead;
+                }
+                if began.elapsed() > bound {
+                    let error = self.tally.last_error.clone().unwrap_or_default();
+                    let tried_ms = began.elapsed().as_millis() as u64;
+                    let is_unclear = self.was_unavailable && via == Some(Via::LogBackup);
+                    let doubt =
+                        is_unclear.then(|| "the log may be too long to restore in time".into());
+                    return PathEnd::Failed { tried_ms, error, doubt };
+                }
+                std::thread::sleep(REST.1);
+            }
+        }
+        if self.served.is_empty() { PathEnd::NotRead } else { PathEnd::Served }
+    }
+
+    /// Undoes what the reader has set up in the cluster.
+    pub(super) fn close(mut self) -> Tally {
         let until = Instant::now() + CLOSE_WITHIN;
         // A run that is abandoned terminates its cluster.
-        while is_wanted() && Instant::now() < until {
+        while !self.cluster.is_abandoned() && Instant::now() < until {
             self.cluster.renew_deadline();
             self.tally.unclosed = self.reader.close(&mut self.cluster).err();
             if self.tally.unclosed.is_none() {
@@ -69,6 +110,19 @@ impl PathClient {
             self.cluster.pause();
         }
         self.tally
+    }
+
+    /// Makes one read, or without `via` the diagnostic calls. Returns true if it succeeded.
+    fn attempt(&mut self, client: &mut Client, read: &Operation, via: Option<Via>) -> bool {
+        let failures = self.tally.failures;
+        if let Some(via) = via {
+            client.read_blocking(read.clone(), || self.reply(via));
+        } else if let Err(error) = read_paths::inspect(&mut self.cluster, &self.table, 1) {
+            self.failed(None, &error);
+        } else {
+            self.tally.reads += 1;
+        }
+        self.tally.failures == failures
     }
 
     fn reply(&mut self, via: Via) -> Reply {
@@ -110,6 +164,7 @@ impl PathClient {
     }
 
     fn failed(&mut self, via: Option<Via>, error: &Error) {
+        self.was_unavailable = matches!(error, Error::Unavailable(_));
         self.tally.failed(via.map_or("call", Via::name), error);
         self.cluster.pause();
     }

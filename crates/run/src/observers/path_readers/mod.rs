@@ -1,32 +1,133 @@
 //! Clients that read through other paths while the workload writes a table.
 //!
 //! Each read is a read-only transaction of the history, so the checker treats it like any other.
-//! What a history cannot express, such as a wrong checksum, goes into the final report.
+//! What a history cannot express, such as a wrong checksum, goes into the final report. Once the
+//! cluster is healthy again, every path must serve once more.
 
 mod client;
 mod servers;
+mod tally;
 
-use self::{client::PathClient, servers::Cluster};
+use self::{
+    client::PathClient,
+    servers::Cluster,
+    tally::{Tally, report},
+};
 use super::{Client, Observer};
-use crate::{RunError, recording::Recording, session::Session, transaction_features::support};
-use futures::{FutureExt, TryFutureExt};
-use histories::{ClientId, Mode, Operation, Step, Transaction};
-use judge::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, READ_PATHS};
+use crate::{
+    RunError, liveness::Monitor, recording::Recording, session::Session,
+    transaction_features::support,
+};
+use ::liveness::Check;
+use futures::{
+    FutureExt, TryFutureExt,
+    future::{BoxFuture, try_join_all},
+};
+use histories::{Mode, Operation, Step, Transaction};
+use judge::observers::{PathEnd, PathReport, READ_PATHS};
+use nemesis::Verb;
 use plan::read_paths::lacking;
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 use read_paths::{Error, Query, ReadPath, Reader, Table, Via};
 use script::Feature;
-use std::sync::Arc;
-use targets::UnderTestError;
-use tokio::{sync::watch, task::spawn_blocking};
+use std::{
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+use targets::{UnderTestError, under_test::UnderTest};
+use tokio::{
+    sync::{Mutex, watch},
+    task::spawn_blocking,
+};
 
-pub(super) struct ReadPaths<'a>(pub &'a Session<'a>);
+/// TiKV pauses a log backup after retrying a region for about five minutes.
+const LOG_RETRIES_MS: u64 = 240_000;
+
+/// The readers between the end of the workload and their last reads.
+type Stopped = (PathReaders, Vec<(PathClient, crate::recording::Client)>);
+
+pub(super) struct ReadPaths<'a> {
+    session: &'a Session<'a>,
+    monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    stopped: Arc<Mutex<Option<Stopped>>>,
+    unclosed: OnceLock<Vec<String>>,
+}
 
 impl<'a> Observer<'a> for ReadPaths<'a> {
     fn client(&self, stop: watch::Receiver<bool>) -> super::Step<'a, Option<Client<'a>>> {
-        let recording = self.0.recording;
-        PathReaders::begin(self.0).map_ok(|it| Some(it?.run(recording, stop).boxed())).boxed()
+        let (recording, stopped) = (self.session.recording, Arc::clone(&self.stopped));
+        let run = move |readers: PathReaders| async move {
+            let readers = readers.run(recording, stop).await;
+            *stopped.lock().await = readers;
+        };
+        PathReaders::begin(self.session).map_ok(|it| Some(run(it?).boxed())).boxed()
+    }
+
+    fn settled(&self, is_whole: bool) -> BoxFuture<'_, ()> {
+        self.conclude(is_whole).boxed()
+    }
+
+    fn left_behind(&self) -> Vec<String> {
+        self.unclosed.get().cloned().unwrap_or_default()
+    }
+}
+
+impl<'a> ReadPaths<'a> {
+    pub(super) fn new(
+        session: &'a Session<'a>,
+        monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    ) -> Self {
+        Self { session, monitor, stopped: Arc::default(), unclosed: OnceLock::new() }
+    }
+
+    /// Reads through every path again if the cluster is healthy, and records the report. Without the
+    /// report, the run is unknown.
+    async fn conclude(&self, is_whole: bool) {
+        let Some((readers, clients)) = self.stopped.lock().await.take() else { return };
+        let Session { stage, recording, progress, .. } = *self.session;
+        progress.phase("reading through each path again", None);
+        // Like safe-ts, a log backup's checkpoint follows the regions' resolved timestamps.
+        let bound =
+            Duration::from_millis(stage.cluster.timing().await.bound(Check::SafeTs, false).ms);
+        let began_ns = recording.now_ns();
+        let threads = clients.into_iter().map(|(mut it, mut client)| {
+            let read = readers.read.clone();
+            spawn_blocking(move || {
+                if is_whole {
+                    it.tally.end = it.read_again(&mut client, &read, bound);
+                }
+                it.close()
+            })
+        });
+        let Ok(mut tallies) = try_join_all(threads).await else { return };
+        for it in &mut tallies {
+            if let PathEnd::Failed { doubt: doubt @ None, .. } = &mut it.end {
+                *doubt = self.doubt(it.path, began_ns);
+            }
+        }
+        let mut report = report(&tallies);
+        report.paths.extend(readers.lacking);
+        recording.nemesis_all(report.events(READ_PATHS));
+        let unclosed =
+            |it: Tally| Some(format!("cannot stop {}: {}", it.path.name(), it.unclosed?));
+        self.unclosed.get_or_init(|| tallies.into_iter().filter_map(unclosed).collect());
+    }
+
+    /// Says why a path may fail on a correct cluster from this time on.
+    fn doubt(&self, path: ReadPath, since_ns: u64) -> Option<String> {
+        let Some(monitor) = &self.monitor else {
+            return Some("the liveness checks are off".into());
+        };
+        let pauses_log = |it: &nemesis::Fault| {
+            it.length_ms > LOG_RETRIES_MS
+                || matches!(it.action, Verb::DiskFull { .. } | Verb::DiskError(_) | Verb::FlipBit)
+        };
+        let mut faults = self.session.stage.plan.faults().into_iter().map(|it| it.fault);
+        let fatal = faults.find(pauses_log).filter(|_| path == ReadPath::LogBackup);
+        fatal
+            .map(|it| format!("TiKV may have paused the task on purpose under {}", it.name))
+            .or_else(|| monitor.doubt_since(since_ns))
     }
 }
 
@@ -34,17 +135,9 @@ impl<'a> Observer<'a> for ReadPaths<'a> {
 struct PathReaders {
     clients: Vec<PathClient>,
     read: Operation,
+    /// The paths that the build does not have.
+    lacking: Vec<(String, PathReport)>,
     _running: watch::Sender<()>,
-}
-
-/// What one client did.
-struct Tally {
-    path: ReadPath,
-    client: ClientId,
-    reads: u64,
-    first_flaw: Option<String>,
-    last_error: Option<String>,
-    unclosed: Option<Error>,
 }
 
 impl PathReaders {
@@ -82,11 +175,12 @@ impl PathReaders {
         let stores = support(&stage.cluster.builds());
         // Lookups are known to crash a store (`lookup-lock-panic`).
         let has_lookups = stores.has(Feature::IndexLookups) && plan.config.target.is_ours();
-        let mut clients = Vec::new();
+        let (mut clients, mut absent) = (Vec::new(), Vec::new());
         for (number, &path) in (0..).zip(&plan.read_paths) {
             if let Some(feature) = lacking(path, &stores) {
                 let versions = feature.first_versions().join(" or ");
                 progress.line(&format!("not tested: {}, which needs TiKV {versions}", path.name()));
+                absent.push((path.name().into(), PathReport::new(None, PathEnd::Needs(versions))));
                 continue;
             }
             let used = if path == ReadPath::MemoryEngine { ReadPath::Coprocessor } else { path };
@@ -99,6 +193,8 @@ impl PathReaders {
                 rng: ChaCha8Rng::seed_from_u64(plan.config.seed ^ number),
                 tally: Tally::new(path),
                 last_ts: 0,
+                served: Vec::new(),
+                was_unavailable: false,
             });
         }
         if clients.is_empty() {
@@ -108,82 +204,28 @@ impl PathReaders {
         }
         let steps = keys.iter().cloned().map(Step::Read).collect();
         let read = Transaction { mode: Mode::Optimistic, steps, ..Transaction::default() };
-        Ok(Some(Self { clients, _running: running, read: Operation::Transaction(Box::new(read)) }))
+        Ok(Some(Self {
+            clients,
+            lacking: absent,
+            _running: running,
+            read: Operation::Transaction(Box::new(read)),
+        }))
     }
 
-    /// Reads until the clients stop, and records the report. Returns what could not be undone.
-    async fn run(self, recording: &Arc<Recording>, stop: watch::Receiver<bool>) -> Vec<String> {
-        let threads = self.clients.into_iter().map(|it| {
-            let (client, read, stop) = (recording.client(), self.read.clone(), stop.clone());
-            spawn_blocking(move || it.run(client, &read, &stop))
+    /// Reads until the clients stop. Returns `None` if a client panicked.
+    async fn run(
+        mut self,
+        recording: &Arc<Recording>,
+        stop: watch::Receiver<bool>,
+    ) -> Option<Stopped> {
+        let threads = std::mem::take(&mut self.clients).into_iter().map(|mut it| {
+            let (mut client, read, stop) = (recording.client(), self.read.clone(), stop.clone());
+            spawn_blocking(move || {
+                it.run(&mut client, &read, &stop);
+                (it, client)
+            })
         });
-        // Without the report, the run is unknown.
-        let Ok(tallies) = futures::future::try_join_all(threads).await else { return Vec::new() };
-        recording.nemesis_all(report(&tallies).events(READ_PATHS));
-        let unclosed =
-            |it: Tally| Some(format!("cannot stop {}: {}", it.path.name(), it.unclosed?));
-        tallies.into_iter().filter_map(unclosed).collect()
-    }
-}
-
-impl Tally {
-    fn new(path: ReadPath) -> Self {
-        Self { path, client: 0, reads: 0, first_flaw: None, last_error: None, unclosed: None }
-    }
-
-    /// Under faults a store may reject anything, so only wrong data is a finding.
-    fn failed(&mut self, what: &str, error: &Error) {
-        if matches!(error, Error::Wrong(_)) {
-            self.first_flaw
-                .get_or_insert(format!("in a {what} by client {}, {error}", self.client));
-        }
-        self.last_error = Some(error.to_string());
-    }
-}
-
-fn report(tallies: &[Tally]) -> ObserverReport {
-    let (mut report, mut clients) = (ObserverReport::default(), Vec::new());
-    for Tally { path, client, reads, first_flaw, last_error, .. } in tallies {
-        let path = path.name();
-        report.counts.insert(path.into(), *reads);
-        clients.push(format!("client {client} used {path}"));
-        report.findings.extend(first_flaw.clone().map(|flaw| {
-            let name = format!("wrong rows from {path}");
-            ObserverFinding::new(ObserverFindingKind::Violation, &name, flaw, Vec::new())
-        }));
-        if *reads == 0 {
-            let why =
-                last_error.as_ref().map(|it| format!(" (last error: {it})")).unwrap_or_default();
-            report.vacuous = Some(format!("--read-paths {path} served no read{why}"));
-        }
-    }
-    let context = ObserverFindingKind::Context;
-    report.findings.push(ObserverFinding::new(
-        context,
-        "read paths",
-        clients.join(", "),
-        Vec::new(),
-    ));
-    report
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_wrong_data_is_a_violation_and_every_path_must_have_served() {
-        for (reads, error, expected) in [
-            (1, Error::Rejected("busy".into()), (false, false)),
-            (1, Error::Wrong("a row is repeated".into()), (true, false)),
-            (0, Error::unavailable("no response"), (false, true)),
-        ] {
-            let mut tally = Tally { reads, ..Tally::new(ReadPath::Backup) };
-            tally.failed("backup", &error);
-            let report = report(&[tally, Tally { reads: 5, ..Tally::new(ReadPath::Coprocessor) }]);
-            let is_violated =
-                report.findings.iter().any(|it| it.kind == ObserverFindingKind::Violation);
-            assert_eq!((is_violated, report.vacuous.is_some()), expected, "{error}");
-        }
+        let clients = try_join_all(threads).await.ok()?;
+        Some((self, clients))
     }
 }

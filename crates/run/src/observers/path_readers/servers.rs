@@ -5,7 +5,7 @@ use client::DirectTransactions;
 use proto::unreleased::kvrpcpb::LockInfo;
 use read_paths::{Error, Http, Query, Route, Scratch, Server, Servers};
 use std::{collections::BTreeMap, fmt::Display, sync::Arc, time::Duration};
-use targets::under_test::UnderTest;
+use targets::{observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::{
     runtime::Handle,
     sync::watch,
@@ -20,6 +20,8 @@ pub(super) struct Cluster {
     client: Arc<DirectTransactions>,
     runtime: Handle,
     deadline: Instant,
+    /// The time for one read.
+    pub(super) within: Duration,
     /// Closed when the run is abandoned. A timer would then panic, because the runtime shuts down.
     is_running: watch::Receiver<()>,
     id: u64,
@@ -43,6 +45,7 @@ impl Cluster {
             client,
             runtime: Handle::current(),
             deadline: Instant::now() + WITHIN,
+            within: WITHIN,
             is_running: running.subscribe(),
             id,
             http: client::http_client(None).build().map_err(Error::unavailable)?,
@@ -53,7 +56,15 @@ impl Cluster {
     }
 
     pub(super) fn renew_deadline(&mut self) {
-        self.deadline = Instant::now() + WITHIN;
+        self.deadline = Instant::now() + self.within;
+    }
+
+    pub(super) fn is_abandoned(&self) -> bool {
+        self.is_running.has_changed().is_err()
+    }
+
+    pub(super) fn has_lost_server(&self) -> bool {
+        self.target.lost().is_some()
     }
 
     /// Keeps all tables out of the last region. A store panics if it lists that one as in memory.
@@ -86,7 +97,7 @@ impl Cluster {
     }
 
     fn wait<T, E: Display>(&self, work: impl Future<Output = Result<T, E>>) -> Result<T, Error> {
-        let late = || Error::unavailable(format!("no result in {} s", WITHIN.as_secs()));
+        let late = || Error::unavailable(format!("no result in {} s", self.within.as_secs()));
         if Instant::now() > self.deadline {
             return Err(late());
         }
