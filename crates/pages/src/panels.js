@@ -107,11 +107,11 @@ const Panels = (() => {
     function swatch(series) {
       const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
       svg.setAttribute("width", 22); svg.setAttribute("height", 10); svg.setAttribute("aria-hidden", "true");
-      const mark = document.createElementNS(svg.namespaceURI, series.kind === "points" ? "circle" : series.kind === "band" || series.kind === "lane" ? "rect" : "line");
+      const mark = document.createElementNS(svg.namespaceURI, series.kind === "points" ? "circle" : ["band", "lane", "spans"].includes(series.kind) ? "rect" : "line");
       const set = (key, value) => mark.setAttribute(key, value);
       if (series.kind === "points") { set("cx", 11); set("cy", 5); set("r", 3); set("fill", colour(series.tone)); }
-      else if (series.kind === "band" || series.kind === "lane") {
-        set("width", 22); set("height", 10); set("fill", colour(series.tone)); set("fill-opacity", series.kind === "band" ? .3 : 1);
+      else if (["band", "lane", "spans"].includes(series.kind)) {
+        set("width", 22); set("height", 10); set("fill", colour(series.tone)); set("fill-opacity", series.kind === "lane" ? 1 : .3);
       } else {
         set("x2", 22); set("y1", 5); set("y2", 5); set("stroke", colour(series.tone)); set("stroke-width", 2.5);
         const dashed = dash(series); if (dashed !== "solid") set("stroke-dasharray", dashed.join(" "));
@@ -214,6 +214,12 @@ const Panels = (() => {
               return { type: "polygon", shape: echarts.graphic.clipPointsByRect ? { points: echarts.graphic.clipPointsByRect(upper.concat(lower), params.coordSys) } : { points: upper.concat(lower) },
                 style: { fill: tone, opacity: .28 } };
             }) }) });
+        } else if (series.kind === "moments") {
+          made.push({ id, type: "line", ...axes, data: [], markLine: { silent: true, animation: false, symbol: "none", label: { show: false },
+            lineStyle: { color: tone, width: 1.5, type: dash(series) }, data: shown ? series.times.map(at => ({ xAxis: at })) : [] } });
+        } else if (series.kind === "spans") {
+          made.push({ id, type: "line", ...axes, data: [], markArea: { silent: true, animation: false, itemStyle: { color: tone, opacity: .22 },
+            data: shown ? series.times.map(span => span.map(at => ({ xAxis: at }))) : [] } });
         } else if (series.kind === "points") {
           made.push({ id, type: "scatter", ...axes, data: shown ? series.values : [], symbolSize: series.values.length > 2000 ? 3 : 5, large: true, largeThreshold: 2000,
             silent: true, itemStyle: { color: tone, opacity: .55 }, symbol: ["circle", "rect", "triangle", "diamond"][series.tone % 4] });
@@ -302,7 +308,7 @@ const Panels = (() => {
         for (const series of panel.series || []) {
           const found = x === null ? undefined : valueAt(series.values, x, series.kind === "step" ? Infinity : panel.reach || Infinity);
           const value = found && (series.kind === "band" ? short(found[1]) + "–" + short(found[2]) : short(found[1]));
-          series.output.textContent = x === null ? "" : value === undefined ? "–" : value + (panel.unit ? " " + panel.unit : "");
+          series.output.textContent = x === null || series.times ? "" : value === undefined ? "–" : value + (panel.unit ? " " + panel.unit : "");
         }
       }
       if (options.cursor) options.cursor(x, x === null ? "" : clock(x), x === null ? [] : faults.filter(f => f.from <= x && x <= f.to));

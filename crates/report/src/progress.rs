@@ -70,12 +70,12 @@ pub(crate) fn rows(it: &Liveness, judged: &judge::Assessment, extent: Extent) ->
 
 /// The worst times of a run that kept its bounds.
 fn in_short(it: &Liveness) -> Option<EndingRow> {
-    let worst = |name, spread: Option<Spread>, bound: &Bound| {
-        Some(format!("{name} ≤ {} (bound {})", seconds(spread?.worst_ms), seconds(bound.ms)))
+    let worst = |name, spread: Option<Spread>, bound: String| {
+        Some(format!("{name} ≤ {} ({bound})", seconds(spread?.worst_ms)))
     };
     let parts = [
-        worst("failover", it.failover(), &it.failover_bound),
-        worst("recovery", it.recovery(), &it.recovery_bound),
+        worst("failover", it.failover(), failover_bound(it)),
+        worst("recovery", it.recovery(), recovery_bound(it)),
         (it.served_regions > 0).then(|| "healthy at the end".to_owned()),
     ];
     let parts = parts.into_iter().flatten().collect::<Vec<_>>();
@@ -85,12 +85,10 @@ fn in_short(it: &Liveness) -> Option<EndingRow> {
 /// The measured times.
 fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
     let is_real = !judged.versions().is_empty();
-    let row = |label, spread: Spread, noun, bound: &Bound| {
-        let [median, worst, bound] = [spread.median_ms, spread.worst_ms, bound.ms].map(seconds);
-        let text = format!(
-            "median {median}, worst {worst}, bound {bound} · {}",
-            counted(spread.count, noun)
-        );
+    let row = |label, spread: Spread, noun, bound: String| {
+        let [median, worst] = [spread.median_ms, spread.worst_ms].map(seconds);
+        let text =
+            format!("median {median}, worst {worst}, {bound} · {}", counted(spread.count, noun));
         EndingRow::prose(label, text)
     };
     // This recovery is not that of `--recovery-max`.
@@ -98,9 +96,9 @@ fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
     let mut rows =
         Vec::from_iter(is_real.then(|| EndingRow::prose("timers", it.timing.describe())));
     rows.extend(
-        it.failover().map(|spread| row("failover", spread, "election", &it.failover_bound)),
+        it.failover().map(|spread| row("failover", spread, "election", failover_bound(it))),
     );
-    rows.extend(it.recovery().map(|spread| row(label, spread, "healed fault", &it.recovery_bound)));
+    rows.extend(it.recovery().map(|spread| row(label, spread, "healed fault", recovery_bound(it))));
     let passed = it.passed.iter().map(|(check, ms)| match (check, ms) {
         (liveness::Check::Busy, ..1_000) => "no busy store".to_owned(),
         (_, ..1_000) => check.name().to_owned(),
@@ -113,6 +111,22 @@ fn times(it: &Liveness, judged: &judge::Assessment) -> Vec<EndingRow> {
         rows.push(EndingRow::prose("at end", text));
     }
     rows
+}
+
+/// The bound that applied to the slowest failover.
+fn failover_bound(it: &Liveness) -> String {
+    let slowest = it.faults.iter().max_by_key(|it| it.failover_ms);
+    match slowest.and_then(|fault| it.failover_bound_ms(fault)) {
+        Some(ms) => format!("bound {}", seconds(ms)),
+        None => "no bound".into(),
+    }
+}
+
+/// A recovery may take longer than its bound while it makes progress.
+fn recovery_bound(it: &Liveness) -> String {
+    let ms = it.recovery_bound.ms;
+    let is_longer = it.recovery().is_some_and(|it| it.worst_ms > ms);
+    format!("bound {}{}", seconds(ms), if is_longer { " without progress" } else { "" })
 }
 
 fn derived(bound: &Bound) -> String {

@@ -5,7 +5,7 @@ use crate::{
     frame::{EndingRow, JOINT},
 };
 use judge::Assessment;
-use liveness::{FaultService, Level, Liveness, seconds};
+use liveness::{FaultService, Level, Liveness, Relapses, seconds};
 
 /// The summary of a run with bounds shows this many faults.
 const SHOWN_MAX: usize = 6;
@@ -43,9 +43,10 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
     let phases = |all: [Option<String>; 3]| {
         all.map(|it| it.unwrap_or("–".into())).join(&format!("{JOINT}→{JOINT}"))
     };
-    let line = |figure: fn(Level) -> Option<String>, back_ms| {
+    let line = |figure: fn(Level) -> Option<String>, back_ms, relapses: Option<Relapses>| {
         let levels = [it.before, it.during, it.after];
         let back = match back_ms {
+            Some(ms) if relapses.is_some() => format!("stable after {}", seconds(ms)),
             Some(0) => "held".into(),
             Some(ms) if ms + 1_000 >= it.during.length_ms && it.during.length_ms > 1_000 => {
                 format!("back after {}, once healed", seconds(ms))
@@ -55,7 +56,11 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
             None if it.after.length_ms < 5_000 => "under 5 s observed after healing".into(),
             None => "no stable recovery seen".into(),
         };
-        format!("{}, {back}", phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0))))
+        let first = relapses.map(|it| it.describe() + ", ").unwrap_or_default();
+        format!(
+            "{}, {first}{back}",
+            phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0)))
+        )
     };
     let p99 = |it: Level| match it.p99_us {
         0 => None,
@@ -66,8 +71,12 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
     let memory =
         memory.map(|(id, mib)| format!("store-{id}{JOINT}{}", phases(mib.map(|it| it.map(count)))));
     [
-        line(|it| Some(count(it.per_s().round() as u64)), it.throughput_back_ms),
-        line(p99, it.p99_back_ms),
+        line(
+            |it| Some(count(it.per_s().round() as u64)),
+            it.throughput_back_ms,
+            it.throughput_relapses,
+        ),
+        line(p99, it.p99_back_ms, it.p99_relapses),
         memory.collect::<Vec<_>>().join(", "),
     ]
 }

@@ -150,7 +150,7 @@ impl Shown {
         drawn.extend(Chances::read(run).as_ref().map(panels::chances));
         drawn.push(panels::throughput(facts));
         drawn.push(panels::latency(facts));
-        drawn.extend(panels::service(&facts.service));
+        drawn.extend(panels::service(&facts.service, judged.details.liveness.as_ref()));
         let (processes, idle) = panels::processes(facts, &stores);
         let (of_cluster, unchanged) = cluster_panels::panels(&samples);
         drawn.extend(processes);

@@ -1,8 +1,9 @@
 //! The times to failover and to full recovery of each fault, plotted below their bounds.
 
-use liveness::{Bound, FaultService, FaultTimes, Liveness, seconds};
+use liveness::{FaultService, FaultTimes, Liveness, seconds};
 use maud::{Markup, html};
 use pages::parts::{self, TableColumn};
+use std::collections::BTreeSet;
 
 const ROWS_MAX: usize = 200;
 const WIDTH: f64 = 900.0;
@@ -15,10 +16,13 @@ const BOTTOM: f64 = 22.0;
 const SHORTEST_MS: f64 = 100.0;
 
 pub fn html(it: &Liveness, ended_ns: u64) -> Markup {
-    let plot = |title, time, bound| plot(title, &it.faults, time, (bound, ended_ns));
+    let failovers =
+        it.faults.iter().filter_map(|of| Some((of, of.failover_ms?, it.failover_bound_ms(of))));
+    let recoveries =
+        it.faults.iter().filter_map(|of| Some((of, of.recovery_ms?, Some(it.recovery_bound.ms))));
     let plots = [
-        plot("Time to failover", |it| it.failover_ms, &it.failover_bound),
-        plot("Time to full recovery", |it| it.recovery_ms, &it.recovery_bound),
+        plot("Time to failover", &failovers.collect::<Vec<_>>(), ended_ns),
+        plot("Time to full recovery", &recoveries.collect::<Vec<_>>(), ended_ns),
     ];
     html! { @if plots.iter().any(Option::is_some) {
         h2 { "Failover and recovery" }
@@ -43,15 +47,10 @@ fn service(faults: &[FaultService]) -> Markup {
     } }
 }
 
-fn plot(
-    title: &str,
-    faults: &[FaultTimes],
-    time: fn(&FaultTimes) -> Option<u64>,
-    (bound, ended_ns): (&Bound, u64),
-) -> Option<Markup> {
-    let points: Vec<(&FaultTimes, u64)> =
-        faults.iter().filter_map(|it| Some((it, time(it)?))).collect();
-    let longest_ms = points.iter().map(|(_, ms)| *ms).max()?.max(bound.ms).max(1_000);
+/// Each point is a fault with its time, and the bound that applied to it.
+fn plot(title: &str, points: &[(&FaultTimes, u64, Option<u64>)], ended_ns: u64) -> Option<Markup> {
+    let bounds: BTreeSet<u64> = points.iter().filter_map(|it| it.2).collect();
+    let longest_ms = points.iter().map(|it| it.1).chain(bounds.last().copied()).max()?.max(1_000);
     let decades = |ms: u64| (ms as f64 / SHORTEST_MS).max(1.0).log10();
     let y = |ms| {
         (HEIGHT - BOTTOM - (HEIGHT - BOTTOM - TOP - 8.0) * decades(ms) / decades(longest_ms))
@@ -70,13 +69,15 @@ fn plot(
                 path d=(line(ms)) stroke="var(--dim)" opacity="0.3" {}
                 text x=(LEFT - 8.0) y=(y(ms) + 4.0) text-anchor="end" fill="var(--dim)" { (seconds(ms)) }
             }
-            path d=(line(bound.ms)) stroke="var(--bad)" stroke-dasharray="5 4" {}
-            text x=(WIDTH) y=(y(bound.ms) - 5.0) text-anchor="end" fill="var(--bad)" { "bound " (seconds(bound.ms)) }
+            @for (ms, place) in bounds.into_iter().zip(0..) {
+                path d=(line(ms)) stroke="var(--bad)" stroke-dasharray="5 4" {}
+                text x=(WIDTH - 100.0 * f64::from(place)) y=(y(ms) - 5.0) text-anchor="end" fill="var(--bad)" { "bound " (seconds(ms)) }
+            }
             text x=(LEFT) y=(HEIGHT - 2.0) fill="var(--dim)" { "0 s" }
             text x=(WIDTH) y=(HEIGHT - 2.0) text-anchor="end" fill="var(--dim)" { (seconds(ended_ns / 1_000_000)) }
-            @for (fault, ms) in points {
-                circle cx=(x(fault.begin_ns)) cy=(y(ms)) r="4" fill=(if ms > bound.ms { "var(--bad)" } else { "var(--ink)" }) {
-                    title { "fault " (fault.fault) ", " (fault.name) ": " (seconds(ms)) }
+            @for (fault, ms, bound) in points.iter().copied() {
+                circle cx=(x(fault.begin_ns)) cy=(y(ms)) r="4" fill=(if bound.is_some_and(|it| ms > it) { "var(--bad)" } else { "var(--ink)" }) {
+                    title { "fault " (fault.fault) ", " (fault.name) ": " (seconds(ms)) @if let Some(ms) = bound { ", bound " (seconds(ms)) } }
                 }
             }
         }
