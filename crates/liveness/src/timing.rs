@@ -302,25 +302,8 @@ pub fn seconds(ms: u64) -> String {
 }
 
 /// Parses a duration of TiKV or PD, such as `1m30s`.
-fn duration_ms(mut text: &str) -> Option<u64> {
-    let mut total = 0.0;
-    while !text.is_empty() {
-        let (number, rest) = text.split_at(text.find(char::is_alphabetic)?);
-        let (unit, rest) =
-            rest.split_at(rest.find(|it: char| it.is_ascii_digit()).unwrap_or(rest.len()));
-        let unit_ms = match unit {
-            "d" => 86_400e3,
-            "h" => 3_600e3,
-            "m" => 60e3,
-            "s" => 1e3,
-            "ms" => 1.0,
-            "us" | "µs" | "ns" => 0.0,
-            _ => return None,
-        };
-        total += number.parse::<f64>().ok()? * unit_ms;
-        text = rest;
-    }
-    Some((total as u64).min(TIMER_MS_MAX))
+fn duration_ms(text: &str) -> Option<u64> {
+    Some((units::duration(text)?.as_millis() as u64).min(TIMER_MS_MAX))
 }
 
 #[cfg(test)]

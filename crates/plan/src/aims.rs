@@ -81,7 +81,8 @@ impl Plan {
         servers(&self.config.cluster, self.zones)
     }
 
-    /// Warnings of aimed faults that an edit of the schedule has lost or resized.
+    /// Warnings of aimed faults that an edit of the schedule has lost or resized, or whose size is
+    /// easily misread.
     pub(crate) fn aim_warnings(&self) -> Vec<String> {
         let faults = self.faults();
         let warning = |spec: FaultSpec| {
@@ -96,7 +97,15 @@ impl Plan {
                 None
             }
         };
-        self.named_faults().into_iter().filter(FaultSpec::is_aimed).filter_map(warning).collect()
+        let mild = |spec: FaultSpec| {
+            let Verb::CpuPressure { percent: kept @ 51.. } = spec.fault.action else { return None };
+            let (name, rest) = (spec.name, 100 - kept);
+            Some(format!(
+                "{name} leaves the store {kept}% of its CPU time; ={rest}% takes that much"
+            ))
+        };
+        let aimed = self.named_faults().into_iter().filter(FaultSpec::is_aimed);
+        aimed.filter_map(|it| warning(it).or_else(|| mild(it))).collect()
     }
 
     /// What the configured names stand for.

@@ -1,16 +1,18 @@
 //! The sizes that users write, and their limits.
 
 use super::Verb;
+use units::PERCENT;
 
 /// The longest delay, and the largest jump of a clock.
 const DELAY_MS_MAX: u64 = 60_000;
 const JUMP_MS_MAX: u64 = 24 * 3_600_000;
+const NS_PER_MS: u64 = 1_000_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Size {
     Ms(i64),
     Times(u64),
-    Percent(u64),
+    PerMille(u64),
     KiB(u64),
 }
 
@@ -21,38 +23,51 @@ impl Size {
         text: &str,
     ) -> Result<Self, String> {
         if sizes.is_empty() {
-            return Err(format!("{name} takes no size; --pause-ms-max sets its length"));
+            let length = if units::duration(text).is_some() { text } else { "10s" };
+            return Err(format!(
+                "{name} takes no size; for its length, use --fault-length {length}"
+            ));
         }
-        let kind = |text: &str| Self::parse(text).as_ref().map(std::mem::discriminant);
-        let size = Self::parse(text).filter(|_| sizes.iter().any(|it| kind(it) == kind(text)));
-        let examples = sizes.join(" or ");
-        let size = size.ok_or_else(|| format!("{name} takes a whole size such as {examples}"))?;
-        let (number, range, words) = match size {
-            Self::Ms(ms) if matches!(action, Verb::ClockJump { .. }) => {
-                (ms.unsigned_abs(), 1..=JUMP_MS_MAX, "1ms to 24h, forward or back")
-            }
-            Self::Ms(ms) => (ms.max(0).unsigned_abs(), 1..=DELAY_MS_MAX, "1ms to 60s"),
-            Self::Times(times) => (times, 2..=10_000, "2x to 10000x"),
-            Self::Percent(percent) => (percent, 1..=99, "1% to 99%"),
-            Self::KiB(kib) => (kib, 1..=1 << 20, "1KiB to 1024MiB per second"),
-        };
-        range.contains(&number).then_some(size).ok_or_else(|| format!("its size must be {words}"))
+        // The text becomes part of the fault's name.
+        let is_readable = !units::is_bare(text) && !text.contains(char::is_control);
+        let size = Self::parse(action, text).filter(|_| is_readable);
+        let size =
+            size.ok_or_else(|| format!("{name} takes a size such as {}", sizes.join(" or ")))?;
+        size.map_err(|limits| format!("its size must be {limits}"))
     }
 
-    fn parse(text: &str) -> Option<Self> {
-        let (number, unit) = text.split_at(text.find(|it: char| it.is_alphabetic() || it == '%')?);
-        let number = i64::from(number.parse::<i32>().ok()?);
-        let positive = number.max(0).unsigned_abs();
-        Some(match unit {
-            "ms" => Self::Ms(number),
-            "s" => Self::Ms(number * 1_000),
-            "m" => Self::Ms(number * 60_000),
-            "h" => Self::Ms(number * 3_600_000),
-            "x" => Self::Times(positive),
-            "%" => Self::Percent(positive),
-            "KiB" | "KiB/s" => Self::KiB(positive),
-            "MiB" | "MiB/s" => Self::KiB(positive << 10),
-            _ => return None,
+    /// Returns `None` for another kind of size, and the limits for a value outside them. The action
+    /// decides whether `1m` is a minute or a MiB.
+    fn parse(action: Verb, text: &str) -> Option<Result<Self, &'static str>> {
+        let (negative, unsigned) = text.strip_prefix('-').map_or((false, text), |it| (true, it));
+        let ns = || units::duration(unsigned).map(|it| it.as_nanos() as u64);
+        let steps = |value: u64, step: u64, most: u64| {
+            Some(value / step).filter(|it| value.is_multiple_of(step) && (1..=most).contains(it))
+        };
+        Some(match action {
+            Verb::CpuPressure { .. } => steps(units::share_ppm(text)?, PERCENT, 99)
+                .map(|percent| Self::PerMille(percent * 10))
+                .ok_or("1% to 99%, in steps of 1%: the CPU time that the store keeps"),
+            Verb::Loss { .. } => steps(units::share_ppm(text)?, PERCENT / 10, 990)
+                .map(Self::PerMille)
+                .ok_or("0.1% to 99%, in steps of 0.1%"),
+            Verb::SlowNetwork { .. } => {
+                // `Mb/s` usually means bits.
+                let size = text.strip_suffix("/s").filter(|it| !it.ends_with('b')).unwrap_or(text);
+                let kib = steps(units::size_bytes(size)? >> 10, 1, 1 << 20);
+                kib.map(Self::KiB).ok_or("1KiB to 1024MiB per second")
+            }
+            Verb::SlowDisk { .. } if let Some(times) = text.strip_suffix('x') => {
+                let times = times.trim().parse().ok().filter(|it| (2..=10_000).contains(it));
+                times.map(Self::Times).ok_or("2x to 10000x, in steps of 1x")
+            }
+            Verb::ClockJump { .. } => steps(ns()?, NS_PER_MS, JUMP_MS_MAX)
+                .map(|ms| Self::Ms(if negative { -ms.cast_signed() } else { ms.cast_signed() }))
+                .ok_or("1ms to 24h, forward or back, in steps of 1ms"),
+            _ => steps(ns()?, NS_PER_MS, DELAY_MS_MAX)
+                .filter(|_| !negative)
+                .map(|ms| Self::Ms(ms.cast_signed()))
+                .ok_or("1ms to 60s, in steps of 1ms"),
         })
     }
 }

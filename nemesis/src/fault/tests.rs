@@ -48,7 +48,14 @@ fn what_cannot_work_is_rejected_with_what_can() {
         ("kill@zone-\u{1b}", "the victims are leader,"),
         ("kill@leader/pd", "on a link are partition, delay, loss, slow-network"),
         ("freeze@pd-leader", "on PD are pause, kill, partition"),
-        ("kill@leader=5s", "takes no size"),
+        ("kill@leader=5s", "takes no size; for its length, use --fault-length 5s"),
+        ("loss@leader=0.05%", "steps of 0.1%"),
+        ("loss@leader=0.5", "such as 5%"),
+        ("cpu-pressure@leader=1.5%", "that the store keeps"),
+        ("delay@leader=1500us", "steps of 1ms"),
+        ("delay@leader=5\nms", "such as 50ms"),
+        ("slow-network@leader=8Mb/s", "such as 64KiB"),
+        ("slow-network@leader=4096", "such as 64KiB"),
         ("delay@leader=50", "such as 50ms"),
         ("slow-disk@leader=5%", "such as 50ms or 10x"),
         ("delay@leader=-5ms", "1ms to 60s"),
@@ -131,5 +138,25 @@ fn a_name_and_its_aimed_form_give_the_same_faults() {
         ("kill-zone", "kill@zone"),
     ] {
         assert!(values(name).eq(values(aimed)), "{name}");
+    }
+}
+
+#[test]
+fn sizes_are_written_as_in_tikv_and_pd() {
+    let loss = |lost| Verb::Loss { lost, twice: 0, late: 0, late_ms_max: 0 };
+    for (action, sizes, expected) in [
+        ("delay", "1500ms,1.5s,1s500ms,+1500ms", Verb::Delay { ms: 1_500 }),
+        ("slow-disk", "2ms,2000us,2 ms", Verb::DiskDelay { ms: 2 }),
+        ("slow-disk", "10x,+10x", Verb::SlowDisk { times: 10 }),
+        ("clock-jump", "-90s,-1m30s,-1.5m", Verb::ClockJump { ms: -90_000 }),
+        ("clock-jump", "24h,1d", Verb::ClockJump { ms: 86_400_000 }),
+        ("loss", "0.5%,.5 %", loss(5)),
+        ("loss", "5%", loss(50)),
+        ("cpu-pressure", "10%,10.0%", Verb::CpuPressure { percent: 10 }),
+        ("slow-network", "1MiB,1024KiB/s,1MB,1 MB/s,1m", Verb::SlowNetwork { kib_per_s: 1_024 }),
+    ] {
+        for name in sizes.split(',').map(|size| format!("{action}@leader={size}")) {
+            assert_eq!(Fault::named(&name).map(|it| it.action), Some(expected), "{name}");
+        }
     }
 }

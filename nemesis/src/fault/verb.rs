@@ -137,12 +137,12 @@ impl Verb {
 
     pub(crate) fn with_size(self, size: Option<Size>) -> Self {
         match (self, size) {
-            (Self::CpuPressure { .. }, Some(Size::Percent(percent))) => {
-                Self::CpuPressure { percent }
+            (Self::CpuPressure { .. }, Some(Size::PerMille(share))) => {
+                Self::CpuPressure { percent: share / 10 }
             }
             (Self::Delay { .. }, Some(Size::Ms(ms))) => Self::Delay { ms: ms as u64 },
-            (Self::Loss { late_ms_max, .. }, Some(Size::Percent(percent))) => {
-                Self::Loss { lost: percent as u32 * 10, twice: 0, late: 0, late_ms_max }
+            (Self::Loss { late_ms_max, .. }, Some(Size::PerMille(share))) => {
+                Self::Loss { lost: share as u32, twice: 0, late: 0, late_ms_max }
             }
             (Self::SlowNetwork { .. }, Some(Size::KiB(kib_per_s))) => {
                 Self::SlowNetwork { kib_per_s }

@@ -93,6 +93,9 @@ fn an_aimed_fault_joins_a_mix_and_a_simulation() {
 fn the_size_in_the_schedule_counts_and_a_name_with_another_gets_a_warning() {
     for (name, field, expected) in [
         ("delay@leader=50ms", "delay_ms_max", Verb::Delay { ms: 7 }),
+        ("cpu-pressure@leader=10%", "percent", Verb::CpuPressure { percent: 7 }),
+        ("slow-network@leader=1MB", "kib_per_s", Verb::SlowNetwork { kib_per_s: 7 }),
+        ("clock-jump@leader=-5s", "wall_offset_ms", Verb::ClockJump { ms: 7 }),
         ("slow-disk@leader=50ms", "times", Verb::SlowDisk { times: 7 }),
     ] {
         let drawn = on(TargetConfig::Embedded, name);
@@ -112,4 +115,10 @@ fn an_aim_that_an_edit_has_detached_gets_a_warning() {
     plan.schedule.truncate(1);
     plan.schedule[0].draw ^= 1;
     assert!(stored(&plan).aim_warnings()[0].starts_with("no fault has a draw"));
+}
+
+#[test]
+fn mild_cpu_pressure_gets_a_warning() {
+    let warnings = on(TargetConfig::Embedded, "cpu-pressure@leader=90%").aim_warnings();
+    assert!(warnings[0].ends_with("=10% takes that much"), "{warnings:?}");
 }

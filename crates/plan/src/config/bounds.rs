@@ -106,6 +106,14 @@ pub fn command_line(matches: &ArgMatches) -> Result<(), PlanError> {
                 flag(&name, value)?;
             }
         }
+        // A value with a unit.
+        if let Ok(Some(value)) = matches.try_get_one::<u64>(id.as_str()) {
+            flag(&name, *value)?;
+        } else if let Ok(Some(value)) = matches.try_get_one::<u32>(id.as_str()) {
+            flag(&name, *value)?;
+        } else if let Ok(Some(value)) = matches.try_get_one::<usize>(id.as_str()) {
+            flag(&name, *value as u64)?;
+        }
     }
     matches.subcommand().map_or(Ok(()), |(_, matches)| command_line(matches))
 }
