@@ -45,7 +45,27 @@ pub fn tikv_with(
         settings.push(("storage.enable-ttl", true.into()));
     }
     settings.extend(region_split_size.map(|size| ("coprocessor.region-split-size", size.into())));
+    settings.retain(|own| !given.iter().any(|it| excludes(it, own)));
     file(settings, given)
+}
+
+/// Returns true if the user's setting needs TiKV's default in place of one of the tester's.
+fn excludes(given: &ServerSetting, (key, own): &Setting) -> bool {
+    let number = |it: &Value| match it {
+        Value::String(size) => units::size_bytes(size),
+        other => u64::try_from(other.as_integer()?).ok(),
+    };
+    let numbers = || number(&given.value()).zip(number(own));
+    match (*key, given.key()) {
+        // The limit must cover both, and TiKV derives its own from them.
+        ("memory-usage-limit", "storage.block-cache.capacity" | "rocksdb.write-buffer-limit") => {
+            numbers().is_none_or(|(size, limit)| size > limit / 2)
+        }
+        ("raftstore.merge-max-log-gap", "raftstore.raft-log-gc-count-limit") => {
+            numbers().is_some_and(|(count, gap)| count <= gap)
+        }
+        _ => false,
+    }
 }
 
 /// PD's configuration file.
@@ -148,7 +168,12 @@ fn insert(table: &mut Table, key: &str, value: Value) {
         _ => Table::new(),
     };
     for (key, value) in settings {
-        insert(&mut section, &key, value);
+        // A dot in a label's name begins no section.
+        if name == "labels" {
+            section.insert(key, value);
+        } else {
+            insert(&mut section, &key, value);
+        }
     }
     table.insert(name.to_owned(), section.into());
 }
@@ -187,6 +212,31 @@ mod tests {
         assert_eq!(file["raftstore"]["raft-heartbeat-ticks"].as_integer(), Some(2));
         assert_eq!(file["storage"]["block-cache"]["num-shard-bits"].as_integer(), Some(2));
         assert_eq!(file["storage"]["block-cache"]["capacity"].as_str(), Some("64MB"));
+    }
+
+    fn with(setting: &str) -> Table {
+        parsed(&tikv(&ClusterShape::default(), None, &[&setting.parse().expect(setting)]))
+    }
+
+    #[test]
+    fn a_label_keeps_its_dots() {
+        for text in
+            ["server.labels.a.io/b=c", "server.labels.'a.io/b'=c", "server.labels={'a.io/b'='c'}"]
+        {
+            assert_eq!(with(text)["server"]["labels"]["a.io/b"].as_str(), Some("c"), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_testers_limits_give_way_to_settings_that_they_would_invalidate() {
+        for (setting, own, is_kept) in [
+            ("storage.block-cache.capacity=2 GB", "memory-usage-limit", false),
+            ("storage.block-cache.capacity=8MB", "memory-usage-limit", true),
+            ("raftstore.raft-log-gc-count-limit=1000", "merge-max-log-gap", false),
+            ("raftstore.raft-log-gc-count-limit=1001", "merge-max-log-gap", true),
+        ] {
+            assert_eq!(with(setting).to_string().contains(own), is_kept, "{setting}");
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! In: `[WHO:]KEY=VALUE` from a flag or a plan, or a server's configuration file. Out: a
 //! [`ServerSetting`], or the reason why there can be none. A plan may come from someone else, so no
 //! setting can name a path, an address or a command: keys for those are reserved, and text values
-//! must be plain words whatever their key. Whether a key exists is for the server to say.
+//! must be plain words, quantities or labels. Whether a key exists is for the server to say.
 
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
@@ -53,6 +53,16 @@ const RESERVED_ENDINGS: [&str; 14] = [
     "endpoints",
     "metric-storage",
     "command",
+];
+
+/// The sections whose keys are the names of labels, which may contain dots.
+const LABEL_SECTIONS: [&str; 2] = ["server.labels.", "labels."];
+/// Beginnings of PD's keys whose values are the names or values of labels.
+const ABOUT_LABELS: [&str; 4] = [
+    "replication.location-labels",
+    "replication.isolation-level",
+    "replication-mode.dr-auto-sync.",
+    "label-property.",
 ];
 
 /// The servers that a setting applies to.
@@ -118,6 +128,19 @@ impl ServerSetting {
         Ok((settings, left_out))
     }
 
+    /// Returns the dotted key and the value of each setting in a file, unchecked.
+    pub fn entries(file: &Table) -> Vec<(String, &Value)> {
+        leaves("", file)
+    }
+
+    /// Splits `[WHO:]KEY=VALUE` into its unchecked parts.
+    pub fn split(text: &str) -> Result<(Servers, String, Value), SettingError> {
+        let (servers, rest) = Servers::split(text);
+        let (key, value) = rest.split_once('=').ok_or(SettingError::Form)?;
+        // TOML needs quotes around a label's name that has dots.
+        Ok((servers, key.trim().replace(['"', '\''], ""), parse_value(value.trim())))
+    }
+
     /// Returns the servers that it applies to.
     pub fn servers(&self) -> Servers {
         self.servers
@@ -167,8 +190,24 @@ fn is_word(text: &str) -> bool {
     text.chars().all(|it| it.is_ascii_alphanumeric() || matches!(it, '-' | '_'))
 }
 
+/// Returns true if TiKV and PD allow these characters in a label.
+fn is_label_text(text: &str) -> bool {
+    text.strip_prefix('$').unwrap_or(text).split(['.', '/']).all(is_word)
+}
+
+/// Returns true for a size, a duration, a share, or a time of day such as `03:00 +0800`.
+fn is_quantity(key: &str, text: &str) -> bool {
+    let is_of_time = |it: char| it.is_ascii_digit() || ": +-".contains(it);
+    !text.contains(|it: char| it != ' ' && it.is_whitespace())
+        && (units::size_bytes(text).or(units::share_ppm(text)).is_some()
+            || units::duration(text).is_some()
+            || key.ends_with("-times") && text.chars().all(is_of_time))
+}
+
 fn check(key: &str, value: &Value) -> Result<(), SettingError> {
-    if key.split('.').any(|name| name.is_empty() || !is_word(name)) {
+    let label = LABEL_SECTIONS.iter().find_map(|section| key.strip_prefix(section));
+    let is_name = label.map_or_else(|| key.split('.').all(is_word), is_label_text);
+    if !is_name || key.split('.').any(str::is_empty) {
         return Err(SettingError::Form);
     }
     // PD matches keys without regard to case.
@@ -177,7 +216,7 @@ fn check(key: &str, value: &Value) -> Result<(), SettingError> {
         return Err(SettingError::SetByFlag(key.to_owned(), flag));
     }
     let begins = |names: &[&str]| names.iter().any(|name| plain.starts_with(name));
-    let is_label = plain.starts_with("server.labels.") || plain.starts_with("labels.");
+    let is_label = begins(&LABEL_SECTIONS) || begins(&ABOUT_LABELS);
     // A number is no address, as in `forward-max-connections-per-address`.
     let may_name = !is_label && !value.is_integer();
     if begins(&RESERVED_BEGINNINGS) && !begins(&NOT_RESERVED)
@@ -189,9 +228,12 @@ fn check(key: &str, value: &Value) -> Result<(), SettingError> {
         Value::Array(items) => items.iter().try_for_each(|item| check(key, item)),
         Value::Table(table) => leaves(key, table).into_iter().try_for_each(|it| check(&it.0, it.1)),
         Value::String(text) => {
-            // A dot is a decimal point, as in 1.5GB, or part of a label.
-            let dots = is_label || text.starts_with(|it: char| it.is_ascii_digit());
-            let is_plain = if dots { text.split('.').all(is_word) } else { is_word(text) };
+            let is_version =
+                text.starts_with(|it: char| it.is_ascii_digit()) && text.split('.').all(is_word);
+            let is_plain = is_word(text)
+                || is_version
+                || is_quantity(&plain, text)
+                || is_label && is_label_text(text);
             is_plain.then_some(()).ok_or_else(|| SettingError::Value(key.to_owned()))
         }
         Value::Integer(_) | Value::Float(_) | Value::Boolean(_) => Ok(()),
@@ -203,9 +245,8 @@ impl FromStr for ServerSetting {
     type Err = SettingError;
 
     fn from_str(text: &str) -> Result<Self, SettingError> {
-        let (servers, rest) = Servers::split(text);
-        let (key, value) = rest.split_once('=').ok_or(SettingError::Form)?;
-        Self::new(servers, key.trim(), &parse_value(value.trim()))
+        let (servers, key, value) = Self::split(text)?;
+        Self::new(servers, &key, &value)
     }
 }
 
@@ -248,6 +289,13 @@ mod tests {
             ("2:raftstore.raft-base-tick-interval=1s", Servers::Store(2), "1s".into()),
             ("pd:schedule.enable-joint-consensus=false", Servers::Pd, false.into()),
             ("server.forward-max-connections-per-address=2", Servers::Stores, 2.into()),
+            ("storage.block-cache.capacity=512 MiB", Servers::Stores, "512 MiB".into()),
+            ("storage.block-cache.capacity=45%", Servers::Stores, "45%".into()),
+            ("raftstore.snap-gc-timeout=1h 30m", Servers::Stores, "1h 30m".into()),
+            ("a.start-times=[\"03:00 +0800\"]", Servers::Stores, vec!["03:00 +0800"].into()),
+            ("server.labels.k8s.io/zone=eu/a", Servers::Stores, "eu/a".into()),
+            ("server.labels.$mode=a", Servers::Stores, "a".into()),
+            ("pd:replication.isolation-level=k8s.io/zone", Servers::Pd, "k8s.io/zone".into()),
             ("gc.ratio-threshold=0.9", Servers::Stores, 0.9.into()),
             ("memory-usage-limit=1.5GB", Servers::Stores, "1.5GB".into()),
             ("server.labels.rack=\"7\"", Servers::Stores, "7".into()),
@@ -286,8 +334,18 @@ mod tests {
             let error = text.parse::<ServerSetting>().expect_err(text);
             assert!(matches!(error, SettingError::Reserved(_)), "{text}: {error}");
         }
-        for value in ["/tmp/x", "..", "a.toml", "a:1", "a b", "[\"1/x\"]", "1\nb = 2", "\u{1b}[2J"]
-        {
+        for value in [
+            "/tmp/x",
+            "..",
+            "a.toml",
+            "a:1",
+            "a b",
+            "1\u{a0}GB",
+            "1\nGB",
+            "[\"1/x\"]",
+            "1\nb = 2",
+            "\u{1b}[2J",
+        ] {
             let error = format!("future.key={value}").parse::<ServerSetting>().expect_err(value);
             assert_eq!(error, SettingError::Value("future.key".into()));
         }

@@ -54,7 +54,15 @@ impl UnderTest {
             for (store, zone) in zones {
                 self.pd.label_store(*store, "zone", zone).await?;
             }
-            self.pd.set_setting("location-labels", &"zone".into()).await?;
+            // The user's labels stay, because PD's `isolation-level` must be one of them.
+            let settings = self.pd.settings().await?;
+            let given = settings["replication"]["location-labels"].as_str().unwrap_or_default();
+            if given.split(',').all(|it| it != "zone") {
+                let labels = format!("zone,{given}");
+                self.pd
+                    .set_setting("location-labels", &labels.trim_end_matches(',').into())
+                    .await?;
+            }
         }
         let deadline = Instant::now() + SPREAD_WITHIN;
         while !self.spread(zones).await? {
