@@ -15,6 +15,7 @@ mod client_programs;
 mod clients_on_cluster;
 mod clocks;
 mod cluster;
+mod config_files;
 mod debugging;
 mod default_search;
 mod disk;

@@ -1,6 +1,7 @@
 //! `--set`, `--tikv-config` and `--pd-config`, on stand-ins for TiKV and PD.
 
 use crate::{
+    config_files::drawn,
     excerpt,
     place::{Place, tested::is_tested},
 };
@@ -45,7 +46,7 @@ fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
         ("--set 3:storage.reserve-spce=1GB", 64, "storage.reserve-spce"),
         ("--set pd:schedule.nothing=1", 64, "schedule.nothing"),
         ("--set 4:raftstore.capacity=1GB", 64, "--stores"),
-        ("--set storage.api-version=2", 64, "--api-version"),
+        ("--set storage.api-version=3", 64, "--api-version"),
         ("--tikv-config broken.toml", 65, "line 2"),
         ("--pd-config absent.toml", 66, "absent.toml"),
     ] {
@@ -69,4 +70,81 @@ fn a_plan_cannot_set_a_path() {
     assert_eq!(code, Some(65), "{said}");
     // The column of the error depends on the length of the programs' paths.
     assert_snapshot!("path_in_a_plan", excerpt::without_numbers(&excerpt::error(&said)));
+}
+
+const BINARIES: &str = "--target binaries --tikv-server /bin/true --pd-server /bin/true";
+const V2: &str = "[storage]\napi-version = 2\nenable-ttl = true";
+const FIVE: &str = "replication.max-replicas = 5";
+
+#[test]
+fn a_setting_gives_the_plan_of_its_flag_or_is_named() {
+    let (tikv, pd) = ("--tikv-config file", "--pd-config file");
+    let lease = "raftstore.raft-store-max-leader-lease='9s'";
+    let timers = format!("--set {lease} --set raftstore.raft-base-tick-interval=1s");
+    let split = "coprocessor.region-split-size = '8MB'";
+    // The file, the flag that reads it, other flags, the flags that it stands for, and its warning.
+    for (file, source, flags, same, warning) in [
+        (V2, tikv, "", "--api-version 2 --enable-ttl", ""),
+        (V2, tikv, "--workload bank --change-feed", "--api-version 2 --enable-ttl", ""),
+        (V2, "--tikv-config 2:file", "", "--api-version 2 --enable-ttl", "applies to all stores"),
+        (
+            V2,
+            tikv,
+            "--api-version 1",
+            "--enable-ttl",
+            "--api-version overrides storage.api-version=2",
+        ),
+        (V2, tikv, "--set storage.api-version=1", "--enable-ttl", "storage.api-version = 2 with 1"),
+        ("", tikv, "", "", "file has no settings"),
+        (V2, pd, "", "", "ignoring storage.api-version = 2"),
+        ("", "--set storage={api-version=2}", "--change-feed", "--api-version 2", ""),
+        ("storage.enable-ttl = true", tikv, "", "--enable-ttl", ""),
+        ("storage.enable-ttl = true", tikv, "--workload bank", "", "rejects transactions"),
+        ("storage.enable-ttl = false", tikv, "--api-version 2", "", "enable-ttl=false"),
+        ("replication.max-replicas = 3", pd, "", "", ""),
+        (FIVE, pd, "--nemesis kill-one", "--replicas 5", ""),
+        (FIVE, pd, "", "--replicas 5", "not the standard test"),
+        (FIVE, pd, "--replicas 3", "", "--replicas overrides pd:replication.max-replicas=5"),
+        (FIVE, pd, "--stores 3", "", "ignoring pd:replication.max-replicas=5"),
+        (FIVE, pd, "--raft-faults", "", "ignoring pd:replication.max-replicas=5"),
+        (FIVE, pd, "--interleave", "", "ignoring pd:replication.max-replicas=5"),
+        (
+            split,
+            tikv,
+            "--region-split-size 1MB",
+            "",
+            "1MB overrides coprocessor.region-split-size=8MB",
+        ),
+        (
+            "server.labels.zone = 'x'",
+            tikv,
+            "--zones 3",
+            "",
+            "--zones overrides server.labels.zone=x",
+        ),
+        (lease, tikv, "", &timers, "TiKV's own tick"),
+        ("log.level = 'warn'", tikv, "", "", "ignoring log.level = \"warn\""),
+        ("security.encryption.master-key.a = 'b'", tikv, "", "", "master-key.a = (hidden)"),
+    ] {
+        let (plan, notes) = drawn(file, &format!("{BINARIES} {source} {flags}"));
+        let (expected, usual) = drawn("", &format!("{BINARIES} {same} {flags}"));
+        assert_eq!(plan, expected, "{file} {flags}");
+        assert!(
+            notes.contains(warning) && (notes == usual) == warning.is_empty(),
+            "{file}: {notes}"
+        );
+    }
+}
+
+#[test]
+fn a_setting_that_meets_one_of_the_run_is_named() {
+    for (setting, flags, warning) in [
+        ("pd:schedule.leader-schedule-limit=4", "--interleave", "--interleave sets it to 0"),
+        ("pd:schedule.max-store-down-time=1h", "--nemesis lose-store", "lose-store sets it"),
+        ("pd:replication.location-labels=[\"k8s.io/host\"]", "--zones 3", "zone first"),
+        ("raftstore.hibernate-regions=false", "--idle-regions 5", "this run's true"),
+    ] {
+        let (_, notes) = drawn("", &format!("{BINARIES} --set {setting} {flags}"));
+        assert!(notes.contains(setting) && notes.contains(warning), "{notes}");
+    }
 }

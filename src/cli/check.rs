@@ -33,9 +33,9 @@ pub struct CheckArgs {
     #[arg(long, value_name = "STEPS", default_value_t = checker::Budget::default().configurations)]
     #[arg(hide_short_help = true)]
     pub budget: u64,
-    /// Search memory per key, in bytes, before the verdict is unknown
+    /// Search memory per key, in bytes or with a unit, before the verdict is unknown
     #[arg(long, value_name = "BYTES", default_value_t = checker::Budget::default().bytes)]
-    #[arg(hide_short_help = true)]
+    #[arg(hide_short_help = true, value_parser = super::quantities::bytes::<u64>)]
     pub budget_bytes: u64,
     /// Transactions must see what had been acknowledged before they began; =false for only
     /// their own client's transactions

@@ -2,6 +2,7 @@
 
 use super::{
     parse_ms,
+    server_settings::warn,
     suggested::{Suggested, defect_names},
     target::TargetArgs,
 };
@@ -179,14 +180,21 @@ impl FuzzArgs {
             }
             None => Failure::usage(reason),
         })?;
-        Ok(Space {
+        let mut space = Space {
             read: self.read(&config),
             api_version: self.api_version,
             target: config.target,
             prefix: config.workload.prefix,
             defects: config.cluster.defects,
             profile,
-        })
+        };
+        if self.simulate {
+            warn(self.target.target().err().map(|it| format!("{it}, so --simulate ignores it")));
+        } else {
+            let draws_replicas = self.is_narrowed() && self.profile.is_none();
+            warn(self.target.shape_settings()?.narrow(&mut space, draws_replicas));
+        }
+        Ok(space)
     }
 
     /// Returns the checked common part of all plans: the target, as it was found, and its defects.

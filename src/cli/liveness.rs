@@ -1,6 +1,6 @@
 //! The flags of the liveness checks.
 
-use super::{parse_ms, test::Switch};
+use super::{parse_ms, quantities, test::Switch};
 use clap::Args;
 use plan::LivenessConfig;
 
@@ -30,10 +30,10 @@ pub struct LivenessArgs {
     /// With this, --p99-max or --recovery-max, the run measures a baseline and then holds each
     /// fault once (docs/experiments.md). --pause-ms-max and --nemesis-interval set those lengths,
     /// and the default client is direct. Without --recovery-max, a bound applies all the time.
-    #[arg(long, help_heading = "Liveness", value_name = "PERCENT", value_parser = parse_percent, hide_short_help = true, conflicts_with = "rotate_keys")]
+    #[arg(long, help_heading = "Liveness", value_name = "PERCENT", value_parser = quantities::percent::<u8>, hide_short_help = true, conflicts_with = "rotate_keys")]
     throughput_min: Option<u8>,
     /// The bound on p99 latency under a fault, such as 200ms, counted from when a request was due
-    #[arg(long, help_heading = "Liveness", value_name = "TIME", value_parser = parse_latency, hide_short_help = true, conflicts_with = "rotate_keys")]
+    #[arg(long, help_heading = "Liveness", value_name = "TIME", value_parser = quantities::latency_ms, hide_short_help = true, conflicts_with = "rotate_keys")]
     p99_max: Option<u64>,
     /// The time from a fault's start until throughput and p99 must be within their bounds
     ///
@@ -52,20 +52,6 @@ pub struct LivenessArgs {
     /// Leave PD operators that do not finish in time to PD, instead of cancelling them
     #[arg(long, help_heading = "Liveness", hide_short_help = true)]
     keep_operators: bool,
-}
-
-fn parse_percent(text: &str) -> Result<u8, &'static str> {
-    let percent = text.strip_suffix('%').and_then(|it| it.trim().parse().ok());
-    percent.ok_or("expected a whole percentage, such as 80%")
-}
-
-/// A bare number would be seconds, which few mean for a latency.
-fn parse_latency(text: &str) -> Result<u64, String> {
-    if text.ends_with(['s', 'm']) {
-        parse_ms(text)
-    } else {
-        Err("expected a unit, as in 200ms or 2s".into())
-    }
 }
 
 impl LivenessArgs {

@@ -31,6 +31,7 @@ mod nightly;
 mod options_kept;
 mod pd;
 pub(crate) mod plan;
+mod quantities;
 mod reading;
 #[cfg(test)]
 mod released;
@@ -272,18 +273,25 @@ pub struct InternalSupervisorArgs {
 /// Parses the arguments of this process. Flags without an argument are taken from the environment,
 /// then from the file that `--config` names ([`defaults`]).
 pub fn parse() -> Result<Cli, Failure> {
-    let cli = parse_with(defaults::command(), std::env::args_os())?;
-    match &cli.config {
-        // The file of `nightly` has settings of a night, not flags.
-        Some(_) if matches!(cli.command, Command::Nightly(_)) => Ok(cli),
-        Some(path) => {
-            let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
-            defaults::with_file(defaults::command, moved.as_ref().unwrap_or(path), |command| {
-                parse_with(command, std::env::args_os())
-            })
+    let arguments: Vec<OsString> = std::env::args_os().collect();
+    let command = defaults::command();
+    let given = match command.clone().try_get_matches_from(&arguments) {
+        // The file may have the flag that another one requires.
+        Err(error) if error.kind() == clap::error::ErrorKind::MissingRequiredArgument => {
+            defaults::command().ignore_errors(true).try_get_matches_from(&arguments)
         }
-        None => Ok(cli),
+        given => given,
+    };
+    // The file of `nightly` has settings of a night, not flags.
+    if let Ok(given) = given
+        && given.subcommand_name() != Some("nightly")
+        && let Some(path) = given.get_one::<PathBuf>("config")
+    {
+        let moved = targets::kubernetes::is_in_pod().then(|| kubernetes::in_pod(path));
+        terminal::silence_notes(given.get_one("quiet") == Some(&true));
+        return defaults::with_file(&command, moved.as_ref().unwrap_or(path), &arguments, &given);
     }
+    parse_with(command, arguments)
 }
 
 /// Parses only the given arguments, the program's name first. Help and version are printed and end

@@ -1,6 +1,8 @@
 //! The flags of `scenario`, and their conversion to a [`Request`].
 
-use super::{EndingArgs, parse_ms, shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs};
+use super::{
+    EndingArgs, parse_ms, quantities, shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs,
+};
 use crate::failure::{Exit, Failure};
 use clap::Args;
 use cluster::profile::Profile;
@@ -29,7 +31,7 @@ pub struct ScenarioArgs {
     #[arg(long, value_name = "TIME", default_value = "1", value_parser = parse_ms)]
     pub gap_max: u64,
     /// one-store: percentage of the throughput that must recover
-    #[arg(long, default_value_t = 80, value_parser = clap::value_parser!(u64).range(1..=100))]
+    #[arg(long, default_value_t = 80, value_parser = quantities::positive_percent)]
     #[arg(value_name = "PERCENT")]
     pub ops_back: u64,
     /// Duration of each throughput measurement (seconds, or with a unit)
@@ -46,9 +48,9 @@ pub struct ScenarioArgs {
     /// Number of keys to load
     #[arg(long, value_name = "N", default_value_t = 10_000, help_heading = "Workload")]
     pub keys: u64,
-    /// Value size in bytes
+    /// Value size, in bytes or with a unit
     #[arg(long, value_name = "BYTES", default_value_t = 100, help_heading = "Workload")]
-    #[arg(hide_short_help = true)]
+    #[arg(hide_short_help = true, value_parser = quantities::bytes::<usize>)]
     pub value_bytes: usize,
     /// The client
     #[arg(long, value_enum, default_value = "tikv-client", help_heading = "Workload")]
@@ -118,6 +120,8 @@ impl ScenarioArgs {
         config.workload.value_bytes = self.value_bytes;
         config.workload.concurrency = self.concurrency;
         config.workload.op_timeout_ms = self.op_timeout;
+        let complete = |config| Ok(it.plan(it.config(config)?)?.config);
+        self.shape.apply_settings(&self.target, &mut config, complete)?;
         Ok(it.plan(survey(it.config(config)?)?)?)
     }
 }

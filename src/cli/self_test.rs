@@ -47,6 +47,7 @@ impl SelfTestArgs {
         }
         // They are quoted as for a shell.
         let words = target.flags().into_iter().flat_map(|it| shlex::split(&it).unwrap_or_default());
+        let words = words.chain(self.target.shape_settings()?.words());
         Ok(SelfTest {
             target: if has_defects { Vec::new() } else { words.collect() },
             only: self.only.iter().map(|name| defect_named(name)).collect::<Result<_, _>>()?,

@@ -1,5 +1,6 @@
 //! The flags of the embedded cluster's shape, which several commands share.
 
+use super::server_settings::{ShapeSetting, warn};
 use super::suggested::{Suggested, defect_names};
 use super::target::TargetArgs;
 use crate::failure::Failure;
@@ -16,7 +17,7 @@ pub struct ShapeArgs {
     /// With --target attach the topology is discovered from the cluster.
     #[arg(long, value_name = "N", default_value_t = 6)]
     pub stores: u32,
-    /// Number of replicas of a region [default: 3]
+    /// Number of replicas of a region [default: that of --pd-config, or 3]
     ///
     /// With this flag, pause-two only pauses two followers, and is not the standard test.
     #[arg(long, value_name = "N")]
@@ -32,12 +33,12 @@ pub struct ShapeArgs {
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub enable_ttl: bool,
-    /// TiKV API version (storage.api-version)
+    /// TiKV API version (storage.api-version) [default: that of --tikv-config, or 1]
     ///
     /// With version 2, keys are in the DEFAULT keyspace and values may have a TTL.
-    #[arg(long, value_name = "VERSION", value_enum, default_value = "1")]
+    #[arg(long, value_name = "VERSION", value_enum)]
     #[arg(hide_short_help = true)]
-    pub api_version: ApiVersion,
+    pub api_version: Option<ApiVersion>,
     /// Raft timing
     ///
     /// Either fast (elections 1-2 s) or TiKV's defaults (10-20 s).
@@ -83,7 +84,7 @@ impl ShapeArgs {
             regions: self.regions,
             region_max_keys: self.region_max_keys,
             enable_ttl: self.enable_ttl,
-            api_version: self.api_version,
+            api_version: self.api_version.unwrap_or_default(),
             profile: self.profile,
             pd_port: self.pd_port,
             store_port: self.store_port,
@@ -96,5 +97,23 @@ impl ShapeArgs {
         config.workload.prefix = target.prefix()?;
         config.nemesis.faults.clear();
         Ok(config)
+    }
+
+    /// Applies the server settings that stand for these flags, and warns of those that do not apply.
+    /// `complete` adds the command's defaults to a configuration and checks it.
+    pub fn apply_settings(
+        &self,
+        target: &TargetArgs,
+        config: &mut Config,
+        complete: impl Fn(Config) -> Result<Config, Failure>,
+    ) -> Result<(), Failure> {
+        let flags = [
+            self.api_version.map(ShapeSetting::Api),
+            self.enable_ttl.then_some(ShapeSetting::Ttl(true)),
+            self.replicas.map(ShapeSetting::Replicas),
+        ];
+        let flags: Vec<_> = flags.into_iter().flatten().collect();
+        warn(target.shape_settings()?.apply(config, &flags, complete));
+        Ok(())
     }
 }

@@ -5,10 +5,7 @@ use crate::failure::{Exit, Failure};
 use clap::{ArgMatches, Args, Command, parser::ValueSource};
 use histories::Shard;
 use plan::{Plan, Request, config::TargetConfig};
-use std::{
-    path::PathBuf,
-    sync::atomic::{AtomicBool, Ordering},
-};
+use std::path::PathBuf;
 
 /// The flags of `simulate`.
 #[derive(Debug, Args)]
@@ -65,11 +62,6 @@ pub fn hide_flags_of_real_runs(command: Command) -> Command {
 /// Warns about flags that a simulation ignores. They are no error, because scripts pass the same
 /// flags to `test` and `simulate`.
 pub fn warn_of_ignored_flags(matches: &ArgMatches) {
-    // With `--config` the arguments are parsed twice.
-    static WARNED: AtomicBool = AtomicBool::new(false);
-    if WARNED.swap(true, Ordering::Relaxed) {
-        return;
-    }
     let is_given = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
     let is_given_other_than = |id: &str, value: &str| {
         is_given(id) && matches.get_raw(id).into_iter().flatten().any(|given| given != value)

@@ -1,7 +1,10 @@
 //! The flags that name the cluster under test, which several commands share.
 
 use super::{
-    kubernetes::KubernetesArgs, server_settings::ServerSettingsArgs, topology::TopologyArgs,
+    kubernetes::KubernetesArgs,
+    quantities::size_for_tikv,
+    server_settings::{ServerSettingsArgs, ShapeSettings},
+    topology::TopologyArgs,
 };
 use crate::failure::Failure;
 use clap::{Args, ValueEnum};
@@ -126,6 +129,7 @@ impl TargetArgs {
     /// ignored.
     pub fn target(&self) -> Result<TargetConfig, Failure> {
         self.refuse_foreign_flags()?;
+        let split_size = self.region_split_size.as_deref();
         match self.target {
             TargetName::Embedded => Ok(TargetConfig::Embedded),
             TargetName::Binaries => {
@@ -137,8 +141,8 @@ impl TargetArgs {
                     consistency_check: false,
                     tikv_server,
                     pd_server,
-                    region_split_size: self.region_split_size.clone(),
-                    settings: self.settings.settings()?,
+                    region_split_size: split_size.map(size_for_tikv),
+                    settings: self.settings.given(split_size)?.settings.clone(),
                     failpoints: self.failpoint.clone(),
                     lacks_failpoints: false,
                     upgrades: upgrade_to.is_some(),
@@ -148,10 +152,15 @@ impl TargetArgs {
             TargetName::Playground => Ok(TargetConfig::Playground(PlaygroundConfig {
                 tiup: tiup_for("--target playground")?,
                 version: self.version.clone(),
-                region_split_size: self.region_split_size.clone(),
+                region_split_size: split_size.map(size_for_tikv),
             })),
             TargetName::Attach => self.attach().map(TargetConfig::Attach),
         }
+    }
+
+    /// Returns the server settings that belong to the cluster's shape, and so are not in the target.
+    pub fn shape_settings(&self) -> Result<&ShapeSettings, Failure> {
+        Ok(&self.settings.given(self.region_split_size.as_deref())?.shape)
     }
 
     /// Returns the number of PDs to start.

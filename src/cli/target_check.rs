@@ -28,6 +28,8 @@ impl TargetCheckArgs {
         if config.workload.prefix.is_empty() {
             config.workload.prefix = "target-check/".into();
         }
+        self.shape
+            .apply_settings(&self.target, &mut config, |it| Ok(it.check().map(|()| it)?))?;
         config.check()?;
         Ok(config)
     }

@@ -1,8 +1,13 @@
 //! The flags of `test`, and their conversion to a [`Request`].
 
 use super::{
-    EndingArgs, parse_ms, shape::ShapeArgs, suggested::fault_parser, target::TargetArgs,
-    transactions::TransactionArgs, watching::WatchingArgs,
+    EndingArgs, parse_ms, quantities,
+    server_settings::{of_run, warn},
+    shape::ShapeArgs,
+    suggested::fault_parser,
+    target::TargetArgs,
+    transactions::TransactionArgs,
+    watching::WatchingArgs,
 };
 use crate::failure::{Exit, Failure};
 use clap::{Args, ValueEnum};
@@ -63,21 +68,22 @@ pub struct TestArgs {
     #[arg(hide_short_help = true)]
     pub nemesis_interval: Option<u64>,
     /// Length of each fault: a time such as 30s, or a range such as 500ms..10s
-    #[arg(long, value_name = "TIME", value_parser = parse_range_ms, help_heading = "Faults")]
+    #[arg(long, value_name = "TIME", value_parser = quantities::range_ms, help_heading = "Faults")]
     #[arg(hide_short_help = true, conflicts_with_all = ["pause_ms_min", "pause_ms_max"])]
     pub fault_length: Option<(u64, u64)>,
     /// Shortest fault, in milliseconds or with a unit [default: below the profile's lease]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
-    #[arg(value_parser = |text: &str| text.parse::<u64>().or_else(|_| parse_with_unit_ms(text)))]
+    #[arg(value_parser = quantities::milliseconds)]
     pub pause_ms_min: Option<u64>,
     /// Longest fault, in milliseconds or with a unit [default: above the servers' election timeout]
     #[arg(long, value_name = "MS", help_heading = "Faults", hide_short_help = true)]
-    #[arg(value_parser = |text: &str| text.parse::<u64>().or_else(|_| parse_with_unit_ms(text)))]
+    #[arg(value_parser = quantities::milliseconds)]
     pub pause_ms_max: Option<u64>,
     /// Largest drift of clock-skew in percent [default: within what leases tolerate]
     ///
     /// With more, a correct cluster can serve stale reads, and the summary says so.
     #[arg(long, value_name = "PERCENT", help_heading = "Faults", hide_short_help = true)]
+    #[arg(value_parser = quantities::percent::<u32>)]
     pub clock_drift: Option<u32>,
     /// The workload [default: ycsb-a]
     ///
@@ -112,9 +118,9 @@ pub struct TestArgs {
     #[arg(long, value_enum, default_value = "uniform", help_heading = "Workload")]
     #[arg(hide_short_help = true)]
     pub distribution: Distribution,
-    /// Value size in bytes
+    /// Value size, in bytes or with a unit
     #[arg(long, default_value_t = 100, help_heading = "Workload", hide_short_help = true)]
-    #[arg(value_name = "BYTES")]
+    #[arg(value_name = "BYTES", value_parser = quantities::bytes::<usize>)]
     pub value_bytes: usize,
     /// The client [default: tikv-client; direct for transactions and follower reads]
     ///
@@ -197,27 +203,12 @@ pub struct TestArgs {
     /// Compress the history during the run in segments of this many MiB; 0 keeps one uncompressed
     /// file
     #[arg(long, value_name = "MIB", default_value_t = HISTORY_SEGMENT_MIB)]
-    #[arg(help_heading = "Output", hide_short_help = true)]
+    #[arg(help_heading = "Output", hide_short_help = true, value_parser = quantities::mebibytes)]
     pub history_segment: u64,
     /// Maximum number of invalid keys that get a counterexample
     #[arg(long, value_name = "N", default_value_t = checker::Options::default().counterexamples_max)]
     #[arg(help_heading = "Output", hide_short_help = true)]
     pub counterexamples_max: u32,
-}
-
-fn parse_range_ms(text: &str) -> Result<(u64, u64), String> {
-    let (least, most) = text.split_once("..").unwrap_or((text, text));
-    let (least, most) = (parse_ms(least)?, parse_ms(most)?);
-    let is_usable = least <= most && most > 0;
-    is_usable.then_some((least, most)).ok_or("expected a time above 0, or SHORTER..LONGER".into())
-}
-
-fn parse_with_unit_ms(text: &str) -> Result<u64, String> {
-    if text.ends_with(['s', 'm', 'h']) {
-        parse_ms(text)
-    } else {
-        Err("expected whole milliseconds, or a number with ms, s, m or h".into())
-    }
 }
 
 impl TestArgs {
@@ -279,7 +270,43 @@ impl TestArgs {
         if !target.is_ours() && self.target.prefix.is_none() && !request.read_paths.is_empty() {
             it.prefix = plan::read_paths::ATTACHED_TABLE.into();
         }
+        self.apply_server_settings(&request, &mut config)?;
         Ok(request.config(config)?)
+    }
+
+    fn apply_server_settings(&self, request: &Request, config: &mut Config) -> Result<(), Failure> {
+        let drawn = |config| request.plan(request.config(config)?);
+        let replicas = config.cluster.replicas;
+        self.shape.apply_settings(&self.target, config, |it| Ok(drawn(it)?.config))?;
+        if config.cluster.replicas != replicas && config.allows_standard_test() {
+            let (count, what) = (config.cluster.replicas, "pause-two is not the standard test");
+            let is_other = drawn(config.clone()).is_ok_and(|it| !it.is_standard_test());
+            warn(
+                is_other.then(|| format!("with max-replicas={count}, as with --replicas, {what}")),
+            );
+        }
+        if request.zones > 0 {
+            warn(of_run::remove_zones(config));
+        }
+        if !config.target.settings().is_empty()
+            && let Ok(plan) = drawn(config.clone())
+        {
+            warn(of_run::warnings(&plan));
+        }
+        Ok(())
+    }
+
+    /// Checks that the flags to which a kind of run gives defaults suit it. Looks at no target.
+    pub fn check_kind(&self) -> Result<(), Failure> {
+        if !self.interleave && !self.raft_faults {
+            return Ok(());
+        }
+        let (all, mut it, mut config) = (self.request()?, Request::default(), Config::default());
+        (it.kind, it.replicas, it.workload, it.keys) =
+            (all.kind, all.replicas, all.workload, all.keys);
+        (config.cluster.stores, config.cluster.regions) = (self.shape.stores, self.shape.regions);
+        config.nemesis.faults = self.nemesis.iter().filter(|it| *it != "none").cloned().collect();
+        Ok(it.plan(it.config(config)?).map(drop)?)
     }
 
     /// Returns the checked plan of a configuration from [`Self::config`].

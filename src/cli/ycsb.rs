@@ -32,7 +32,7 @@ pub struct YcsbArgs {
     #[arg(long, value_name = "N")]
     pub target: Option<u64>,
     /// Seconds between two reports; the same as -p measurement.interval=N
-    #[arg(long, value_name = "SECONDS")]
+    #[arg(long, value_name = "SECONDS", value_parser = super::quantities::seconds)]
     pub interval: Option<u64>,
     /// Table; the same as -p table=NAME
     #[arg(long, value_name = "NAME")]

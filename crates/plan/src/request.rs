@@ -4,8 +4,8 @@
 //!
 //! 1. the command line, a nightly cell or a probe;
 //! 2. the environment;
-//! 3. what the kind's flag [implies](Kind::implies);
-//! 4. the `--config` file;
+//! 3. the `--config` file;
+//! 4. what the kind's flag [implies](Kind::implies), and the user's server settings;
 //! 5. the stored plan, if the command takes one, and otherwise the kind's defaults;
 //! 6. the built-in defaults.
 //!
@@ -15,8 +15,8 @@
 use crate::{
     Execution, LivenessConfig, Plan, PlanError,
     config::{
-        AtomicMode, ClientName, Config, FaultTimes, ReplicaRead, TargetConfig, Transport,
-        WorkloadName, default_name,
+        AtomicMode, ClientName, ClusterShape, Config, FaultTimes, ReplicaRead, TargetConfig,
+        Transport, WorkloadName, default_name,
     },
     kind::{Kind, SCHEDULE},
     read_paths::ReadPath,
@@ -118,8 +118,11 @@ impl Request {
 
     /// Returns true if `pause-two` stands for the standard test, and not for its released meaning.
     fn is_standard_test(&self, config: &Config) -> bool {
+        // PD's configuration file can set the replicas too.
+        let ClusterShape { stores, replicas, .. } = config.cluster;
         config.allows_standard_test()
             && self.replicas.is_none()
+            && replicas.min(stores) == ClusterShape::default().replicas.min(stores)
             && !self.liveness.has_service_bounds()
     }
 

@@ -1,13 +1,24 @@
 //! The flags that configure real TiKV and PD (docs/server-settings.md).
 
+mod given;
+pub mod of_run;
+mod shape;
+
+pub use shape::{ShapeSetting, ShapeSettings};
+
 use crate::failure::{Exit, Failure};
 use clap::Args;
+use given::Given;
 use plan::{
-    config::{ServerSetting, Servers},
+    config::{ServerSetting, Servers, SettingError},
     stress::Stress,
 };
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+    sync::{Mutex, OnceLock, PoisonError},
+};
 
 /// The flags that configure real TiKV and PD.
 #[derive(Debug, Args)]
@@ -26,6 +37,9 @@ pub struct ServerSettingsArgs {
     /// snapshots, compacts and splits
     #[arg(long, hide_short_help = true)]
     stress: bool,
+    /// The files are read once, because they may be pipes.
+    #[arg(skip)]
+    given: OnceLock<Given>,
 }
 
 impl ServerSettingsArgs {
@@ -45,27 +59,66 @@ impl ServerSettingsArgs {
         self.stress.then(Stress::default)
     }
 
-    /// Returns the settings of the files, then those of `--set`.
-    pub fn settings(&self) -> Result<Vec<ServerSetting>, Failure> {
-        let mut settings = Vec::new();
+    /// Returns the settings of the files, then those of `--set`. `--region-split-size` ranks between.
+    pub fn given(&self, split_size: Option<&str>) -> Result<&Given, Failure> {
+        if let Some(given) = self.given.get() {
+            return Ok(given);
+        }
+        let mut given = Given::default();
         for (servers, file) in self.tikv_config.iter().map(|it| Servers::split(it)) {
             if servers == Servers::Pd {
                 return Err(Failure::usage("--tikv-config is for stores: use --pd-config for PD"));
             }
-            settings.extend(of_file(servers, Path::new(file))?);
+            add_file(&mut given, servers, Path::new(file))?;
         }
         if let Some(file) = &self.pd_config {
-            settings.extend(of_file(Servers::Pd, file)?);
+            add_file(&mut given, Servers::Pd, file)?;
+        }
+        if let Some(size) = split_size {
+            given.override_split_size(size);
         }
         for text in &self.set {
-            let setting = text.parse();
-            settings.push(setting.map_err(|why| Failure::usage(format!("--set {text}: {why}")))?);
+            add_flag(&mut given, text).map_err(|why| {
+                Failure::usage(match why {
+                    SettingError::SetByFlag(_, flag) => format!(
+                        "--set {text} is not valid for this server: correct it, or pass {flag}"
+                    ),
+                    why => format!("--set {text}: {why}"),
+                })
+            })?;
         }
-        Ok(settings)
+        if let Some(size) = split_size {
+            given.note_split_size(size);
+        }
+        given.fit_tick_to_lease();
+        given.notes.drain(..).for_each(note_once);
+        Ok(self.given.get_or_init(|| given))
     }
 }
 
-fn of_file(servers: Servers, path: &Path) -> Result<Vec<ServerSetting>, Failure> {
+/// Prints warnings about settings.
+pub fn warn(warnings: impl IntoIterator<Item = String>) {
+    for warning in warnings {
+        note_once(format!("warning: {warning}"));
+    }
+}
+
+/// A nightly run reads the same settings for each of its cells.
+fn note_once(line: String) {
+    static PRINTED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+    if PRINTED.lock().unwrap_or_else(PoisonError::into_inner).insert(line.clone()) {
+        terminal::note(line);
+    }
+}
+
+fn add_flag(given: &mut Given, text: &str) -> Result<(), SettingError> {
+    let (servers, key, value) = ServerSetting::split(text)?;
+    let table = toml::Table::from_iter([(key, value)]);
+    let entries = ServerSetting::entries(&table);
+    entries.iter().try_for_each(|(key, value)| given.add("--set", servers, (key, value)))
+}
+
+fn add_file(given: &mut Given, servers: Servers, path: &Path) -> Result<(), Failure> {
     let name = path.display();
     let bytes = read_named(path, SMALL_BYTES_MAX).map_err(|error| {
         Failure::new(Exit::of_unread(&error), format!("cannot read {name}: {error}"))
@@ -81,11 +134,7 @@ fn of_file(servers: Servers, path: &Path) -> Result<Vec<ServerSetting>, Failure>
         let line = before.filter(|byte| *byte == b'\n').count() + 1;
         malformed(format!(", line {line}: {}", error.message()))
     })?;
-    let (settings, left_out) =
-        ServerSetting::of_file(servers, &table).map_err(|error| malformed(format!(": {error}")))?;
-    if !left_out.is_empty() {
-        let keys = left_out.join(", ");
-        terminal::note(format_args!("{name}: ignored, because the tester sets them: {keys}"));
-    }
-    Ok(settings)
+    given
+        .add_file(&name.to_string(), servers, &table)
+        .map_err(|error| malformed(format!(": {error}")))
 }

@@ -1,10 +1,8 @@
-//! The sources of flags that the command line does not give: `JEPSEN_TIKV_*`, then what the flag
-//! of a kind of run implies, then a file (`--config`). [`plan::Request`] adds the defaults.
+//! The sources of flags that the command line does not give: `JEPSEN_TIKV_*`, then a file
+//! (`--config`), then what the flag of a kind of run implies. [`plan::Request`] adds the defaults.
 //!
-//! In: this process' environment and perhaps `jepsen-tikv.toml`. Out: a [`clap::Command`] that has
-//! them as environment variables and defaults, so that their values are checked like those of
-//! flags. Every flag `--some-flag` of every command is `JEPSEN_TIKV_SOME_FLAG`. The file has a
-//! table for each command:
+//! All of them pass through clap, so their values are checked like those of flags. Every flag
+//! `--some-flag` of every command is `JEPSEN_TIKV_SOME_FLAG`. The file has a table for each command:
 //!
 //! ```toml
 //! [test]
@@ -16,13 +14,17 @@
 //! neither ([`without_settings`](campaigns::attempts::children::without_settings)), because their
 //! results must not depend on a shell's settings.
 
-use super::{Cli, help};
+mod as_flags;
+#[cfg(test)]
+mod tests;
+
+use super::{Cli, help, parse_with};
 use crate::failure::{Exit, Failure};
 use campaigns::attempts::children::SETTINGS_PREFIX as PREFIX;
-use clap::{Arg, CommandFactory};
+use clap::{Arg, ArgAction, ArgMatches, CommandFactory};
 use run_directory::plain_file::SMALL_BYTES_MAX;
 use run_directory::plain_file::read_settings;
-use std::{collections::BTreeMap, path::Path};
+use std::{collections::BTreeMap, ffi::OsString, path::Path};
 use terminal::escaped;
 use toml::Spanned;
 
@@ -73,11 +75,12 @@ fn is_settable(arg: &Arg) -> bool {
     !arg.is_hide_set() && !matches!(arg.get_id().as_str(), "help" | "version")
 }
 
-/// Takes a file's values as defaults, and passes the command line to `parse`.
+/// Parses the arguments together with a file's settings. `given` is the arguments parsed alone.
 pub fn with_file(
-    command: impl Fn() -> clap::Command,
+    command: &clap::Command,
     path: &Path,
-    parse: impl Fn(clap::Command) -> Result<Cli, Failure>,
+    arguments: &[OsString],
+    given: &ArgMatches,
 ) -> Result<Cli, Failure> {
     let text = read_settings(path, SMALL_BYTES_MAX).map_err(|error| {
         Failure::new(
@@ -86,11 +89,20 @@ pub fn with_file(
         )
     })?;
     let rejected = |reason: String| Failure::usage(format!("{}: {reason}", path.display()));
-    let settings = settings(&command(), &text).map_err(rejected)?;
-    // The arguments parse without the file, so an error is in the first setting that causes one.
-    parse(applied(command(), &settings)).map_err(|failure| {
-        let fails = |end: &usize| parse(applied(command(), &settings[..=*end])).is_err();
-        let line = (0..settings.len()).find(fails).map_or(1, |first| settings[first].line);
+    let settings = settings(command, &text).map_err(rejected)?;
+    let parse =
+        |it: as_flags::Merged| parse_with(applied(command.clone(), &it.defaults), it.arguments);
+    let merge = |count: usize| as_flags::merge(command, arguments, given, &settings[..count]);
+    let merged = merge(settings.len());
+    for warning in &merged.warnings {
+        terminal::note(format_args!("warning: {}: {warning}", path.display()));
+    }
+    parse(merged).map_err(|failure| {
+        let fails =
+            |count: &usize| parse(merge(*count)).is_err_and(|it| it.sentence == failure.sentence);
+        // With no setting at all, the error is in the arguments.
+        let Some(count @ 1..) = (0..=settings.len()).find(fails) else { return failure };
+        let line = settings[count - 1].line;
         let sentence = format!("--config {}: line {line}: {failure}", path.display());
         Failure { has_lines: failure.has_lines, ..Failure::usage(sentence) }
     })
@@ -102,12 +114,16 @@ pub fn with_text(command: clap::Command, text: &str) -> Result<clap::Command, St
     Ok(applied(command, &settings))
 }
 
-/// A flag's default in the file.
+/// A flag's value in the file.
+#[derive(Clone)]
 struct Setting {
     line: usize,
     command: String,
     flag: clap::Id,
+    name: String,
     values: Vec<&'static str>,
+    /// The same as arguments; empty if no flag says it, as for a switch that is off.
+    words: Vec<String>,
 }
 
 /// The settings of a text, in the order of their lines.
@@ -140,14 +156,29 @@ fn settings(command: &clap::Command, text: &str) -> Result<Vec<Setting>, String>
             let mut args = find(&name).into_iter().flat_map(clap::Command::get_arguments);
             let arg = args.find(|arg| is_named(arg, flag.get_ref()) && is_settable(arg));
             let arg = arg.ok_or_else(|| format!("line {line}: {name} has no flag --{flag}"))?;
-            let values = words(value).filter(|it| it.iter().all(|it| escaped(it) == *it)).ok_or_else(|| {
+            let switch = value.as_bool();
+            let mut values = words(value).filter(|it| it.iter().all(|it| escaped(it) == *it)).ok_or_else(|| {
                 format!(
                     "line {line}: {flag} in [{name}] must be text without control characters, a number, true, false, \
                      or a list of them"
                 )
             })?;
+            let long = arg.get_long().unwrap_or_default();
+            let bare = |is_on: bool| is_on.then(|| format!("--{long}")).into_iter().collect();
+            let words = match (arg.get_action(), switch) {
+                (ArgAction::SetTrue, _) => bare(values == ["true"]),
+                // As in `live = true`.
+                (_, Some(is_on)) if has_optional_value(arg) => {
+                    values.clear();
+                    bare(is_on)
+                }
+                (ArgAction::Set, _) if values.len() > 1 => Vec::new(),
+                _ => values.iter().map(|value| format!("--{long}={value}")).collect(),
+            };
             settings.push(Setting {
                 line,
+                name: long.to_owned(),
+                words,
                 command: name.clone(),
                 flag: arg.get_id().clone(),
                 values,
@@ -158,12 +189,20 @@ fn settings(command: &clap::Command, text: &str) -> Result<Vec<Setting>, String>
     Ok(settings)
 }
 
+fn has_optional_value(arg: &Arg) -> bool {
+    arg.get_num_args().is_some_and(|it| it.min_values() == 0)
+        && arg.get_possible_values().is_empty()
+}
+
 fn is_named(arg: &Arg, name: &str) -> bool {
     arg.get_long() == Some(name) || arg.get_all_aliases().is_some_and(|all| all.contains(&name))
 }
 
-fn applied(command: clap::Command, settings: &[Setting]) -> clap::Command {
-    settings.iter().fold(command, |command, Setting { command: name, flag, values, .. }| {
+fn applied<'a>(
+    command: clap::Command,
+    settings: impl IntoIterator<Item = &'a Setting>,
+) -> clap::Command {
+    settings.into_iter().fold(command, |command, Setting { command: name, flag, values, .. }| {
         let set = |it: clap::Command| it.mut_arg(flag, |arg| arg.default_values(values.clone()));
         let command = command.mut_subcommand(name, set);
         // `plan draw` prints the plan that `test` would run.
@@ -192,103 +231,4 @@ fn words(value: toml::Value) -> Option<Vec<&'static str>> {
 /// it.
 pub(super) fn leaked(text: String) -> &'static str {
     Box::leak(text.into_boxed_str())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{super::Command, *};
-    use clap::FromArgMatches;
-
-    fn parsed(text: &str, arguments: &[&str]) -> Result<Cli, Failure> {
-        let file = tempfile::NamedTempFile::new().expect("a file");
-        std::fs::write(file.path(), text).expect("written");
-        with_file(Cli::command, file.path(), |command| {
-            let matches = command
-                .try_get_matches_from([&["jepsen-tikv"], arguments].concat())
-                .map_err(Failure::usage)?;
-            Cli::from_arg_matches(&matches).map_err(Failure::usage)
-        })
-    }
-
-    #[test]
-    fn the_command_line_is_well_formed_with_its_variables() {
-        command().debug_assert();
-        let command = command();
-        let test = command.find_subcommand("test").expect("test");
-        let of = |flag| test.get_arguments().find(|arg| arg.get_long() == Some(flag));
-        let name = of("pause-ms-min").and_then(Arg::get_env).expect("a variable");
-        assert_eq!(name, "JEPSEN_TIKV_PAUSE_MS_MIN");
-        let store = command.find_subcommand("internal-store").expect("there");
-        assert!(store.get_arguments().all(|arg| arg.get_env().is_none()));
-    }
-
-    #[test]
-    fn a_file_gives_defaults_and_the_command_line_wins() {
-        let text = "[test]\nstores = 3\nnemesis = [\"pause-leader\", \"kill-all\"]\nkeys = 7\n\
-                    [self-test]\nquick = true\n";
-        let cli = parsed(text, &["test", "--keys", "9"]).expect("usable");
-        let Command::Test(args) = cli.command else { panic!("not a test") };
-        assert_eq!((args.shape.stores, args.keys), (3, Some(9)));
-        assert_eq!(args.nemesis, ["pause-leader", "kill-all"]);
-        let Command::SelfTest(args) = parsed(text, &["self-test"]).expect("usable").command else {
-            panic!("not a self-test")
-        };
-        assert!(args.quick);
-    }
-
-    #[test]
-    fn a_file_ranks_below_what_a_kind_implies_and_above_its_defaults() {
-        let text = "[test]\nstores = 9\nnemesis = 'kill-one'\nkeys = 77\n";
-        let cli = parsed(text, &["test", "--raft-faults", "--regions", "2"]).expect("usable");
-        let Command::Test(args) = cli.command else { panic!("not a test") };
-        let it = args.config().expect("usable");
-        assert_eq!((it.cluster.regions, it.cluster.stores, it.nemesis.faults.len()), (2, 4, 0));
-        assert_eq!((it.workload.keys, it.workload.rate), (77, Some(16)));
-    }
-
-    #[test]
-    fn plan_draw_takes_the_table_of_test() {
-        let cli = parsed("[test]\nstores = 7\n", &["plan", "draw"]).expect("usable");
-        let Command::Plan(plan) = cli.command else { panic!("not a plan") };
-        let super::super::plan::PlanCommand::Draw(args) = plan.command else { panic!("no draw") };
-        assert_eq!(args.shape.stores, 7);
-    }
-
-    #[test]
-    fn a_flag_and_its_alias_are_interchangeable() {
-        for (command, names, value) in [
-            ("test", ["pd", "pd-count"], "3"),
-            ("fuzz", ["profile", "fuzz-profile"], "small.toml"),
-            ("nightly", ["budget", "time-limit"], "10m"),
-        ] {
-            let shown = |text: &str, arguments: &[&str]| {
-                format!("{:?}", parsed(text, arguments).expect("usable"))
-            };
-            let expected = shown("", &[command, &format!("--{}={value}", names[0])]);
-            assert_ne!(shown("", &[command]), expected);
-            for name in names {
-                assert_eq!(shown("", &[command, &format!("--{name}={value}")]), expected);
-                let text = format!("[{command}]\n{name} = \"{value}\"");
-                assert_eq!(shown(&text, &[command]), expected);
-            }
-        }
-    }
-
-    #[test]
-    fn a_slip_in_the_file_is_named() {
-        for (text, named) in [
-            ("[tset]\nstores = 3", "[tset]"),
-            ("stores = 3", "stores is outside any table"),
-            ("[test]\nstore = 3", "--store"),
-            ("[test]\nstores = \"many\"", "--stores"),
-            ("[internal-pd]\nname = \"x\"", "[internal-pd]"),
-            ("[test]\nkeys = 5\n\n[test", ""),
-        ] {
-            let refused = parsed(text, &["test"]).expect_err("refused");
-            let line = if named.starts_with('[') { 1 } else { text.lines().count() };
-            assert!(refused.sentence.contains(&format!("line {line}: ")), "{text}: {refused}");
-            assert_eq!(refused.exit, Exit::Usage);
-            assert!(refused.sentence.contains(named), "{text}: {refused}");
-        }
-    }
 }
