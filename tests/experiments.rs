@@ -193,11 +193,10 @@ fn a_live_run_with_several_faults_has_a_result_for_each_bound() {
 #[ignore = "long: measures a baseline"]
 fn a_live_run_ends_before_its_first_fault_if_the_baseline_voids_every_bound() {
     let place = Place::new();
-    // Noise may use up half of the allowed loss, which leaves none here.
-    let test = "test --nemesis kill@leader --throughput-min 100% --nemesis-interval 15 --stores 3 \
-                --keys 20 --rate 21 --concurrency 4 --time 90 --seed 1";
+    let test = "test --nemesis kill@leader --p99-max 1ms --nemesis-interval 15 --stores 3 \
+                --keys 20 --rate 30 --concurrency 4 --time 90 --seed 1";
     place.expect(test, 2);
-    assert_eq!(result_of(&place, "--throughput-min"), findings::Status::NotTested);
+    assert_eq!(result_of(&place, "--p99-max"), findings::Status::NotTested);
     assert!(place.judgement().faults().is_empty());
 }
 

@@ -23,13 +23,15 @@ pub(crate) fn headline(it: &Liveness) -> Option<String> {
 pub(crate) fn violations(it: &Liveness, unscheduled: Option<&str>) -> Vec<EndingRow> {
     let Some((first, others)) = it.violations.split_first() else { return Vec::new() };
     let Violation { check, sentence, begin_ns, bound, faults, reports, doubt, .. } = first;
+    // Below a certain violation, the doubtful ones are listed with their doubts.
+    let others = others.iter().filter(|it| doubt.is_some() || it.doubt.is_none());
     let also = |it: &Violation| {
         EndingRow::prose("also", format!("{}: {}", it.check.name(), it.describe()))
     };
     if check.is_of_service() {
         let own = [("missed", sentence), ("bound", &bound.derivation)];
         let own = own.map(|(label, text)| EndingRow::prose(label, text));
-        return own.into_iter().chain(others.iter().map(also)).collect();
+        return own.into_iter().chain(others.map(also)).collect();
     }
     let unlisted = unscheduled.map_or_else(|| "no fault".into(), |it| format!("or after {it}"));
     let mut rows = vec![
@@ -42,7 +44,7 @@ pub(crate) fn violations(it: &Liveness, unscheduled: Option<&str>) -> Vec<Ending
     ];
     let labels = std::iter::once("reported").chain(std::iter::repeat(""));
     rows.extend(labels.zip(reports).map(|(label, report)| EndingRow::prose(label, report)));
-    rows.extend(others.iter().map(also));
+    rows.extend(others.map(also));
     rows
 }
 

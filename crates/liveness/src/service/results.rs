@@ -46,7 +46,8 @@ struct OfGoal<'a> {
     violations: Vec<Violation>,
     /// Why it was not tested, or not under every fault.
     flaw: Option<String>,
-    /// The worst window, and the longest time until the goal stayed met, each with its fault.
+    /// The worst window, and the longest time until the goal stayed met, each with its fault. That
+    /// time is `u64::MAX` if it never did.
     worst: Option<(Level, &'a str)>,
     slowest: Option<(u64, &'a str)>,
     limit: ServiceLimit,
@@ -75,15 +76,21 @@ pub(crate) fn check(
         let unmet =
             of_violations(own.violations.iter()).or(own.flaw.map(|why| (Status::NotTested, why)));
         let decided = |worst: String, fault: &str, limit: String| match &unmet {
-            Some((Status::Failed, why)) => (Status::Failed, format!("{why}; limit {limit}")),
-            Some(untested) => untested.clone(),
-            None => (Status::Passed, format!("worst {worst} under {fault}, limit {limit}")),
+            Some(untested @ (Status::NotTested, _)) => untested.clone(),
+            _ => (
+                if unmet.is_some() { Status::Failed } else { Status::Passed },
+                format!("{worst} under {fault}, limit {limit}"),
+            ),
         };
         let (worst, fault) = own.worst.unwrap_or_default();
-        let found = limit.map(|limit| decided(it.figure(goal, worst), fault, limit));
+        let found =
+            limit.map(|limit| decided(format!("worst {}", it.figure(goal, worst)), fault, limit));
         checked.results.extend(found.map(|it| result(flag, it)));
         let (ms, fault) = own.slowest.unwrap_or_default();
-        let worst = format!("{} for {}", seconds(ms), goal.check().name());
+        let worst = match ms {
+            u64::MAX => format!("no recovery of {}", goal.check().name()),
+            _ => format!("worst {} for {}", seconds(ms), goal.check().name()),
+        };
         recoveries.extend(
             bounds.recovery_max_ms.map(|limit| (ms, decided(worst, fault, seconds(limit)))),
         );
@@ -136,8 +143,12 @@ impl<'a> OfGoal<'a> {
         let levels = levels.map(|level| (level, &*fault.name)).chain(self.worst);
         self.worst = levels.max_by_key(|it| goal.badness(it.0));
         let back = goal.met_from(it.series, all.clone());
-        let back_ms = back.map(|at| (start_ns(at) - start_ns(all.start)) / NS_PER_MS);
-        self.slowest = self.slowest.max(back_ms.map(|ms| (ms, &*fault.name)));
+        let back_ms = match back {
+            Some(at) if at == all.start => 0,
+            Some(at) => start_ns(at).saturating_sub(fault.begin_ns) / NS_PER_MS,
+            None => u64::MAX,
+        };
+        self.slowest = self.slowest.max(Some((back_ms, &fault.name)));
         let Some((mut violation, missed)) = it.violation(fault, goal) else { return };
         for (from, to) in missed.iter().map(times) {
             match self.limit.missed_ns.last_mut() {

@@ -30,6 +30,8 @@ pub(super) struct PathClient {
     pub(super) served: Vec<Option<Via>>,
     /// True if the last failure was no response of a server.
     pub(super) was_unavailable: bool,
+    /// True if the log may grow so long that a correct restore times out.
+    pub(super) is_long_run: bool,
     pub(super) rng: ChaCha8Rng,
     pub(super) tally: Tally,
     /// The timestamp of its last read, on which an incremental backup builds.
@@ -86,7 +88,8 @@ impl PathClient {
                 if began.elapsed() > bound {
                     let error = self.tally.last_error.clone().unwrap_or_default();
                     let tried_ms = began.elapsed().as_millis() as u64;
-                    let is_unclear = self.was_unavailable && via == Some(Via::LogBackup);
+                    let is_unclear =
+                        self.is_long_run && self.was_unavailable && via == Some(Via::LogBackup);
                     let doubt =
                         is_unclear.then(|| "the log may be too long to restore in time".into());
                     return PathEnd::Failed { tried_ms, error, doubt };

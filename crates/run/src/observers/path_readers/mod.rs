@@ -43,6 +43,7 @@ use tokio::{
 
 /// TiKV pauses a log backup after retrying a region for about five minutes.
 const LOG_RETRIES_MS: u64 = 240_000;
+const LONG_RUN_MS: u64 = 300_000;
 
 /// The readers between the end of the workload and their last reads.
 type Stopped = (PathReaders, Vec<(PathClient, crate::recording::Client)>);
@@ -195,6 +196,7 @@ impl PathReaders {
                 last_ts: 0,
                 served: Vec::new(),
                 was_unavailable: false,
+                is_long_run: plan.config.time_ms > LONG_RUN_MS,
             });
         }
         if clients.is_empty() {
