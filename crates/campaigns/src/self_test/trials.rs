@@ -166,8 +166,8 @@ const ABANDONED_IN_SPLITS: TrialPlan = plan(
 /// their locks stay for most of the run. With two replicas, a move replaces the only follower, so
 /// the region's next transfer makes the new replica lead.
 const ABANDONED_IN_MOVES: TrialPlan = plan(
-    "--workload txn-register --client direct --txn-mode optimistic --max-txn-length 8 --nemesis abandon-transaction,move-replica,transfer-leader --nemesis-interval 100ms --pause-ms-min 1000 --pause-ms-max 1000 --stores 3 --replicas 2 --regions 2 --keys 5000 --rate 20 --concurrency 8 --time 40",
-    50,
+    "--workload txn-register --client direct --txn-mode optimistic --max-txn-length 8 --nemesis abandon-transaction,move-replica,transfer-leader --nemesis-interval 100ms --pause-ms-min 1000 --pause-ms-max 1000 --stores 3 --replicas 2 --regions 2 --keys 10000 --rate 40 --concurrency 8 --time 50",
+    60,
 );
 
 /// A replica must lack what was committed a second ago, and still be asked: it is cut off from the
