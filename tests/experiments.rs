@@ -69,10 +69,11 @@ fn a_simulation_injects_aimed_faults_and_names_those_that_did_not_fit() {
     let (code, said) = place.run("simulate --nemesis kill@follower,kill@pd,kill@store-1 --time 6 --rate 40 --keys 9 --seed 1");
     assert_eq!(
         (code, &verdict(&place)["faults"][0]["confirmed"]),
-        (Some(0), &json!(true)),
+        (Some(2), &json!(true)),
         "{said}"
     );
-    assert!(said.contains("no room for kill@store-1"), "{said}");
+    assert!(said.contains("will not test kill@store-1"), "{said}");
+    assert!(said.contains("kill@store-1 was not tested"), "{said}");
 }
 
 /// Each action with a victim, and words of its effect. The rows of a group share a run.

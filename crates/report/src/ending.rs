@@ -437,7 +437,9 @@ fn remedy(judged: &Assessment, around: &RunContext) -> Option<String> {
     }
     // Its reasons have their own advice.
     let has_bounds = judged.details.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
-    if has_bounds && !has_ended_early && !judged.has(Kind::Vacuous) {
+    let lacks_a_bound =
+        judged.details.of_kind(Kind::MissingEvidence).any(|it| it.detail().is_some());
+    if has_bounds && !has_ended_early && (lacks_a_bound || !judged.has(Kind::Vacuous)) {
         return None;
     }
     let gap =
