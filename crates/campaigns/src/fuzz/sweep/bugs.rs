@@ -1,7 +1,7 @@
 //! The answer of a sweep: its distinct bugs, new ones first, and then known ones by severity.
 
 use crate::{attempts::Attempt, plural::counted};
-use findings::{Finding, Kind, Severity, Standing, Subject, known, standing};
+use findings::{Finding, Kind, Severity, Standing, Subject, standing};
 use plan::Plan;
 use report::{Form, bug_lines, wrapped};
 use std::{collections::BTreeSet, time::Duration};
@@ -23,8 +23,9 @@ struct Bug {
     severity: Severity,
     title: String,
     runs: u64,
-    /// The time of the first run, and the command that repeats it.
+    /// The time of the first run.
     after: Duration,
+    /// The command that repeats the first of its worst findings.
     command: String,
 }
 
@@ -38,28 +39,29 @@ impl Bugs {
         let mut counted = BTreeSet::new();
         for finding in distinct(judged.findings()) {
             let key = finding.known.as_ref().unwrap_or(&finding.identity);
-            if !counted.insert(key) {
-                continue;
-            }
-            if let Some(bug) = self.bugs.iter_mut().find(|it| it.key == *key) {
-                bug.runs += 1;
-                continue;
-            }
             let command = match finding.subject {
                 Some(Subject::Episode(number)) => plan.named_again(&attempt.run.episode(number)),
                 _ => format!("{} --times 10", plan.named_again(attempt.run.path())),
             };
+            let command = format!("jepsen-tikv replay {command}");
+            let is_first_of_run = counted.insert(key);
+            if let Some(bug) = self.bugs.iter_mut().find(|it| it.key == *key) {
+                bug.runs += u64::from(is_first_of_run);
+                if finding.severity < bug.severity {
+                    (bug.severity, bug.command) = (finding.severity, command);
+                }
+                continue;
+            }
             let before_end =
                 finding.at_ns.map(|it| length.saturating_sub(Duration::from_nanos(it)));
-            let registered = finding.known.as_deref().and_then(known::named);
             self.bugs.push(Bug {
                 key: key.clone(),
                 is_known: finding.known.is_some(),
-                severity: registered.map_or(finding.severity, |it| it.severity),
+                severity: finding.severity,
                 title: title(finding),
                 runs: 1,
                 after: after.saturating_sub(before_end.unwrap_or_default()),
-                command: format!("jepsen-tikv replay {command}"),
+                command,
             });
         }
     }
@@ -109,7 +111,7 @@ fn title(finding: &Finding) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use findings::known_names;
+    use findings::{known, known_names};
     use judge::Assessment;
     use run_directory::RunDirectory;
 
@@ -165,6 +167,15 @@ known    reflushed-value (leak; 2 runs, first after 1 s)
          {run}/episode-1.json"
             )
         );
+    }
+
+    #[test]
+    fn a_known_bug_has_the_severity_and_command_of_its_worst_finding() {
+        let bug = known::named("prewrite-after-commit").expect("registered");
+        let mut worse = episode(bug, 2);
+        worse.severity = Severity::WrongData;
+        let text = lines(vec![vec![episode(bug, 1)], vec![worse, episode(bug, 3)]]).join("\n");
+        assert!(text.contains("(wrong data; 2 runs") && text.ends_with("episode-2.json"), "{text}");
     }
 
     #[test]
