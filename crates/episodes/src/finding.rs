@@ -9,8 +9,9 @@ use crate::{
     known::{self, KnownBug},
     limits,
     sequence::{self, SequenceRow},
-    trace::Trace,
+    trace::{IN_MEMORY, Trace},
 };
+use read_paths::ReadPath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -55,6 +56,9 @@ pub struct FindingReport {
     /// If it is a crash, the server's message as `ExitDiagnosis::quote` gives it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crash: Option<String>,
+    /// The read path that failed, as `--read-paths` names it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_path: Option<String>,
     /// The number of episodes that showed it.
     pub episodes: u64,
     /// The time from the start of the search to the first of them.
@@ -83,7 +87,7 @@ pub struct Totals {
     /// The faults and cluster events that took effect, by kind.
     pub events: BTreeMap<String, u64>,
     /// The episodes that did not end or could not be checked completely, such as when a store did
-    /// not respond. `episodes` does not include them.
+    /// not respond or a region change never happened. `episodes` does not include them.
     pub incomplete: u64,
     /// Why the first incomplete episode did not end.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -101,6 +105,9 @@ pub struct Totals {
     /// The failure that ended the run before its time, or kept it from testing most episodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped_by: Option<String>,
+    /// The read paths of a search that never took effect.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unused_paths: Vec<String>,
     /// What the target or the plan did not allow.
     pub untested: Vec<String>,
 }
@@ -177,6 +184,18 @@ impl Finding {
         Ok(found)
     }
 
+    fn read_path(&self, violation: &Violation, known: Option<&KnownBug>) -> Option<ReadPath> {
+        if known.is_some_and(|bug| bug.name == "flashback-tears-commit") {
+            return Some(ReadPath::Flashback);
+        }
+        let (_, call) = match violation.symptom {
+            Symptom::Crash => self.trace.calls().next_back().filter(|it| it.1.response.is_none()),
+            _ => self.trace.calls().find(|(event, _)| Some(*event) == violation.event),
+        }?;
+        let is_in_memory = call.response.iter().any(|it| it.note.as_deref() == Some(IN_MEMORY));
+        if is_in_memory { Some(ReadPath::MemoryEngine) } else { call.request.read_path() }
+    }
+
     fn report_of(&self, (violation, known): Explained) -> FindingReport {
         let (keys, records) =
             (self.episode.keys().map(|key| key.to_string()), self.trace.records.iter());
@@ -186,6 +205,7 @@ impl Finding {
             symptom: violation.symptom.name().into(),
             guarantee: violation.symptom.guarantee().into(),
             sequence: sequence::rows(&self.trace, violation.event),
+            read_path: self.read_path(&violation, known).map(|it| it.name().into()),
             sentence: violation.sentence,
             known: known.map(|bug| bug.name.into()),
             cause: known.map(|bug| bug.cause.into()),

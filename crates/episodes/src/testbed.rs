@@ -95,7 +95,7 @@ pub enum Trouble {
     /// A server crashed with this message.
     #[error("{0}")]
     Crash(String),
-    /// The tester gave up a step, although all servers respond.
+    /// A region change did not happen in time, although all servers respond.
     #[error("{0}")]
     Abandoned(String),
     /// Something else failed, which may be the machine's fault.

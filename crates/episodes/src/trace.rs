@@ -5,7 +5,7 @@
 
 use crate::episode::{Fate, KEYS_MAX, KeyName, Kind, is_default};
 pub(crate) use episode_format::{method::Method, named};
-use read_paths::ReadOption;
+use read_paths::{ReadOption, ReadPath};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const MAX_TS: u64 = 999_999_999;
 /// The note on a response from the in-memory engine.
 pub(crate) const IN_MEMORY: &str = "from memory";
+/// The client that writes every key once more, after safe-ts was inspected.
+pub(crate) const LAST_WRITER: &str = "writer";
 /// The flaw of a flashback that TiDB would have left unfinished.
 pub(crate) const LEFT_CLOSED: &str = "a region reported FlashbackNotPrepared, and stayed closed";
 
@@ -302,6 +304,18 @@ impl Request {
 
     pub(crate) fn has(&self, flag: Flag) -> bool {
         self.flags.contains(&flag)
+    }
+
+    /// The read path that it tests.
+    pub(crate) fn read_path(&self) -> Option<ReadPath> {
+        match self.method {
+            Method::Backup => Some(ReadPath::Backup),
+            Method::LogBackup => Some(ReadPath::LogBackup),
+            Method::Flashback => Some(ReadPath::Flashback),
+            Method::Diagnostics => Some(ReadPath::Diagnostics),
+            Method::Compact | Method::LoadIntoMemory => None,
+            method => method.is_on_table().then_some(ReadPath::Coprocessor),
+        }
     }
 
     pub(crate) fn first_key(&self) -> Option<KeyName> {

@@ -11,7 +11,7 @@ use crate::{
     check::{Check, Facts, Outcome, announced, missing, vacuous},
 };
 use episodes::{Finding, FindingReport, Severity, Totals};
-use findings::{Kind, Subject};
+use findings::{Kind, Requested, Status, Subject, Topic};
 use histories::{EventRef, FaultEvent, Header, What, WhatRef};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const HEADER_FIELD: &str = "interleave";
 const FAILED: &str = "episode-failed";
 const RUN: &str = "episodes-run";
+/// Earlier releases counted an episode whose region change never happened as abandoned, with this
+/// reason.
+const NO_REGION_CHANGE: &str = "PD did not change the region";
 /// The name of the check.
 pub const INTERLEAVINGS: &str = "interleavings";
 
@@ -105,7 +108,8 @@ impl Check for InterleavingFinder {
         let reports = distinct(self.findings.into_values());
         let found = reports.iter().map(finding).chain(gap(self.totals.as_ref()));
         let totals = self.totals.clone().unwrap_or_default();
-        let outcome = Outcome::of(found).covering("episodes", totals.episodes);
+        let mut outcome = Outcome::of(found).covering("episodes", totals.episodes);
+        outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
         details.interleavings = Some(Interleavings { totals, findings: reports });
         outcome
     }
@@ -145,16 +149,29 @@ pub(crate) fn severity(of_episode: Severity) -> findings::Severity {
     }
 }
 
+fn path_result((path, figure): (&str, String), reports: &[FindingReport]) -> Requested {
+    let (result, detail) = match reports.iter().find(|it| it.read_path.as_deref() == Some(path)) {
+        Some(report) => (Status::Failed, format!("{} in {figure}", report.symptom)),
+        None => (Status::Passed, figure),
+    };
+    Requested::new(Topic::ReadPath, path, result, detail)
+}
+
 /// Returns the reason why the episodes do not show enough.
 fn gap(totals: Option<&Totals>) -> Option<findings::Finding> {
-    let Some(Totals { episodes, incomplete, trouble, stopped_by, .. }) = totals else {
+    let Some(totals @ Totals { episodes, incomplete, trouble, stopped_by, .. }) = totals else {
         return Some(missing("the run of episodes did not end"));
     };
     let why = trouble.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
     let counts = format!("{episodes} episodes were checked, and {incomplete} did not end{why}");
+    let dropped = totals.abandoned_because.as_ref().filter(|it| it.starts_with(NO_REGION_CHANGE));
     match stopped_by {
         Some(why) => Some(missing(format!("the run of episodes stopped early: {why}"))),
         None if *incomplete > 0 => Some(missing(counts)),
-        None => (*episodes == 0).then(|| vacuous("no episode was checked")),
+        None if dropped.is_some() => dropped.map(missing),
+        None if *episodes == 0 => Some(vacuous("no episode was checked")),
+        None => totals.unused_paths.first().map(|path| {
+            vacuous(format!("the read path {path} never took effect; try a longer --time"))
+        }),
     }
 }

@@ -65,7 +65,8 @@ fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> 
             ),
             None => format!("{name} committed {first_key} at {at}, but not {key}"),
         };
-        found.push(Symptom::TornCommit.because(on(&[*key]), sentence));
+        let subject = Subject { is_invented: own(*key).next().is_some(), ..on(&[*key]) };
+        found.push(Symptom::TornCommit.because(subject, sentence));
     }
     let (symptom, told) = match client.end {
         End::Committed(told) if told != at => (Symptom::LostCommit, format!("committed at {told}")),

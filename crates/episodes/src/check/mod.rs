@@ -15,6 +15,7 @@ use crate::{
     episode::KeyName,
     trace::{Event, MAX_TS, Record, Trace, named},
 };
+pub(crate) use responses::snapshot_ts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use subject::Subject;

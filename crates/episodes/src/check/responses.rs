@@ -73,20 +73,25 @@ pub(super) fn violations(trace: &Trace, versions: &Versions<'_>) -> Vec<Violatio
     found
 }
 
-fn of_read(
-    call: &Call,
-    response: &Response,
-    read: &Read,
-    versions: &Versions<'_>,
-) -> Option<String> {
-    let ts = match call.request.method {
+/// The timestamp whose versions a response must show.
+pub(crate) fn snapshot_ts(call: &Call, response: &Response) -> u64 {
+    match call.request.method {
         Method::PessimisticLock => call.request.ts(Ts::ForUpdate).max(response.ts(Ts::ForUpdate)),
         // A log backup ends at its checkpoint. A read that checks its timestamp returns the newest data.
         _ => match response.ts(Ts::Checkpoint).max(response.ts(Ts::Newest)) {
             0 => call.request.ts(Ts::Read),
             ts => ts,
         },
-    };
+    }
+}
+
+fn of_read(
+    call: &Call,
+    response: &Response,
+    read: &Read,
+    versions: &Versions<'_>,
+) -> Option<String> {
+    let ts = snapshot_ts(call, response);
     let (key, version) = (read.key, versions.at(read.key, ts));
     let (value, commit_ts) = (versions.value_at(key, ts), version.map_or(0, |it| it.commit_ts));
     let is_right = read.exists == value.is_some()

@@ -20,7 +20,7 @@ pub(crate) struct Subject {
     pub(crate) observed_at: Option<usize>,
     /// True if its check does not say what it is about.
     pub(crate) is_unspecified: bool,
-    /// True if it has a value that no client wrote.
+    /// True if it has a value that no client wrote, or that its client did not mean to commit.
     pub(crate) is_invented: bool,
 }
 

@@ -3,7 +3,11 @@
 //! Each is recognised by its cause in a trace, and explains only its own symptoms within the scope
 //! of that cause. Nothing here steers the search.
 
+mod case;
 mod causes;
+mod crashes;
+mod locks;
+mod outcomes;
 mod read_paths;
 mod scope;
 #[cfg(test)]
@@ -22,9 +26,10 @@ use crate::{
     episode::Episode,
     trace::Trace,
 };
+use case::Case;
 use findings::known::cause_of;
-use scope::{Regions, Scope};
-use std::cell::OnceCell;
+use scope::Scope;
+use std::{cell::OnceCell, collections::BTreeSet};
 
 /// A known bug.
 #[derive(Debug)]
@@ -35,7 +40,7 @@ pub struct KnownBug {
     /// Its cause, in one sentence.
     pub cause: &'static str,
     symptoms: &'static [Symptom],
-    scopes: fn(&Trace) -> Vec<Scope>,
+    scopes: fn(&Case<'_>) -> Vec<Scope>,
 }
 
 /// What follows once the keys of a transaction have ended differently.
@@ -61,43 +66,43 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "shared-locks-panic",
         cause: cause_of("shared-locks-panic"),
         symptoms: &[Crash],
-        scopes: causes::resolves_two_shared_locks,
+        scopes: crashes::resolves_two_shared_locks,
     },
     KnownBug {
         name: "prewrite-after-rollback",
         cause: cause_of("prewrite-after-rollback"),
         symptoms: OF_A_TORN_COMMIT,
-        scopes: causes::prewrites_after_rollback,
+        scopes: outcomes::prewrites_after_rollback,
     },
     KnownBug {
         name: "value-after-rollback",
         cause: cause_of("value-after-rollback"),
         symptoms: &[OrphanValue],
-        scopes: causes::writes_value_after_rollback,
+        scopes: outcomes::writes_value_after_rollback,
     },
     KnownBug {
         name: "prewrite-after-commit",
         cause: cause_of("prewrite-after-commit"),
         symptoms: OF_A_TORN_COMMIT,
-        scopes: causes::prewrites_after_commit,
+        scopes: outcomes::prewrites_after_commit,
     },
     KnownBug {
         name: "overlapped-rollback",
         cause: cause_of("overlapped-rollback"),
         symptoms: &[SafeTsStops, TrackedLock],
-        scopes: causes::starts_at_a_commit,
+        scopes: causes::hides_rollback_from_resolver,
     },
     KnownBug {
         name: "feed-overlapped-rollback",
         cause: cause_of("feed-overlapped-rollback"),
         symptoms: &[FeedStops],
-        scopes: causes::starts_at_a_commit,
+        scopes: causes::hides_rollback_from_feed,
     },
     KnownBug {
         name: "feed-lock-panic",
         cause: cause_of("feed-lock-panic"),
         symptoms: &[Crash],
-        scopes: causes::merges_a_stale_feed_lock,
+        scopes: crashes::merges_a_stale_feed_lock,
     },
     KnownBug {
         name: "foreign-rollback",
@@ -116,7 +121,6 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
             SafeTsStops,
             OrphanValue,
             TrackedLock,
-            WrongFeed,
             FeedStops,
         ],
         scopes: causes::flushes_lock_over_write,
@@ -125,13 +129,13 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "flushed-lock-panic",
         cause: cause_of("flushed-lock-panic"),
         symptoms: &[Crash],
-        scopes: causes::reads_flushed_lock,
+        scopes: crashes::reads_flushed_lock,
     },
     KnownBug {
         name: "unchecked-async-commit",
         cause: cause_of("unchecked-async-commit"),
         symptoms: &[FailedCommit, FalseRejection, Anomaly, UnexpectedError],
-        scopes: causes::checks_in_async_commit,
+        scopes: outcomes::checks_in_async_commit,
     },
     KnownBug {
         name: "repeated-shared-lock",
@@ -167,7 +171,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "flashback-tears-commit",
         cause: cause_of("flashback-tears-commit"),
         symptoms: OF_A_TORN_COMMIT,
-        scopes: read_paths::flashes_back_over_a_lock,
+        scopes: outcomes::flashes_back_over_a_lock,
     },
     KnownBug {
         name: "early-log-checkpoint",
@@ -191,13 +195,13 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "lookup-lock-panic",
         cause: cause_of("lookup-lock-panic"),
         symptoms: &[Crash],
-        scopes: read_paths::looks_up_past_an_error,
+        scopes: crashes::looks_up_past_an_error,
     },
     KnownBug {
         name: "flashback-lock-panic",
         cause: cause_of("flashback-lock-panic"),
         symptoms: &[Crash],
-        scopes: read_paths::flashes_back_over_a_stale_lock,
+        scopes: crashes::flashes_back_over_a_stale_lock,
     },
     KnownBug {
         name: "flashback-stays-closed",
@@ -209,7 +213,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         name: "scan-mvcc-panic",
         cause: cause_of("scan-mvcc-panic"),
         symptoms: &[Crash],
-        scopes: read_paths::scans_mvcc_of_shared_lock,
+        scopes: crashes::scans_mvcc_of_shared_lock,
     },
 ];
 
@@ -219,14 +223,14 @@ pub(crate) fn explain(
     trace: &Trace,
     violations: Vec<Violation>,
 ) -> Vec<(Violation, Option<&'static KnownBug>)> {
-    let (regions, scopes) = (Regions::of(episode, trace), vec![OnceCell::new(); KNOWN_BUGS.len()]);
+    let (case, scopes) = (Case::of(episode, trace), vec![OnceCell::new(); KNOWN_BUGS.len()]);
     let with_cause = |violation: Violation| {
         let cause = KNOWN_BUGS.iter().zip(&scopes).find(|(bug, scopes)| {
             bug.symptoms.contains(&violation.symptom)
                 && scopes
-                    .get_or_init(|| (bug.scopes)(trace))
+                    .get_or_init(|| BTreeSet::from_iter((bug.scopes)(&case)))
                     .iter()
-                    .any(|it| it.covers(&violation, &regions))
+                    .any(|it| it.covers(&violation, &case))
         });
         (violation, cause.map(|(bug, _)| bug))
     };

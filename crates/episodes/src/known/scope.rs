@@ -1,13 +1,22 @@
 //! How far one occurrence of a known bug reaches.
+//!
+//! Sharing a key with a bug is never enough. A violation must be about the transaction that the bug
+//! damaged, or be a response that would be right if that transaction had ended differently.
 
+use super::{
+    case::Case,
+    locks::{Done, prewritten},
+};
 use crate::{
     check::{Symptom, Violation},
-    episode::{Episode, KeyName},
-    trace::{Event, Trace},
+    episode::KeyName,
+    trace::{Call, Read, Ts},
 };
-use std::collections::BTreeSet;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The errors with which a store rejects the outcome that a request gives a transaction.
+const CONTRADICTIONS: [&str; 3] = ["TxnLockNotFound", "Committed", "CommitTsExpired"];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Scope {
     /// The crash that ended the episode.
     Crash,
@@ -16,77 +25,112 @@ pub(super) enum Scope {
     /// A transaction's lock or value on one key, and the safe-ts of that key's region, from an
     /// event on.
     Record { start_ts: u64, key: KeyName, since: usize },
-    /// A transaction, all that happens on its keys from an event on, and the clients that it blocks.
-    Transaction { start_ts: u64, keys: BTreeSet<KeyName>, since: usize },
-    /// The clients that cannot get past a transaction's locks.
+    /// Whether and when a transaction committed a key.
+    Outcome { start_ts: u64, key: KeyName },
+    /// The responses that wrongly show or omit a transaction's write of a key, from an event on.
+    Visibility { start_ts: u64, key: KeyName, since: usize },
+    /// The rejected attempts to commit a transaction or to roll it back, from an event on.
+    Resolution { start_ts: u64, since: usize },
+    /// A transaction's remaining locks, and the clients that cannot get past them.
     Obstacle(u64),
-}
-
-/// The regions of an episode's keys over time.
-pub(super) struct Regions<'a> {
-    lanes: &'a [u8],
-    /// Each split or merge, with the keys at which a region starts after it.
-    splits: Vec<(usize, BTreeSet<KeyName>)>,
+    /// A change feed that waits for the end of a key's lock.
+    Feed(KeyName),
+    /// The changes of a key in a change feed.
+    Changes(KeyName),
 }
 
 impl Scope {
-    pub(super) fn covers(&self, violation: &Violation, regions: &Regions<'_>) -> bool {
+    pub(super) fn record(lock: Done<'_>) -> Self {
+        Self::Record { start_ts: lock.start_ts, key: lock.key.key, since: lock.event }
+    }
+
+    pub(super) fn covers(self, violation: &Violation, case: &Case<'_>) -> bool {
+        use Symptom as S;
         let subject = &violation.subject;
+        let call = violation.event.and_then(|it| case.call(it));
         let follows = |since: usize| subject.observed_at.is_none_or(|at| at >= since);
-        match *self {
+        let is_of = |start_ts: u64| subject.transactions.contains(&start_ts);
+        let is_on = |key: KeyName| subject.keys.contains(&key);
+        match (self, violation.symptom) {
             _ if subject.is_invented => false,
-            Self::Crash => true,
-            Self::Response(event, key) => {
-                violation.event == Some(event) && key.is_none_or(|it| subject.keys.contains(&it))
+            (Self::Crash, S::Crash) => true,
+            (Self::Response(event, key), _) => {
+                violation.event == Some(event) && key.is_none_or(is_on)
             }
-            Self::Record { start_ts, key, since } => {
-                let is_of_region = matches!(
-                    violation.symptom,
-                    Symptom::SafeTsTooNew | Symptom::SafeTsStops | Symptom::TrackedLock
-                );
+            (
+                Self::Record { start_ts, key, since },
+                S::SafeTsTooNew | S::SafeTsStops | S::TrackedLock,
+            ) => {
                 let times = [since, subject.observed_at.unwrap_or(usize::MAX)];
-                let is_reached = |other: &KeyName| {
-                    *other == key
-                        || is_of_region && times.iter().any(|at| regions.join(key, *other, *at))
-                };
+                let is_reached = |it: &KeyName| times.iter().any(|at| case.join(key, *it, *at));
                 follows(since)
-                    && (subject.keys.is_empty() || subject.keys.iter().any(is_reached))
-                    && (subject.transactions.is_empty() || subject.transactions.contains(&start_ts))
+                    && subject.keys.iter().any(is_reached)
+                    && (subject.transactions.is_empty() || is_of(start_ts))
             }
-            Self::Transaction { start_ts, ref keys, since } => {
+            (Self::Record { start_ts, key, .. }, S::OrphanValue | S::PessimisticLockAfterGc)
+            | (
+                Self::Outcome { start_ts, key },
+                S::TornCommit | S::LostCommit | S::FailedCommit | S::BrokenLock,
+            ) => is_of(start_ts) && is_on(key),
+            (
+                Self::Outcome { start_ts, key } | Self::Visibility { start_ts, key, .. },
+                S::Anomaly,
+            ) => {
+                subject.is_unspecified || is_of(start_ts) && (subject.keys.is_empty() || is_on(key))
+            }
+            (Self::Visibility { start_ts, key, since }, S::WrongRead) => {
+                let is_explained =
+                    |(event, call)| explains_read(case, (event, call), start_ts, key);
+                follows(since) && is_on(key) && violation.event.zip(call).is_some_and(is_explained)
+            }
+            (Self::Visibility { start_ts, key, since }, S::FalseRejection) => {
                 follows(since)
-                    && (subject.is_unspecified
-                        || subject.transactions.contains(&start_ts)
-                        || subject.obstacles.contains(&start_ts)
-                        || !subject.keys.is_disjoint(keys))
+                    && is_on(key)
+                    && call.is_some_and(|it| explains_rejection(case, it, start_ts, key))
             }
-            Self::Obstacle(start_ts) => subject.obstacles.contains(&start_ts),
+            (Self::Resolution { start_ts, since }, S::UnexpectedError | S::GcFails) => {
+                let contradicts =
+                    |call: &Call| call.errors().all(|it| CONTRADICTIONS.contains(&&*it.name));
+                follows(since) && is_of(start_ts) && call.is_some_and(contradicts)
+            }
+            (Self::Obstacle(start_ts), S::UnresolvableLock | S::GcFails | S::StuckClient) => {
+                call.is_none() && (is_of(start_ts) || subject.obstacles.contains(&start_ts))
+            }
+            // A subscription to another key of the region stops too, and cannot name the lock.
+            (Self::Feed(key), S::FeedStops) => subject.is_unspecified || is_on(key),
+            (Self::Changes(key), S::WrongFeed) => is_on(key),
+            _ => false,
         }
     }
 }
 
-impl<'a> Regions<'a> {
-    pub(super) fn of(episode: &'a Episode, trace: &Trace) -> Self {
-        let (mut starts, mut splits) = (BTreeSet::new(), Vec::new());
-        for (at, event) in trace.events.iter().enumerate() {
-            match event {
-                Event::Split(key) if key.index() < episode.regions.len() => starts.insert(*key),
-                Event::Merge(key) => starts.remove(key),
-                _ => continue,
-            };
-            splits.push((at, starts.clone()));
-        }
-        Self { lanes: &episode.regions, splits }
-    }
+/// A reader acts on a wrong outcome only while the key is locked, or before a late request writes it.
+/// Afterwards it sees the final records, which can only lack a commit that was acknowledged.
+fn explains_read(
+    case: &Case<'_>,
+    (event, call): (usize, &Call),
+    start_ts: u64,
+    key: KeyName,
+) -> bool {
+    let is_open = |it: &Done<'_>| {
+        (it.start_ts, it.key.key) == (start_ts, key)
+            && (it.returned > event || case.may_hold(it, event))
+    };
+    let is_unsettled = prewritten(case.trace).iter().any(is_open);
+    let is_lost = !case.records(key).any(|it| it.start_ts == start_ts && it.is_version());
+    let is_explained = |read: &Read| {
+        is_unsettled && case.sees(call, read, start_ts)
+            || (is_unsettled || is_lost) && case.misses(call, read, start_ts)
+    };
+    call.response.iter().flat_map(|it| &it.reads).filter(|it| it.key == key).all(is_explained)
+        && call.response.iter().all(|it| it.flaw.is_none())
+}
 
-    /// Returns true if one region has both keys at an event.
-    fn join(&self, one: KeyName, other: KeyName, event: usize) -> bool {
-        let lane = |key: KeyName| self.lanes.get(key.index());
-        let divides =
-            |it: &KeyName| lane(*it) == lane(one) && one.min(other) < *it && *it <= one.max(other);
-        let before = &self.splits[..self.splits.partition_point(|(at, _)| *at <= event)];
-        lane(one).is_some()
-            && lane(one) == lane(other)
-            && before.last().is_none_or(|(_, starts)| !starts.iter().any(divides))
-    }
+/// The rejection must be sent to the transaction, name it, or be contradicted by its version.
+fn explains_rejection(case: &Case<'_>, call: &Call, start_ts: u64, key: KeyName) -> bool {
+    let is_newest =
+        |ts| case.version(key, call.request.ts(ts), None).is_some_and(|it| it.start_ts == start_ts);
+    call.request.is_about(start_ts)
+        || call.errors().any(|it| it.ts.get(&Ts::Start) == Some(&start_ts))
+        || [Ts::Start, Ts::ForUpdate].into_iter().any(is_newest)
 }

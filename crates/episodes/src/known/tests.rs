@@ -1,5 +1,7 @@
 //! The recording of each known bug, with consequences of it and unrelated violations added.
 
+mod mechanisms;
+
 use super::{KNOWN_BUGS, explain};
 use crate::{
     Finding,
@@ -176,31 +178,11 @@ fn no_bug_explains_a_violation_on_another_key() {
 }
 
 #[test]
-fn a_torn_commit_explains_what_later_happens_on_its_keys() {
-    for symptom in [
-        LostCommit,
-        WrongRead,
-        WrongFeed,
-        FeedStops,
-        UnexpectedError,
-        GcFails,
-        StuckClient,
-        Anomaly,
-        FalseRejection,
-    ] {
-        let mut recording = Recording::of("prewrite-after-rollback");
-        recording.violate(symptom, "b");
-        assert_eq!(recording.unexplained(), [], "{symptom:?}");
-        let Finding { trace, .. } = recording.finding();
-        assert!(check::violations(&trace).iter().any(|it| it.symptom == symptom), "{symptom:?}");
-    }
-}
-
-#[test]
 fn a_torn_commit_explains_no_earlier_read_and_no_invented_value() {
     let mut recording = Recording::of("prewrite-after-rollback");
     recording.violate(WrongRead, "b");
     recording.0["trace"]["events"].as_array_mut().expect("events").rotate_right(1);
+    recording.0["trace"]["events"][0]["call"]["response"]["reads"][0]["value"] = "T1.2".into();
     assert_eq!(recording.unexplained(), [WrongRead]);
     // The same read, if it waited in the store until after the cause.
     recording.push("/events", json!({"returned": 0}));

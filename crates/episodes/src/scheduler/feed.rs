@@ -4,7 +4,7 @@ use super::{Completion, Scheduler};
 use crate::{
     episode::{KeyName, Kind, Op},
     testbed::{ClusterEvent, Trouble},
-    trace::{Event, FeedViolation, Record},
+    trace::{Event, FeedViolation, LAST_WRITER, Record},
 };
 use std::collections::BTreeSet;
 
@@ -41,7 +41,7 @@ impl Scheduler<'_> {
                 return Ok(());
             }
         }
-        self.run_alone("writer", Kind::Optimistic, Op::Write)?;
+        self.run_alone(LAST_WRITER, Kind::Optimistic, Op::Write)?;
         self.state.trace.records = self.records()?;
         if self.state.trace.records.values().flatten().any(Record::is_lock) {
             if self.state.trace.is_resolver_stopped() {

@@ -185,8 +185,7 @@ impl Scheduler<'_> {
         let (trace, message) = (&mut self.state.trace, trouble.to_string());
         self.completion = match trouble {
             Trouble::Crash(_) => Completion::Crashed,
-            Trouble::Abandoned(why) => Completion::Abandoned(why),
-            Trouble::Other(why) => Completion::Incomplete(why),
+            Trouble::Abandoned(why) | Trouble::Other(why) => Completion::Incomplete(why),
         };
         let has_crashed = self.completion == Completion::Crashed;
         (trace.crash, trace.trouble) =

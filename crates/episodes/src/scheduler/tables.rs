@@ -8,7 +8,8 @@ use crate::{
     path_read::{Moment, PathRead},
     testbed::Trouble,
     trace::{
-        End, Event, Flag, KeyRequest, LEFT_CLOSED, Method, Record, Records, Request, Response, Ts,
+        End, Event, Flag, KeyRequest, LAST_WRITER, LEFT_CLOSED, Method, Record, Records, Request,
+        Response, Ts,
     },
     wire,
 };
@@ -58,7 +59,7 @@ impl Scheduler<'_> {
             self.take(&Step::Read(read))?;
         }
         if std::mem::take(&mut self.tables.is_flashed_back) {
-            let writer = self.run_alone("writer", Kind::Optimistic, Op::Write)?;
+            let writer = self.run_alone(LAST_WRITER, Kind::Optimistic, Op::Write)?;
             self.state.trace.records = self.records()?;
             let trace = &self.state.trace;
             if matches!(trace.clients[writer].end, End::Committed(_))

@@ -110,8 +110,8 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
         collected.iter().try_for_each(|it| findings.add(failures(&it.episode, &it.trace), false))
     })?;
     // The totals include shrinking, which repeats crashes on purpose.
-    findings.bench.shortfall =
-        totals::shortfall(&searched).or_else(|| totals::unused_path(&searched, abilities));
+    findings.bench.shortfall = totals::shortfall(&searched);
+    findings.bench.totals.unused_paths = totals::unused_paths(&searched, abilities);
     findings.shrink_all(Failed::shrink_time_afterwards)
 }
 

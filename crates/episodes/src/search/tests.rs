@@ -129,9 +129,8 @@ fn only_an_episode_without_an_excuse_is_incomplete() {
     assert_eq!((totals.trouble.as_deref(), totals.stopped_by), (Some("no response"), None));
 
     let totals = search([3], &Trouble::Abandoned("no split".into()));
-    assert_eq!(counts(&totals), (39, 0, 1, 0));
-    assert_eq!(totals.abandoned_because.as_deref(), Some("no split"));
-    assert_eq!((totals.trouble, totals.stopped_by), (None, None));
+    assert_eq!(counts(&totals), (39, 0, 0, 1));
+    assert_eq!((totals.trouble.as_deref(), totals.stopped_by), (Some("no split"), None));
 
     let totals = search([39], &Trouble::Crash("panic".into()));
     assert_eq!((totals.crashed, totals.incomplete, totals.stopped_by), (1, 0, None));
@@ -139,27 +138,35 @@ fn only_an_episode_without_an_excuse_is_incomplete() {
 
 #[test]
 fn a_search_that_mostly_abandons_or_crashes_is_stopped() {
-    let (half, most) = ((0..40).filter(|it| it % 2 == 0), (0..40).filter(|it| it % 4 != 0));
-    let abandoned = Trouble::Abandoned("no split".into());
-    assert_eq!(search(half, &abandoned).stopped_by, None);
+    let shortfall = |abandoned| {
+        let (episodes, abandoned_because) = (40 - abandoned, Some("a skipped check".into()));
+        super::totals::shortfall(&Totals {
+            episodes,
+            abandoned,
+            abandoned_because,
+            ..Totals::default()
+        })
+    };
+    assert_eq!(shortfall(20), None);
     assert_eq!(
-        search(most, &abandoned).stopped_by.as_deref(),
-        Some("of 40 episodes, 0 crashed a server and 30 were abandoned: no split")
+        shortfall(30).as_deref(),
+        Some("of 40 episodes, 0 crashed a server and 30 were abandoned: a skipped check")
     );
+    let abandoned = Trouble::Abandoned("no split".into());
     assert_eq!(search(30..35, &abandoned).stopped_by.as_deref(), Some("no split"));
     let crashing = search(0..1_000, &Trouble::Crash("panic".into()));
     assert!(crashing.stopped_by.is_some_and(|it| it.contains("crashed a server")));
 }
 
 #[test]
-fn a_replay_is_stopped_by_an_abandoned_episode_but_not_by_a_crash() {
+fn a_replay_is_incomplete_without_its_split_but_not_after_a_crash() {
     let goal =
         Goal::Replay(vec![episode(&json!([{"step": "split", "key": "a"}])), episode(&json!([]))]);
     let replay = |trouble| {
         Scripted { of_splits: [(b'a', trouble)].into(), ..Scripted::default() }.run(&goal).0
     };
     let totals = replay(Trouble::Abandoned("no split".into()));
-    assert_eq!((counts(&totals), totals.stopped_by.is_some()), ((1, 0, 1, 0), true));
+    assert_eq!((counts(&totals), totals.trouble.is_some()), ((1, 0, 0, 1), true));
     let totals = replay(Trouble::Crash("panic".into()));
     assert_eq!((counts(&totals), totals.stopped_by), ((2, 1, 0, 0), None));
 }

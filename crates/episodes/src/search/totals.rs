@@ -5,7 +5,7 @@ use crate::{
     finding::Totals,
     scheduler::{Completion, Executed},
     testbed::Abilities,
-    trace::{Call, Event, IN_MEMORY, Method, Records, Ts},
+    trace::{Call, Event, IN_MEMORY, Records, Ts},
 };
 use read_paths::ReadPath;
 use script::TransactionOption;
@@ -44,14 +44,7 @@ pub(super) fn count(totals: &mut Totals, Executed { trace, completion, .. }: &Ex
 /// What a step on a table has tested. One that met a lock returned no data.
 fn effects(call: &Call) -> impl Iterator<Item = &'static str> {
     let response = call.response.as_ref().filter(|it| it.is_ok());
-    let path = response.and(match call.request.method {
-        Method::Backup => Some(ReadPath::Backup),
-        Method::LogBackup => Some(ReadPath::LogBackup),
-        Method::Flashback => Some(ReadPath::Flashback),
-        Method::Diagnostics => Some(ReadPath::Diagnostics),
-        Method::Compact | Method::LoadIntoMemory => None,
-        _ => Some(ReadPath::Coprocessor),
-    });
+    let path = response.and(call.request.read_path());
     let is_cached = response.is_some_and(|it| it.ts(Ts::Cached) != 0);
     let is_in_memory =
         !is_cached && response.is_some_and(|it| it.note.as_deref() == Some(IN_MEMORY));
@@ -70,11 +63,21 @@ fn effect_of(path: ReadPath) -> &'static str {
     }
 }
 
-/// Says which of a search's read paths never took effect.
-pub(super) fn unused_path(totals: &Totals, abilities: &Abilities) -> Option<String> {
+impl Totals {
+    /// The name of each read path that took effect, with a figure such as `12 backups restored`.
+    pub fn used_paths(&self) -> impl Iterator<Item = (&'static str, String)> {
+        ReadPath::ALL.iter().filter_map(|path| {
+            let effect = effect_of(*path);
+            Some((path.name(), format!("{} {effect}", self.events.get(effect)?)))
+        })
+    }
+}
+
+/// Names the read paths of a search that never took effect.
+pub(super) fn unused_paths(totals: &Totals, abilities: &Abilities) -> Vec<String> {
     let unused =
-        abilities.read_paths.iter().find(|it| !totals.events.contains_key(effect_of(**it)));
-    unused.map(|it| format!("the read path {} never took effect; try a longer --time", it.name()))
+        abilities.read_paths.iter().filter(|it| !totals.events.contains_key(effect_of(**it)));
+    unused.map(|it| it.name().to_owned()).collect()
 }
 
 pub(super) fn count_event(totals: &mut Totals, event: &Event) {

@@ -13,7 +13,9 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 pub(super) const LANES: u8 = 3;
-const DONE_WITHIN: Duration = Duration::from_secs(30);
+/// A change takes milliseconds. One that misses this bound makes the run unknown, so the bound
+/// leaves room for a starved machine and for a region heartbeat at TiKV's default interval.
+const DONE_WITHIN: Duration = Duration::from_secs(75);
 /// An operator can be rejected or lost.
 const ASK_AGAIN: Duration = Duration::from_millis(300);
 /// A repeated split that came too late never finishes, and blocks its region's next operator.
